@@ -32,6 +32,7 @@ export type FigureAction =
   | "split"
   | "search"
   | "heal"
+  | "offline"
   | "restore"
   | "undo"
   | "replay";
@@ -71,6 +72,8 @@ export class ReplicariumFigure extends HTMLElement {
   replay(): void;
   /** The link to the run as it is now, for the `link` attribute or `Session.fromLink`; undefined until it is ready. */
   currentLink(): string | undefined;
+  /** Each server with the state of its protocol in JavaScript, as JSON; none while it is down. */
+  serverStates(): [server: string, state: string | null | undefined][];
   /** The caption and the cluster as they are now, without buttons. It rejects until the figure is ready. */
   toSVG(): Promise<Blob>;
   /** The same picture, with two pixels for each one on the page. */

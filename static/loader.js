@@ -1,6 +1,7 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
 import { keepFocus } from "./site/focus.js";
+import { interpretOnDemand } from "./workshop/on-demand.js";
 
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
 const COMPILING = "The lab is still being compiled. It opens here when it is ready.";
@@ -114,5 +115,6 @@ if (isLab) {
   front.querySelector("main")?.append(/** @type {HTMLElement} */ (statusLine.parentElement));
   document.querySelector("#app")?.remove();
 }
+interpretOnDemand(() => import("./workshop/interpreter.js"));
 retry.addEventListener("click", () => location.reload());
 load().catch(showFailure);

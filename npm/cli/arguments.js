@@ -1,11 +1,11 @@
 import { parseArgs } from "node:util";
 import { UserError } from "./errors.js";
-import { RUST_COMMANDS, RUST_INSTALLATION, WASM_COMMANDS } from "./help.js";
+import { RUST_COMMANDS, RUST_INSTALLATION, SIMULATION_USAGE, WASM_COMMANDS } from "./help.js";
 
 /**
  * @typedef {{ command: "help" }
  *   | { command: "version" }
- *   | { command: "wasm", args: string[] }
+ *   | { command: "wasm" | "simulate", args: string[] }
  *   | { command: "serve", port?: number, open: boolean }
  *   | { command: "site", directory: string }} Request
  */
@@ -17,7 +17,7 @@ const OPTIONS = /** @type {const} */ ({
   version: { type: "boolean", short: "V" },
 });
 
-const COMMANDS = "`grade`, `lint`, `package`, `serve` and `site DIR`";
+const COMMANDS = "`grade`, `lint`, `package`, `run`, `sweep`, `search`, `serve` and `site DIR`";
 const SEE_HELP = "See `replicarium --help`.";
 
 /**
@@ -27,6 +27,9 @@ const SEE_HELP = "See `replicarium --help`.";
 export function parse(args) {
   if (WASM_COMMANDS.includes(args[0] === "help" ? args[1] : args[0])) {
     return { command: "wasm", args };
+  }
+  if (Object.hasOwn(SIMULATION_USAGE, args[0])) {
+    return { command: "simulate", args };
   }
   // Node's strict mode has messages for programmers, so the options are validated below.
   const { values, positionals, tokens } = parseArgs({ args, options: OPTIONS, strict: false, tokens: true });
@@ -42,7 +45,7 @@ export function parse(args) {
   if (values.version) {
     return { command: "version" };
   }
-  if (WASM_COMMANDS.includes(command)) {
+  if (WASM_COMMANDS.includes(command) || Object.hasOwn(SIMULATION_USAGE, command)) {
     throw new UserError(`\`${command}\` must come before its options. ${SEE_HELP}`);
   }
   if (command !== "serve" && command !== "site") {

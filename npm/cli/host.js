@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { errorCode } from "./errors.js";
+import { loadInterpreter } from "./interpreter.js";
 
 const CHUNK_BYTES = 1 << 16;
 
@@ -94,9 +95,10 @@ function builtInExercises(site) {
 /**
  * @param {string[]} args the command and its arguments
  * @param {string} site the folder of the bundled site
- * @returns {number} the exit code
+ * @returns {Promise<number>} the exit code
  */
-export function runInWasm(args, site) {
+export async function runInWasm(args, site) {
+  await loadInterpreter();
   process.stdout.on("error", (error) => {
     // A reader that closes the pipe has read enough.
     if (errorCode(error) !== "EPIPE") {

@@ -9,6 +9,7 @@ import { HELP } from "./help.js";
 import { runInWasm } from "./host.js";
 import { openInBrowser } from "./open.js";
 import { DEFAULT_PORT, HOST, serve } from "./serve.js";
+import { simulate } from "./simulate.js";
 import { writeSite } from "./site.js";
 
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
@@ -57,7 +58,10 @@ try {
       console.log(`replicarium ${JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8")).version}`);
       break;
     case "wasm":
-      process.exitCode = runInWasm(request.args, bundledSite());
+      process.exitCode = await runInWasm(request.args, bundledSite());
+      break;
+    case "simulate":
+      process.exitCode = await simulate(request.args);
       break;
     case "serve":
       await runServe(request);

@@ -73,7 +73,7 @@ async function reply(site, files, { method, url = "/" }) {
   }
   try {
     // A page on another origin may load the figures.
-    const headers = { "Content-Type": contentType(file), ...(/^(figure|nines)\//.test(file) && { "Access-Control-Allow-Origin": "*" }) };
+    const headers = { "Content-Type": contentType(file), ...(/^(figure|nines|workshop)\//.test(file) && { "Access-Control-Allow-Origin": "*" }) };
     return { status: 200, headers, body: await readFile(join(site, file)) };
   } catch {
     return text(500, `${file} can't be read. If the package was updated, run \`replicarium serve\` again.`);

@@ -21,9 +21,9 @@ test("the help lists both commands and their options", () => {
 
 test("each command that only the Rust program has says how to install that program", () => {
   const [, section] = rustProgram("--help").split(/^Commands:$|^Options:$/m);
-  const shared = ["help", "grade", "lint", "package"];
+  const shared = ["help", "grade", "lint", "package", "run", "sweep", "search"];
   const commands = section.match(/(?<=^ {2})[a-z-]+/gm).filter((command) => !shared.includes(command));
-  assert.ok(commands.includes("run"));
+  assert.ok(commands.includes("audit"));
   for (const command of commands) {
     assertRefused(run([command, "three-copies", "--json"]), /Rust program.*\n.*rustup\.rs.*cargo install/);
   }

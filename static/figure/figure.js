@@ -1,6 +1,7 @@
 // Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/figure.md.
 
 import { keepFocus } from "../site/focus.js";
+import { interpretOnDemand } from "../workshop/on-demand.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
 import { followTheme } from "./theme.js";
 
@@ -32,6 +33,7 @@ const panics = new EventTarget();
 
 /** @returns {Promise<Program>} */
 async function download() {
+  interpretOnDemand(() => import("../workshop/interpreter.js"));
   const wasm = fetch(new URL("./program_bg.wasm", import.meta.url));
   const [program, response] = await Promise.all([import("./program.js"), wasm]);
   await program.default({ module_or_path: response });
@@ -164,6 +166,11 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   /** @returns {string | undefined} the link to the run as it is now, once the figure is ready */
   currentLink() {
     return this.#figure?.link();
+  }
+
+  /** @returns {[server: string, state: string | null | undefined][]} each server's state now; none while it is down */
+  serverStates() {
+    return this.#figure?.states() ?? [];
   }
 
   /** @returns {Promise<Blob>} the caption and the cluster as they are now */

@@ -22,6 +22,7 @@ export class Figure {
   moveStep(isForward: boolean): void;
   replay(): void;
   link(): string | undefined;
+  states(): [string, string | null | undefined][];
   restyle(): void;
   picture(format: "svg" | "png"): Promise<Blob>;
   unmount(): void;

@@ -11,7 +11,7 @@ use crate::process::{Beside, command, run};
 use crate::programs::{self, LAB, NINES, Program, SIMPLE_VIEW};
 use crate::project::Project;
 use crate::setup::{self, Ready, Scope, TARGET, Toolchain};
-use crate::{manual, site};
+use crate::{manual, site, workshop};
 
 /// The packages and features of the quick site and of the Wasm tests. Cargo resolves features for all the packages that
 /// are named, and for their tests if any target is an example or a test. So these builds share every library.
@@ -78,6 +78,7 @@ pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
         site::begin(project)?;
         site::add(project, &NINES)?;
         site::finish(project)?;
+        workshop::add(project)?;
         manual::add(project)
     };
     under("build the site", all).0.context("the site can't be built")

@@ -46,6 +46,7 @@ mod tally;
 mod test;
 mod test_files;
 mod webdriver;
+mod workshop;
 
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -17,7 +17,7 @@ use crate::headings::{flush, human};
 use crate::programs::{LAB, NINES, SIMPLE_VIEW};
 use crate::project::Project;
 use crate::setup::Scope;
-use crate::{content_type, manual, open, request_path, site};
+use crate::{content_type, manual, open, request_path, site, workshop};
 
 /// How often a request that waits for the build looks for its file.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -110,6 +110,7 @@ pub fn build_and_serve(project: &Project, how: How, port: u16, open: bool) -> Re
         build.program(&LAB)?;
         site::finish(project)?;
         println!("The lab and the course are ready after {}.", human(start.elapsed()));
+        workshop::add(project)?;
         // A mistake in the docs is no reason to stop serving the rest.
         if let Err(error) = manual::add(project) {
             eprintln!("error: {error:#}");
@@ -152,7 +153,7 @@ fn answer(request: Request, folder: &Path, prefix: &str) -> io::Result<()> {
         }
     }
     // A page on another origin may load the figures.
-    if ["figure", "nines"].iter().any(|shared| file.starts_with(folder.join(shared)))
+    if ["figure", "nines", "workshop"].iter().any(|shared| file.starts_with(folder.join(shared)))
         && let Ok(header) = Header::from_bytes("Access-Control-Allow-Origin", "*")
     {
         response.add_header(header);

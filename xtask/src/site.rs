@@ -68,11 +68,9 @@ fn add_to_page(project: &Project, program: &Program) -> Result<()> {
 /// Those names carry a checksum, so that a cache can't mix two versions. The addresses of the scripts stay.
 pub fn add(project: &Project, program: &Program) -> Result<Vec<(String, String)>> {
     let (built, folder) = (programs::folder(project, program), project.dist().join(program.folder));
-    let names = files::below(&built)?;
-    let contents = names.iter().map(|name| files::read(&built.join(name))).collect::<Result<Vec<_>>>()?;
-    let checksum = checksum(contents.iter().map(Vec::as_slice));
-    let names: Vec<_> = names.into_iter().map(|name| (name.clone(), with_checksum(&name, &checksum))).collect();
-    for ((_, name), content) in names.iter().zip(contents) {
+    let names = names(project, program)?;
+    for (old, name) in &names {
+        let content = files::read(&built.join(old))?;
         if files::has_extension(name, "js") {
             files::write(&folder.join(name), renamed(&String::from_utf8(content)?, &names))?;
         } else {
@@ -91,6 +89,15 @@ pub fn add(project: &Project, program: &Program) -> Result<Vec<(String, String)>
     Ok(names)
 }
 
+/// Each of a program's files, with its name in the site.
+pub fn names(project: &Project, program: &Program) -> Result<Vec<(String, String)>> {
+    let built = programs::folder(project, program);
+    let names = files::below(&built)?;
+    let contents = names.iter().map(|name| files::read(&built.join(name))).collect::<Result<Vec<_>>>()?;
+    let checksum = checksum(contents.iter().map(Vec::as_slice));
+    Ok(names.into_iter().map(|name| (name.clone(), with_checksum(&name, &checksum))).collect())
+}
+
 fn checksum<'a>(contents: impl IntoIterator<Item = &'a [u8]>) -> String {
     let digest = contents.into_iter().fold(Sha256::new(), Sha256::chain_update).finalize();
     format!("{:016x}", digest.iter().take(8).fold(0, |sum: u64, byte| sum << 8 | u64::from(*byte)))
@@ -104,7 +111,7 @@ fn with_checksum(name: &str, checksum: &str) -> String {
 
 /// A text with the new names in its addresses. Bindings also use an address as the key of the Wasm's imports from it,
 /// and that has to stay.
-fn renamed(text: &str, names: &[(String, String)]) -> String {
+pub fn renamed(text: &str, names: &[(String, String)]) -> String {
     names.iter().fold(text.to_owned(), |text, (old, new)| {
         text.replace(&format!("/{old}\""), &format!("/{new}\"")).replace(&format!("/{new}\":"), &format!("/{old}\":"))
     })

@@ -4,12 +4,12 @@ use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen]
 extern "C" {
-    /// The package's `interpreter.js` defines it.
+    /// `replicarium/interpreter` defines it.
     #[wasm_bindgen(js_name = replicariumInterpret, catch)]
     fn interpret(source: &str, call: &str) -> Result<Option<String>, JsValue>;
 }
 
-/// Lends the engine the interpreter that the package has loaded. Programs call `loadInterpreter` instead.
+/// Lends the engine the interpreter that the package has loaded. Programs import `replicarium/interpreter` instead.
 #[wasm_bindgen(js_name = useInterpreter, skip_typescript)]
 pub fn use_interpreter() {
     replicarium_engine::replication::set_interpreter(|source, call| {

@@ -13,6 +13,7 @@ use crate::text::quoted_path;
 
 /// How similar a name must be to be suggested, from 0 to 1.
 const SIMILARITY_MIN: f64 = 0.7;
+const WORKSHOP_FOLDER: &str = "workshop/";
 /// The most earlier revisions to look for.
 const REVISIONS_LIMIT: u32 = 100;
 
@@ -21,13 +22,16 @@ pub struct Catalog<'a> {
     host: &'a dyn Host,
     pub built_in: Vec<(String, String)>,
     earlier_revisions: Vec<(String, String)>,
+    /// They are not part of the course, so only their names select them.
+    workshop: Vec<(String, String)>,
 }
 
 impl<'a> Catalog<'a> {
     pub fn new(host: &'a dyn Host) -> Result<Self> {
         let all = host.built_in_exercises().context("the built-in exercises can't be read")?;
+        let (workshop, all): (_, Vec<_>) = all.into_iter().partition(|(name, _)| name.starts_with(WORKSHOP_FOLDER));
         let (earlier_revisions, built_in) = all.into_iter().partition(|(name, _)| name.starts_with(REVISIONS_FOLDER));
-        Ok(Self { host, built_in, earlier_revisions })
+        Ok(Self { host, built_in, earlier_revisions, workshop })
     }
 
     /// The earlier revisions of an exercise that [`Self::load`] gave for this name. Those of a file are beside it, as
@@ -63,7 +67,8 @@ impl<'a> Catalog<'a> {
     }
 
     pub fn built_in_text(&self, id: &str) -> Option<&str> {
-        self.built_in.iter().find(|(known, _)| known == id).map(|(_, text)| text.as_str())
+        let mut all = self.built_in.iter().chain(&self.workshop);
+        all.find(|(known, _)| known.trim_start_matches(WORKSHOP_FOLDER) == id).map(|(_, text)| text.as_str())
     }
 
     /// The built-in exercise with this short name, or else the exercise in this file.

@@ -25,10 +25,12 @@ fn source_of(scenario: &Scenario) -> Option<String> {
     serde_json::from_str(&value.to_string()).ok()
 }
 
-/// The link to a run, and the first error of its handlers.
+/// The link to the start of a run, and the first error of its handlers.
 fn outcome(session: &Session) -> Value {
     let error = session.violations().first().map(|violation| &violation.sentence);
-    json!({ "link": session.to_link(), "error": error })
+    let mut rewound = session.clone();
+    rewound.seek(session.start());
+    json!({ "link": rewound.to_link(), "error": error })
 }
 
 /// One exercise of the workshop.

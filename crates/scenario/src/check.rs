@@ -75,7 +75,7 @@ fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
         return Ok(());
     }
     let message = "a protocol in JavaScript needs the interpreter of the npm package; after `cargo xtask npm`, use \
-                   `node dist-npm/cli/main.js` with run, sweep, search or grade, or call `await loadInterpreter()`";
+                   `node dist-npm/cli/main.js` with run, sweep, search or grade, or import `replicarium/interpreter`";
     Err(Problem::new("protocol.name", message))
 }
 

@@ -10,7 +10,7 @@ use anyhow::{Result, anyhow};
 use indicatif::ParallelProgressIterator as _;
 use rayon::ThreadPoolBuilder;
 use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
-use replicarium::exercise::{BUILT_IN, EARLIER_REVISIONS};
+use replicarium::exercise::{BUILT_IN, EARLIER_REVISIONS, WORKSHOP};
 use replicarium_classroom::{Command, FileKind, Host, Metadata, Outcome};
 
 use crate::interruption::Interruption;
@@ -84,7 +84,9 @@ impl Host for NativeHost {
     }
 
     fn built_in_exercises(&self) -> Result<Vec<(String, String)>> {
-        Ok(BUILT_IN.iter().chain(EARLIER_REVISIONS).map(|(id, text)| ((*id).to_owned(), (*text).to_owned())).collect())
+        let course = BUILT_IN.iter().chain(EARLIER_REVISIONS).map(|(id, text)| ((*id).to_owned(), *text));
+        let workshop = WORKSHOP.iter().map(|(id, text)| (format!("workshop/{id}"), *text));
+        Ok(course.chain(workshop).map(|(id, text)| (id, text.to_owned())).collect())
     }
 
     fn bundled_site(&self) -> Option<PathBuf> {

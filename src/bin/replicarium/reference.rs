@@ -20,12 +20,11 @@ fn page(mut program: Command) -> String {
         let (mut list, mut shared) = (String::new(), Vec::new());
         for argument in command.get_arguments().filter(|one| !one.is_hide_set() && one.get_id() != "help") {
             let line = format!("- `{argument}`: {}\n", description(argument));
-            match described.iter().find(|(earlier, _)| *earlier == line) {
-                Some((_, owner)) => shared.push(format!("[`{}`](#{owner})", name(argument))),
-                None => {
-                    list += &line;
-                    described.push((line, command.get_name()));
-                }
+            if let Some((_, owner)) = described.iter().find(|(earlier, _)| *earlier == line) {
+                shared.push(format!("[`{}`](#{owner})", name(argument)));
+            } else {
+                list += &line;
+                described.push((line, command.get_name()));
             }
         }
         if !list.is_empty() {

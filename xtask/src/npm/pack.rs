@@ -8,10 +8,12 @@ use crate::files::{copy, copy_folder, read_text as read, write};
 use crate::project::Project;
 
 /// The files that are copied unchanged, each with its name in the package.
-const COPIES: [(&str, &str); 6] = [
+const COPIES: [(&str, &str); 8] = [
     ("npm/figure.d.ts", "figure.d.ts"),
     ("npm/node.js", "node.js"),
     ("npm/browser.js", "browser.js"),
+    ("npm/interpreter-node.js", "interpreter-node.js"),
+    ("npm/interpreter-browser.js", "interpreter-browser.js"),
     ("npm/README.md", "README.md"),
     ("LICENSE-APACHE", "LICENSE-APACHE"),
     ("LICENSE-MIT", "LICENSE-MIT"),

@@ -5,6 +5,7 @@ mod cargo_install;
 mod chrome;
 mod conda;
 mod javascript_tools;
+mod libraries;
 mod mdbook;
 mod node_step;
 mod other_browsers;
@@ -28,6 +29,7 @@ use crate::process::Beside;
 use crate::project::Project;
 pub use crate::setup::axe_core::script as axe_script;
 pub use crate::setup::conda::install as conda_install;
+pub use crate::setup::libraries::Library;
 use crate::setup::other_browsers::{Firefox, OtherBrowsers, Puppeteer, WebKit};
 pub use crate::setup::platforms::packages as platform_packages;
 pub use crate::setup::splitter::SPLITTER;
@@ -57,6 +59,13 @@ pub fn mdbook() -> Result<bool> {
     let steps: [Box<dyn Step>; 1] = [Box::new(mdbook::MdBook)];
     step::run_range(&steps, 0..steps.len())?;
     Ok(mdbook::MdBook.detect().is_ok())
+}
+
+/// Gets the workshop's libraries, and returns whether they are there. The front page never waits for them either.
+pub fn libraries() -> Result<bool> {
+    let steps: [Box<dyn Step>; 1] = [Box::new(libraries::Libraries)];
+    step::run_range(&steps, 0..steps.len())?;
+    Ok(libraries::Libraries.detect().is_ok())
 }
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.

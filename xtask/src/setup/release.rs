@@ -15,6 +15,9 @@ use crate::project;
 /// The seconds that a server may take to connect, or may stall. It is short, so that an offline machine fails quickly.
 const SILENCE_SECONDS_MAX: u32 = 4;
 
+/// The same for a download that has no other way.
+const PATIENT_SECONDS_MAX: u32 = 30;
+
 /// The time limit for one download.
 const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
 
@@ -75,7 +78,6 @@ impl Release {
 
     /// Downloads and unpacks the programs into `work`.
     fn unpack(&self, work: &Path, silence_seconds_max: u32) -> Result<Vec<PathBuf>> {
-        let name = self.file_name();
         fs::create_dir_all(work).with_context(|| format!("{} can't be created", work.display()))?;
         let expected = match self.checksum {
             Checksum::Pinned(value) => value.to_owned(),
@@ -87,18 +89,27 @@ impl Release {
                 checksum(&text).context("the file with the checksum holds no SHA-256")?
             }
         };
-        let archive = work.join(name);
-        download(&self.archive, &archive, silence_seconds_max)?;
-        let bytes = fs::read(&archive).with_context(|| format!("{} can't be read", archive.display()))?;
-        let found = sha256(&bytes);
-        if found != expected {
-            bail!("{name} has the checksum {found}, but {expected} is expected: it is not used");
-        }
         let unpacked = work.join("unpacked");
-        fs::create_dir_all(&unpacked).with_context(|| format!("{} can't be created", unpacked.display()))?;
-        stream(command("tar").arg("-xf").arg(&archive).arg("-C").arg(&unpacked), None)?;
+        unpack_verified(&self.archive, &expected, &unpacked, silence_seconds_max)?;
         self.programs.iter().map(|program| working(program, &unpacked)).collect()
     }
+}
+
+/// Downloads an archive and unpacks it into a new folder, if it has the `expected` SHA-256.
+pub fn unpack_archive(address: &str, expected: &str, folder: &Path) -> Result<()> {
+    unpack_verified(address, expected, folder, PATIENT_SECONDS_MAX)
+}
+
+fn unpack_verified(address: &str, expected: &str, folder: &Path, silence_seconds_max: u32) -> Result<()> {
+    fs::create_dir_all(folder).with_context(|| format!("{} can't be created", folder.display()))?;
+    let name = address.rsplit('/').next().unwrap_or(address);
+    let archive = folder.join(name);
+    download(address, &archive, silence_seconds_max)?;
+    let found = sha256(&fs::read(&archive).with_context(|| format!("{} can't be read", archive.display()))?);
+    if found != expected {
+        bail!("{name} has the checksum {found}, but {expected} is expected: it is not used");
+    }
+    stream(command("tar").arg("-xf").arg(&archive).arg("-C").arg(folder), None)
 }
 
 /// Finds a program at the top of an unpacked archive or one folder down, and checks that it starts.
@@ -142,7 +153,7 @@ fn checksum(text: &str) -> Option<String> {
     (word.len() == 64 && word.bytes().all(|byte| byte.is_ascii_hexdigit())).then(|| word.to_ascii_lowercase())
 }
 
-fn sha256(bytes: &[u8]) -> String {
+pub fn sha256(bytes: &[u8]) -> String {
     Sha256::digest(bytes).iter().fold(String::new(), |mut text, byte| {
         // Writing to a string does not fail.
         let _ = write!(text, "{byte:02x}");

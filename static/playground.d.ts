@@ -1,0 +1,13 @@
+// The exports of `crates/page/src/workshop.rs`. The build makes the module itself.
+export default function init(options: { module_or_path: Response }): Promise<unknown>;
+export function workshopSource(link: string): string | undefined;
+export function workshopRepeat(link: string, source: string): string;
+export class WorkshopExercise {
+  constructor(file: string, text: string);
+  description(): string;
+  run(source: string): string;
+  submission(source: string, name?: string): string | undefined;
+  startGrading(source: string): void;
+  stepGrading(): number | undefined;
+  finishGrading(): string | undefined;
+}

@@ -1,0 +1,248 @@
+// The workshop: chooses the exercise, keeps the code, and connects the buttons. See docs/workshop.md.
+
+import { grade, repeatTests, showResults, showUntried } from "./checks.js";
+import { Editor } from "./editor.js";
+import { byId, element, withCode } from "./elements.js";
+import { ask } from "./runner.js";
+import * as saved from "./saved.js";
+import { currentLink, show } from "./stage.js";
+
+/** How long after the last key the code is checked. */
+const PAUSE_MS = 700;
+const EARLIER_KEPT = 10;
+
+const ladder = /** @type {HTMLSelectElement} */ (byId("exercise"));
+const replacements = /** @type {HTMLSelectElement} */ (byId("replace"));
+const types = await (await fetch("protocol.d.ts")).text();
+const editor = new Editor(byId("editor"), types, { onChange, onRun: () => perform(run) });
+
+let id = "";
+/** @type {import("./worker.js").Description} */
+let exercise;
+/** Counts the edits and actions, so that one which is overtaken gives up. */
+let turn = 0;
+let pause = 0;
+let isGrading = false;
+/** The code that the stage was last given. */
+let shownSource = "";
+
+/**
+ * @param {string} text
+ * @param {"" | "passed" | "failed"} [kind]
+ */
+function say(text, kind = "") {
+  byId("status").className = kind;
+  byId("status").textContent = text;
+  byId("unsaved").hidden = !saved.hasUnsaved();
+}
+
+/** @param {boolean} is */
+function setGrading(is) {
+  isGrading = is;
+  byId("break").textContent = is ? "Stop" : "Try to break it";
+}
+
+/** @param {(isCurrent: () => boolean) => Promise<unknown>} action */
+async function perform(action) {
+  clearTimeout(pause);
+  setGrading(false);
+  const mine = ++turn;
+  try {
+    await action(() => mine === turn);
+  } catch (error) {
+    if (mine === turn) {
+      setGrading(false);
+      say(error instanceof Error ? error.message : String(error), "failed");
+    }
+  }
+}
+
+/**
+ * Runs the exercise's scenario out of sight, and reports an error in the code.
+ *
+ * @param {() => boolean} isCurrent
+ * @param {boolean} scrolls
+ * @returns {Promise<import("./worker.js").Run | undefined>} none if it was overtaken
+ */
+async function tryOut(isCurrent, scrolls) {
+  const result = await ask("run", id, editor.text);
+  if (!isCurrent()) {
+    return undefined;
+  }
+  editor.mark(result.error ?? "", scrolls);
+  say(result.error ?? "", result.error ? "failed" : "");
+  return result;
+}
+
+/** @param {() => boolean} isCurrent */
+async function run(isCurrent) {
+  const result = await tryOut(isCurrent, true);
+  if (result) {
+    shownSource = editor.text;
+    show(result.link, "Your code");
+    await repeatTests(id, editor.text, isCurrent);
+  }
+}
+
+/** @param {() => boolean} isCurrent */
+async function tryToBreak(isCurrent) {
+  const source = editor.text;
+  if ((await tryOut(isCurrent, true))?.error !== null) {
+    return;
+  }
+  setGrading(true);
+  showUntried(exercise.criteria);
+  const criteria = await grade(id, source, (done) => {
+    const text = `Check ${done + 1} of ${exercise.criteria.length}: ${exercise.criteria[done] ?? ""}…`;
+    isCurrent() && byId("status").textContent !== text && say(text);
+    return isCurrent();
+  });
+  const failures = criteria && (await repeatTests(id, source, isCurrent));
+  if (!criteria || !failures || !isCurrent()) {
+    return;
+  }
+  setGrading(false);
+  await showResults(id, criteria, failures);
+  const failed = criteria.filter(({ passed }) => !passed);
+  const error = failed.find(({ run }) => run?.error)?.run?.error;
+  editor.mark(error ?? "", true);
+  if (failed.length > 0) {
+    shownSource = source;
+    say(error ?? `${failed.length} of ${criteria.length} checks failed. The stage shows a run that fails.`, "failed");
+  } else if (failures.size > 0) {
+    say("The checks pass, but a kept test still fails.", "failed");
+  } else {
+    say(`All ${criteria.length} checks pass. The search found nothing, which doesn't prove that there is nothing.`, "passed");
+  }
+  await repeatTests(id, source, isCurrent);
+}
+
+function onChange() {
+  saved.write(id, { source: editor.text });
+  void perform(async () => {
+    showUntried(exercise.criteria);
+    say("");
+  });
+  pause = setTimeout(() => perform(async (isCurrent) => {
+    if ((await tryOut(isCurrent, false))?.error === null && editor.text !== shownSource) {
+      say("The stage still has the earlier code. Press Run.");
+    }
+    await repeatTests(id, editor.text, isCurrent);
+  }), PAUSE_MS);
+}
+
+/** @param {string} source takes the place of the code, which stays in the list of replacements */
+function replaceCode(source) {
+  const [old, { earlier }] = [editor.text, saved.read(id)];
+  if (old !== source) {
+    const others = earlier.filter((text) => text !== source && text !== old);
+    saved.write(id, { earlier: (old === exercise.starter ? others : [old, ...others]).slice(0, EARLIER_KEPT) });
+    editor.text = source;
+  }
+  listReplacements();
+}
+
+function listReplacements() {
+  const others = [...ladder.options].filter(({ value }) => value !== id);
+  const choices = [
+    ["The starter code", exercise.starter],
+    ...others.map(({ value, text }) => [`My code from “${text}”`, saved.read(value).source]),
+    ...saved.read(id).earlier.map((text, index) => [`My replaced code ${index + 1} (${text.split("\n").length} lines)`, text]),
+  ];
+  const options = choices.flatMap(([label, source]) => (source ? [new Option(label, source)] : []));
+  replacements.replaceChildren(new Option("Replace the code with…", ""), ...options);
+}
+
+/**
+ * Opens the address `#EXERCISE`, or `#EXERCISE/LINK` with someone's run and code.
+ *
+ * @param {() => boolean} isCurrent
+ */
+async function open(isCurrent) {
+  const [, name, link] = /^#?([^/]*)\/?(.*)$/.exec(location.hash) ?? [];
+  const known = [...ladder.options].find(({ value }) => value === name);
+  const next = (known ?? ladder.options[0]).value;
+  const description = await ask("describe", next);
+  if (!isCurrent()) {
+    return;
+  }
+  [id, exercise, ladder.value] = [next, description, next];
+  document.title = `${exercise.title} · Write your own protocol · Replicarium`;
+  byId("text").replaceChildren(...exercise.text.trim().split("\n\n").map((text) => element("p", {}, ...withCode(text))));
+  const hints = exercise.hints.map((text, index) => element("details", {}, element("summary", {}, `Hint ${index + 1}`), ...withCode(text)));
+  byId("hints").replaceChildren(...hints);
+  byId("tests").replaceChildren();
+  editor.open(saved.read(id).source ?? exercise.starter);
+  listReplacements();
+  showUntried(exercise.criteria);
+  document.querySelectorAll("[inert]").forEach((part) => part.removeAttribute("inert"));
+  if (link) {
+    // A reload must not bring the link's code back over later edits.
+    history.replaceState(null, "", `#${id}`);
+    return openLink(link);
+  }
+  await run(isCurrent);
+  if (name && !known) {
+    say(`There is no exercise “${name}”, so this is the first one.`, "failed");
+  }
+}
+
+/** @param {string} link */
+async function openLink(link) {
+  const source = await ask("source", link);
+  if (source === undefined) {
+    throw new Error("This link has a built-in protocol. Open it in the lab.");
+  }
+  const hadCode = ![source, exercise.starter].includes(editor.text);
+  replaceCode(source);
+  await perform(async (isCurrent) => {
+    shownSource = source;
+    show(link, "The shared run");
+    say(hadCode ? "This is the link's code. Yours is under “Replace the code with…”." : "This is the link's code.");
+    await repeatTests(id, source, isCurrent);
+  });
+}
+
+async function share() {
+  const dialog = /** @type {HTMLDialogElement} */ (byId("share-dialog"));
+  const onStage = currentLink();
+  const isFresh = onStage && (await ask("source", onStage)) === editor.text;
+  const link = isFresh ? onStage : (await ask("run", id, editor.text)).link;
+  const field = /** @type {HTMLTextAreaElement} */ (byId("link"));
+  field.value = new URL(`#${id}/${link}`, location.href).href;
+  dialog.showModal();
+  field.select();
+}
+
+async function handIn() {
+  const name = /** @type {HTMLInputElement} */ (byId("student")).value.trim();
+  const text = await ask("submission", id, editor.text, name);
+  if (!text) {
+    throw new Error("The submission could not be written.");
+  }
+  const download = `${[id, ...(name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [])].join("-")}.toml`;
+  element("a", { href: URL.createObjectURL(new Blob([text], { type: "application/toml" })), download }).click();
+  say(`Your browser has saved ${download}. Give that file to your teacher.`);
+}
+
+byId("types").replaceChildren(...types.replaceAll("declare ", "").split(/(\/\/.*)/).map((part, index) => (index % 2 ? element("i", {}, part) : part)));
+byId("run").onclick = () => perform(run);
+byId("break").onclick = () => perform(isGrading ? async () => say("Stopped.") : tryToBreak);
+byId("share").onclick = () => perform(share);
+byId("copy").onclick = () => navigator.clipboard?.writeText(/** @type {HTMLTextAreaElement} */ (byId("link")).value);
+byId("download").onclick = () => perform(handIn);
+byId("show-types").onclick = () => /** @type {HTMLDialogElement} */ (byId("types-dialog")).showModal();
+ladder.onchange = () => (location.hash = ladder.value);
+replacements.onfocus = listReplacements;
+replacements.onchange = () => replacements.value && replaceCode(replacements.value);
+addEventListener("hashchange", () => perform(open));
+addEventListener("beforeunload", (event) => saved.hasUnsaved() && event.preventDefault());
+// Without this, the next key here would overwrite what was typed in another tab.
+addEventListener("storage", ({ key }) => {
+  const { source = editor.text } = saved.read(id);
+  if (key === saved.keyOf(id) && source !== editor.text) {
+    editor.open(source);
+    showUntried(exercise.criteria);
+  }
+});
+await perform(open);

@@ -1,0 +1,78 @@
+// Runs and grades the code off the page's thread. It answers each request on the port that comes with it.
+
+import init, { WorkshopExercise, workshopRepeat, workshopSource } from "../playground.js";
+import { createInterpreter } from "./interpreter.js";
+
+/**
+ * @typedef {{ title: string, text: string, hints: string[], criteria: string[], starter: string }} Description
+ * @typedef {{ link: string, error: string | null, failure?: string | null }} Run
+ * @typedef {{ title: string, passed: boolean, found: string, advice: string, run: Run | null, isFind: boolean }} Criterion
+ */
+
+/** How long grading may run before another request gets a turn. */
+const SLICE_MS = 50;
+const ready = Promise.all([
+  createInterpreter().then((replicariumInterpret) => Object.assign(globalThis, { replicariumInterpret })),
+  fetch(new URL("../playground_bg.wasm", import.meta.url)).then((response) => init({ module_or_path: response })),
+]);
+
+/** @type {Map<string, WorkshopExercise>} */
+const exercises = new Map();
+
+/**
+ * @param {string} id
+ * @returns {Promise<WorkshopExercise>}
+ */
+async function exercise(id) {
+  let known = exercises.get(id);
+  if (!known) {
+    const response = await fetch(`../exercises/workshop/${id}.toml`);
+    if (!response.ok) {
+      throw `The exercise could not be downloaded: status ${response.status}.`;
+    }
+    known = new WorkshopExercise(`${id}.toml`, await response.text());
+    exercises.set(id, known);
+  }
+  return known;
+}
+
+export const requests = {
+  /** @type {(id: string) => Promise<Description>} */
+  describe: async (id) => JSON.parse((await exercise(id)).description()),
+  /** @type {(id: string, source: string) => Promise<Run>} */
+  run: async (id, source) => JSON.parse((await exercise(id)).run(source)),
+  /** @type {(link: string, source: string) => Run} */
+  repeat: (link, source) => JSON.parse(workshopRepeat(link, source)),
+  source: (/** @type {string} */ link) => workshopSource(link),
+  /** @type {(id: string, source: string, name: string) => Promise<string | undefined>} */
+  submission: async (id, source, name) => (await exercise(id)).submission(source, name || undefined),
+  /** @type {(id: string, source: string) => Promise<void>} */
+  startGrading: async (id, source) => (await exercise(id)).startGrading(source),
+
+  /**
+   * @param {string} id
+   * @returns {Promise<number | Criterion[]>} how many criteria are done, or at the end their results
+   */
+  async grade(id) {
+    const [graded, end] = [await exercise(id), performance.now() + SLICE_MS];
+    for (;;) {
+      const done = graded.stepGrading();
+      if (done === undefined) {
+        return JSON.parse(graded.finishGrading() ?? "[]");
+      }
+      if (performance.now() > end) {
+        return done;
+      }
+    }
+  },
+};
+
+ready.then(() => postMessage(true), () => postMessage(false));
+addEventListener("message", async ({ data: [name, ...values], ports: [port] }) => {
+  try {
+    port.postMessage({ result: await Reflect.get(requests, name)(...values) });
+  } catch (error) {
+    // The program throws sentences. Anything else may have left it broken.
+    port.postMessage({ error: String(error), isFatal: typeof error !== "string" });
+  }
+});
