@@ -68,7 +68,7 @@ fn rates() {
             format!("rate: Raft, idle, 5 servers = {:.0} virtual seconds per second", f64::from(virtual_seconds) / took)
         });
     }
-    for name in ["primary-replica", "quorum", "erasure"] {
+    for name in ["primary-replica", "quorum", "erasure", "multi-primary"] {
         let mut world = work::with_protocol(name);
         let took = best(5, || {
             let (begun, before) = (seconds(), world.event_count());

@@ -39,6 +39,7 @@ mod search;
 mod seeds;
 mod settle;
 mod shrink;
+mod sites;
 mod timers;
 mod trial;
 mod verdicts;

@@ -1,4 +1,4 @@
-//! The runs of Raft, quorums and erasure coding: all commands are drawn beforehand, and the run is judged at its end.
+//! The runs of Raft, quorums, erasure coding and sites: all commands are drawn beforehand, and the run is judged at its end.
 
 use std::sync::Arc;
 
@@ -11,13 +11,13 @@ use super::model::{Failure, failure};
 use super::pace::Pace;
 use super::run::Outcome;
 use super::trial::{Draw, Trial};
-use super::{ack_levels, leaderless, raft};
+use super::{ack_levels, leaderless, raft, sites};
 
 /// When the remaining faults are healed, and how long the cluster then has to recover, at the default pace.
 const HEAL_AT_MS: u64 = 7_000;
 const RECOVERY_MS: u64 = 6_000;
 
-pub const ALL: [Scripted; 10] = [
+pub const ALL: [Scripted; 11] = [
     ack_levels::MIXED,
     ack_levels::FAILOVER_RULES,
     raft::ALL_FAULTS,
@@ -28,6 +28,7 @@ pub const ALL: [Scripted; 10] = [
     leaderless::quorum::TIMESTAMPS,
     leaderless::quorum::DELETIONS,
     leaderless::erasure::OVERWRITES,
+    sites::CONVERGE,
 ];
 
 /// A family of scripted runs.

@@ -1,22 +1,27 @@
-//! The search finds nothing within the contract of a correct design.
+//! The search finds nothing within the contract of a correct design, and divergence without a rule of delivery.
 
 use std::sync::Arc;
 
-use replicarium::session::SearchGoal::{Invariant, Linearizability, LostWrite, Outage};
+use replicarium::session::SearchGoal::{Divergence, Invariant, Linearizability, LostWrite, Outage};
 use replicarium::session::{Scenario, Search, SearchGoal, SearchSettings, Session};
 
 use crate::depth;
 use crate::seeds::number_from_environment;
+use crate::sites::{RESOLUTIONS, TOPOLOGIES};
+
+fn search(design: &str, goals: &[SearchGoal], lost_disks: usize, schedules: u64) -> Search {
+    let text = format!("version = 2\n{design}\n[[files]]\nname = \"notes.txt\"\ntext = \"one\"\n");
+    let scenario = Arc::new(Scenario::parse("design.toml", &text).expect("it is valid"));
+    let mut settings = SearchSettings::default();
+    (settings.goals, settings.lost_disks) = (goals.to_vec(), lost_disks);
+    settings.schedules = schedules * number_from_environment("REPLICARIUM_SEARCH_TIMES").unwrap_or(1);
+    Search::new(&Session::new(&scenario, scenario.seed), settings).expect("the settings fit")
+}
 
 /// Tries the schedules with one fault and about as many others, times `REPLICARIUM_SEARCH_TIMES`. Without
 /// `--deep`, it tries every eleventh of them.
 fn assert_withstands(design: &str, goals: &[SearchGoal], lost_disks: usize, schedules: u64) {
-    let text = format!("version = 2\n{design}\n[[files]]\nname = \"notes.txt\"\ntext = \"one\"\n");
-    let scenario = Arc::new(Scenario::parse("correct.toml", &text).expect("it is valid"));
-    let mut settings = SearchSettings::default();
-    (settings.goals, settings.lost_disks) = (goals.to_vec(), lost_disks);
-    settings.schedules = schedules * number_from_environment("REPLICARIUM_SEARCH_TIMES").unwrap_or(1);
-    let search = Search::new(&Session::new(&scenario, scenario.seed), settings).expect("the settings fit");
+    let search = search(design, goals, lost_disks, schedules);
     let result = search.with_shard(0, depth::count(11, 1)).finish().expect("it runs");
     assert!(
         result.counterexample.is_none(),
@@ -55,4 +60,43 @@ fn primary_and_replicas() {
 fn without_a_leader() {
     assert_withstands("protocol.name = \"quorum\"", &[Invariant, Outage], 1, 2_000);
     assert_withstands("protocol.name = \"erasure\"\ncluster.servers = 6", &[LostWrite, Invariant, Outage], 1, 3_000);
+}
+
+fn sites(resolution: &str, rest: &str) -> String {
+    format!("[protocol]\nname = 'multi-primary'\nresolution = '{resolution}'\n{rest}")
+}
+
+#[test]
+fn sites_converge() {
+    for (resolution, topology) in RESOLUTIONS.into_iter().zip(TOPOLOGIES.into_iter().cycle()) {
+        let design = sites(resolution, &format!("topology = '{topology}'"));
+        // A write may be on a single disk, and last writer wins may drop it.
+        let may_lose = resolution == "last writer wins";
+        let goals = [LostWrite, Invariant, Outage, Divergence];
+        assert_withstands(&design, &goals[usize::from(may_lose)..], usize::from(may_lose), 1_500);
+    }
+    let whole_values = sites("siblings", "causal_delivery = false\nduplicate_detection = false");
+    assert_withstands(&whole_values, &[Invariant, Outage, Divergence], 1, 1_500);
+}
+
+#[test]
+fn crdts_diverge_without_a_rule_of_delivery() {
+    let designs = [
+        ("counter", "duplicate_detection"),
+        ("set", "duplicate_detection"),
+        ("text", "duplicate_detection"),
+        ("set", "causal_delivery"),
+        ("text", "causal_delivery"),
+    ];
+    let is_missed = |(resolution, switch): &(&str, &str)| {
+        let design = sites(resolution, &format!("{switch} = false"));
+        let result = search(&design, &[Divergence], 0, SearchSettings::default().schedules).finish().expect("it runs");
+        let Some(found) = result.counterexample else { return true };
+        let scenario = Arc::new(Scenario::parse("found.toml", &found.scenario.to_toml()).expect("it is valid"));
+        let mut session = Session::new(&scenario, scenario.seed);
+        session.advance(session.start() + scenario.until);
+        let difference = session.site_difference(session.ledger().rows[0].file);
+        !difference.is_some_and(|difference| difference.has_same_updates)
+    };
+    assert_eq!(designs.into_iter().filter(is_missed).collect::<Vec<_>>(), []);
 }

@@ -36,8 +36,9 @@ export interface Commands {
     read: { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName; read_quorum?: QuorumSize };
     /** A client deletes the file with this name. */
     delete: string | { file: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
-    /** A client writes the union of the lines that it last read or wrote, siblings included, and of `add`. */
+    /** A client changes a counter, a set or a text. Give exactly one of `increment`, `add`, `remove`, `insert` and `erase`. */
     edit: { file: string; increment?: number; add?: string; remove?: string; insert?: string; erase?: number; at?: number; client?: NodeName; via?: ServerName };
+    /** A client writes the union of the lines that it last read or wrote, siblings included, and of `add`. */
     merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client calls the service with this name. */
     call: string;
@@ -139,7 +140,7 @@ export interface AuditOptions {
 }
 
 /** A failure to search for. */
-export type SearchGoal = "lost-write" | "invariant" | "outage" | "linearizability";
+export type SearchGoal = "lost-write" | "invariant" | "outage" | "divergence" | "linearizability";
 
 /** A kind of fault that a search may inject. */
 export type SearchFault = "disk-loss" | "crash" | "power-cut" | "pause" | "partition" | "delay" | "timeout" | "membership" | "clock" | "rot";

@@ -1,7 +1,7 @@
 //! What the disks, the links and the events show of one file.
 
 use replicarium::check::Oracle as _;
-use replicarium::replication::{Copy, EntryKind, Version};
+use replicarium::replication::{Copy, Describe as _, EntryKind, Importance, Version};
 use replicarium::sim::{EventId, GroupId, NodeId, ServerId, Span};
 use replicarium::world::{Command, Event, EventKind, LogEntryView, ServerStatus};
 
@@ -109,14 +109,23 @@ impl<'a> Moment<'a> {
             && servers.filter(|found| found.id == server).any(|found| found.log.iter().any(is_it))
     }
 
+    /// A site has each of its copies in its log too.
+    fn is_intact(&self, copy: &Copy) -> bool {
+        !copy.is_corrupt() || self.has_sites()
+    }
+
+    pub fn has_sites(&self) -> bool {
+        self.world.description(self.group()).sites().is_some()
+    }
+
     pub fn is_acknowledged(&self, copy: &Copy) -> bool {
-        !copy.is_corrupt() && self.world.frontier(self.file).contains(&copy.revision())
+        self.is_intact(copy) && self.world.frontier(self.file).contains(&copy.revision())
     }
 
     /// Whether one of these copies is intact, and not older than what was acknowledged.
     pub fn may_have(&self, copies: &[Copy]) -> bool {
         let oldest = self.world.frontier(self.file).iter().map(|write| write.version).min();
-        copies.iter().any(|copy| !copy.is_corrupt() && oldest.is_some_and(|oldest| copy.version >= oldest))
+        copies.iter().any(|copy| self.is_intact(copy) && oldest.is_some_and(|oldest| copy.version >= oldest))
     }
 
     pub fn has_exactly(&self, server: ServerId) -> bool {
@@ -131,7 +140,7 @@ impl<'a> Moment<'a> {
     pub fn are_whole_on(&self, servers: &[ServerId], needed: usize) -> bool {
         self.world.frontier(self.file).iter().all(|write| {
             let has = |server: &&ServerId| {
-                self.on_disk(**server).iter().any(|copy| !copy.is_corrupt() && copy.revision() == *write)
+                self.on_disk(**server).iter().any(|copy| self.is_intact(copy) && copy.revision() == *write)
             };
             servers.iter().filter(has).count() >= needed
         })
@@ -207,6 +216,15 @@ impl<'a> Moment<'a> {
                 .then(|| i64::try_from(logged.at.as_micros()).unwrap_or(0) + skew.unwrap_or(0))
         };
         self.events().filter_map(stamp).max()
+    }
+
+    pub fn contents(&self, server: ServerId) -> Vec<&[u8]> {
+        self.on_disk(server).iter().filter_map(|copy| Some(copy.content.as_ref()?.bytes())).collect()
+    }
+
+    /// Whether a site has applied an update of the file twice or too early. Nothing else lets sites diverge.
+    pub fn has_broken_delivery(&self) -> bool {
+        self.events().any(|event| matches!(event.kind, EventKind::Protocol { fact, .. } if fact.file() == Some(self.file) && fact.importance() == Importance::Fault))
     }
 
     pub fn has_duplicates(&self) -> bool {

@@ -87,11 +87,16 @@ fn reads_data(moment: &Moment<'_>, may_be_corrupt: bool) -> Option<bool> {
     let reason = moment.world.ledger_reason(moment.file);
     // A server that was removed from the chain may still answer, but guarantees nothing.
     let in_sync = moment.world.group_status(moment.group()).map(|status| status.members).unwrap_or_default();
-    let through = if moment.is_on("apportioned_reads") { &in_sync[..] } else { &[] };
+    let through = match moment.is_on("apportioned_reads") {
+        true => in_sync,
+        // A site answers with what it has, so a client may have to ask several.
+        false if moment.has_sites() => moment.world.fixed_members(moment.group()),
+        false => Vec::new(),
+    };
     let is_data = |copy: Option<&Copy>| {
         copy.is_some_and(|copy| moment.may_have(std::slice::from_ref(copy)) || (copy.is_corrupt() && may_be_corrupt))
     };
-    answers(moment, through, is_data, |world| world.ledger_reason(moment.file) != reason)
+    answers(moment, &through, is_data, |world| world.ledger_reason(moment.file) != reason)
 }
 
 pub fn can_read(moment: &Moment<'_>) -> bool {

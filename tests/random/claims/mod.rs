@@ -1,4 +1,4 @@
-//! What the ledger, the diagnoses, *why*, the audit and compare say about random runs of all five protocols, and of real
+//! What the ledger, the diagnoses, *why*, the audit and compare say about random runs of all six protocols, and of real
 //! databases.
 //!
 //! Each claim is checked without the code that made it: by reading the disks or the events ([`truth`]), or by an
@@ -25,6 +25,7 @@ use crate::options::pick;
 use crate::pace::Pace;
 use crate::scripted::{Draft, Run, Scripted};
 use crate::seeds::{for_each_seed, passed};
+use crate::sites::{RESOLUTIONS, TOPOLOGIES};
 use crate::trial::{Draw, Trial};
 
 const CHECK: &str = "claims-hold";
@@ -45,7 +46,7 @@ impl Draw for Claims {
 
 macro_rules! families {
     ($($name:ident: $draft:expr,)+) => {
-        pub const ALL: [Claims; 6] = [$(Claims(Scripted {
+        pub const ALL: [Claims; 7] = [$(Claims(Scripted {
             name: concat!("claims::", stringify!($name)),
             draft: |seed, _, stream| { let draft: fn(u64, &mut Stream) -> Draft = $draft; draft(seed, stream) },
             judge,
@@ -94,11 +95,23 @@ families! {
         draft(seed, &format!("servers = {servers}\n[protocol]\nname = \"erasure\"\n{shards}"), stream)
     },
     real_systems: systems::draft,
+    multi_primary: |seed, stream| {
+        let cluster = format!(
+            "servers = {}\n[protocol]\nname = \"multi-primary\"\nresolution = \"{}\"\ntopology = \"{}\"\n\
+             causal_delivery = {}\nduplicate_detection = {}",
+            pick(stream, &[3, 4]),
+            pick(stream, &RESOLUTIONS),
+            pick(stream, &TOPOLOGIES),
+            pick(stream, &[true, false]),
+            pick(stream, &[true, false]),
+        );
+        draft(seed, &cluster, stream)
+    },
 }
 
 #[test]
 fn seeds_that_once_found_a_false_claim() {
-    let [_, chain, raft, quorum, erasure, real_systems] = ALL;
+    let [_, chain, raft, quorum, erasure, real_systems, _] = ALL;
     let seeds = [
         (chain, &[320, 358, 370][..]),
         (raft, &[21, 67, 2_482_777_003]),

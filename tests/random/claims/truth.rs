@@ -77,6 +77,12 @@ impl<'a> Moment<'a> {
                             .zip(self.setting("parity_shards"))
                             .map(|(data, parity)| data + parity)
             }
+            Claim::Differ(difference) => {
+                let [one, other] = difference.sites;
+                all(&difference.sites, &|site| self.world.is_up(site))
+                    && self.contents(one) != self.contents(other)
+                    && (!difference.has_same_updates || self.has_broken_delivery())
+            }
             Claim::InSyncNeeded(needed) => Some(*needed) == self.setting("min_in_sync"),
             Claim::ShardsNeeded(needed) => Some(*needed) == self.setting("data_shards"),
             Claim::InTransit(servers) => {
@@ -183,6 +189,10 @@ impl<'a> Moment<'a> {
                 experiments::cannot_read(self) || experiments::is_not_served_at_once(self, *server)
             }
             Claim::Obstacle(_) => experiments::cannot_read(self),
+            // A read of a part of the concurrent writes is not enough.
+            Claim::Unreadable if self.has_sites() => {
+                !self.are_whole_on(&world.servers().filter(|site| in_reach(*site)).collect::<Vec<_>>(), 1)
+            }
             Claim::Unreadable => self.is_unreadable(),
             Claim::SurvivesOneFailure => {
                 world.servers().all(|server| experiments::gets_answer(&self.after(Command::Crash { server })))

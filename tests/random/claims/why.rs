@@ -91,6 +91,7 @@ struct Wanted {
     operation: Option<Time>,
     copy: Option<(ServerId, CopyHealth)>,
     is_unreadable: bool,
+    has_diverged: bool,
 }
 
 impl Wanted {
@@ -111,6 +112,7 @@ impl Wanted {
             operation: last.filter(|_| is_about_operation).and_then(started),
             copy,
             is_unreadable: row.verdict == Verdict::Unavailable,
+            has_diverged: search.claims().iter().any(|claim| matches!(claim, Claim::Differ(_))),
         }
     }
 
@@ -159,6 +161,9 @@ impl Wanted {
                 .then_some(!after.is_empty())
             }
             Trouble::Unavailable if self.is_unreadable => Some(now.verdict == Verdict::Unavailable),
+            Trouble::Inconsistent if self.has_diverged => {
+                Some(run.site_difference(row.file).is_some_and(|difference| difference.has_same_updates))
+            }
             Trouble::Inconsistent => {
                 Some(
                     run.consistency().report.keys.iter().any(|key| {

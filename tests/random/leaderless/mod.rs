@@ -50,12 +50,12 @@ struct Success {
 }
 
 /// Whether disks are lost, bits rot, requests are duplicated, and servers come and go.
-fn has_all_faults(seed: u64) -> bool {
+pub fn has_all_faults(seed: u64) -> bool {
     seed % 2 == 1
 }
 
 /// `[cluster]` and `[protocol]`, followed by three clients with `attempts` attempts each, and the files.
-fn sections(cluster: &str, attempts: u8, pace: Pace) -> String {
+pub fn sections(cluster: &str, attempts: u8, pace: Pace) -> String {
     let (time_out, attempt) = (pace.time(800), pace.time(300));
     let client = |zone| {
         format!(
@@ -73,12 +73,12 @@ fn sections(cluster: &str, attempts: u8, pace: Pace) -> String {
 }
 
 /// Clients work while faults come and go. `change` makes a write.
-fn draft(
+pub fn draft(
     seed: u64,
     sections: String,
     stream: &mut Stream,
     step_ms: u64,
-    change: fn(&mut Stream, String, u64) -> FileRequest,
+    change: impl Fn(&mut Stream, String, u64) -> FileRequest,
 ) -> Draft {
     let (mut commands, mut at) = (Vec::new(), 0);
     for step in 0..FAULTS_MS / step_ms {
@@ -134,13 +134,13 @@ impl Run {
     }
 
     /// Checks the engine's own invariants: those of every step, and those that hold once the faults have stopped.
-    fn check_invariants(&self) -> Result<(), Failure> {
+    pub fn check_invariants(&self) -> Result<(), Failure> {
         none_of(self.session.violations())?;
         none_of(&self.session.check_settled())
     }
 
     /// Whether the ledger says that an acknowledged write of a file is lost.
-    fn is_lost(&self, file: &str) -> bool {
+    pub fn is_lost(&self, file: &str) -> bool {
         self.session.ledger().rows.iter().any(|row| row.name == file && !row.verdict.is_intact())
     }
 }

@@ -74,8 +74,12 @@ impl SiteEvidence {
             but(Verdict::AtRisk, say![Claim::CouldBlock, "one more failure could take ", what, " out of reach"])
         } else if self.description.runs_user_code() {
             (Verdict::Safe, say![place, Claim::SurvivesOneLoss, ". What a read returns depends on your code."])
-        } else {
+        } else if corrupt.is_empty() {
             (Verdict::Safe, say![place, Claim::SurvivesOneFailure, "."])
+        } else {
+            let corrupt = Claim::Copies { servers: corrupt, health: CopyHealth::Corrupt };
+            let rebuilt = say![". The corrupt data on ", corrupt, " can be rebuilt from the log."];
+            (Verdict::Safe, say![place, Claim::SurvivesOneFailure, rebuilt])
         }
     }
 }

@@ -35,6 +35,11 @@ pub trait Stored: Durable {
         None
     }
 
+    /// Whether it has applied a write of a file and no longer keeps it, if the protocol has sites.
+    fn has_replaced(&self, _file: FileId, _write: super::Revision) -> bool {
+        false
+    }
+
     /// One bit of a copy flips. Returns whether there was one.
     fn rot(&mut self, _file: FileId, _bit: u64) -> bool {
         false

@@ -55,7 +55,9 @@ impl World {
         if self.description(group).splits_files() {
             return self.have_together(servers().map(|(server, _)| server), group, file, write);
         }
-        let has_it = |copy: &Copy| !copy.is_corrupt() && self.history.descends_from(file, copy.revision(), write);
+        let has_log = self.description(group).sites().is_some();
+        let has_it =
+            |copy: &Copy| (has_log || !copy.is_corrupt()) && self.history.descends_from(file, copy.revision(), write);
         servers().any(|(server, instance)| {
             instance.held_on_disk(file).all().iter().any(has_it) || self.has_only_in_log(server, group, file)
         })

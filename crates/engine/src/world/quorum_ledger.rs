@@ -117,6 +117,8 @@ impl World {
         let is_deleted = |value: &(ServerId, &Copy)| {
             tombstones.iter().any(|tombstone| {
                 self.history.descends_from(file, tombstone.1.revision(), value.1.revision())
+                    || (self.servers.instance(tombstone.0, group))
+                        .is_some_and(|site| site.has_replaced(file, value.1.revision()))
                     || (are_concurrent
                         && vector(tombstone).zip(vector(value)).is_some_and(|(later, earlier)| later.has_seen(earlier)))
             })

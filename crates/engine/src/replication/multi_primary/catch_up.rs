@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use super::update::{SiteUpdate, Vector};
+use super::message::Known;
+use super::update::SiteUpdate;
 use super::{Fact, Message, MultiPrimary, Timer};
 use crate::replication::Out;
 use crate::sim::ServerId;
@@ -18,13 +19,25 @@ impl MultiPrimary {
         let feeds = |site: &&ServerId| self.settings.topology.sends(&self.members, **site, self.origin.server);
         let mut sources = self.members.iter().filter(feeds);
         if let Some(source) = self.rounds.checked_rem(sources.clone().count()).and_then(|turn| sources.nth(turn)) {
-            out.send(*source, Message::Have(self.replica.vector.clone()));
+            out.send(*source, self.have());
         }
     }
 
+    fn have(&self) -> Message {
+        let early = self.applied_early().map(|update| update.dot).collect();
+        Message::Have(Known { vector: self.replica.vector.clone(), early })
+    }
+
+    /// These must spread too, because a lost disk may have had the only copy of an update in their past.
+    fn applied_early(&self) -> impl Iterator<Item = &Arc<SiteUpdate>> {
+        self.replica.early.values().filter(|update| !self.settings.causal_delivery && update.delta.is_none())
+    }
+
     /// The updates of the last round are left out, because they are probably still on their way.
-    pub(super) fn send_missing(&self, to: ServerId, known: &Vector, out: &mut Out<Self>) {
-        let missing = self.replica.missing(known, self.log_lengths[0]);
+    pub(super) fn send_missing(&self, to: ServerId, known: &Known, out: &mut Out<Self>) {
+        let early = self.applied_early().filter(|update| !known.vector.has(update.dot));
+        let missing = self.replica.missing(&known.vector, self.log_lengths[0]).chain(early);
+        let missing = missing.filter(|update| !known.early.contains(&update.dot));
         let batch: Vec<Arc<SiteUpdate>> = missing.take(BATCH_LIMIT).cloned().collect();
         if !batch.is_empty() {
             out.send(to, Message::Missing(batch));
@@ -40,7 +53,7 @@ impl MultiPrimary {
             self.receive(from, update, out);
         }
         if new > 0 && updates.len() == BATCH_LIMIT {
-            out.send(from, Message::Have(self.replica.vector.clone()));
+            out.send(from, self.have());
         }
     }
 }

@@ -15,7 +15,7 @@ pub(super) struct FileState {
     pub crdt: Crdt,
     /// What readers get, with a copy for each head. The copies of a CRDT all have its one value.
     pub copies: Vec<Copy>,
-    /// A hash of the set of updates that were applied.
+    /// A hash of the set of updates that were applied. An update counts again when it becomes a head.
     pub digest: u64,
 }
 
@@ -26,10 +26,19 @@ pub(super) enum Conflict {
 }
 
 impl FileState {
-    pub fn apply(&mut self, update: &Arc<SiteUpdate>, resolution: Resolution) -> Option<Conflict> {
-        let origin = u64::from(update.dot.origin.server.0) << 32 | u64::from(update.dot.origin.start);
-        self.digest = self.digest.wrapping_add(mixed(mixed(origin) ^ update.dot.number));
+    /// `repeated` is this update or an earlier one, if both were made by one request.
+    pub fn apply(
+        &mut self,
+        update: &Arc<SiteUpdate>,
+        repeated: Option<&SiteUpdate>,
+        resolution: Resolution,
+    ) -> Option<Conflict> {
+        self.count(update);
         self.apply_delta(update);
+        if let Some(delta) = repeated.and_then(|repeated| repeated.delta.as_ref()) {
+            self.crdt.retract(delta);
+            self.rebuild_copies();
+        }
         if update.delta.is_some() { None } else { self.add_head(update, resolution) }
     }
 
@@ -42,12 +51,18 @@ impl FileState {
     }
 
     pub fn add_head(&mut self, update: &Arc<SiteUpdate>, resolution: Resolution) -> Option<Conflict> {
+        self.count(update);
         let conflict = match resolution {
             Resolution::LastWriterWins => self.keep_latest(update),
             _ => self.keep_concurrent(update),
         };
         self.rebuild_copies();
         conflict
+    }
+
+    fn count(&mut self, update: &SiteUpdate) {
+        let origin = u64::from(update.dot.origin.server.0) << 32 | u64::from(update.dot.origin.start);
+        self.digest = self.digest.wrapping_add(mixed(mixed(origin) ^ update.dot.number));
     }
 
     fn keep_latest(&mut self, update: &Arc<SiteUpdate>) -> Option<Conflict> {

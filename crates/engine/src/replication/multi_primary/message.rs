@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::update::{SiteUpdate, Vector};
+use super::update::{Dot, SiteUpdate, Vector};
 use crate::replication::{Cargo, Change, MessageKind, Payload, Version, WriteContext, WriteId};
 use crate::sim::{FileId, NodeId, OperationId};
 
@@ -16,14 +16,22 @@ pub struct ClientWrite {
     pub(super) context: WriteContext,
 }
 
+/// The updates that a site has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Known {
+    pub(super) vector: Vector,
+    /// The whole values that it has applied before a part of their past.
+    pub(super) early: Box<[Dot]>,
+}
+
 /// A message between two sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the fields are named as in the handlers")]
 pub enum Message {
     /// A new update.
     Update(Arc<SiteUpdate>),
-    /// This is my version vector. Send me what I lack.
-    Have(Vector),
+    /// These are my updates. Send me what I lack.
+    Have(Known),
     /// Some of the updates that you lack, each after those that it depends on.
     Missing(Vec<Arc<SiteUpdate>>),
     /// A write for the home site of its file.
@@ -45,7 +53,7 @@ impl Message {
 impl Payload for Message {
     fn size_bytes(&self) -> u64 {
         match self {
-            Self::Have(vector) => vector.size_bytes(),
+            Self::Have(known) => known.vector.size_bytes() + 12 * known.early.len() as u64,
             Self::Forward(write) => write.change.size_bytes(),
             _ => self.updates().iter().map(|update| update.size_bytes()).sum(),
         }

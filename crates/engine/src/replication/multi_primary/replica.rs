@@ -7,7 +7,7 @@ use rpds::VectorSync;
 use super::file::{Conflict, FileState};
 use super::settings::Settings;
 use super::update::{Dot, SiteUpdate, Vector};
-use crate::replication::{Copy, FileMap, Held, Stored, Version, WriteId};
+use crate::replication::{Copy, FileMap, Held, Revision, Stored, WriteId};
 use crate::sim::{Durable, FileId, SharedMap};
 
 /// The state of a site.
@@ -20,8 +20,8 @@ pub struct Replica {
     places: SharedMap<Dot, usize>,
     /// The updates that have arrived before a part of their past.
     pub(super) early: SharedMap<Dot, Arc<SiteUpdate>>,
-    /// The version that each client's request made, by which a retry is recognized.
-    pub(super) writes: SharedMap<WriteId, Version>,
+    /// The update that each client's request made, by which a retry is recognized.
+    pub(super) writes: SharedMap<WriteId, Arc<SiteUpdate>>,
     pub(super) files: SharedMap<FileId, FileState>,
     /// For observers, the copy that stands for each file.
     pub(super) newest: FileMap,
@@ -90,8 +90,13 @@ impl Replica {
     }
 
     fn apply(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
-        self.writes.insert(update.write, update.version);
-        let conflict = self.change(update.file, |state| state.apply(update, settings.resolution));
+        // A client that retries through another site makes a second update. Every site lets the same one count.
+        let (counted, repeated) = match self.writes.get(&update.write).filter(|_| settings.duplicate_detection) {
+            Some(known) if known.dot < update.dot => (Arc::clone(known), Some(Arc::clone(update))),
+            known => (Arc::clone(update), known.cloned()),
+        };
+        self.writes.insert(update.write, counted);
+        let conflict = self.change(update.file, |state| state.apply(update, repeated.as_deref(), settings.resolution));
         if let Some(conflict) = conflict {
             report(Report::Conflict(update.file, conflict));
         }
@@ -159,6 +164,11 @@ impl Stored for Replica {
 
     fn applied_updates(&self, file: FileId) -> Option<u64> {
         Some(self.files.get(&file).map_or(0, |state| state.digest))
+    }
+
+    fn has_replaced(&self, file: FileId, write: Revision) -> bool {
+        self.copies(file).iter().all(|copy| copy.revision() != write)
+            && self.log.iter().any(|update| update.revision() == write)
     }
 
     fn rot(&mut self, file: FileId, bit: u64) -> bool {

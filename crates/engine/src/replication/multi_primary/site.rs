@@ -14,7 +14,8 @@ impl MultiPrimary {
     /// Applies a client's write, and acknowledges it as soon as the local disk has it.
     pub(super) fn accept(&mut self, now: Time, write: ClientWrite, through: Option<ServerId>, out: &mut Out<Self>) {
         let (client, file, operation) = (write.client, write.file, write.id.operation);
-        if let Some(&version) = self.replica.writes.get(&write.id).filter(|_| self.settings.duplicate_detection) {
+        let known = self.replica.writes.get(&write.id).filter(|_| self.settings.duplicate_detection);
+        if let Some(version) = known.map(|update| update.version) {
             out.note(Note::Repeated { file, operation });
             return self.after_disk(Deferred::Answer { client, operation, version, through }, out);
         }
@@ -51,7 +52,7 @@ impl MultiPrimary {
         };
         // Of several siblings, a write replaces those that its client has read, and an edit the one that it changes.
         let is_kept = |head: &&Arc<SiteUpdate>| match &change {
-            _ if heads.len() == 1 || self.settings.resolution != Resolution::Siblings => false,
+            _ if heads.len() == 1 || self.settings.resolution.data_type().is_some() => false,
             Change::Edit(_) => newest.is_some_and(|newest| newest.revision() != head.revision()),
             Change::Put(_) | Change::Delete => !context.vector.has_seen(&client_vector(head)),
         };

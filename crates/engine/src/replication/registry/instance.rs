@@ -71,6 +71,10 @@ impl Instance {
         with_member!(self, member => member.applied_updates(file))
     }
 
+    pub(crate) fn has_replaced(&self, file: FileId, write: crate::replication::Revision) -> bool {
+        with_member!(self, member => member.has_replaced(file, write))
+    }
+
     /// Whether the protocol runs.
     #[must_use]
     pub fn is_started(&self) -> bool {

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use replicarium_engine::check::{CopyHealth, Oracle as _, Verdict};
 use replicarium_engine::replication::Keeps;
-use replicarium_engine::sim::{ClientId, GroupId, ServerId, Span, Time};
+use replicarium_engine::sim::{ClientId, FileId, GroupId, ServerId, Span, Time};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, Event, EventKind, World};
 
@@ -167,6 +167,7 @@ fn harms<'a>(
         let row = trial.world.ledger_row(file);
         let mut fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh);
         let harm = match row.verdict {
+            Verdict::LostAcknowledged if is_dropped_by_sites(&trial.world, file) => return None,
             Verdict::LostAcknowledged => Harm::LosesData,
             // It is still intact, but its server may discard it on return unless the contract forbids that.
             Verdict::Unavailable
@@ -182,6 +183,12 @@ fn harms<'a>(
             .then(|| Harmed::new(harm, None, &row.name))
     };
     trial.writes.iter().filter_map(harmed)
+}
+
+/// Whether last writer wins has caused the loss. Sites that lag need no other fault for that.
+fn is_dropped_by_sites(world: &World, file: FileId) -> bool {
+    world.group_of(file).is_some_and(|group| world.description(group).sites().is_some())
+        && world.lost_writes(file).iter().all(|lost| lost.outranked_by.is_some())
 }
 
 /// A parenthesis about the recovery that a harm needs.

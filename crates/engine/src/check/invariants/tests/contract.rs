@@ -64,6 +64,7 @@ fn break_one(world: &mut FakeWorld, invariant: Invariant) -> Option<()> {
             (1..).zip([S1, S2]).for_each(|(epoch, server)| world.becomes_primary(server, epoch));
         }
         Invariant::ReplicasConverge | Invariant::SafeCanBeRead => return None,
+        Invariant::HandlersSucceed => unreachable!("{invariant} needs an interpreter"),
         Invariant::LeaderAppendOnly
         | Invariant::LogMatching
         | Invariant::LeaderCompleteness

@@ -67,6 +67,15 @@ impl Crdt {
         }
     }
 
+    /// Takes back what an applied delta has added. A set shows each item once anyway.
+    pub fn retract(&mut self, delta: &Delta) {
+        match delta {
+            Delta::Counter(by) => self.apply(&Delta::Counter(by.wrapping_neg())),
+            Delta::Set(_) => {}
+            Delta::Text(delta) => self.text.retract(delta),
+        }
+    }
+
     pub fn value(&self) -> Content {
         let counter = self.counter.map(|count| count.to_string().into_bytes()).unwrap_or_default();
         Content::new(&[counter, self.set.value(), self.text.value()].concat())

@@ -67,6 +67,12 @@ impl Text {
         self.0.insert(place, run);
     }
 
+    pub(super) fn retract(&mut self, delta: &TextDelta) {
+        for run in self.0.iter_mut().filter(|run| run.id == delta.id) {
+            run.bytes = None;
+        }
+    }
+
     /// Makes a run end at this offset of an insertion, and returns the place after it.
     fn split(&mut self, id: Id, offset: usize) -> Option<usize> {
         let place =
