@@ -32,6 +32,13 @@ export function createGuest() {
     }
   };
 
+  /** A change would be lost with the call, so it had better fail. @type {(value: any) => void} */
+  const freezeConstant = (value) => {
+    if (typeof value === "object" && !Object.isFrozen(value)) {
+      Object.values(Object.freeze(value)).forEach(freezeConstant);
+    }
+  };
+
   /**
    * The first part of a value that JSON would change, as the end of a sentence that starts with the value's name.
    *
@@ -57,7 +64,8 @@ export function createGuest() {
       return " is an array with gaps or named fields, which can't be saved; use an object";
     }
     for (const key of keys) {
-      const found = value[key] === undefined && !isArray ? undefined : flaw(value[key], depth + 1);
+      const field = value[key];
+      const found = typeof field === "string" || (field === undefined && !isArray) ? undefined : flaw(field, depth + 1);
       if (found) {
         return `${depth > 3 ? "" : isArray ? `[${key}]` : `.${key}`}${found}`;
       }
@@ -199,7 +207,7 @@ export function createGuest() {
       const [name, id, servers, micros, firstSeed, state, args] = JSON.parse(text);
       [effects, seed] = [[], firstSeed];
       const [handlers, constants] = load();
-      constants.forEach((constant) => freeze(constant, new Set([Object.prototype, Array.prototype])));
+      constants.forEach(freezeConstant);
       if (!handlers[name] && name !== "onStart" && name !== "onSynced") {
         fail(`the code has no function ${name}`);
       }

@@ -142,15 +142,18 @@ function replaceCode(source) {
   listReplacements();
 }
 
+/** @type {(lines: number) => string} */
+const counted = (lines) => (lines === 1 ? "1 line" : `${lines} lines`);
+
 function listReplacements() {
   const others = [...ladder.options].filter(({ value }) => value !== id);
   const choices = [
     ["The starter code", exercise.starter],
     ...others.map(({ value, text }) => [`My code from “${text}”`, saved.read(value).source]),
-    ...saved.read(id).earlier.map((text, index) => [`My replaced code ${index + 1} (${text.split("\n").length} lines)`, text]),
+    ...saved.read(id).earlier.map((text, index) => [`My replaced code ${index + 1} (${counted(text.split("\n").length)})`, text]),
   ];
   const options = choices.flatMap(([label, source]) => (source ? [new Option(label, source)] : []));
-  replacements.replaceChildren(new Option("Replace the code with…", ""), ...options);
+  replacements.replaceChildren(new Option("Other code…", ""), ...options);
 }
 
 /**
@@ -198,7 +201,7 @@ async function openLink(link) {
   await perform(async (isCurrent) => {
     shownSource = source;
     show(link, "The shared run");
-    say(hadCode ? "This is the link's code. Yours is under “Replace the code with…”." : "This is the link's code.");
+    say(hadCode ? "This is the link's code. Yours is under “Other code…”." : "This is the link's code.");
     await repeatTests(id, source, isCurrent);
   });
 }

@@ -6,7 +6,7 @@ declare function onTimer(state: any, timer: any, node: Server): void;
 declare function onSynced(state: any, tag: any, node: Server): void; // a `store` has reached the disk
 
 interface ClientRequest {
-  id: string; // stays the same when the client tries again
+  id: string; // the same at every server that gets this request
   type: "read" | "write";
   key: string; // a file's name
   value?: string | null; // what a write stores; null deletes. Pass it on unchanged.
@@ -21,7 +21,7 @@ interface Server {
   store(key: string, value: any, tag?: any): void; // survives a crash once onSynced has got the tag
   setTimer(milliseconds: number, timer?: any): void; // calls onTimer once
   reply(requestId: string, value?: string | null): void; // acknowledges a write, or answers a read
-  refuse(requestId: string): void; // the client tries the next server
+  refuse(requestId: string): void; // says that it had no effect, so the client tries the next server
   random(): number; // from 0 up to 1
 }
 // State, messages, tags and timers are plain JSON. `console.log` adds to the step's caption.

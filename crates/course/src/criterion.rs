@@ -51,11 +51,12 @@ impl Criterion {
     }
 
     /// The settings that it changes in the learner's design or its surroundings, in words. `None` if it changes at most
-    /// the length of the run, its random faults and its workloads.
+    /// the length of the run, its faults and its workloads.
     #[must_use]
     pub fn changed_settings(&self) -> Option<String> {
-        let is_setting =
-            |one: &&Override| one.key != "until" && !one.key.starts_with("chaos") && !one.key.contains("workload");
+        let is_setting = |Override { key, .. }: &&Override| {
+            key != "until" && key != "at" && !key.starts_with("chaos") && !key.contains("workload")
+        };
         let words = |Override { key, value }: &Override| {
             let name = key.rsplit('.').next().unwrap_or(key).replace('_', " ");
             match value.contains(['{', '[']) {

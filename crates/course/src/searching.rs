@@ -86,7 +86,10 @@ impl Searching {
                 let times = found.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO));
                 let from = times.filter(|time| *time >= began).min().unwrap_or(began);
                 let running = Running::new(&found.scenario, found.scenario.seed, &[]);
-                Self::Replaying(Box::new(running), format!("{} {}", found.sentence, found.why), from)
+                // The explanation may begin with the words that end the sentence.
+                let is_said = |(first, _): &(&str, &str)| found.sentence.to_lowercase().contains(&first.to_lowercase());
+                let why = found.why.split_once(". ").filter(is_said).map_or(found.why.as_str(), |(_, rest)| rest);
+                Self::Replaying(Box::new(running), format!("{} {why}", found.sentence), from)
             }
             Self::Replaying(mut running, sentence, from) => {
                 if running.step() {

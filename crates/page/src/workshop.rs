@@ -117,7 +117,8 @@ pub fn workshop_repeat(link: &str, source: &str) -> Result<String, String> {
     // Other code takes other times, so the last requests get the time to end. The steps told of the old code.
     let patience = original.settings.clients.iter().map(|client| client.time_out).max().unwrap_or_default();
     let until = format!("\"{} us\"", (original.until + patience + patience).as_micros());
-    let changes = [("until", until.as_str()), ("step", "[]"), ("expect", "[]"), ("story", "\"\""), ("teaches", "\"\"")];
+    let told = "\"The faults and requests of an earlier find, with other code.\"";
+    let changes = [("until", until.as_str()), ("step", "[]"), ("expect", "[]"), ("story", told), ("teaches", told)];
     let mut overrides = with_source(source);
     overrides.extend(changes.map(|(key, value)| Override { key: key.to_owned(), value: value.to_owned() }));
     let scenario = Scenario::parse_with(&original.file_name(), &original.source, &overrides).map_err(text)?;

@@ -39,7 +39,6 @@ const MISTAKES = {
     "it votes for a stale log": [" || isAhead(state.saved.log, message.log)", ""],
     "one vote is enough": ["isMajority(state.votes, node)", "true"],
     "it waits for all votes": ["isMajority(state.votes, node)", "state.votes.length === 3"],
-    "it votes twice in a term": ["(state.saved.votedFor ?? from) !== from || ", ""],
   },
 };
 

@@ -68,7 +68,7 @@ pub fn cargo_label(cargo: &Cargo, names: FileNames<'_, '_>) -> String {
 /// Why a client gave up.
 pub const fn refusal(refusal: Refusal) -> &'static str {
     match refusal {
-        Refusal::NoPrimary => "no primary was found in time, so the request had no effect",
+        Refusal::NoPrimary => "no server accepted the request in time, so it had no effect",
         Refusal::SteppedDown => "the primary stepped down, so the request had no effect",
         Refusal::NoAnswer => "it got no result in time",
         Refusal::TooFewInSync => "too few servers are in sync, so the request had no effect",

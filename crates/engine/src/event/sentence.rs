@@ -62,7 +62,7 @@ texts! { names:
         format!("{server} restarted with an empty disk.");
     EventKind::ServerRestarted { server, with_empty_disk: false } =>
         format!("{server} restarts"),
-        format!("{server} restarted and recovered its data from disk.");
+        format!("{server} restarted with what was on its disk.");
     EventKind::ServerPaused { server } =>
         format!("{server} paused"),
         format!("{server} is paused. It handles no messages or timers until it resumes.");

@@ -73,6 +73,9 @@ impl World {
                 }
                 (_, Reply::SteppedDown, _) => return say![by, " stepped down before it logged the request"],
                 (_, Reply::Result, _) => return self.missed_answer(operation, server),
+                (_, Reply::NotLeader { .. }, None) if self.description(group).runs_user_code() => {
+                    return say![by, (" refuses", " refused"), " the client's last attempt"];
+                }
                 (_, Reply::NotLeader { redirects }, None) if operation.is_directed => {
                     let redirect = redirects.then_some(say![" and ", ("redirects", "redirected"), " it"]);
                     return say!["the client asked only ", by, ", which", is, " not the ", role, redirect];

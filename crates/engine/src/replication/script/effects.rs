@@ -14,6 +14,7 @@ use crate::text::{listed, shortened};
 
 /// The most effects that the sentence about a handler names.
 const LISTED: usize = 5;
+const SHORTEST_WAIT: Span = Span::from_millis(1);
 
 impl Script {
     pub(super) fn carry_out(
@@ -38,7 +39,14 @@ impl Script {
                     let to = server(to.trim_matches('"')).ok_or_else(|| format!("there is no server {to}"))?;
                     let label = label(name.trim_matches('"'));
                     done.push(format!("sends “{label}” to {to}"));
-                    effects.send(to, Message { label, json: self.known.json(message) });
+                    let message = Message { label, json: self.known.json(message) };
+                    if to == self.server {
+                        self.last_timer += 1;
+                        self.own_messages.insert(self.last_timer, message);
+                        effects.set_timer(SHORTEST_WAIT, self.last_timer);
+                    } else {
+                        effects.send(to, message);
+                    }
                 }
                 ["store", key, value, tag] => {
                     let value = self.known.json(value);
@@ -53,7 +61,7 @@ impl Script {
                     self.last_timer += 1;
                     self.timers.insert(self.last_timer, self.known.json(timer));
                     let after = micros.parse().map_or(WAIT_LIMIT, Span::from_micros);
-                    effects.set_timer(after.clamp(Span::from_millis(1), WAIT_LIMIT), self.last_timer);
+                    effects.set_timer(after.clamp(SHORTEST_WAIT, WAIT_LIMIT), self.last_timer);
                 }
                 [verb @ ("reply" | "refuse"), place, id, value] => {
                     let answer = Self::answer(verb, &self.known.json(id), &self.known.json(value), &mut effects);

@@ -45,6 +45,8 @@ pub struct Script {
     files: FileMap,
     names: SharedMap<FileId, Arc<str>>,
     timers: SharedMap<u64, Json>,
+    /// Its messages to itself, which never enter the network, by the timer that delivers each.
+    own_messages: SharedMap<u64, Message>,
     last_timer: u64,
     /// What `onSynced` gets, and the copies that were stored with it.
     after_sync: AfterSync<(Json, Vec<(FileId, Copy)>)>,
@@ -154,6 +156,7 @@ impl Protocol for Script {
             files: FileMap::default(),
             names: SharedMap::default(),
             timers: SharedMap::default(),
+            own_messages: SharedMap::default(),
             last_timer: 0,
             after_sync: AfterSync::default(),
             actions: (0, 0),
@@ -219,6 +222,10 @@ impl Protocol for Script {
     }
 
     fn on_timer(&mut self, now: Time, timer: u64, out: &mut Out<Self>) {
+        if let Some(message) = self.own_messages.get(&timer).cloned() {
+            self.own_messages.remove(&timer);
+            return self.on_message(now, self.server, message, out);
+        }
         let Some(json) = self.timers.get(&timer).cloned() else { return };
         self.timers.remove(&timer);
         self.call(now, "onTimer", json.text(), json.excerpt(), out);
@@ -249,7 +256,8 @@ impl Observed for Script {
     }
 
     fn pending(&self, file: FileId) -> Vec<(u8, Copy)> {
-        let all = self.timers.values().chain([&self.state]).flat_map(Json::copies);
+        let own = self.own_messages.values().map(|message| &message.json);
+        let all = self.timers.values().chain(own).chain([&self.state]).flat_map(Json::copies);
         all.filter(|(of, _)| *of == file).map(|(_, copy)| (0, copy.clone())).collect()
     }
 }
