@@ -12,8 +12,9 @@ import { LADDER, REFUSES_ALL } from "./workshop/ladder.mjs";
 const PAGE = readFileSync(join(INSTALLED, "docs", "workshop.md"), "utf8").replaceAll("\r\n", "\n");
 const [, MEMORY] = /```toml\n(.*?)```/s.exec(PAGE);
 const exercise = (id) => readFileSync(join(INSTALLED, "site", "exercises", "workshop", `${id}.toml`), "utf8");
+const FROM_THE_PAGE = readFileSync("released/formats/workshop-submission.toml", "utf8");
 const submission = (id, source) =>
-  readFileSync("released/formats/workshop-submission.toml", "utf8").replace("survive-a-restart", id).replace(/SOURCE/, () => JSON.stringify(source));
+  FROM_THE_PAGE.replace("survive-a-restart", id).replace(/^set = .*/m, () => `set = [${JSON.stringify(`protocol.source = ${JSON.stringify(source)}`)}]`);
 
 function finished(source, scenario = MEMORY) {
   const session = new Session(scenario, 1, { "protocol.source": source });
@@ -70,7 +71,7 @@ test("a run with random timers is the same after a seek and from its link", () =
 for (const { id, solution, mistakes } of LADDER) {
   test(`${id}: the solution passes; the starter, refusing everything and typical mistakes fail`, () => {
     const [, starter] = /source = """\n(.*?)"""/s.exec(exercise(id));
-    const failed = (source) => grade(exercise(id), submission(id, source)).criteria.filter(({ passed }) => !passed);
+    const failed = (source) => grade(exercise(id), id, submission(id, source)).criteria.filter(({ passed }) => !passed);
     assert.deepEqual(failed(solution), []);
     assert.ok(mistakes.length >= 3);
     for (const [name, source] of [["starter", starter], ["refusing", REFUSES_ALL], ...mistakes]) {
@@ -90,8 +91,8 @@ test("the package has no solution", () => {
 });
 
 test("a class is graded although one submission loops for ever", (t) => {
-  const [{ id, solution }] = LADDER;
-  const folder = temporaryFolder(t, { "a.toml": submission(id, "function onRequest() { for (;;); }"), "b.toml": submission(id, solution) });
+  const [{ id }] = LADDER;
+  const folder = temporaryFolder(t, { "a.toml": submission(id, "function onRequest() { for (;;); }"), "b.toml": FROM_THE_PAGE });
   const { status, stdout } = run(["grade", id, folder, "--format", "json"]);
   assert.equal(status, 1);
   assert.deepEqual(JSON.parse(stdout).map(({ grade }) => grade.passed), [false, true]);

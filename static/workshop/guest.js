@@ -178,6 +178,7 @@ export function createGuest() {
         return false;
       }
     };
+    /** @type {string[]} */
     const words = source.match(/[\p{L}_$][\p{L}\p{N}_$]*/gu) ?? [];
     const names = [...new Set(words)].filter((name) => !(name in globalThis) && works(`(${name}, (${name}) => 0)`));
     for (const name of names) {

@@ -38,7 +38,8 @@ export async function ask(name, ...values) {
     throw new Error(NOT_LOADED);
   }
   const { port1, port2 } = new MessageChannel();
-  return new Promise((resolve, reject) => {
+  /** @type {Promise<any>} */
+  const answer = new Promise((resolve, reject) => {
     const timer = setTimeout(() => current?.worker === worker && stop(name === "describe" ? NOT_LOADED : TOO_SLOW), PATIENCE_MS);
     waiting.add(reject);
     port1.onmessage = ({ data: { result, error, isFatal } }) => {
@@ -52,4 +53,5 @@ export async function ask(name, ...values) {
     };
     worker.postMessage([name, ...values], [port2]);
   });
+  return answer;
 }
