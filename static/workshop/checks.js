@@ -39,7 +39,7 @@ export async function grade(id, source, goesOn) {
  */
 export async function showResults(id, criteria, failures) {
   const rows = criteria.map(({ title, passed, found, advice, run }) =>
-    checkRow({ title, passed, details: passed ? [] : [found, advice], buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {} }));
+    checkRow({ title, passed, details: passed ? [] : [found.replace(/^Under seed \d+: /, ""), advice], buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {} }));
   byId("criteria").replaceChildren(...rows);
   const first = criteria.find(({ isFind }) => isFind) ?? criteria.find(({ run }) => run);
   if (first?.run) {

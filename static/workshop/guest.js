@@ -186,7 +186,7 @@ export function createGuest() {
       const place = new RegExp(`^(let|var|const|function)\\b.*\\b${name.replaceAll("$", "")}\\b`);
       const line = `line ${source.split("\n").findIndex((text) => place.test(text)) + 1 || 1}`;
       if (typeof value !== "function" && (works(`${name} = ${name}`) || value instanceof Map || value instanceof Set)) {
-        fail(`${line}: ${name} would be shared by all servers and survive crashes; keep it in state, or make it a constant`);
+        fail(`${line}: ${name} would be shared by all servers and survive crashes; keep it in state, or use const if it never changes`);
       }
       if (/^on[A-Z]/.test(name) && !HANDLERS.includes(name) && words.indexOf(name) === words.lastIndexOf(name)) {
         fail(`${line}: nothing calls ${name}; the handlers are ${HANDLERS.join(", ")}`);

@@ -17,11 +17,13 @@ const MEMORY_PAGES = { initial: 256, maximum: 768 };
 const STACK_BYTES = 48_000;
 const SOURCES_KEPT = 8;
 const HANDLERS = ["onStart", "onRequest", "onMessage", "onTimer", "onSynced"];
-/** @type {Record<string, string>} */
-const LIMITS = {
+/** QuickJS's messages that a student could not act on. @type {Record<string, string>} */
+const PLAINER = {
   interrupted: "it takes too many steps; is there an endless loop?",
   "out of memory": "it uses too much memory",
   "string too long": "it uses too much memory",
+  "unexpected token in expression: ''": "SyntaxError: the code ends too early; is a } or ) missing?",
+  "object is not extensible": "TypeError: constants outside the handlers and built-in objects can't be changed; keep data in state",
   "stack overflow": "calls are nested too deeply; is there an endless recursion?",
 };
 
@@ -137,7 +139,7 @@ class Sandbox {
     const error = result.error.consume((thrown) => this.#context.dump(thrown)) ?? { message: "out of memory" };
     const line = /protocol:(\d+)/.exec(String(error.stack))?.[1];
     const kind = typeof error.name === "string" && error.name !== "Error" ? `${error.name}: ` : "";
-    const message = Object.hasOwn(LIMITS, error.message) ? LIMITS[error.message] : kind + (error.message ?? JSON.stringify(error));
+    const message = Object.hasOwn(PLAINER, error.message) ? PLAINER[error.message] : kind + (error.message ?? JSON.stringify(error));
     throw new CodeError(`${line ? `line ${line}: ` : ""}${message}`.replace(/\s+/g, " ").slice(0, 300));
   }
 }

@@ -114,7 +114,15 @@ async function tryToBreak(isCurrent) {
   } else {
     say(`All ${criteria.length} checks pass. The search found nothing, which doesn't prove that there is nothing.`, "passed");
   }
+  revealResults();
   await repeatTests(id, source, isCurrent);
+}
+
+/** In a small window the stage is below the code. An error stays beside its line. */
+function revealResults() {
+  if (!/\bline \d+:/.test(byId("status").textContent ?? "")) {
+    byId("status").scrollIntoView();
+  }
 }
 
 function onChange() {
@@ -229,7 +237,7 @@ async function handIn() {
 }
 
 byId("types").replaceChildren(...types.replaceAll("declare ", "").split(/(\/\/.*)/).map((part, index) => (index % 2 ? element("i", {}, part) : part)));
-byId("run").onclick = () => perform(run);
+byId("run").onclick = () => perform(async (isCurrent) => (await run(isCurrent), revealResults()));
 byId("break").onclick = () => perform(isGrading ? async () => say("Stopped.") : tryToBreak);
 byId("share").onclick = () => perform(share);
 byId("copy").onclick = () => navigator.clipboard?.writeText(/** @type {HTMLTextAreaElement} */ (byId("link")).value);

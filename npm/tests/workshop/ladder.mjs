@@ -20,11 +20,13 @@ const MISTAKES = {
     "it sends only once": ["node.setTimer(50, id);", ""],
     "the backup applies every update": ["write.number > (state.numbers[write.key] ?? 0)", "true"],
     "the backup doesn't ack a duplicate": ["write.number <= state.data[write.key]?.number", "false"],
+    "a restarted backup forgets the numbers": ["Object.entries(disk)", 'Object.entries(node.id === "S1" ? disk : {})'],
     "a restart forgets the numbers": [/state.numbers = .*/, "state.numbers = {};"],
   },
   "fail-over": {
     "it doesn't wait for the backup": ['report(state, "update", node);', 'report(state, "update", node); answer(state, state.count, node);'],
     "the backup never takes over": ["state.isPrimary = true;", ""],
+    "it takes over too late": ["silence > 6", "silence > 14"],
     "S1 starts as the primary": ["isPrimary: false", 'isPrimary: node.id === "S1"'],
     "it waits for a dead backup": ["answer(state, state.count, node);", ""],
   },

@@ -62,6 +62,7 @@ fn summary(
         return format!("{promised} invariants hold, but {clause}");
     }
     match (failed, all - promised) {
+        (0, 0) if all == 1 => "Its one invariant holds after every step".to_owned(),
         (0, 0) => format!("All {all} invariants hold after every step"),
         (0, 1) => format!("{promised} invariants hold, and 1 is not guaranteed by this policy"),
         (0, more) => format!("{promised} invariants hold, and {more} are not guaranteed by this policy"),

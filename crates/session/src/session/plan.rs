@@ -38,9 +38,12 @@ impl Session {
             0 => format!("The initial write of {first} was"),
             others => format!("The initial writes of {first} and {} were", counted(others as u64, "other file")),
         };
-        Some(format!(
-            "{files} not acknowledged before the run began. Check that the settings allow a write, or raise the client's time_out."
-        ))
+        let cure = if self.settings().runs_user_code() {
+            "Check that the code replies to a write."
+        } else {
+            "Check that the settings allow a write, or raise the client's time_out."
+        };
+        Some(format!("{files} not acknowledged before the run began. {cure}"))
     }
 
     /// A one-line notice if the scenario has chaos, but none of its faults begins in a run of this length. Such a run

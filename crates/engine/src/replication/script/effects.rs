@@ -25,7 +25,7 @@ impl Script {
         out: &mut Out<Self>,
     ) -> Result<(), String> {
         let (mut effects, mut done) = (Out::new(), Vec::new());
-        let mut is_notable = matches!(handler, "onStart" | "onRequest");
+        let mut is_notable = matches!(handler, "onStart" | "onRequest") || self.is_handling_data;
         let mut after_sync = self.after_sync.clone();
         for line in output.lines() {
             match line.split('\t').collect::<Vec<_>>()[..] {

@@ -21,8 +21,9 @@ impl Describe for Fact {
                 let effects = if effects.is_empty() { "changes nothing" } else { effects };
                 format!("{server} runs {handler}{about}. It {effects}.")
             }
-            Self::Failed { handler, message } => {
-                format!("{server} stops, because {handler} failed: {}.", message.trim_end_matches('.'))
+            Self::Failed { message, .. } => {
+                let end = if message.ends_with(['.', '?']) { "" } else { "." };
+                format!("The code fails on {server}: {message}{end} {server} ignores everything until it restarts.")
             }
         }
     }

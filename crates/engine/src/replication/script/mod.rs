@@ -21,8 +21,8 @@ pub use settings::{NoChange, SOURCE_LIMIT_BYTES, Settings, Source};
 use self::json::{Json, Known, Reference, literal};
 use super::interpreter::interpret;
 use super::{
-    AfterSync, Answer, Change, ControlPolicy, Copy, Description, FileMap, Identity, Layout, Note, Observed, Out,
-    Promises, Protocol, Request, Revisions, Startup, WriteContext, WriteOrder,
+    AfterSync, Answer, Change, ControlPolicy, Copy, Description, FileMap, Identity, Layout, MessageKind, Note,
+    Observed, Out, Payload as _, Promises, Protocol, Request, Revisions, Startup, WriteContext, WriteOrder,
 };
 use crate::sim::{FileId, NodeId, OperationId, ServerId, SharedMap, Span, Stream, Time};
 
@@ -52,6 +52,8 @@ pub struct Script {
     after_sync: AfterSync<(Json, Vec<(FileId, Copy)>)>,
     /// The current second of its clock, and its actions in that second.
     actions: (u64, usize),
+    /// A message with a value is worth telling, even if its handler ignores it.
+    is_handling_data: bool,
     /// After an error it handles nothing until it restarts.
     has_failed: bool,
 }
@@ -160,6 +162,7 @@ impl Protocol for Script {
             last_timer: 0,
             after_sync: AfterSync::default(),
             actions: (0, 0),
+            is_handling_data: false,
             has_failed: false,
         }
     }
@@ -185,7 +188,9 @@ impl Protocol for Script {
     fn on_message(&mut self, now: Time, from: ServerId, message: Message, out: &mut Out<Self>) {
         self.known.learn_all(&message.json);
         let arguments = format!("\"{from}\",{}", message.json.text());
+        self.is_handling_data = message.brings_data() && message.cargo().kind != MessageKind::Heartbeat;
         self.call(now, "onMessage", &arguments, format!("“{}” from {from}", message.label), out);
+        self.is_handling_data = false;
     }
 
     fn on_client(&mut self, now: Time, client: NodeId, operation: OperationId, request: Request, out: &mut Out<Self>) {
