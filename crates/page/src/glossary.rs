@@ -50,7 +50,7 @@ fn parts(text: &str, most: usize) -> Vec<Part<'_>> {
     let (mut parts, mut plain_from, mut at) = (Vec::new(), 0, 0);
     let mut left = most;
     while at < text.len() && left > 0 {
-        let begins_word = !text[..at].ends_with(char::is_alphanumeric);
+        let begins_word = !text[..at].ends_with(|letter: char| letter.is_alphanumeric() || letter == '-');
         let found = terms.iter().position(|term| begins_word && form_of(term, &text[at..]).is_some());
         let Some(index) = found else {
             at += text[at..].chars().next().map_or(1, char::len_utf8);

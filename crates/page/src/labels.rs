@@ -90,6 +90,7 @@ pub(crate) fn role_name(server: &ServerView, shown: Role, protocol: Description)
         (None, Some(roles), Role::Primary) => roles.leader,
         (None, Some(roles), Role::Replica) => roles.follower,
         (None, None, Role::Replica) if protocol.splits_files() => status(server.status),
+        (None, None, Role::Replica) if protocol.sites().is_some() => "site",
         _ => title(server, shown),
     }
 }

@@ -176,6 +176,12 @@ impl Options {
             buttons.retain(|button| {
                 ![Button::Add, Button::Picture].contains(button) && (*button != Button::Kill || !has_sites)
             });
+            // A counter or a list is edited at a site, and not replaced by a sentence.
+            if run.scene().protocol.sites().is_some_and(|sites| sites.data_type.is_some())
+                && !run.view().ledger.rows.is_empty()
+            {
+                buttons.retain(|button| *button != Button::Write);
+            }
             buttons.push(Button::Read);
             buttons.extend(has_sites.then_some(Button::Offline));
         }

@@ -5,7 +5,7 @@ use replicarium_engine::world::{Command, ServerStatus, ServerView};
 
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
-use crate::story::{Topic, live_copies};
+use crate::story::{Topic, has_siblings, live_copies};
 use replicarium_stage::scene::Topology;
 use replicarium_stage::scene::rebuilt::Reading;
 
@@ -191,11 +191,15 @@ impl Guide<'_> {
     fn for_sites(&self) -> Option<Suggestion> {
         let (session, view) = (self.run.session(), self.run.view());
         let site = self.running().next().map(|server| server.id).filter(|_| !self.run.narrator().is_following())?;
-        let differ = view.ledger.rows.iter().any(|row| session.site_difference(row.file).is_some());
+        let differ = view.ledger.rows.iter().any(|row| live_copies(row, view).len() < self.running().count());
+        let is_cut = view.links.iter().any(|link| link.cut);
         let offer = |action, text: &str| self.offer(Button::Offline, Step::Act(action), text);
         match Action::merge(session, view) {
             Some(merge) => self.offer(Button::Read, Step::Act(merge), "Merge the siblings."),
-            None if !view.links.iter().any(|link| link.cut) => {
+            None if self.run.is_over() && !is_cut && has_siblings(session, view) => {
+                self.offer(Button::Read, Step::Act(Action::Read), "Read the file to merge its siblings.")
+            }
+            None if !is_cut => {
                 offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides."))
                     .filter(|_| self.run.is_over() && view.servers.len() > 1)
             }

@@ -6,6 +6,7 @@ mod guide;
 mod hints;
 mod names;
 mod quorums;
+mod sites;
 mod steps;
 mod systems;
 

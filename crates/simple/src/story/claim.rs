@@ -41,6 +41,8 @@ pub enum Claim {
     UnderWay(FileId),
     /// A write of the file was not acknowledged.
     Unacknowledged(FileId),
+    /// All running sites have the same contents of the file on disk.
+    SitesAgree(FileId),
     /// A claim of the ledger about the file.
     Ledger(FileId, check::Claim),
 

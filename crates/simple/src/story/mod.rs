@@ -23,6 +23,7 @@ pub use claim::Claim;
 pub(crate) use narrator::{Narrator, QUIET};
 pub use outcome::outcome;
 pub(crate) use sentences::caption;
+pub(crate) use sites::has_siblings;
 pub(crate) use survival::live_copies;
 pub(crate) use words::{client_name, list, short_name};
 

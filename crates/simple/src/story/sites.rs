@@ -1,7 +1,7 @@
 //! The words for a cluster in which each site accepts writes by itself.
 
-use replicarium_engine::check::{self, Verdict};
-use replicarium_engine::world::View;
+use replicarium_engine::check::{self, CopyHealth, Verdict};
+use replicarium_engine::world::{ServerStatus, View};
 use replicarium_session::Session;
 
 use super::beat::{Beat, Update};
@@ -26,7 +26,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         Beat::Summary => {
             let mut rows = view.ledger.rows.iter();
             let Some((row, difference)) = rows.find_map(|row| Some((row, session.site_difference(row.file)?))) else {
-                return false;
+                return agreement(caption, session, view).is_some();
             };
             let (sites, name) =
                 (caption.claim(Claim::Ledger(row.file, check::Claim::Differ(difference))), name(row.file));
@@ -34,13 +34,41 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 caption.sentence(Tone::Bad, &format!("{sites} have diverged:"));
                 caption.say(&format!("they have the same updates of {name}, but different contents."));
             } else {
-                caption.sentence(Tone::Strong, &format!("{sites} have different contents of {name}."));
+                caption.say(&format!("{sites} have different contents of {name}."));
             }
-            if view.ledger.rows.iter().any(|row| row.verdict == Verdict::LostAcknowledged) {
-                losses(caption, session, view, false);
-            }
+            losses(caption, session, view, false);
         }
         _ => return false,
     }
     true
+}
+
+/// The summary for sites that don't differ. None if a failure or a deletion is the bigger news.
+fn agreement(caption: &mut Caption, session: &Session, view: &View) -> Option<()> {
+    let row = view.ledger.rows.last().filter(|row| row.verdict != Verdict::Deleted)?;
+    let has = |health| row.copies.iter().any(|(_, own)| *own == health);
+    let are_up = view.servers.iter().all(|server| server.status == ServerStatus::Up);
+    session.describe(row.file)?.protocol.sites()?;
+    if !are_up || row.copies.len() < 2 || has(CopyHealth::Corrupt) || has(CopyHealth::Missing) {
+        return None;
+    }
+    caption.claim(Claim::SitesAgree(row.file));
+    let name = short_name(&row.name);
+    if has(CopyHealth::Stale) && row.verdict.is_intact() {
+        caption.say(&format!("The sites have the same contents of {name}, but some still lack an update."));
+    } else if has_siblings(session, view) {
+        caption.say(&format!("All sites keep the concurrent writes of {name} as siblings."));
+    } else {
+        caption.sentence(Tone::Good, "All sites agree").then(&format!(" on {name}."));
+    }
+    losses(caption, session, view, false);
+    Some(())
+}
+
+/// Whether every site has several values of the last file, which a client has to merge.
+pub(crate) fn has_siblings(session: &Session, view: &View) -> bool {
+    view.ledger.rows.last().and_then(|row| session.describe(row.file)).is_some_and(|file| {
+        file.protocol.sites().is_some_and(|sites| sites.data_type.is_none())
+            && file.holders.iter().all(|holder| holder.copies.len() > 1)
+    })
 }

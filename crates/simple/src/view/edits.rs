@@ -25,6 +25,7 @@ pub(super) fn Edits(Props { data_type, value, edit }: &Props) -> Html {
     if *data_type == DataType::Counter {
         return html! {
             <form method="dialog" class="actions">
+                <output data-testid="edit-count"><b>{ format!("Count: {value}") }</b></output>
                 { button("Add 1".to_owned(), Edit::Increment(1)) }
                 { button("Subtract 1".to_owned(), Edit::Increment(-1)) }
             </form>

@@ -73,11 +73,13 @@ impl Opened {
             }
         };
         let reason = view.ledger.rows.iter().find(|row| row.file == file).map_or("", |row| &row.reason);
+        let site = session.description().sites().map(|sites| (server, sites.data_type));
+        let reason = if site.is_some() { "Your change goes to this site first." } else { reason };
         Self {
             name: session.file_name(file).to_owned(),
             content: copy.filter(|_| !is_shard).map(|copy| copy.content.clone()),
             state: session.named(format!("{state} {reason}")),
-            site: session.description().sites().map(|sites| (server, sites.data_type)),
+            site,
         }
     }
 

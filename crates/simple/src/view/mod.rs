@@ -4,7 +4,7 @@
 pub mod caption;
 mod database;
 mod dialog;
-pub mod edits;
+mod edits;
 pub mod embedded;
 mod examples;
 mod file;

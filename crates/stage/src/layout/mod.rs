@@ -79,7 +79,10 @@ impl Layout {
     #[must_use]
     pub fn new(input: &Input) -> Self {
         let panels::Split { panels, cluster: (width, height) } = panels::split(input);
-        let largest = (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8);
+        // A few sites leave room to show their contents larger.
+        let zoom =
+            if input.topology == Topology::Sites && input.servers.len() <= 3 && !input.is_lab { 1.3 } else { 1.0 };
+        let largest = (zoom * (input.width / 1_300.0).min(input.height / 470.0)).clamp(1.0, 1.8);
         let mut layout = Self::of_cluster(&Input { width, height, ..input.clone() }, largest);
         let scale = layout.scale;
         let in_units = |Rect { x, y, width, height }| Rect {

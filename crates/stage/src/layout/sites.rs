@@ -14,9 +14,11 @@ pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: b
     let (input, area, metrics) = (builder.input, builder.area, builder.metrics);
     let (count, (client_width, client_height)) = (input.servers.len(), metrics.client);
     let side = inset.0 * (client_width + 76.0);
+    // Upright sites have their clients on the left, which leaves a phone room for wide cards.
+    let (left, right) = if is_upright { (client_width + 40.0, 0.0) } else { (side, side) };
     let inner = Rect {
-        x: area.x + side,
-        width: area.width - 2.0 * side,
+        x: area.x + left,
+        width: area.width - left - right,
         height: area.height - inset.1 * (client_height + 38.0),
         ..area
     };
@@ -46,7 +48,7 @@ pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: b
             .and_then(|(_, server)| nodes.iter().position(|node| node.id == *server));
         let site = used.unwrap_or((index - count) * count.saturating_sub(1) % count.max(1));
         let (card, outward) =
-            (nodes[site].rect, if nodes[site].rect.centre().x > area.centre().x + 1.0 { 1.0 } else { -1.0 });
+            (nodes[site].rect, if nodes[site].rect.centre().x > inner.centre().x + 1.0 { 1.0 } else { -1.0 });
         let spot = |length: f64, (x, y): (f64, f64)| {
             let by = Point {
                 x: x * (f64::midpoint(width, client_width) + length),

@@ -3,13 +3,15 @@
 use std::fmt::Write as _;
 use std::rc::Rc;
 
+use replicarium_engine::replication::SiteTopology;
+use replicarium_engine::sim::NodeId;
 use yew::prelude::*;
 
 use super::{brackets, panels, rebuilt, ring};
 use crate::geometry::{Point, px};
 use crate::layout::Layout;
-use crate::scene::Scene;
 use crate::scene::partition::Partition;
+use crate::scene::{Card, Scene};
 
 /// The functions that a view downloads.
 #[derive(Clone, Copy)]
@@ -25,13 +27,36 @@ pub const ALL: Diagrams = Diagrams { draw, walls: Layout::walls };
 #[must_use]
 pub fn are_needed(scene: &Scene) -> bool {
     let has_own = scene.sets.is_some() || scene.logs.is_some() || scene.rebuilt.is_some();
-    has_own || !scene.panels.is_empty() || !scene.partitions.is_empty()
+    has_own || is_ring_of_sites(scene) || !scene.panels.is_empty() || !scene.partitions.is_empty()
+}
+
+fn is_ring_of_sites(scene: &Scene) -> bool {
+    scene.protocol.sites().is_some_and(|sites| sites.topology == SiteTopology::Ring) && scene.cards.len() > 2
+}
+
+/// An arrowhead on each link of a ring of sites, because updates travel only one way.
+fn directions(scene: &Scene, layout: &Layout) -> Html {
+    let arrow = |(from, to): (&Card, &Card)| {
+        let (from, to) = (NodeId::Server(from.id), NodeId::Server(to.id));
+        scene.links.iter().find(|link| (link.from, link.to) == (from.min(to), from.max(to)) && !link.is_cut())?;
+        let way = layout.way(from, to)?;
+        let (tip, behind) = (way.at(0.75), way.at(0.7));
+        let length = tip.distance(behind).max(0.1);
+        let (x, y) = (6.0 * (behind.x - tip.x) / length, 6.0 * (behind.y - tip.y) / length);
+        let wing = |side: f64| format!("{} {}", px(tip.x + 1.6 * x + side * y), px(tip.y + 1.6 * y - side * x));
+        Some(html! { <path class="link" d={format!("M{}L{} {}L{}", wing(1.0), px(tip.x), px(tip.y), wing(-1.0))} /> })
+    };
+    let pairs = scene.cards.iter().zip(scene.cards.iter().cycle().skip(1));
+    html! {
+        <svg class="directions" role="img" aria-label="Each site sends its updates to the next one in a ring">
+            { for pairs.filter_map(arrow) }
+        </svg>
+    }
 }
 
 /// The walls, the brackets of quorums, the logs, the rebuilt file and the panels.
 fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
-    let client =
-        scene.clients.first().and_then(|client| layout.node(replicarium_engine::sim::NodeId::Client(client.id)));
+    let client = scene.clients.first().and_then(|client| layout.node(NodeId::Client(client.id)));
     let file = scene.rebuilt.as_ref().zip(client).zip(layout.file_text);
     html! {
         <>
@@ -39,6 +64,7 @@ fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
             { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
             { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
             { file.map(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)).unwrap_or_default() }
+            { is_ring_of_sites(scene).then(|| directions(scene, layout)).unwrap_or_default() }
             <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
         </>
     }

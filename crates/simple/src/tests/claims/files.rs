@@ -45,6 +45,10 @@ impl Judge<'_> {
                     |copy: &Copy| copy.content.is_some() && deletion.is_some_and(|one| began(copy) < Some(one.ended));
                 self.copies(file, None).iter().any(|(_, copy)| is_back(copy))
             }
+            Claim::SitesAgree(file) => {
+                let running = self.world.servers().filter(|server| self.log.is_up(*server));
+                distinct(running.map(|site| self.contents(file, site))).len() == 1
+            }
             Claim::Ledger(file, ref claim) => self.holds_of_ledger(file, claim),
             _ => panic!("there is no check for {claim:?}"),
         }
@@ -77,12 +81,22 @@ impl Judge<'_> {
                 };
                 servers.iter().all(has_it)
             }
+            check::Claim::Differ(difference) => {
+                let [one, other] = difference.sites.map(|site| self.contents(file, site));
+                one != other
+            }
             check::Claim::ShardsNeeded(count) => count == self.design.read,
             check::Claim::SurvivesOneFailure => running.all(|server| self.is_readable_without(file, server, false)),
             check::Claim::CouldBlock => running.any(|server| !self.is_readable_without(file, server, true)),
             check::Claim::CouldLose => self.world.servers().any(|server| !self.is_kept(file, Some(server))),
             _ => panic!("there is no check for {claim:?}"),
         }
+    }
+
+    /// The different values of a file on a site's disk.
+    fn contents(&self, file: FileId, site: ServerId) -> Vec<Vec<u8>> {
+        let held = self.world.held_on_disk(site, self.world.group_of(file).expect("a group"), file);
+        distinct(held.all().iter().filter_map(|copy| Some(copy.content.as_ref()?.bytes().to_vec())))
     }
 
     /// The servers that certainly have an up-to-date copy or shard, and those that may.
