@@ -210,6 +210,19 @@ fn nines(draw: &mut Draw) -> Marks {
     ]
 }
 
+fn likes(draw: &mut Draw) -> Marks {
+    let rules = ["siblings", "last writer wins", "home site", "counter", "counter", "counter", "set", "text"];
+    let rule = draw.set("protocol.resolution", &rules);
+    let is_linked = draw.set("protocol.topology", &["all-to-all", "star", "ring"]) == "all-to-all";
+    let detects_duplicates = draw.set("protocol.duplicate_detection", &[true, false]);
+    // S1 is the home site, the hub of the star, and between S3 and S2 in the ring. A set or a text can't count.
+    vec![
+        ("apart", decided(rule == "counter" && detects_duplicates, rule != "counter")),
+        ("once", Some(["counter", "home site"].contains(&rule) && detects_duplicates)),
+        ("down", Some(is_linked && ["siblings", "last writer wins", "counter"].contains(&rule))),
+    ]
+}
+
 fn statement(id: &str) -> fn(&mut Draw) -> Marks {
     match id {
         "survive-any-server" => any_server,
@@ -222,6 +235,7 @@ fn statement(id: &str) -> fn(&mut Draw) -> Marks {
         "size-the-quorums" => quorums,
         "archive-on-a-budget" => archive,
         "eight-nines" => nines,
+        "count-every-like" => likes,
         _ => panic!("{id} needs a statement of its task here"),
     }
 }

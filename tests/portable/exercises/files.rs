@@ -14,7 +14,7 @@ fn every_file_is_built_in() {
     let names =
         fs::read_dir(folder).expect("the folder is there").map(|entry| entry.expect("it can be read").file_name());
     let mut files: Vec<String> = names.filter_map(|name| name.into_string().ok()).collect();
-    files.retain(|name| name != "course.toml" && name != "revisions");
+    files.retain(|name| !["course.toml", "revisions", "workshop"].contains(&name.as_str()));
     files.sort();
     let mut built_in: Vec<String> = BUILT_IN.iter().map(|(id, _)| format!("{id}.toml")).collect();
     built_in.sort();
