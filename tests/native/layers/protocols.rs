@@ -80,6 +80,14 @@ fn names_setting(text: &str, name: &str) -> bool {
     })
 }
 
+/// A lesson's name, a JSON key and a CSS class that only look like settings, and the editor of a protocol's own code.
+const ALLOWED: [(&str, &str); 4] = [
+    ("course::built_in", "conflicts"),
+    ("nines", "source"),
+    ("simple::view::examples", "source"),
+    ("page::workshop", "source"),
+];
+
 #[test]
 fn only_the_folder_of_a_protocol_names_its_settings() {
     let sources = project();
@@ -94,7 +102,9 @@ fn only_the_folder_of_a_protocol_names_its_settings() {
     let mut complaints: Vec<String> = Vec::new();
     for (module, source) in sources.iter().filter(|(module, _)| is_outside(module)) {
         for text in &source.texts {
-            let named = names.iter().filter(|name| names_setting(text, name));
+            let named = names
+                .iter()
+                .filter(|name| names_setting(text, name) && !ALLOWED.contains(&(module.join("::").as_str(), **name)));
             complaints.extend(named.map(|name| format!("{} names {name}: {text}", module.join("::"))));
         }
     }

@@ -51,7 +51,13 @@ pub fn check_in_flight(session: &Session, finding: &Finding, replay: Option<Writ
             EventKind::OperationDone { operation, file, .. } if writes.contains(&operation) => Some(file),
             _ => None,
         });
-        let harmed = acknowledged.filter(|file| world.ledger_row(*file).verdict == verdict);
+        // Between sites that lag, last writer wins drops writes with and without the faults.
+        let is_conflict = |file| {
+            is_loss
+                && session.description().sites().is_some()
+                && world.lost_writes(file).iter().all(|lost| lost.outranked_by.is_some())
+        };
+        let harmed = acknowledged.filter(|file| world.ledger_row(*file).verdict == verdict && !is_conflict(*file));
         harmed.map(|file| world.file_name(file).to_owned()).collect::<Vec<String>>()
     };
     let (with, without) = (run(&finding.faults), run(&[]));
@@ -128,7 +134,9 @@ pub fn check_conclusions(session: &Session, report: &AuditFindings) -> Result<()
             let mut claims = Vec::new();
             for done in finding.iter().flat_map(|finding| &finding.harms).filter(is_about_it) {
                 claims.extend((done.harm == Harm::LosesData).then_some((&after, Claim::Lost)));
-                claims.extend((done.harm == Harm::StopsReads).then_some((&after, Claim::Unreadable)));
+                // A client's own site may lack a file that others have.
+                let is_absent = || experiments::is_absent_from_a_site(&Moment::new(session, after.clone(), row.file));
+                claims.extend((done.harm == Harm::StopsReads && !is_absent()).then_some((&after, Claim::Unreadable)));
                 claims.extend(
                     done.reason
                         .starts_with("that was its only copy")

@@ -113,6 +113,12 @@ pub fn cannot_read(moment: &Moment<'_>) -> bool {
         || moment.world.ledger_row(moment.file).is_reachable
 }
 
+/// Whether the site that some client asks finds no such file.
+pub fn is_absent_from_a_site(moment: &Moment<'_>) -> bool {
+    moment.has_sites()
+        && answers(moment, &[], |copy| copy.is_none_or(|copy| copy.content.is_none()), |_| false) == Some(true)
+}
+
 /// Whether the data still exists, and a read through some member gets an answer.
 pub fn gets_answer(moment: &Moment<'_>) -> bool {
     let members = moment.world.fixed_members(moment.group());

@@ -111,13 +111,14 @@ families! {
 
 #[test]
 fn seeds_that_once_found_a_false_claim() {
-    let [_, chain, raft, quorum, erasure, real_systems, _] = ALL;
+    let [_, chain, raft, quorum, erasure, real_systems, multi_primary] = ALL;
     let seeds = [
         (chain, &[320, 358, 370][..]),
         (raft, &[21, 67, 2_482_777_003]),
         (quorum, &[394]),
         (erasure, &[48, 59, 389]),
         (real_systems, &[24, 53, 88, 148, 212, 271, 515]),
+        (multi_primary, &[30, 37, 94, 192]),
     ];
     for (family, seeds) in seeds {
         for seed in seeds {

@@ -16,7 +16,7 @@ use crate::model::{Failure, failure};
 use crate::options::pick;
 use crate::pace::Pace;
 use crate::scripted::{Draft, Run, Scripted};
-use crate::seeds::for_each_seed;
+use crate::seeds::{for_each_seed, run};
 
 pub const RESOLUTIONS: [&str; 6] = ["siblings", "last writer wins", "home site", "counter", "set", "text"];
 pub const TOPOLOGIES: [&str; 3] = ["all-to-all", "star", "ring"];
@@ -128,6 +128,8 @@ fn check_edits(run: &Run, file: &str, values: &[String]) -> Result<(), Failure> 
 #[test]
 fn converge() {
     for_each_seed(CONVERGE, crate::depth::count(72, 720));
+    // A read of a CRDT names an unacknowledged write.
+    run(CONVERGE, 1_199);
 }
 
 #[test]
@@ -169,6 +171,18 @@ fn an_early_write_spreads_although_its_past_is_lost() {
     ];
     let (session, file) = played("causal_delivery = false\ncatch_up_every = '500 ms'", &plan);
     assert_eq!(values(&session, ServerId(3), file), ["early"]);
+}
+
+#[test]
+fn an_edit_after_a_lost_home_site_keeps_the_sibling() {
+    let plan = [
+        (0, "edit = { file = 'a', add = 'milk' }"),
+        (200, "wipe = 'S1'"),
+        (200, "edit = { file = 'a', add = 'eggs', via = 'S1' }"),
+        (1_000, "edit = { file = 'a', add = 'tea' }"),
+    ];
+    let (session, file) = played("resolution = 'home site'", &plan);
+    assert_eq!(values(&session, ServerId(2), file), ["milk", "eggs\ntea"]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use super::{CopyHealth, Obstacle, SiteDifference};
+use super::{CopyHealth, Obstacle};
 use crate::notation::exact;
 use crate::replication::{Version, Wait, counted};
 use crate::sim::{EventId, NodeId, ServerId, Span};
@@ -135,6 +135,16 @@ pub enum Claim {
     Unreadable,
     /// The disks of these two sites have different contents.
     Differ(SiteDifference),
+}
+
+/// Two running sites whose disks have different contents of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SiteDifference {
+    /// The two sites.
+    pub sites: [ServerId; 2],
+    /// Whether they have applied the same updates. Catching up then can't end the difference.
+    pub has_same_updates: bool,
 }
 
 impl fmt::Display for Claim {

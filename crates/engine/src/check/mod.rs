@@ -16,7 +16,7 @@ mod sites;
 mod statement;
 mod verdict;
 
-pub use claim::Claim;
+pub use claim::{Claim, SiteDifference};
 pub use history::{Acknowledged, LostWrite, WriteHistory};
 pub use invariants::{Checker, Invariant, VIOLATIONS_LIMIT, Violation, check_converged};
 pub use ledger::{CopyHealth, Deletion, FileEvidence, Holding, Ledger, LedgerRow, ServedBy, Share, Verdict};
@@ -27,6 +27,5 @@ pub use metrics::{
 pub use oracle::{ByteCounts, Oracle};
 pub use quorums::QuorumEvidence;
 pub use reach::{Obstacle, Reach, Votes};
-pub use sites::SiteDifference;
 pub(crate) use sites::SiteEvidence;
 pub use statement::{Phrase, Statement};

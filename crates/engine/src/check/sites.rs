@@ -2,20 +2,10 @@
 
 use super::ledger::{CopyHealth, FileEvidence, Holding, Verdict, is_whole};
 use super::verdict::Judgement;
-use super::{Claim, LostWrite, Statement};
+use super::{Claim, LostWrite, SiteDifference, Statement};
 use crate::replication::{Description, Roles};
 use crate::say;
 use crate::sim::ServerId;
-
-/// Two running sites whose disks have different contents of a file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct SiteDifference {
-    /// The two sites.
-    pub sites: [ServerId; 2],
-    /// Whether they have applied the same updates. Catching up then can't end the difference.
-    pub has_same_updates: bool,
-}
 
 impl SiteDifference {
     /// The difference, as a sentence.

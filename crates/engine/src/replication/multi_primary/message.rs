@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use super::update::{Dot, SiteUpdate, Vector};
+use super::update::SiteUpdate;
+use super::vector::{Dot, Vector};
 use crate::replication::{Cargo, Change, MessageKind, Payload, Version, WriteContext, WriteId};
 use crate::sim::{FileId, NodeId, OperationId};
 

@@ -18,6 +18,7 @@ mod replica;
 mod settings;
 mod site;
 mod update;
+mod vector;
 
 use std::sync::Arc;
 
@@ -28,7 +29,8 @@ pub use replica::{Record, Replica};
 pub use settings::{Resolution, SettingChange, Settings};
 
 use self::message::ClientWrite;
-use self::update::{Origin, SiteUpdate};
+use self::update::SiteUpdate;
+use self::vector::Origin;
 use super::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
     Promises, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, Wait, WriteContext, WriteOrder,

@@ -6,7 +6,8 @@ use rpds::VectorSync;
 
 use super::file::{Conflict, FileState};
 use super::settings::Settings;
-use super::update::{Dot, SiteUpdate, Vector};
+use super::update::SiteUpdate;
+use super::vector::{Dot, Vector};
 use crate::replication::{Copy, FileMap, Held, Revision, Stored, WriteId};
 use crate::sim::{Durable, FileId, SharedMap};
 

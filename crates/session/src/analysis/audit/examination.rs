@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use replicarium_engine::check::Verdict;
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::sim::{Content, GroupId, OperationId, Span, Time};
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
@@ -24,6 +25,7 @@ const ATTEMPTS: usize = 3;
 const ROUNDS: u64 = 4;
 /// The file to write if the world has none.
 pub(super) const NEW_FILE: &str = "a new file";
+const SITES_LACK_A_WRITE: &str = "an acknowledged write is on no site that clients can reach";
 
 /// The next batch of requests.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +54,15 @@ pub(crate) struct Examination {
 
 impl Examination {
     pub(crate) fn new(world: &World, subjects: &Arc<Subjects>, asker: ProbeClient) -> Self {
-        let outcome = Aftermath { lost: losses(world), ..Aftermath::default() };
+        let mut outcome = Aftermath { lost: losses(world), ..Aftermath::default() };
+        // A site answers with what it has, so no read would fail. One that does fail replaces this reason.
+        let is_out_of_reach = |subject: &&Subject| {
+            world.group_of(subject.file).is_some_and(|group| world.description(group).sites().is_some())
+                && world.ledger_reason(subject.file).0 == Verdict::Unavailable
+        };
+        for subject in subjects.files.iter().filter(is_out_of_reach) {
+            outcome.unreadable.insert(subject.name.clone(), SITES_LACK_A_WRITE.to_owned());
+        }
         let is_left = |subject: &&Subject| !outcome.lost.contains_key(&subject.name);
         let readable = subjects.files.iter().filter(is_left).cloned().collect();
         let subjects = Arc::clone(subjects);

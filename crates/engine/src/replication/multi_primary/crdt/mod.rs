@@ -6,7 +6,7 @@ mod text;
 
 use self::set::{Set, SetDelta};
 use self::text::{Text, TextDelta};
-use super::update::Dot;
+use super::vector::Dot;
 use crate::replication::{Change, DataType, Edit, edit};
 use crate::sim::Content;
 
