@@ -16,6 +16,8 @@ type Change = (String, String);
 
 const SERVERS: &str = "cluster.servers";
 const COORDINATORS: &str = "cluster.coordinators";
+/// The planned commands that can conflict with a protocol: how an error's field names them, and their noun.
+const SKIPPABLE: [(&str, &str); 2] = [("].policy", "policy change"), ("].edit", "edit")];
 /// More files than this are counted instead of named.
 const MOST_NAMES: usize = 3;
 
@@ -31,7 +33,7 @@ pub(crate) struct Fitted {
 pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str) -> bool) -> Result<Fitted, String> {
     let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
     let may_adjust = |key: &str| is_about_protocol && may_set(key) && changes.iter().all(|(chosen, _)| chosen != key);
-    let mut adjustments = Adjustments { base: scenario.clone(), settings: Vec::new(), servers: 0, skipped: 0 };
+    let mut adjustments = Adjustments { base: scenario.clone(), settings: Vec::new(), servers: 0, skipped: Vec::new() };
     let restored = restored_servers(scenario, changes).filter(|_| may_set(SERVERS));
     let mut previous = None;
     loop {
@@ -46,7 +48,7 @@ pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str
                 if !is_new || !adjustments.resolve(&error, &may_adjust) {
                     return Err(format!("These settings can't run: {}.", error.message.replace('`', "")));
                 }
-                previous = (!error.field.contains(".policy")).then_some((error.field, error.message));
+                previous = skippable(&error.field).is_none().then_some((error.field, error.message));
             }
         }
     }
@@ -62,12 +64,19 @@ fn restored_servers(scenario: &Scenario, changes: &[Change]) -> Option<Change> {
     is_restored.then(|| (SERVERS.to_owned(), original.servers.len().to_string()))
 }
 
+/// The number and the noun of the planned command that a field blames, if it can be left out.
+fn skippable(field: &str) -> Option<(&str, &'static str)> {
+    let rest = field.strip_prefix("at[")?;
+    SKIPPABLE.into_iter().find_map(|(command, noun)| Some((rest.split_once(command)?.0, noun)))
+}
+
 struct Adjustments {
     /// The scenario without the planned commands that were skipped.
     base: Scenario,
     settings: Vec<Change>,
     servers: usize,
-    skipped: usize,
+    /// What each of those commands is called.
+    skipped: Vec<&'static str>,
 }
 
 impl Adjustments {
@@ -78,7 +87,7 @@ impl Adjustments {
             self.servers += 1;
             return may_adjust(ZONES) && self.base.settings.servers.len() + self.servers <= SERVERS_LIMIT;
         }
-        if let Some((number, _)) = field.strip_prefix("at[").and_then(|rest| rest.split_once("].policy")) {
+        if let Some((number, noun)) = skippable(field) {
             let plan = number.parse().ok().and_then(|number| without_entry(&self.base, number));
             let Some(Ok(base)) = plan.filter(|_| may_adjust("at")).map(|plan| self.base.set(&plan.key, &plan.value))
             else {
@@ -86,7 +95,8 @@ impl Adjustments {
             };
             // Removing an entry renumbers the later ones.
             self.settings.retain(|(key, _)| !key.starts_with("at["));
-            (self.base, self.skipped) = (base, self.skipped + 1);
+            self.base = base;
+            self.skipped.push(noun);
             return true;
         }
         let value = match field {
@@ -137,8 +147,9 @@ impl Adjustments {
         if self.settings.iter().any(|(key, _)| key == COORDINATORS) {
             notes.push("The cluster gets a coordinator.".to_owned());
         }
-        if self.skipped > 0 {
-            notes.push(format!("Left out of the plan: {}.", counted(self.skipped as u64, "policy change")));
+        for (_, noun) in SKIPPABLE {
+            let count = self.skipped.iter().filter(|skipped| **skipped == noun).count();
+            notes.extend((count > 0).then(|| format!("Left out of the plan: {}.", counted(count as u64, noun))));
         }
         if is_switch {
             notes.extend(without_effect(old, &new));

@@ -1,7 +1,7 @@
 //! Predicts which settings fit a built-in scenario's cluster, independently of the scenario's own validation.
 
 use replicarium_engine::replication::ProtocolKind;
-use replicarium_engine::world::{Command, Placement};
+use replicarium_engine::world::{Command, FileRequest, Placement};
 use replicarium_scenario::{Scenario, ScenarioError};
 
 use super::{protocol, reading};
@@ -80,8 +80,19 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
             let copies = copies.into_iter().filter(|(field, _)| !idle.contains(field)).collect();
             of_acks(rule("acks").parse().ok()?, (!grows).then_some(servers), copies)
         }
+        "multi-primary" => of_edits(scenario, rule("resolution").trim_matches('"')),
         _ => None,
     }
+}
+
+fn of_edits(scenario: &Scenario, resolution: &str) -> Option<Refusal> {
+    (1..).zip(&scenario.plan).find_map(|(number, timed): (usize, _)| {
+        let Command::ByClient { request: FileRequest::Edit { edit, .. }, .. } = &timed.command else { return None };
+        let needed = edit.data_type().noun();
+        let message = format!("expected an edit for a {resolution}, which this file is, not for a {needed}");
+        let is_wrong = ["counter", "set", "text"].contains(&resolution) && resolution != needed;
+        is_wrong.then(|| (format!("at[{number}].edit"), message))
+    })
 }
 
 fn of_shards([data, parity, extra]: [usize; 3], servers: usize, copies: Vec<(String, usize)>) -> Option<Refusal> {

@@ -100,3 +100,10 @@ fn planned_changes_of_the_old_protocols_rules_are_left_out() {
     assert_eq!(fitted.scenario.plan, scenario.plan[2..]);
     assert_eq!(switch(&scenario, "erasure").scenario.plan.len(), 3);
 }
+
+#[test]
+fn the_edits_of_another_data_type_are_left_out() {
+    let change = ("protocol.resolution".to_owned(), "\"set\"".to_owned());
+    let fitted = fit(built_in("sites-counter"), &[change], &|_| true).expect("it can be fitted");
+    assert_eq!(fitted.notes, ["Left out of the plan: 2 edits."]);
+}
