@@ -64,7 +64,7 @@ fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
             { scene.sets.as_ref().map(|sets| brackets::draw(sets, layout, &scene.names)).unwrap_or_default() }
             { scene.logs.as_ref().zip(layout.logs).map(|(logs, area)| ring::logs(logs, area)).unwrap_or_default() }
             { file.map(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)).unwrap_or_default() }
-            { is_ring_of_sites(scene).then(|| directions(scene, layout)).unwrap_or_default() }
+            if is_ring_of_sites(scene) { { directions(scene, layout) } }
             <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
         </>
     }
