@@ -25,11 +25,33 @@ impl<'a> Moment<'a> {
     }
 
     pub fn confirms(&self, claim: &Claim) -> bool {
-        self.of_disks(claim)
+        self.of_sites(claim)
+            .or_else(|| self.of_disks(claim))
             .or_else(|| self.of_cluster(claim))
             .or_else(|| self.of_operation(claim))
             .or_else(|| self.of_history(claim))
             .unwrap_or_else(|| panic!("{claim:?} has no check"))
+    }
+
+    fn of_sites(&self, claim: &Claim) -> Option<bool> {
+        let world = &self.world;
+        let in_reach = |site: &ServerId| {
+            world.is_up(*site) && world.clients().any(|client| self.is_linked(NodeId::Client(client), *site))
+        };
+        Some(match claim {
+            Claim::Differ(difference) => {
+                let [one, other] = difference.sites;
+                world.is_up(one)
+                    && world.is_up(other)
+                    && self.contents(one) != self.contents(other)
+                    && (!difference.has_same_updates || self.has_broken_delivery())
+            }
+            // A read of a part of the concurrent writes is not enough.
+            Claim::Unreadable if self.has_sites() => {
+                !self.are_whole_on(&world.servers().filter(in_reach).collect::<Vec<_>>(), 1)
+            }
+            _ => return None,
+        })
     }
 
     fn of_disks(&self, claim: &Claim) -> Option<bool> {
@@ -76,12 +98,6 @@ impl<'a> Moment<'a> {
                             .setting("data_shards")
                             .zip(self.setting("parity_shards"))
                             .map(|(data, parity)| data + parity)
-            }
-            Claim::Differ(difference) => {
-                let [one, other] = difference.sites;
-                all(&difference.sites, &|site| self.world.is_up(site))
-                    && self.contents(one) != self.contents(other)
-                    && (!difference.has_same_updates || self.has_broken_delivery())
             }
             Claim::InSyncNeeded(needed) => Some(*needed) == self.setting("min_in_sync"),
             Claim::ShardsNeeded(needed) => Some(*needed) == self.setting("data_shards"),
@@ -189,10 +205,6 @@ impl<'a> Moment<'a> {
                 experiments::cannot_read(self) || experiments::is_not_served_at_once(self, *server)
             }
             Claim::Obstacle(_) => experiments::cannot_read(self),
-            // A read of a part of the concurrent writes is not enough.
-            Claim::Unreadable if self.has_sites() => {
-                !self.are_whole_on(&world.servers().filter(|site| in_reach(*site)).collect::<Vec<_>>(), 1)
-            }
             Claim::Unreadable => self.is_unreadable(),
             Claim::SurvivesOneFailure => {
                 world.servers().all(|server| experiments::gets_answer(&self.after(Command::Crash { server })))

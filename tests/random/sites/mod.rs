@@ -99,7 +99,7 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
 
 fn check_edits(run: &Run, file: &str, values: &[String]) -> Result<(), Failure> {
     let (mut accepted, mut acknowledged) = (BTreeSet::new(), BTreeSet::new());
-    for event in run.session.events().iter() {
+    for event in run.session.events() {
         match event.kind {
             EventKind::UpdateLogged { operation, .. } => accepted.extend([operation]),
             EventKind::OperationDone { operation, .. } => acknowledged.extend([operation]),

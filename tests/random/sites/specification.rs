@@ -111,7 +111,7 @@ impl History {
     }
 
     /// The result of one writer who makes all edits in the order of their Lamport timestamps, and puts each insertion
-    /// right after the character that preceded it (Kleppmann et al., *OpSets*, 2018).
+    /// right after the character that preceded it (Kleppmann et al., 2018).
     fn text(&self, site: usize) -> Vec<char> {
         let mut updates: Vec<&Update> = self.known(site).map(|(_, update)| update).collect();
         updates.sort_by_key(|update| (update.past.len(), update.site));
@@ -123,7 +123,7 @@ impl History {
                     all.splice(place..place, text.chars());
                 }
                 Edit::Erase { at, count } => {
-                    erased.extend(before.iter().skip(*at as usize).take(*count as usize).copied())
+                    erased.extend(before.iter().skip(*at as usize).take(*count as usize).copied());
                 }
                 _ => {}
             }
