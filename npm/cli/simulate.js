@@ -58,9 +58,11 @@ const COMMANDS = {
     if (values.trace) {
       writeFileSync(String(values.trace), session.jsonLines());
     }
-    const json = { seed: session.seed, traceHash: session.traceHash(), failures: failed, consistency };
+    const json = { seed: session.seed, traceHash: session.traceHash(), failures: failed, consistency, ledger: session.ledger() };
+    const files = json.ledger.rows.map((/** @type {any} */ { file, verdict, reason }) => `${file}: ${verdict}. ${reason}`);
     const verdict = failed.length > 0 ? failed.map((sentence) => `failed: ${sentence}`) : ["No expectation or invariant failed."];
-    return { text: [`Seed ${json.seed}, trace ${json.traceHash}`, consistency.sentence, ...verdict].join("\n"), json, hasFailed: failed.length > 0 };
+    const lines = [`Seed ${json.seed}, trace ${json.traceHash}`, ...files, consistency.sentence, ...verdict];
+    return { text: lines.join("\n"), json, hasFailed: failed.length > 0 };
   },
 
   sweep(open, values) {

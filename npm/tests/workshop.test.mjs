@@ -1,9 +1,10 @@
 // Protocols in JavaScript: the interpreter's limits, the six exercises, and the commands.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { pathToFileURL } from "node:url";
 import { Session, grade } from "replicarium";
 import "replicarium/interpreter";
 import { INSTALLED, assertRefused, program, readTree, run, temporaryFolder } from "./cli.mjs";
@@ -82,6 +83,28 @@ for (const { id, solution, mistakes } of LADDER) {
   });
 }
 
+test("the page's program finds the same failure as the package, with the same events", async () => {
+  const site = join(INSTALLED, "site");
+  const bindings = join(site, readdirSync(site).find((name) => /^playground-.*\.js$/.test(name)));
+  const page = await import(pathToFileURL(bindings));
+  await page.default({ module_or_path: readFileSync(bindings.replace(/\.js$/, "_bg.wasm")) });
+  const { id, mistakes: [[, source]] } = LADDER.at(-1);
+  const inPage = new page.WorkshopExercise(`${id}.toml`, exercise(id));
+  inPage.startGrading(source);
+  while (inPage.stepGrading() !== undefined);
+  const criteria = JSON.parse(inPage.finishGrading());
+  grade(exercise(id), id, submission(id, source)).criteria.forEach(({ passed, feedback }, index) => {
+    assert.equal(passed, criteria[index].passed);
+    assert.ok(feedback.includes(criteria[index].found), feedback);
+  });
+  const session = Session.fromLink(criteria.at(-1).run.link);
+  session.advanceTo(session.end);
+  const sentences = session.events().map(({ sentence }) => sentence).join(" ");
+  const handlers = session.storySteps().flatMap(({ text }) => text.match(/S\d runs on\w+ for “\w+” from S\d/g) ?? []);
+  assert.ok(handlers.length > 0 && handlers.every((told) => sentences.includes(told)));
+  assert.deepEqual(session.expectations().map(({ fulfilment }) => fulfilment), ["met"]);
+});
+
 test("the package has no solution", () => {
   const texts = Object.values(readTree(INSTALLED));
   for (const { id, solution } of LADDER) {
@@ -98,15 +121,17 @@ test("a class is graded although one submission loops for ever", (t) => {
   assert.deepEqual(JSON.parse(stdout).map(({ grade }) => grade.passed), [false, true]);
 });
 
-test("the manual shows the real interface and the real search, whose find can be run and swept", (t) => {
+test("the manual shows the real interface and the real search, whose find can be run", (t) => {
   assert.ok(PAGE.includes(readFileSync(join(INSTALLED, "site", "workshop", "protocol.d.ts"), "utf8").replaceAll("\r\n", "\n")));
   const cwd = temporaryFolder(t, { "memory.toml": MEMORY });
   const here = (...args) => spawnSync(process.execPath, [program(INSTALLED), ...args], { cwd, encoding: "utf8" });
   const [, command, shown] = /```text\n\$ replicarium (.*?)\n(.*?)```/s.exec(PAGE);
   const search = here(...command.split(" "), "--save", "find.toml");
   assert.deepEqual([search.status, search.stdout], [1, shown]);
-  assert.deepEqual([here("run", "memory.toml").status, here("run", "find.toml").status], [0, 1]);
-  assert.equal(JSON.parse(here("sweep", "find.toml", "--seeds", "3", "--json").stdout).failed.length, 3);
+  assert.match(here("run", "find.toml").stdout, /^notes\.txt: lost/m);
+  writeFileSync(join(cwd, "throws.toml"), MEMORY.replace("node.reply", "node.answer"));
+  assert.deepEqual([here("run", "memory.toml").status, here("run", "throws.toml").status], [0, 1]);
+  assert.equal(JSON.parse(here("sweep", "throws.toml", "--seeds", "3", "--json").stdout).failed.length, 3);
   const session = finished(LADDER[0].solution);
   assert.equal(JSON.parse(here("run", `https://example.org/#/view/${session.link()}`, "--json").stdout).traceHash, session.traceHash());
 

@@ -108,6 +108,10 @@ fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace)
     let Some(at) = trace.answered else { return say!["It was acknowledged when its client asked again."] };
     let (disks, memory) = (trace.having(Medium::Disk), trace.having(Medium::Memory));
     let holding = match (disks.len(), memory.len()) {
+        // No event says what the user's code keeps in memory.
+        (0, _) if session.settings().runs_user_code() => {
+            say![Claim::WasOnDisks { at, servers: disks }, " had it on disk"]
+        }
         (0, 0) => say![Claim::WasOnDisks { at, servers: disks }, " had it"],
         (0, _) => say!["it was in memory on ", Claim::WasInMemory { at, servers: memory }, ", but not yet on any disk"],
         (count, _) => {
