@@ -100,7 +100,7 @@ test("the page's program finds the same failure as the package, with the same ev
   const session = Session.fromLink(criteria.at(-1).run.link);
   session.advanceTo(session.end);
   const sentences = session.events().map(({ sentence }) => sentence).join(" ");
-  const handlers = session.storySteps().flatMap(({ text }) => text.match(/S\d runs on\w+ for “\w+” from S\d/g) ?? []);
+  const handlers = session.storySteps().flatMap(({ text }) => text.match(/S\d runs on[^.]+/g) ?? []);
   assert.ok(handlers.length > 0 && handlers.every((told) => sentences.includes(told)));
   assert.deepEqual(session.expectations().map(({ fulfilment }) => fulfilment), ["met"]);
 });

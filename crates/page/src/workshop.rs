@@ -12,6 +12,7 @@ use wasm_bindgen::prelude::*;
 
 const SOURCE: &str = "protocol.source";
 
+#[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
 fn text(error: impl ToString) -> String {
     error.to_string()
 }
@@ -99,7 +100,7 @@ impl WorkshopExercise {
                 "isFind": run.is_some_and(|run| !run.steps().is_empty()),
             })
         });
-        Some(Value::from_iter(criteria).to_string())
+        Some(criteria.collect::<Value>().to_string())
     }
 }
 

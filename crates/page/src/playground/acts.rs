@@ -28,7 +28,7 @@ use crate::time::turns::Due;
 
 impl Playground {
     // One arm for each message reads better than several partial matches.
-    #[allow(clippy::too_many_lines)]
+    #[allow(clippy::too_many_lines, clippy::result_large_err)]
     pub(super) fn act(&mut self, act: Act) -> bool {
         let act = self.meant(act);
         // The course goes first, so that an exercise's locks apply to everything else.

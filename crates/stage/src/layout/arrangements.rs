@@ -1,5 +1,7 @@
 //! The ways to arrange each topology. They may not fit; the layout judges that.
 
+mod sites;
+
 use super::node::{Input, Node, Style, number};
 use crate::geometry::{Point, Rect};
 use crate::scene::Topology;
@@ -156,7 +158,7 @@ pub(super) fn all(input: &Input, bounds: Rect, metrics: Metrics) -> Vec<Arrangem
         }
         Topology::Sites => {
             let insets = [((1.0, 0.0), false), ((0.0, 1.0), false), ((0.6, 0.0), input.servers.len() == 2)];
-            all.extend(insets.map(|(inset, is_upright)| super::sites::arrange(builder(), inset, is_upright)));
+            all.extend(insets.map(|(inset, is_upright)| sites::arrange(builder(), inset, is_upright)));
         }
         Topology::Pair => all.extend([beside_client(builder()), below_client(builder())]),
         Topology::Mesh | Topology::Ring | Topology::Column | Topology::Row | Topology::Crowd => {

@@ -14,7 +14,6 @@ mod panels;
 mod ring;
 mod route;
 mod row;
-mod sites;
 #[cfg(test)]
 mod tests;
 mod wall;
