@@ -26,26 +26,32 @@ function whole(values, name) {
 
 /**
  * @param {string} operand a file, a link, or a built-in scenario
- * @returns {(seed?: number) => any} starts the run; a link keeps its commands unless it gets another seed
+ * @returns {(seed?: number) => any} starts the run
  */
 function opener(operand) {
   const { Session } = createRequire(import.meta.url)("../node.cjs");
   const link = existsSync(operand) ? undefined : /(?:^|[#/])(r\d+\.[^/]+)$/.exec(operand)?.[1];
   if (link) {
-    return (seed) => (seed === undefined ? Session.fromLink(link) : new Session(Session.fromLink(link).scenarioToml(), seed));
+    return (seed) => {
+      if (seed !== undefined) {
+        throw new UserError("A link has its own seed. To try other seeds, give a scenario file.");
+      }
+      return Session.fromLink(link);
+    };
   }
   const scenario = existsSync(operand) || operand.endsWith(".toml") ? `${readFileSync(operand, "utf8")}\n` : operand;
   return (seed) => new Session(scenario, seed);
 }
 
 /**
- * Runs a session to its end.
+ * Runs a session to the end of its scenario.
  *
  * @param {any} session
  * @returns {string[]} what failed
  */
 function failures(session) {
-  session.advanceTo(Math.max(session.now, session.end));
+  // A link opens at the time that it has saved.
+  session.advanceTo(session.now > session.start ? session.now : session.scenarioEnd);
   const failed = session.expectations().filter((/** @type {any} */ one) => one.fulfilment === "failed");
   return [...session.violations(), ...failed].map(({ sentence }) => sentence);
 }

@@ -19,7 +19,7 @@ const submission = (id, source) =>
 
 function finished(source, scenario = MEMORY) {
   const session = new Session(scenario, 1, { "protocol.source": source });
-  session.advanceTo(session.end);
+  session.advanceTo(session.scenarioEnd);
   return session;
 }
 
@@ -62,17 +62,23 @@ test("a run with random timers is the same after a seek and from its link", () =
   const [, scenario] = /\[scenario\]\ntext = '''\n(.*?)'''/s.exec(exercise("elect-a-leader"));
   const session = finished(LADDER.at(-1).solution, scenario);
   const events = session.jsonLines();
-  assert.match(events, /vote/);
+  assert.match(events, /S1 crashed.*vote/s);
   assert.equal(Session.fromLink(session.link()).jsonLines(), events);
   session.seek(session.start + 700);
-  session.advanceTo(session.end);
+  session.advanceTo(session.scenarioEnd);
   assert.equal(session.jsonLines(), events);
 });
 
 for (const { id, solution, mistakes } of LADDER) {
   test(`${id}: the solution passes; the starter, refusing everything and typical mistakes fail`, () => {
     const [, starter] = /source = """\n(.*?)"""/s.exec(exercise(id));
-    const failed = (source) => grade(exercise(id), id, submission(id, source)).criteria.filter(({ passed }) => !passed);
+    const failedIn = (text, source) => grade(text, id, submission(id, source)).criteria.filter(({ passed }) => !passed);
+    // The search takes most of the time, and most mistakes fail without it.
+    const [scripted] = exercise(id).split(/\[\[criterion\]\]\r?\nid = "search"/);
+    const failed = (source) => {
+      const found = failedIn(scripted, source);
+      return found.length > 0 ? found : failedIn(exercise(id), source);
+    };
     assert.deepEqual(failed(solution), []);
     assert.ok(mistakes.length >= 3);
     for (const [name, source] of [["starter", starter], ["refusing", REFUSES_ALL], ...mistakes]) {
@@ -97,8 +103,8 @@ test("the page's program finds the same failure as the package, with the same ev
     assert.equal(passed, criteria[index].passed);
     assert.ok(feedback.includes(criteria[index].found), feedback);
   });
-  const session = Session.fromLink(criteria.at(-1).run.link);
-  session.advanceTo(session.end);
+  const session = new Session(Session.fromLink(criteria.at(-1).run.link).scenarioToml());
+  session.advanceTo(session.scenarioEnd);
   const sentences = session.events().map(({ sentence }) => sentence).join(" ");
   const handlers = session.storySteps().flatMap(({ text }) => text.match(/S\d runs on[^.]+/g) ?? []);
   assert.ok(handlers.length > 0 && handlers.every((told) => sentences.includes(told)));
@@ -129,6 +135,8 @@ test("the manual shows the real interface and the real search, whose find can be
   const search = here(...command.split(" "), "--save", "find.toml");
   assert.deepEqual([search.status, search.stdout], [1, shown]);
   assert.match(here("run", "find.toml").stdout, /^notes\.txt: lost/m);
+  writeFileSync(join(cwd, "late.toml"), `${MEMORY}[[at]]\ntime = "900 ms"\ncrash = "S1"\n`);
+  assert.match(here("run", "late.toml").stdout, /^notes\.txt: lost/m);
   writeFileSync(join(cwd, "throws.toml"), MEMORY.replace("node.reply", "node.answer"));
   assert.deepEqual([here("run", "memory.toml").status, here("run", "throws.toml").status], [0, 1]);
   assert.equal(JSON.parse(here("sweep", "throws.toml", "--seeds", "3", "--json").stdout).failed.length, 3);
@@ -136,6 +144,7 @@ test("the manual shows the real interface and the real search, whose find can be
   assert.equal(JSON.parse(here("run", `https://example.org/#/view/${session.link()}`, "--json").stdout).traceHash, session.traceHash());
 
   assertRefused(here("run", "memory.toml", "--csv", "a.csv"), /has no `--csv` in the npm package/);
+  assertRefused(here("sweep", session.link(), "--seeds", "2"), /A link has its own seed/);
   assertRefused(here("sweep", "memory.toml"), /needs `--seeds`/);
   assertRefused(here("run", "absent.toml"), /absent\.toml/);
   writeFileSync(join(cwd, "a.toml"), submission(LADDER[0].id, LADDER[0].solution));

@@ -1,6 +1,8 @@
 // Says how a handler has changed a server's state.
 
 const VALUE_CHARACTERS = 60;
+/** More changes than this would crowd out what the handler sends and stores. */
+const VALUES_LIMIT = 3;
 
 /** @type {(value: unknown) => value is Record<string, unknown>} */
 const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
@@ -9,22 +11,39 @@ const isObject = (value) => typeof value === "object" && value !== null && !Arra
  * @param {unknown} before
  * @param {unknown} after
  * @param {string} path
- * @returns {string[]} a line for each change; counters and clocks have the weight 0
+ * @returns {{ path: string, value: unknown }[]}
  */
-export function changes(before, after, path = "") {
+function differences(before, after, path) {
   if (isObject(before) && isObject(after)) {
     const keys = [...new Set([...Object.keys(after), ...Object.keys(before)])];
     /** @type {(key: string) => string} */
     const below = (key) => (/^[a-z_]\w*$/i.test(key) ? `${path}${path && "."}${key}` : `${path || "state"}[${JSON.stringify(key)}]`);
-    return keys.flatMap((key) => changes(before[key], after[key], below(key)));
+    return keys.flatMap((key) => differences(before[key], after[key], below(key)));
   }
-  const text = JSON.stringify(after);
-  if (text === JSON.stringify(before)) {
-    return [];
+  return JSON.stringify(after) === JSON.stringify(before) ? [] : [{ path, value: after }];
+}
+
+/** @type {(difference: { path: string, value: unknown }) => string} */
+function clause({ path, value }) {
+  if (value === undefined) {
+    return `deletes ${path}`;
   }
-  if (text === undefined) {
-    return [`changed\t1\tdeletes ${path}`];
+  const letters = [...JSON.stringify(value).replace(/^(-?\d+\.\d{3})\d+$/, "$1…")];
+  return `sets ${path} to ${letters.slice(0, VALUE_CHARACTERS).join("")}${letters.length > VALUE_CHARACTERS ? "…" : ""}`;
+}
+
+/**
+ * @param {unknown} before
+ * @param {unknown} after
+ * @returns {string[]} lines for the engine; counters and clocks have the weight 0
+ */
+export function changes(before, after) {
+  const all = differences(before, after, "");
+  /** @type {(some: typeof all, text: string) => string} */
+  const line = (some, text) => `changed\t${Number(some.some(({ value }) => typeof value !== "number"))}\t${text}`;
+  if (all.length <= VALUES_LIMIT) {
+    return all.map((one) => line([one], clause(one)));
   }
-  const shown = text.length > VALUE_CHARACTERS ? `${[...text].slice(0, VALUE_CHARACTERS).join("")}…` : text;
-  return [`changed\t${typeof after === "number" ? 0 : 1}\tsets ${path} to ${shown}`];
+  const fields = new Set(all.map(({ path }) => /^(state\[".*?"\]|\w+)/.exec(path)?.[0]));
+  return [line(all, `changes ${all.length} values (in ${[...fields].slice(0, 2 * VALUES_LIMIT).join(", ")}${fields.size > 2 * VALUES_LIMIT ? ", …" : ""})`)];
 }

@@ -106,6 +106,12 @@ impl Session {
         self.read(|session| Ok(milliseconds(session.end())))
     }
 
+    /// The time at which the scenario's `until` ends, in milliseconds since the simulation began.
+    #[wasm_bindgen(getter, js_name = scenarioEnd)]
+    pub fn scenario_end(&self) -> Result<f64, Error> {
+        self.read(|session| Ok(milliseconds(session.start() + session.scenario().until)))
+    }
+
     /// The seed.
     #[wasm_bindgen(getter)]
     #[expect(clippy::cast_precision_loss, reason = "a seed from JavaScript is exact; one from a link may be rounded")]
