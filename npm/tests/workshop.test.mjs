@@ -62,7 +62,7 @@ test("a run with random timers is the same after a seek and from its link", () =
   const [, scenario] = /\[scenario\]\ntext = '''\n(.*?)'''/s.exec(exercise("elect-a-leader"));
   const session = finished(LADDER.at(-1).solution, scenario);
   const events = session.jsonLines();
-  assert.match(events, /S1 crashed.*vote/s);
+  assert.match(events, /vote.*S1 crashed/s);
   assert.equal(Session.fromLink(session.link()).jsonLines(), events);
   session.seek(session.start + 700);
   session.advanceTo(session.scenarioEnd);

@@ -164,6 +164,8 @@ labels!(
     "failed" => Failed = Trouble::Failed,
     /// The file's history is not linearizable.
     "not linearizable" => Inconsistent = Trouble::Inconsistent,
+    /// Sites have the same updates of the file, but different contents.
+    "diverged" => Diverged = Trouble::Diverged,
 );
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]

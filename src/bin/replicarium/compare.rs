@@ -199,7 +199,7 @@ impl Compared {
             return;
         }
         lines.blank();
-        lines.add("Events that occur in only one run at that time");
+        lines.add("Events that only one run has at their time");
         let row = |one: &DifferenceReport| {
             let other =
                 one.in_the_other_ms.map_or_else(String::new, |at| format!(" (at {} in the other run)", seconds(at)));

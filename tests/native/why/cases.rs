@@ -339,3 +339,24 @@ fn the_summary_and_the_steps_name_what_blocked_or_overrode_a_change() {
     let defeated = why(&run_text(&[setup, FILE, &plan].concat()));
     assert!(defeated.steps.iter().any(|step| step.sentence.contains("are concurrent")), "{defeated:#?}");
 }
+
+#[test]
+fn sites_that_agree_on_a_wrong_total_are_not_called_safe() {
+    let session = case("sites-count-twice");
+    let row = &session.ledger().rows[0];
+    assert_eq!((session.site_difference(row.file), row.verdict), (None, Verdict::AtRisk));
+    assert!(row.reason.contains("applied more than once"), "{}", row.reason);
+}
+
+#[test]
+fn a_destroyed_last_writer_is_the_lost_write() {
+    let summary = why(&case("sites-winner-dies")).summary;
+    assert!(summary.starts_with("f.txt v3 was lost.") && summary.contains("the disk of S2"), "{summary}");
+}
+
+#[test]
+fn no_remedy_changes_the_type_of_a_crdt() {
+    let mut remedies = Remedies::new(&case("sites-increment-dies"), "f.txt").unwrap();
+    while remedies.step().is_some() {}
+    assert!(!format!("{:?}", remedies.finish()).contains("Conflict resolution"));
+}

@@ -161,7 +161,8 @@ impl Wanted {
                 .then_some(!after.is_empty())
             }
             Trouble::Unavailable if self.is_unreadable => Some(now.verdict == Verdict::Unavailable),
-            Trouble::Inconsistent if self.has_diverged => {
+            Trouble::Diverged => {
+                assert!(self.has_diverged, "the explanation names no two sites");
                 Some(run.site_difference(row.file).is_some_and(|difference| difference.has_same_updates))
             }
             Trouble::Inconsistent => {

@@ -26,6 +26,7 @@ pub(crate) struct SiteEvidence {
     pub reachable: Vec<ServerId>,
     pub difference: Option<SiteDifference>,
     pub first_loss: Option<LostWrite>,
+    pub has_counted_twice: bool,
     pub serves_corrupt: bool,
 }
 
@@ -34,13 +35,20 @@ impl SiteEvidence {
         let (verdict, reason) = match (file.assess(Roles::PRIMARY), self.first_loss) {
             ((Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable, _), _) => self.assess_intact(file),
             ((Verdict::LostAcknowledged, _), Some(LostWrite { version, outranked_by: Some(winner), .. })) => {
-                (Verdict::LostAcknowledged, say![Claim::Outranked { version, winner }, "."])
+                // The loss of the winner is the worse one.
+                match (FileEvidence { lost_before: Vec::new(), ..file.clone() }).assess(Roles::PRIMARY) {
+                    gone @ (Verdict::LostAcknowledged, _) => gone,
+                    _ => (Verdict::LostAcknowledged, say![Claim::Outranked { version, winner }, "."]),
+                }
             }
             (judgement, _) => judgement,
         };
         let has_diverged = self.difference.is_some_and(|difference| difference.has_same_updates);
-        let verdict = if has_diverged && verdict == Verdict::Safe { Verdict::AtRisk } else { verdict };
-        (verdict, say![reason, self.difference.map(|difference| say![" ", difference.statement()])])
+        let is_wrong = has_diverged || self.has_counted_twice;
+        let verdict = if is_wrong && verdict == Verdict::Safe { Verdict::AtRisk } else { verdict };
+        let twice =
+            self.has_counted_twice.then_some(" An update was applied more than once, so the contents may be wrong.");
+        (verdict, say![reason, self.difference.map(|difference| say![" ", difference.statement()]), twice])
     }
 
     fn assess_intact(&self, file: &FileEvidence) -> Judgement {

@@ -35,6 +35,11 @@ pub trait Stored: Durable {
         None
     }
 
+    /// Whether an update has changed a file more than once, if the protocol has sites.
+    fn has_counted_twice(&self, _file: FileId) -> bool {
+        false
+    }
+
     /// Whether it has applied a write of a file and no longer keeps it, if the protocol has sites.
     fn has_replaced(&self, _file: FileId, _write: super::Revision) -> bool {
         false

@@ -10,7 +10,17 @@ impl World {
     /// The acknowledged write that the ledger calls lost: the first that another write replaced, or else a current one.
     #[must_use]
     pub fn lost_write(&self, file: FileId) -> Option<LostWrite> {
-        self.history.losses(file).first().copied().or_else(|| self.missing_writes(file).first().copied())
+        let missing = || self.missing_writes(file).first().copied();
+        match self.history.losses(file).first().copied() {
+            // At sites, the dropped write may be all that is left.
+            Some(lost)
+                if lost.outranked_by.is_some()
+                    && self.catalogue.group(file).is_some_and(|group| self.has_peers(group)) =>
+            {
+                missing().or(Some(lost))
+            }
+            lost => lost.or_else(missing),
+        }
     }
 
     /// Every acknowledged write of a file that is lost, in the order in which the losses were recorded.

@@ -22,6 +22,7 @@ impl World {
             reachable: self.servers.instances_of(group).map(|(id, _)| id).filter(is_reachable).collect(),
             difference: self.site_difference(file),
             first_loss: self.history.losses(file).first().copied(),
+            has_counted_twice: self.servers.instances_of(group).any(|(_, site)| site.has_counted_twice(file)),
             serves_corrupt: !self.policy().checksums,
         };
         (evidence, sites)

@@ -20,6 +20,8 @@ pub enum Trouble {
     Failed,
     /// The file is healthy now, but its history is not linearizable.
     Inconsistent,
+    /// Sites have the same updates of the file, but different contents.
+    Diverged,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]

@@ -42,7 +42,7 @@ impl Describe for Fact {
                 format!("{server} applies {name} {version}, although an earlier update has not arrived yet.")
             }
             Self::DuplicateIgnored { version, .. } => format!("{server} already has {name} {version}, and ignores it."),
-            Self::AppliedTwice { version, .. } => format!("{server} applies {name} {version} a second time."),
+            Self::AppliedTwice { version, .. } => format!("{server} applies {name} {version} again."),
             Self::CatchingUp { from, updates } => {
                 format!("{server} catches up with {} from {from}.", counted(*updates as u64, "update"))
             }

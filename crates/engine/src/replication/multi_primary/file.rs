@@ -17,6 +17,8 @@ pub(super) struct FileState {
     pub copies: Vec<Copy>,
     /// A hash of the set of updates that were applied. An update counts again when it becomes a head.
     pub digest: u64,
+    /// Whether an update changed the value when it was applied again.
+    pub has_counted_twice: bool,
 }
 
 /// What became of concurrent updates.
@@ -42,8 +44,14 @@ impl FileState {
         if update.delta.is_some() { None } else { self.add_head(update, resolution) }
     }
 
+    pub fn apply_again(&mut self, update: &SiteUpdate) {
+        let before = self.copies.clone();
+        self.apply_delta(update);
+        self.has_counted_twice |= self.copies != before;
+    }
+
     /// Only a CRDT changes if this is done twice, or in the wrong order.
-    pub fn apply_delta(&mut self, update: &SiteUpdate) {
+    fn apply_delta(&mut self, update: &SiteUpdate) {
         if let Some(delta) = &update.delta {
             self.crdt.apply(delta);
             self.rebuild_copies();

@@ -69,7 +69,7 @@ impl Replica {
             // An update that is held back has not been applied yet.
             if self.vector.has(update.dot) || !settings.causal_delivery {
                 report(Report::Duplicate);
-                self.change(update.file, |state| state.apply_delta(update));
+                self.change(update.file, |state| state.apply_again(update));
             }
             return;
         }
@@ -165,6 +165,10 @@ impl Stored for Replica {
 
     fn applied_updates(&self, file: FileId) -> Option<u64> {
         Some(self.files.get(&file).map_or(0, |state| state.digest))
+    }
+
+    fn has_counted_twice(&self, file: FileId) -> bool {
+        self.files.get(&file).is_some_and(|state| state.has_counted_twice)
     }
 
     fn has_replaced(&self, file: FileId, write: Revision) -> bool {

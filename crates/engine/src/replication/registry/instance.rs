@@ -71,6 +71,10 @@ impl Instance {
         with_member!(self, member => member.applied_updates(file))
     }
 
+    pub(crate) fn has_counted_twice(&self, file: FileId) -> bool {
+        with_member!(self, member => member.has_counted_twice(file))
+    }
+
     pub(crate) fn has_replaced(&self, file: FileId, write: crate::replication::Revision) -> bool {
         with_member!(self, member => member.has_replaced(file, write))
     }

@@ -133,7 +133,13 @@ impl AuditFindings {
     /// One sentence for each harm that exists without any further fault.
     #[must_use]
     pub fn already_sentences(&self) -> Vec<String> {
-        clauses(&self.already).into_iter().map(|clause| format!("{}.", capital(&clause))).collect()
+        let mut sentences: Vec<String> =
+            clauses(&self.already).into_iter().map(|clause| format!("{}.", capital(&clause))).collect();
+        let has_loss = self.already.iter().any(|done| done.harm == Harm::LosesData);
+        if let Some(last) = sentences.last_mut().filter(|_| has_loss && !self.survived.is_empty()) {
+            last.push_str(" A fault that counts as survived may still lose more of a file that is already lost.");
+        }
+        sentences
     }
 }
 

@@ -81,7 +81,8 @@ impl RemedySearch {
         let trouble = match goal {
             SearchGoal::LostWrite => Trouble::Lost,
             SearchGoal::Outage => Trouble::Failed,
-            SearchGoal::Invariant | SearchGoal::Linearizability | SearchGoal::Divergence => Trouble::Inconsistent,
+            SearchGoal::Invariant | SearchGoal::Linearizability => Trouble::Inconsistent,
+            SearchGoal::Divergence => Trouble::Diverged,
         };
         let mut settings = settings.clone();
         (settings.goals, settings.kinds, settings.file) = (vec![goal], Some(origin.kinds.clone()), Some(file.clone()));

@@ -106,6 +106,7 @@ fn explain_divergence(steps: &mut Steps<'_>, session: &Session, file: FileId) ->
     };
     let mut events: Vec<Event> = difference.sites.into_iter().filter_map(|site| last_at(Some(site))).collect();
     events.extend(last_at(None).filter(|_| events.is_empty()));
+    events.sort_by_key(|event| event.id);
     steps.list_all(events.iter().map(|event| event.id));
     let start = say![Statement::quote(session.file_name(file)), " has diverged: ", difference.statement()];
     Some(events.iter().fold(start, |all, event| {

@@ -92,7 +92,8 @@ impl Symptom {
             Self::Copy(..) => Trouble::Stale,
             Self::Operation(ending) => ending.trouble,
             Self::Overdue => Trouble::Failed,
-            Self::Anomaly | Self::Divergence => Trouble::Inconsistent,
+            Self::Anomaly => Trouble::Inconsistent,
+            Self::Divergence => Trouble::Diverged,
         }
     }
 
@@ -105,7 +106,7 @@ impl Symptom {
             (_, Trouble::Stale) => "stale copy",
             (_, Trouble::Corrupt) => "corruption",
             (Self::Overdue, _) => "wait",
-            (Self::Divergence, _) => "divergence",
+            (_, Trouble::Diverged) => "divergence",
             (_, Trouble::Failed) => "failure",
             (_, Trouble::Inconsistent) => "anomaly",
         }

@@ -47,7 +47,7 @@ pub(super) fn Paste(Props { accepted }: &Props) -> Html {
         <>
             <div class="field">
                 <label for="pasted">{ "Paste one file, such as postgresql.conf, my.cnf, a Compose file, Helm values or the output of SHOW ALL. It stays in your browser, and passwords are not kept." }</label>
-                <textarea id="pasted" rows="7" spellcheck="false" autocomplete="off" value={(*pasted).clone()} {oninput} />
+                <textarea id="pasted" rows="7" autofocus=true spellcheck="false" autocomplete="off" value={(*pasted).clone()} {oninput} />
             </div>
             <div class="systems">
                 <input type="file" multiple=true aria-label="Or choose files" onchange={on_files} />
