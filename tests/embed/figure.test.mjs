@@ -186,11 +186,11 @@ for (const [width, height] of sample([[1366, 768], [390, 844]], 1)) {
 
   test(`both parts of the article start with a figure and link to each other, at ${width}×${height}`, async () => {
     const page = await visit(`${site.origin}/article.html`, { width, height });
-    for (const [link, next] of [["Part 2", "article-2.html"], ["Part 1", "article.html"]]) {
+    for (const [link, next] of [["next", "article-2.html"], ["prev", "article.html"]]) {
       const first = page.locator("replicarium-figure").first();
       await first.getByTestId("stage").waitFor();
       assert.ok(await isInWindow(first), page.url());
-      await page.getByRole("link", { name: link, exact: true }).click();
+      await page.locator(`article a[rel=${link}]`).click();
       await page.waitForURL(`${site.origin}/${next}`);
     }
     await page.getByTestId("stage").first().waitFor();

@@ -1,7 +1,5 @@
 //! Important content is visible without scrolling, and outdated messages disappear.
 
-use serde_json::json;
-
 use crate::browser::{DESKTOP, PHONE, Screen, with_page};
 
 /// A small laptop.

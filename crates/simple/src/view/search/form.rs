@@ -19,6 +19,12 @@ pub(super) enum Change {
     FromNow,
 }
 
+/// Only sites can diverge.
+fn goals(session: &Session) -> Vec<SearchGoal> {
+    let has_sites = session.description().sites().is_some();
+    SearchGoal::ALL.iter().copied().filter(|goal| has_sites || *goal != SearchGoal::Divergence).collect()
+}
+
 pub(super) struct Form {
     settings: SearchSettings,
     kinds: Vec<SearchFault>,
@@ -32,7 +38,8 @@ impl Form {
     pub(super) fn new(session: &Session, is_game: bool) -> Self {
         let mut commands = session.scenario().plan.iter().chain(&session.commands()[..session.given()]);
         let is_from_now = session.given() > 0 && !(is_game && commands.any(|timed| timed.command.is_fault()));
-        let settings = SearchSettings::default();
+        let mut settings = SearchSettings::default();
+        settings.goals = goals(session);
         let schedules = usize::try_from(settings.schedules).unwrap_or(usize::MAX);
         Self { settings, kinds: session.usual_faults(), schedules, is_from_now }
     }
@@ -85,7 +92,7 @@ impl Form {
         html! {
             <details class="search-form">
                 <summary data-testid="search-settings">{ "Choose what to search for" }</summary>
-                <fieldset><legend>{ "Failures" }</legend>{ for SearchGoal::ALL.iter().map(goal) }</fieldset>
+                <fieldset><legend>{ "Failures" }</legend>{ for goals(session).iter().map(goal) }</fieldset>
                 <fieldset><legend>{ "Faults" }</legend>{ for SearchFault::ALL.iter().map(kind) }</fieldset>
                 <fieldset>
                     <legend>{ "Limits" }</legend>
