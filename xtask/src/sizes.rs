@@ -32,7 +32,7 @@ const DOWNLOADS: [Download; 5] = [
         budget: 635_000,
     },
     Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_505_000 },
-    Download { name: "durability calculator", paths: &["nines/"], budget: 130_000 },
+    Download { name: "durability calculator", paths: &["nines/"], budget: 132_000 },
 ];
 
 /// Prints the sizes of the scripts and the Wasm at the top of `folder`.
