@@ -39,7 +39,7 @@ pub fn add(project: &Project) -> Result<()> {
 
 /// Where a library's file is, below `lib/`.
 fn address(library: &Library, file: &str) -> String {
-    let name = file.rsplit('/').next().unwrap_or(file).replace(".mjs", ".js");
+    let name = file.rsplit('/').next().unwrap_or(file).replace(".mjs", ".js").replace("LICENSE", "LICENSE.txt");
     format!("{}/{name}", library.name.replace('@', "").replace('/', "-"))
 }
 
