@@ -17,7 +17,7 @@ const LINKED_FILES: [(&str, &str); 3] = [
     ("replicarium-course", "glossary.md"),
 ];
 
-/// The README's command, for the root of a clone.
+/// The command in `docs/install.md`, for the root of a clone.
 const INSTALL: &str = "install --path . --locked --no-default-features --features cli";
 
 /// How the packages are checked.
@@ -29,7 +29,7 @@ pub enum Packages {
     Compiled,
 }
 
-/// Packages every crate, and installs the last commit the way the README says, both outside the checkout.
+/// Packages every crate, and installs the last commit the way the manual says, both outside the checkout.
 pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
     // Use a new folder each time, because cargo caches packaged crates by folder name and version.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
@@ -82,8 +82,11 @@ fn package(project: &Project, folder: &Path, packages: Packages) -> Result<()> {
 }
 
 fn install(project: &Project, folder: &Path) -> Result<()> {
-    let readme = fs::read_to_string(project.root().join("README.md"))?;
-    ensure!(readme.contains(&format!("`cargo {INSTALL}`")), "the README has another command than `cargo {INSTALL}`");
+    let manual = fs::read_to_string(project.root().join("docs/install.md"))?;
+    ensure!(
+        manual.contains(&format!("`cargo {INSTALL}`")),
+        "docs/install.md has another command than `cargo {INSTALL}`"
+    );
     let clone = folder.join("clone");
     run(command("git").args(["clone", "--quiet"]).arg(project.root()).arg(&clone))?;
     run(cargo(folder).current_dir(clone).args(INSTALL.split(' ')).args(["--debug", "--root"]).arg(folder))?;
