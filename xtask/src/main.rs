@@ -18,6 +18,7 @@ mod embed;
 mod files;
 mod fuzz;
 mod headings;
+mod http;
 mod install;
 mod javascript;
 mod manual;

@@ -1,19 +1,17 @@
 //! Serving the built site on this machine.
 
-use std::fs::{self, File};
-use std::io;
-use std::net::Ipv4Addr;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::thread::{self, JoinHandle};
+use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result, anyhow};
-use tiny_http::{Header, Method, Request, Response, Server};
+use anyhow::{Context as _, Result};
 
 use crate::build::{Build, How};
 use crate::headings::{flush, human};
+use crate::http::{Response, Server};
 use crate::programs::{LAB, NINES, SIMPLE_VIEW};
 use crate::project::Project;
 use crate::setup::Scope;
@@ -27,8 +25,7 @@ const PORTS: u16 = 100;
 
 /// A site being served; it stops when this is dropped.
 pub struct Site {
-    server: Arc<Server>,
-    listener: Option<JoinHandle<()>>,
+    server: Server,
     /// While this is set, a request for a missing file waits for it.
     is_building: Arc<AtomicBool>,
     url: String,
@@ -40,24 +37,17 @@ impl Site {
     /// Port 0 takes any free one.
     pub fn serve(folder: &Path, prefix: &str, port: u16) -> Result<Self> {
         let folder = fs::canonicalize(folder).with_context(|| format!("{} is not there", folder.display()))?;
-        let server = Arc::new(listen(port)?);
-        let port = server.server_addr().to_ip().context("the server has no port")?.port();
-        let url = format!("http://{}:{port}{prefix}", Ipv4Addr::LOCALHOST);
         let is_building = Arc::new(AtomicBool::new(false));
-        let (requests, building, prefix) = (Arc::clone(&server), Arc::clone(&is_building), prefix.to_owned());
-        let listener = thread::spawn(move || {
-            while let Ok(request) = requests.recv() {
-                let (folder, prefix, building) = (folder.clone(), prefix.clone(), Arc::clone(&building));
-                thread::spawn(move || {
-                    while building.load(Ordering::Acquire) && file_for(request.url(), &folder, &prefix).is_none() {
-                        thread::sleep(POLL_INTERVAL);
-                    }
-                    // A client that has disconnected is not an error.
-                    let _ = answer(request, &folder, &prefix);
-                });
+        let (building, below) = (Arc::clone(&is_building), prefix.to_owned());
+        let answer = move |target: &str| {
+            while building.load(Ordering::Acquire) && file_for(target, &folder, &below).is_none() {
+                thread::sleep(POLL_INTERVAL);
             }
-        });
-        Ok(Self { server, listener: Some(listener), is_building, url })
+            answer(target, &folder, &below)
+        };
+        let server = (port..=port.saturating_add(PORTS)).find_map(|port| Server::start(port, answer.clone()).ok());
+        let server = server.with_context(|| format!("no port from {port} on is free"))?;
+        Ok(Self { url: format!("http://{}{prefix}", server.address()), server, is_building })
     }
 
     /// Runs work that adds files to the site. No request for one of them is refused meanwhile.
@@ -71,19 +61,6 @@ impl Site {
     /// The address of the site's first page.
     pub fn url(&self) -> &str {
         &self.url
-    }
-
-    /// Serves until the server is unblocked.
-    fn wait(&mut self) {
-        // A listener that panicked has already printed its message.
-        let _ = self.listener.take().map(JoinHandle::join);
-    }
-}
-
-impl Drop for Site {
-    fn drop(&mut self) {
-        self.server.unblock();
-        self.wait();
     }
 }
 
@@ -119,46 +96,27 @@ pub fn build_and_serve(project: &Project, how: How, port: u16, open: bool) -> Re
     })?;
     println!("The whole site is ready after {}.", human(start.elapsed()));
     flush();
-    served.wait();
+    served.server.wait();
     Ok(())
 }
 
-fn listen(port: u16) -> Result<Server> {
-    let mut refusal = anyhow!("no port was tried");
-    for port in port..=port.saturating_add(PORTS) {
-        match Server::http((Ipv4Addr::LOCALHOST, port)) {
-            Ok(server) => return Ok(server),
-            Err(error) => refusal = anyhow!(error),
-        }
-    }
-    Err(refusal.context(format!("no port from {port} on is free")))
-}
-
-fn answer(request: Request, folder: &Path, prefix: &str) -> io::Result<()> {
-    if !matches!(request.method(), Method::Get | Method::Head) {
-        return request.respond(Response::from_string("only GET and HEAD are answered\n").with_status_code(405));
-    }
-    let Some(file) = file_for(request.url(), folder, prefix) else {
-        let Some(location) = location_of_folder(request.url(), folder, prefix) else {
-            return request.respond(Response::from_string("there is nothing here\n").with_status_code(404));
+fn answer(target: &str, folder: &Path, prefix: &str) -> Response {
+    let Some(file) = file_for(target, folder, prefix) else {
+        return match location_of_folder(target, folder, prefix) {
+            Some(location) => Response::status("302 Found", "the folder's address ends with a slash")
+                .with_header("Location", &location),
+            None => Response::status("404 Not Found", "there is nothing here"),
         };
-        let answer = Response::from_string("the folder's address ends with a slash\n").with_status_code(302);
-        return request.respond(answer.with_header(location));
     };
-    let mut response = Response::from_file(File::open(&file)?);
+    let response = match fs::read(&file) {
+        Ok(bytes) => Response::ok(content_type::of(&file), bytes),
+        Err(error) => Response::status("500 Internal Server Error", &format!("the file can't be read: {error}")),
+    };
     // A rebuilt page must not use a cached style sheet from the previous build.
-    for (name, value) in [("Content-Type", content_type::of(&file)), ("Cache-Control", "no-cache")] {
-        if let Ok(header) = Header::from_bytes(name, value) {
-            response.add_header(header);
-        }
-    }
+    let response = response.with_header("Cache-Control", "no-cache");
     // A page on another origin may load the figures.
-    if ["figure", "nines", "workshop"].iter().any(|shared| file.starts_with(folder.join(shared)))
-        && let Ok(header) = Header::from_bytes("Access-Control-Allow-Origin", "*")
-    {
-        response.add_header(header);
-    }
-    request.respond(response)
+    let is_shared = ["figure", "nines", "workshop"].iter().any(|shared| file.starts_with(folder.join(shared)));
+    if is_shared { response.with_header("Access-Control-Allow-Origin", "*") } else { response }
 }
 
 /// The file that answers a request, if there is one inside the folder.
@@ -175,13 +133,13 @@ fn file_for(target: &str, folder: &Path, prefix: &str) -> Option<PathBuf> {
 /// The redirect for a folder that is requested without its trailing slash.
 ///
 /// Without the slash, the page's relative addresses would resolve against the parent folder.
-fn location_of_folder(target: &str, folder: &Path, prefix: &str) -> Option<Header> {
+fn location_of_folder(target: &str, folder: &Path, prefix: &str) -> Option<String> {
     let path = path_of(target);
     file_for(&format!("{path}/"), folder, prefix)?;
     // Use a relative location, so that a path with two leading slashes can't name another host.
     let name = path.rsplit('/').next().filter(|name| !name.is_empty())?;
     let query = target[path.len()..].split('#').next()?;
-    Header::from_bytes("Location", format!("{name}/{query}")).ok()
+    Some(format!("{name}/{query}"))
 }
 
 /// A request's target without its query.
@@ -196,9 +154,15 @@ mod tests {
 
     use super::*;
 
-    fn get(site: &Site, request: &str) -> String {
+    fn connect(site: &Site) -> TcpStream {
         let address = site.url().trim_start_matches("http://").split('/').next().unwrap();
-        let mut stream = TcpStream::connect(address).unwrap();
+        let stream = TcpStream::connect(address).unwrap();
+        stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
+        stream
+    }
+
+    fn get(site: &Site, request: &str) -> String {
+        let mut stream = connect(site);
         write!(stream, "{request} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").unwrap();
         let mut answer = String::new();
         stream.read_to_string(&mut answer).unwrap();
@@ -223,6 +187,9 @@ mod tests {
             assert!(answer.starts_with("HTTP/1.1 404"), "{missing}: {answer}");
         }
         assert!(get(&site, "POST /some/sub/path/").starts_with("HTTP/1.1 405"));
+        assert!(get(&site, "GET /a space").starts_with("HTTP/1.1 400"));
+        let head = get(&site, "HEAD /some/sub/path/");
+        assert!(head.contains("Content-Length: 8\r\n") && head.ends_with("\r\n\r\n"), "{head}");
 
         fs::create_dir_all(folder.join("docs")).unwrap();
         fs::write(folder.join("docs").join("index.html"), "<p>docs").unwrap();
@@ -257,6 +224,19 @@ mod tests {
             });
             assert!(never.join().unwrap().starts_with("HTTP/1.1 404"));
         });
+    }
+
+    /// A browser opens several connections at once, and leaves some of them idle.
+    #[test]
+    fn idle_connections_hold_up_no_request() {
+        let folder = tempfile::tempdir().unwrap();
+        fs::write(folder.path().join("index.html"), "front").unwrap();
+        for _ in 0..50 {
+            let site = Site::serve(folder.path(), "/", 0).unwrap();
+            assert!(get(&site, "GET /").ends_with("front"));
+            let _idle: Vec<TcpStream> = (0..6).map(|_| connect(&site)).collect();
+            assert!(get(&site, "GET /").ends_with("front"));
+        }
     }
 
     #[test]

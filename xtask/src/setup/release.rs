@@ -169,6 +169,7 @@ mod tests {
     use std::thread;
 
     use super::*;
+    use crate::http::{Response, Server};
 
     const PROGRAMS: &[&str] = &["some-tool"];
 
@@ -193,17 +194,14 @@ mod tests {
 
     /// Serves an archive and its checksum on loopback. Any other path is a 404.
     fn serve(archive: Vec<u8>, checksum: String) -> String {
-        let server = tiny_http::Server::http((Ipv4Addr::LOCALHOST, 0)).unwrap();
-        let address = format!("http://{}", server.server_addr());
-        thread::spawn(move || {
-            for request in server.incoming_requests() {
-                let _ = match request.url() {
-                    "/tool.tar.gz" => request.respond(tiny_http::Response::from_data(archive.clone())),
-                    "/tool.tar.gz.sha256" => request.respond(tiny_http::Response::from_string(checksum.clone())),
-                    _ => request.respond(tiny_http::Response::empty(404)),
-                };
-            }
-        });
+        let answer = move |target: &str| match target {
+            "/tool.tar.gz" => Response::ok("application/gzip", archive.clone()),
+            "/tool.tar.gz.sha256" => Response::ok("text/plain", checksum.clone().into_bytes()),
+            _ => Response::status("404 Not Found", ""),
+        };
+        let mut server = Server::start(0, answer).unwrap();
+        let address = format!("http://{}", server.address());
+        thread::spawn(move || server.wait());
         address
     }
 
