@@ -9,11 +9,11 @@ use replicarium::world::Command;
 
 use super::{S1, S2, S3, crash, kill, opened, run, sentences, singles};
 
-const SINGLES: AuditSettings =
+pub(super) const SINGLES: AuditSettings =
     AuditSettings { pairs: false, singles_limit: 5_000, pairs_limit: 0, files_limit: 100, second_after: Span::ZERO };
 const ONE_FILE: &str = "files = [{ name = \"notes.txt\", text = \"one\" }]";
 
-fn cluster(text: &str) -> Session {
+pub(super) fn cluster(text: &str) -> Session {
     let scenario = Scenario::parse("audit.toml", &format!("version = 2\nuntil = \"60 s\"\n{text}"));
     Session::new(&Arc::new(scenario.unwrap_or_else(|error| panic!("{error}"))), 61)
 }
@@ -28,7 +28,7 @@ fn in_flight(report: &AuditFindings) -> Vec<&Finding> {
 }
 
 /// Audits the session, replays each finding with writes in flight as the lab does, and returns their faults.
-fn replayed(session: &Session, settings: AuditSettings) -> Vec<Vec<Fault>> {
+pub(super) fn replayed(session: &Session, settings: AuditSettings) -> Vec<Vec<Fault>> {
     let audit = finished(Audit::new(session, settings));
     let report = audit.finish();
     for finding in &report.findings {

@@ -2,6 +2,7 @@
 
 mod clients;
 mod in_flight;
+mod sites;
 
 use std::sync::Arc;
 

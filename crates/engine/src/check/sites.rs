@@ -69,7 +69,14 @@ impl SiteEvidence {
             but(Verdict::AtRisk, say!["without checksums a read may return the corrupt data on ", corrupt])
         } else if !self.reachable.iter().all(|failed| has_all(Some(*failed))) {
             let what = if file.writes > 1 { "one of them" } else { "it" };
-            but(Verdict::AtRisk, say![Claim::CouldBlock, "one more failure could take ", what, " out of reach"])
+            let is_needed =
+                |one: &Holding| !is_whole(file.holdings.iter().filter(|other| other.server != one.server), file.writes);
+            let risk = if file.holdings.iter().any(is_needed) {
+                say![Claim::CouldLose, "the loss of one disk could lose ", what]
+            } else {
+                say![Claim::CouldBlock, "one more failure could take ", what, " out of reach"]
+            };
+            but(Verdict::AtRisk, risk)
         } else if self.description.runs_user_code() {
             (Verdict::Safe, say![place, Claim::SurvivesOneLoss, ". What a read returns depends on your code."])
         } else if corrupt.is_empty() {

@@ -1,24 +1,24 @@
-//! Chooses the clients that probe the cluster after a fault: one representative, plus each client with a cut link.
+//! Chooses the clients that probe the cluster after a fault: one representative, plus each that differs from the rest.
 
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::World;
 
-/// The maximum number of clients with cut links that are tested in one case.
-pub(super) const CUT_OFF_LIMIT: usize = 10;
+/// The maximum number of clients that are tested separately in one case.
+pub(super) const SEPARATE_LIMIT: usize = 10;
 
 /// A client that probes the cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct ProbeClient {
     pub(super) client: ClientId,
-    /// Whether one of its links is cut, so that its results apply to no other client.
-    pub(super) has_cut_link: bool,
+    /// Whether its results apply to no other client, because one of its links is cut or it has a site of its own.
+    pub(super) is_separate: bool,
 }
 
 impl ProbeClient {
     pub(crate) fn new(world: &World, client: ClientId) -> Self {
-        let has_cut_link = world.cuts_of(NodeId::Client(client)) > 0;
-        Self { client, has_cut_link }
+        let has_own_site = world.settings().policy.description().sites().is_some() && world.clients().nth(1).is_some();
+        Self { client, is_separate: has_own_site || world.cuts_of(NodeId::Client(client)) > 0 }
     }
 
     pub(super) fn settings<'a>(&self, world: &'a World) -> Option<&'a ClientSettings> {
@@ -26,11 +26,11 @@ impl ProbeClient {
     }
 }
 
-/// The first client with no cut links, then the clients with cut links, starting with those that a fault hit.
+/// The first client that stands for others, then the separate ones, starting with those that a fault hit.
 pub(super) fn probe_clients(world: &World, hit: &[ClientId]) -> Vec<ProbeClient> {
-    let (mut cut_off, whole): (Vec<ProbeClient>, Vec<ProbeClient>) =
-        world.clients().map(|client| ProbeClient::new(world, client)).partition(|asker| asker.has_cut_link);
-    cut_off.sort_by_key(|asker| !hit.contains(&asker.client));
-    cut_off.truncate(CUT_OFF_LIMIT);
-    whole.into_iter().take(1).chain(cut_off).collect()
+    let (mut separate, alike): (Vec<ProbeClient>, Vec<ProbeClient>) =
+        world.clients().map(|client| ProbeClient::new(world, client)).partition(|asker| asker.is_separate);
+    separate.sort_by_key(|asker| !hit.contains(&asker.client));
+    separate.truncate(SEPARATE_LIMIT);
+    alike.into_iter().take(1).chain(separate).collect()
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use replicarium_engine::check::Verdict;
 use replicarium_engine::client::{ClientSettings, ReadTarget};
-use replicarium_engine::sim::{Content, GroupId, OperationId, Span, Time};
+use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, Span, Time};
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
 use super::asker::ProbeClient;
@@ -44,8 +44,8 @@ pub(crate) struct Examination {
     subjects: Arc<Subjects>,
     /// The files that are not lost.
     readable: Vec<Subject>,
-    /// The files of each group. One per group is written.
-    groups: BTreeMap<GroupId, Vec<Subject>>,
+    /// The files of each [`Subject::write_path`], of which one is written.
+    groups: BTreeMap<(GroupId, Option<FileId>), Vec<Subject>>,
     next: Next,
     /// The batch in progress, and its kind.
     batch: Option<(Next, Batch)>,
@@ -121,15 +121,13 @@ impl Examination {
         if client.time_out.as_micros() >= needed_us { 1 } else { ATTEMPTS }
     }
 
-    /// One write per group, since a group's files share a primary. If there are no files or services, it writes a new
-    /// file.
+    /// One write per path. If there are no files or services, it writes a new file.
     fn writes(&mut self, world: &World) -> Vec<(String, Command)> {
         for subject in &self.subjects.files {
-            let group = world.group_of(subject.file).unwrap_or(MAIN_GROUP);
-            self.groups.entry(group).or_default().push(subject.clone());
+            self.groups.entry(subject.write_path(world)).or_default().push(subject.clone());
         }
         if self.groups.is_empty() && self.subjects.services.is_empty() {
-            self.groups.insert(MAIN_GROUP, Vec::new());
+            self.groups.insert((MAIN_GROUP, None), Vec::new());
         }
         let write = |name: &str| {
             let content = Content::new(b"Can this be written?\n");

@@ -95,7 +95,7 @@ impl IdleCase {
                 let (world, examination) = &mut **current.get_or_insert_with(begin);
                 if let Some(outcome) = examination.step(world) {
                     let known: BTreeSet<Harmed> = harms.keys().cloned().collect();
-                    let stopped = stopped(&outcome, asker.has_cut_link.then_some(asker.client));
+                    let stopped = stopped(&outcome, asker.is_separate.then_some(asker.client));
                     harms.extend(stopped.filter(|(harmed, _)| !harmed.is_known(&known)));
                     probe_clients.pop_front();
                     *current = None;

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use replicarium_engine::check::{CopyHealth, Oracle as _, Verdict};
 use replicarium_engine::replication::Keeps;
-use replicarium_engine::sim::{ClientId, FileId, GroupId, ServerId, Span, Time};
+use replicarium_engine::sim::{ClientId, FileId, ServerId, Span, Time};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, Event, EventKind, World};
 
@@ -69,13 +69,13 @@ impl WritesInFlight {
     }
 }
 
-/// Two writes to one file of each group, or to a new file if there is neither file nor service.
+/// Two writes to one file of each [path](super::probe::Subject::write_path), or to a new file if there is neither file nor service.
 pub(super) fn load(world: &World, subjects: &Subjects) -> Load {
-    let (mut groups, mut files): (Vec<Option<GroupId>>, _) = (Vec::new(), Vec::new());
+    let (mut paths, mut files) = (Vec::new(), Vec::new());
     for subject in &subjects.files {
-        let group = world.group_of(subject.file);
-        if !groups.contains(&group) && world.ledger_reason(subject.file).0 != Verdict::LostAcknowledged {
-            groups.push(group);
+        let path = subject.write_path(world);
+        if !paths.contains(&path) && world.ledger_reason(subject.file).0 != Verdict::LostAcknowledged {
+            paths.push(path);
             files.push(subject.name.clone());
         }
     }

@@ -3,7 +3,7 @@
 //!
 //! It checks the services and the files that were acknowledged when it began. Clients are silenced from then on, and
 //! responses still in flight are ignored. Once a case has settled, one client with no cut links tries to read, write
-//! and call the services on behalf of all clients. Each client with a cut link tries separately. The faults of a pair
+//! and call the services on behalf of all clients. Each client with a cut link or its own site tries separately. The faults of a pair
 //! happen at the same time unless [`AuditSettings::second_after`] says otherwise.
 //!
 //! Then the faults of each case go through the `experiment` with writes in flight.
@@ -25,11 +25,11 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use replicarium_engine::notation::Names;
-use replicarium_engine::sim::{NodeId, Span};
+use replicarium_engine::sim::Span;
 use replicarium_engine::world::World;
 use serde::Serialize;
 
-use self::asker::CUT_OFF_LIMIT;
+use self::asker::{ProbeClient, SEPARATE_LIMIT};
 pub use self::fault::Fault;
 use self::fault::Topology;
 use self::harmed::{Harmed, Harms, by_reason};
@@ -393,9 +393,14 @@ fn shortcuts(world: &World) -> Vec<String> {
         let (limit, longest) = (seconds(client_timeout_limit(world)), seconds(longest));
         notes.push(format!("During the audit, clients time out after {limit} instead of the configured {longest}."));
     }
-    let cut_off = world.clients().filter(|client| world.cuts_of(NodeId::Client(*client)) > 0).count();
-    if cut_off > CUT_OFF_LIMIT {
-        notes.push(format!("{cut_off} clients already have cut links. Each case tests {CUT_OFF_LIMIT} of them."));
+    let separate = world.clients().filter(|client| ProbeClient::new(world, *client).is_separate).count();
+    if separate > SEPARATE_LIMIT {
+        let why = if world.settings().policy.description().sites().is_some() {
+            "each use one site"
+        } else {
+            "already have cut links"
+        };
+        notes.push(format!("{separate} clients {why}. Each case tests {SEPARATE_LIMIT} of them."));
     }
     notes
 }

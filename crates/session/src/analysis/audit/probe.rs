@@ -3,14 +3,23 @@
 use std::collections::BTreeMap;
 
 use replicarium_engine::check::Verdict;
-use replicarium_engine::sim::FileId;
-use replicarium_engine::world::World;
+use replicarium_engine::sim::{FileId, GroupId};
+use replicarium_engine::world::{MAIN_GROUP, World};
 
 /// A file that is examined.
 #[derive(Clone, Debug)]
 pub(crate) struct Subject {
     pub(crate) file: FileId,
     pub(crate) name: String,
+}
+
+impl Subject {
+    /// Writes to files with the same key take the same path. A group's files share a primary, but each file of sites
+    /// may have its own home.
+    pub(super) fn write_path(&self, world: &World) -> (GroupId, Option<FileId>) {
+        let group = world.group_of(self.file).unwrap_or(MAIN_GROUP);
+        (group, world.description(group).sites().map(|_| self.file))
+    }
 }
 
 /// The files and services to probe in a settled world.

@@ -40,7 +40,13 @@ pub(super) fn all(rehearsal: &Rehearsal, failure: &Failure, is_at_stake: impl Fn
         let of_write = |(_, (request, write, holders)): &(_, (&Request, &Write, &[ServerId]))| {
             lagging(rehearsal, &failure.hit, request, write, holders)
         };
-        onsets.extend(at_stake.iter().find_map(of_write).unwrap_or_default());
+        // Sites may forward a write to its file's home, and then only the home can lose it.
+        let is_at_hit_site = |(_, (_, write, _)): &&(_, (_, &Write, _))| {
+            let world = &rehearsal.run().world;
+            world.settings().policy.description().sites().is_some()
+                && write.answered.is_some_and(|(_, site)| failure.hit.contains(&site))
+        };
+        onsets.extend(at_stake.iter().filter(is_at_hit_site).chain(&at_stake).find_map(of_write).unwrap_or_default());
     }
     if failure.onsets == Onsets::EveryMoment {
         let actions = |count| after_writes(vec![Action::Await(Awaited::Moment, EVENT_WAIT); count]);
@@ -70,7 +76,8 @@ fn lagging(
 ) -> Option<Vec<Onset>> {
     let (world, is_steady) = (&rehearsal.run().world, rehearsal.load.is_steady);
     let (at, acknowledger) = write.answered?;
-    let has_leader = world.description(world.group_of(write.sent?.1)?).has_leader();
+    let description = world.description(world.group_of(write.sent?.1)?);
+    let has_leader = description.has_leader();
     let is_sender = |server: &ServerId| if has_leader { *server == acknowledger } else { holders.contains(server) };
     let sender = hit.iter().copied().find(is_sender)?;
     let is_replica = |holder: &ServerId| *holder != sender && !world.is_cut(sender.into(), (*holder).into());
@@ -82,8 +89,10 @@ fn lagging(
         replicas.first().map(|_| None).into_iter().chain(spared).take(if is_steady { usize::MAX } else { LAGS_LIMIT });
     let own_levels = world.settings().policy.clients.iter().map(|(client, _)| client);
     let clients = [request.client].into_iter().chain(own_levels.filter(|client| *client != request.client));
-    // A lag for much longer than a write takes would be a fault of its own.
-    let wait = ack(rehearsal, rehearsal.start.writes.len(), at.since(write.started) + at.since(write.started));
+    // A lag for much longer than a write takes would be a fault of its own. A site waits for no other, but may be far away.
+    let took = at.since(write.started);
+    let limit = if description.sites().is_some() { rehearsal.load.patience } else { took + took };
+    let wait = ack(rehearsal, rehearsal.start.writes.len(), limit);
     let onset = |(client, spared): (_, Option<ServerId>)| {
         let lag = Action::Lag(sender, replicas.iter().copied().filter(|replica| Some(*replica) != spared).collect());
         let write = Action::Write(Request { client, via: (!has_leader).then_some(sender), ..request.clone() });
