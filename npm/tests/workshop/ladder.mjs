@@ -39,6 +39,9 @@ const MISTAKES = {
   },
   "elect-a-leader": {
     "it votes for a stale log": [" || isAhead(state.saved.log, message.log)", ""],
+    "it votes twice in a term": ["(state.saved.votedFor ?? from) !== from || ", ""],
+    "a restart forgets the vote": ["becomeFollower(state);", "becomeFollower(state); state.saved.votedFor = null;"],
+    "it doesn't store the vote": ["save(state, node, from, { type: \"vote\"", "node.send(from, { type: \"vote\""],
     "one vote is enough": ["isMajority(state.votes, node)", "true"],
     "it waits for all votes": ["isMajority(state.votes, node)", "state.votes.length === 3"],
   },
