@@ -26,6 +26,26 @@ test("a loss is shown, and its remedy is tried and kept in the address", async (
   await page.context().close();
 });
 
+test("Back and Undo take a remedy back, and keep what was assumed about a pasted file", async () => {
+  const page = await visit(`${site.origin}/#/database/redis`, { width: 1366, height: 768 });
+  await page.getByTestId("paste").click();
+  await page.locator("#pasted").fill("appendonly no\n");
+  await page.getByTestId("use-pasted").click();
+  const answer = page.getByTestId("answer");
+  await says(answer, /This assumes Redis 8/);
+  const address = page.url();
+  for (const undo of [() => page.goBack(), () => page.getByTestId("undo-remedy").click()]) {
+    await page.getByTestId("try-remedy").click();
+    await says(answer, /Of the same/);
+    await undo();
+    await page.getByTestId("tried").waitFor({ state: "detached" });
+    await says(answer, /This assumes Redis 8/);
+    assert.equal(page.url(), address);
+  }
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+});
+
 test("a pasted file fills in the form on a phone, and its password is not kept", async () => {
   const page = await visit(`${site.origin}/#/database/kafka`, { width: 390, height: 844 });
   await page.getByTestId("paste").click();

@@ -9,6 +9,7 @@ mod text;
 
 use std::sync::Arc;
 
+use gloo::events::{EventListener, EventListenerOptions};
 use replicarium_session::analysis::{DatabaseError, DatabaseFailure, DatabaseRow, DatabaseSearch};
 use replicarium_systems::{Configuration, Reading, System};
 use wasm_bindgen::JsValue;
@@ -69,6 +70,8 @@ pub(super) struct Database {
     /// The row that was selected before the settings changed.
     followed: Option<DatabaseFailure>,
     before: Option<Before>,
+    /// Waits for the browser's Back after *Try it*.
+    back: Option<EventListener>,
     /// Counts the clicks on *Show me*, each of which starts the story anew.
     showings: usize,
     sheet: Option<Sheet>,
@@ -80,6 +83,25 @@ pub(super) struct Database {
 fn next_slice(ctx: &Context<Database>) -> NextSlice {
     let link = ctx.link().clone();
     NextSlice::new(move || link.send_message(Message::Slice))
+}
+
+fn history() -> Option<web_sys::History> {
+    web_sys::window()?.history().ok()
+}
+
+/// Adds an entry to the history, and calls `undo` when the browser returns from it. The front page doesn't hear of
+/// that, because it would open the address anew, without the warnings about a pasted file.
+fn on_back(undo: Callback<()>) -> Option<EventListener> {
+    let window = web_sys::window()?;
+    let (location, options) = (window.location(), EventListenerOptions::run_in_capture_phase());
+    let fragment = location.hash();
+    history()?.push_state(&JsValue::NULL, "").ok()?;
+    Some(EventListener::new_with_options(&window, "hashchange", options, move |event| {
+        if location.hash() == fragment {
+            event.stop_immediate_propagation();
+            undo.emit(());
+        }
+    }))
 }
 
 fn search(reading: &Reading) -> Result<DatabaseSearch, DatabaseError> {
@@ -107,6 +129,7 @@ impl Component for Database {
             selected: None,
             followed: None,
             before: None,
+            back: None,
             verdict: NodeRef::default(),
             showings: 0,
             sheet: None,
@@ -168,7 +191,7 @@ impl Component for Database {
                 <section key="verdict" class="verdict" aria-label="Verdict" tabindex="-1" ref={self.verdict.clone()}>
                     <p role="status" data-testid="answer">{ verdict }</p>
                     if before.is_some() {
-                        <button type="button" data-testid="undo-remedy" onclick={link.callback(|_| Message::Undo)}>{ "Undo" }</button>
+                        <button type="button" data-testid="undo-remedy" onclick={|_| drop(history().map(|history| history.back()))}>{ "Undo" }</button>
                     }
                 </section>
                 <div key="body" class="body">
@@ -213,9 +236,10 @@ impl Database {
             lines: remedy.lines,
         };
         let (new, old) = (&remedy.configuration, &before.reading.configuration);
+        let back = on_back(ctx.link().callback(|()| Message::Undo));
         let names = new.system().settings().iter().map(|setting| setting.name);
         self.change(ctx, names.filter(|name| new.text(name) != old.text(name)).map(|name| (name, new.text(name))));
-        self.before = Some(before);
+        (self.before, self.back) = (Some(before), back);
         self.verdict.cast::<HtmlElement>()?.focus().ok()
     }
 
@@ -228,7 +252,7 @@ impl Database {
 
     fn configure(&mut self, ctx: &Context<Self>, reading: Reading) {
         let before = core::mem::replace(&mut self.reading, reading);
-        self.before = None;
+        (self.before, self.back) = (None, None);
         self.followed = self.selected_row().map(|row| row.failure).or(self.followed);
         let system = before.configuration.system();
         if system != self.reading.configuration.system() {
@@ -239,7 +263,7 @@ impl Database {
         (self.search, self.slice) = (search(&self.reading), Some(next_slice(ctx)));
         (self.selected, self.showings) = (None, 0);
         ctx.props().run.replace(None);
-        if let Some(history) = web_sys::window().and_then(|window| window.history().ok()) {
+        if let Some(history) = history() {
             history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.reading.configuration))).ok();
         }
     }
