@@ -8,8 +8,9 @@ use crate::scene::{Outcome, Scene};
 use crate::words::text_width;
 
 const GAP: f64 = 7.0;
-/// Where nothing else fits, the texts are cut to these widths.
+/// Where nothing else fits, the texts are wrapped or cut to these widths.
 const NARROW: [f64; 2] = [112.0, 88.0];
+const LINE_HEIGHT: f64 = 14.0;
 
 /// A client's result in its place.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -19,6 +20,13 @@ pub struct Callout {
     pub rect: Rect,
     /// Whether it has the bigger type.
     pub is_large: bool,
+}
+
+impl Callout {
+    /// Whether the status has a second line.
+    pub(crate) fn wraps(&self, outcome: &Outcome) -> bool {
+        self.rect.height > size(outcome, self.is_large).1
+    }
 }
 
 impl Layout {
@@ -44,8 +52,10 @@ impl Layout {
             |rect: &Rect| walls.iter().flat_map(|wall| wall.windows(2)).any(|two| rect.is_crossed_by(two[0], two[1]));
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {
             let Some(node) = self.node(NodeId::Client(client)) else { continue };
-            let place = |(is_large, widest, distance): (bool, f64, f64)| {
+            let place = |(is_large, widest, distance, may_wrap): (bool, f64, f64, bool)| {
                 let (width, height) = size(outcome, is_large);
+                let wraps = may_wrap && marked_width(&outcome.status) + 12.0 > widest;
+                let height = if wraps { height + LINE_HEIGHT } else { height };
                 let places = around(node.rect.grown(distance), (width.min(widest), height))
                     .map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
                 let free =
@@ -54,11 +64,14 @@ impl Layout {
                 let rect = free.min_by_key(|rect| (hides_wall(rect), covered(rect)))?;
                 Some(Callout { client, rect, is_large })
             };
-            let whole = [(self.is_roomy(), f64::MAX, 0.0), (false, f64::MAX, 0.0)];
+            let whole = [(self.is_roomy(), f64::MAX, 0.0, false), (false, f64::MAX, 0.0, false)];
             let mut sizes = whole.into_iter().chain(
                 [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0]
                     .into_iter()
-                    .flat_map(|distance| NARROW.map(|widest| (false, widest, distance))),
+                    .flat_map(|distance| {
+                        [true, false].map(|may_wrap| NARROW.map(|widest| (false, widest, distance, may_wrap)))
+                    })
+                    .flatten(),
             );
             if let Some(callout) = sizes.find_map(place) {
                 taken.push(callout.rect);
@@ -71,11 +84,15 @@ impl Layout {
 
 /// As `stage.css` draws it.
 fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool) -> (f64, f64) {
-    let marked = |text: &String| (text_width(text) + 18.0) * 0.93;
-    let width = (text_width(subject) * 1.16).max(marked(status)).max(earlier_loss.as_ref().map_or(0.0, marked));
-    let height = 35.0 + 14.0 * number(usize::from(earlier_loss.is_some()));
+    let width =
+        (text_width(subject) * 1.16).max(marked_width(status)).max(earlier_loss.as_deref().map_or(0.0, marked_width));
+    let height = 35.0 + LINE_HEIGHT * number(usize::from(earlier_loss.is_some()));
     let scale = if is_large { 1.35 } else { 1.0 };
     (((width + 12.0) * scale).ceil(), (height * scale).ceil())
+}
+
+fn marked_width(text: &str) -> f64 {
+    (text_width(text) + 18.0) * 0.93
 }
 
 /// The places around a box, the preferred one first.

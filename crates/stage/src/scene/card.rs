@@ -129,6 +129,11 @@ impl<'a> Cards<'a> {
         for chip in chips.iter_mut().filter(|chip| !chip.versions.is_empty() && self.lost.contains(&chip.file)) {
             chip.anomaly = self.loss(server, chip);
         }
+        for chip in chips.iter_mut().filter(|chip| chip.anomaly.is_none()) {
+            let difference = self.session.site_difference(chip.file);
+            let has_diverged = difference.is_some_and(|one| one.has_same_updates && one.sites.contains(&server.id));
+            chip.anomaly = has_diverged.then(|| "diverged".to_owned());
+        }
         if self.topology == Topology::Mesh
             && server.status == ServerStatus::Up
             && self.view.ledger.rows.len() <= MOST_LEADERS

@@ -164,6 +164,26 @@ fn each_anomaly_is_named_at_the_client_that_it_concerns() {
 }
 
 #[test]
+fn only_sites_that_can_no_longer_agree_are_marked_as_diverged() {
+    let marks = |variation, milliseconds| {
+        let scenario = std::sync::Arc::new(Scenario::by_slug("sites-counter").unwrap().varied(variation).unwrap());
+        let mut session = Session::new(&scenario, scenario.seed);
+        session.advance(session.start() + Span::from_millis(milliseconds));
+        let differ = session.site_difference(session.ledger().rows[0].file).is_some();
+        (differ, story(&session).cards.iter().filter(|card| card.chips[0].word() == "diverged").count())
+    };
+    assert_eq!([marks(None, 450), marks(None, 2_000), marks(Some(2), 2_000)], [(true, 0), (false, 0), (true, 2)]);
+}
+
+#[test]
+fn a_narrow_result_takes_a_second_line_where_there_is_room() {
+    let scene = story(&at("sites-lost-update", 900));
+    let layout = Layout::new(&Input::of(&scene, STAGES[2], &Adjustments::default()));
+    let callouts = layout.callouts(&scene, None, &layout.walls(&scene));
+    assert!(callouts[0].wraps(scene.clients[0].outcome.as_ref().unwrap()));
+}
+
+#[test]
 fn a_read_that_goes_back_is_stale_although_it_misses_no_acknowledged_write() {
     let text = "version = 2\nfiles = [{ name = 'a', text = 'old' }]\nprotocol = { name = 'quorum', write_quorum = 3, read_quorum = 1 }
         at = [{ time = '0 s', partition = ['S3'] }, { time = '0 s', heal = ['S3', 'C1'] },

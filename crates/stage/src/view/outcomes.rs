@@ -14,7 +14,7 @@ pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
             <div key={client.id.0} class={classes!("told", outcome.tone, outcome.earlier_loss.as_ref().map(|_| "has-loss"), callout.is_large.then_some("large"))}
                 data-testid={format!("told-{}", client.id)} data-box={data_box(callout.rect)}>
                 <b dir="auto">{ outcome.subject.clone() }</b>
-                <span>{ outcome.status.clone() }</span>
+                <span class={callout.wraps(outcome).then_some("wraps")}>{ outcome.status.clone() }</span>
                 if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
             </div>
         })

@@ -8,6 +8,8 @@ use crate::layout::node::number;
 
 /// The lengths of a client's link that are tried, the preferred one first.
 const LINK_LENGTHS: [f64; 2] = [72.0, 34.0];
+/// Two sites side by side have room for a file's name beside its timestamp.
+const PAIR_WIDTH: f64 = 330.0;
 
 /// `inset` is the share of a client and its link that is kept free at the sides, and at the bottom.
 pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: bool) -> Arrangement {
@@ -23,7 +25,8 @@ pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: b
         ..area
     };
     let width = metrics.width(if is_upright || count == 1 { inner.width } else { inner.width * 0.34 });
-    let turn = if count == 2 && !is_upright { -0.25 } else { 0.0 };
+    let is_pair = count == 2 && !is_upright;
+    let (width, turn) = if is_pair { (width.max((inner.width * 0.34).min(PAIR_WIDTH)), -0.25) } else { (width, 0.0) };
     let directions: Vec<(f64, f64)> =
         (0..count).map(|place| (TAU * (number(place) / number(count) + turn)).sin_cos()).collect();
     let widest = directions.iter().map(|(sin, _)| sin.abs()).fold(0.1, f64::max);
