@@ -62,8 +62,14 @@ fn a_newcomer_takes_the_first_lesson_by_mouse() {
         page.find("go-on").await;
         assert_ne!(page.text("caption").await, "");
         observe(&page).await;
+        // A screen reader reads every new description of the focused panel.
+        let watch = "window.descriptions = new Set();
+            new MutationObserver(() => descriptions.add(document.querySelector('#lesson-lead.lesson-verdicts')?.textContent))
+                .observe(document.body, { subtree: true, childList: true, attributes: true });";
+        page.script(watch, vec![]).await;
         answer(&page, "happened", "one-copy").await;
         page.expect(&format!("judged-{}", predict.id), "data-right", "false").await;
+        assert_eq!(page.until("[...descriptions].filter(Boolean).length", "the verdicts describe nothing").await, 1);
         let correct = predict.answers.iter().find(|one| one.id == right).expect("an option");
         assert!(page.text(&format!("correct-{}", predict.id)).await.contains(&correct.text));
         page.expect("to-story", "href", "#/example/one-copy").await;

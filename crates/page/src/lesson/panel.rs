@@ -130,9 +130,12 @@ impl Panel<'_> {
             let id = question.id.clone();
             ask::verdict(question, opened, &self.send.reform(move |at| Message::See(id.clone(), at)))
         };
+        let questions = || opened.exercise.predict.iter().chain(&opened.exercise.happened);
+        // A screen reader reads the description again whenever it changes, so it waits for the last verdict.
+        let lead = questions().all(|question| opened.verdicts.contains_key(&question.id)).then_some(LEAD);
         html! {
             <>
-                <div id={LEAD} class="lesson-verdicts">{ for opened.exercise.predict.iter().chain(&opened.exercise.happened).map(verdict) }</div>
+                <div id={lead} class="lesson-verdicts">{ for questions().map(verdict) }</div>
                 <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
                 <div class="lesson-way">
                     if self.has_task() {
