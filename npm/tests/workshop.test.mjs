@@ -146,6 +146,7 @@ test("the manual shows the real interface and the real search, whose find can be
   assertRefused(here("run", "memory.toml", "--csv", "a.csv"), /has no `--csv` in the npm package/);
   assertRefused(here("sweep", session.link(), "--seeds", "2"), /A link has its own seed/);
   assertRefused(here("sweep", "memory.toml"), /needs `--seeds`/);
+  assertRefused(here("package", "copy-to-a-backup"), /needs the workshop's editor.*workshop\/index\.html#copy-to-a-backup/s);
   assertRefused(here("run", "absent.toml"), /absent\.toml/);
   writeFileSync(join(cwd, "a.toml"), submission(LADDER[0].id, LADDER[0].solution));
   for (const args of [["run", "memory.toml"], ["grade", LADDER[0].id, "a.toml"]]) {

@@ -7,6 +7,9 @@ import { show } from "./stage.js";
 
 /** @typedef {import("./worker.js").Criterion} Criterion */
 
+/** Whether hints and advice are hidden. */
+export const isAssessment = new URLSearchParams(location.search).get("feedback") === "assessment";
+
 /** @param {string[]} titles */
 export function showUntried(titles) {
   byId("criteria").replaceChildren(...titles.map((title) => checkRow({ title })));
@@ -39,7 +42,7 @@ export async function grade(id, source, goesOn) {
  */
 export async function showResults(id, criteria, failures) {
   const rows = criteria.map(({ title, passed, found, advice, run }) =>
-    checkRow({ title, passed, details: passed ? [] : [found.replace(/^Under seed \d+: /, ""), advice], buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {} }));
+    checkRow({ title, passed, details: passed ? [] : [found.replace(/^Under seed \d+: /, ""), isAssessment ? "" : advice], buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {} }));
   byId("criteria").replaceChildren(...rows);
   const first = criteria.find(({ isFind }) => isFind) ?? criteria.find(({ run }) => run);
   if (first?.run) {

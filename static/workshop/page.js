@@ -1,6 +1,6 @@
 // The workshop: chooses the exercise, keeps the code, and connects the buttons. See docs/workshop.md.
 
-import { grade, repeatTests, showResults, showUntried } from "./checks.js";
+import { grade, isAssessment, repeatTests, showResults, showUntried } from "./checks.js";
 import { Editor } from "./editor.js";
 import { byId, element, withCode } from "./elements.js";
 import { ask } from "./runner.js";
@@ -181,7 +181,7 @@ async function open(isCurrent) {
   document.title = `${exercise.title} · Write your own protocol · Replicarium`;
   byId("text").replaceChildren(...exercise.text.trim().split("\n\n").map((text) => element("p", {}, ...withCode(text))));
   const hints = exercise.hints.map((text, index) => element("details", {}, element("summary", {}, `Hint ${index + 1}`), ...withCode(text)));
-  byId("hints").replaceChildren(...hints);
+  byId("hints").replaceChildren(...(isAssessment ? [] : hints));
   byId("tests").replaceChildren();
   editor.open(saved.read(id).source ?? exercise.starter);
   listReplacements();

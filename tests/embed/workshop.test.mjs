@@ -72,6 +72,16 @@ test("a find is told in steps, stays as a test, and passes once the code is righ
   await close(page);
 });
 
+test("an assessment has no hints and no advice", async () => {
+  const page = await visit(`${address}workshop/index.html?feedback=assessment#survive-a-restart`);
+  await says(page.locator(".cm-content"), /onRequest/);
+  await page.locator("#break").click();
+  const failed = page.locator("#criteria .failed").first();
+  await failed.waitFor();
+  assert.deepEqual([await page.locator("#hints details").count(), await failed.locator("p").count()], [0, 1]);
+  await close(page);
+});
+
 test("saved code and tests of version 1 open", async () => {
   const saved = readFileSync(new URL("../fixtures/released/formats/workshop-1.json", import.meta.url), "utf8");
   const page = await visit(`${address}favicon.svg`);

@@ -111,6 +111,11 @@ fn load(host: &dyn Host, catalog: &Catalog<'_>, names: &[String]) -> Result<Vec<
         let exercise = with_short_name(&original)?;
         let id = &exercise.id;
         ensure!(id != "course", "{} would replace the course map, course.toml; rename the file", quoted(name));
+        ensure!(
+            !exercise.scenario.settings.runs_user_code(),
+            "{} needs the workshop's editor, which a package can't open; link to workshop/index.html#{id} on your site, and collect the submissions",
+            quoted(name)
+        );
         if let Some(earlier) = exercises.iter().position(|earlier| earlier.id == *id).map(|index| &names[index]) {
             ensure!(earlier != name, "the exercise {id} is named twice");
             bail!("{} and {} have the same short name, {id}; rename one of them", quoted(earlier), quoted(name));
