@@ -74,8 +74,8 @@ fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
     if !scenario.settings.runs_user_code() || replicarium_engine::replication::has_interpreter() {
         return Ok(());
     }
-    let message = "a protocol in JavaScript needs the interpreter of the npm package; after `cargo xtask npm`, use \
-                   `node dist-npm/cli/main.js` with run, sweep, search or grade, or import `replicarium/interpreter`";
+    let message = "a protocol in JavaScript needs the interpreter of the npm package (docs/install.md); use that package's \
+                   run, sweep, search or grade, or in a program `import \"replicarium/interpreter\"`";
     Err(Problem::new("protocol.name", message))
 }
 

@@ -9,7 +9,8 @@ use crate::replicarium;
 
 const INTRODUCTION: &str = "# Settings\n\n\
     This page is generated from `replicarium schema`. Write a setting in a [scenario](scenarios.md), or override it as in\n\
-    `--set policy.failover=manual`. A protocol's settings go in `[protocol]`.\n";
+    `--set policy.failover=manual`. A protocol's settings go in `[protocol]`.\n\
+    The protocol `javascript` has only [`source`](workshop.md#in-a-scenario).\n";
 
 /// The other tables, each with its definition in the schema.
 const TABLES: [(&str, &str); 7] = [

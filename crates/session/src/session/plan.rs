@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::replication::counted;
+use replicarium_engine::replication::{Describe as _, counted};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::shortened;
@@ -38,10 +38,11 @@ impl Session {
             0 => format!("The initial write of {first} was"),
             others => format!("The initial writes of {first} and {} were", counted(others as u64, "other file")),
         };
-        let cure = if self.settings().runs_user_code() {
-            "Check that the code replies to a write."
-        } else {
-            "Check that the settings allow a write, or raise the client's time_out."
+        let is_error = |event: &Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.is_error());
+        let cure = match self.events().first(self.opening_events).into_iter().find(is_error) {
+            Some(error) => self.sentence(&error),
+            None if self.settings().runs_user_code() => "Check that the code replies to a write.".to_owned(),
+            None => "Check that the settings allow a write, or raise the client's time_out.".to_owned(),
         };
         Some(format!("{files} not acknowledged before the run began. {cure}"))
     }

@@ -236,7 +236,7 @@ impl Observed for MultiPrimary {
 
     fn wait(&self, _: Time, inquiry: Inquiry) -> Option<Wait> {
         let home = self.home(inquiry.file).filter(|home| inquiry.is_write && *home != self.origin.server)?;
-        Some(Wait::acks(0, 1, vec![home]))
+        Some(Wait::Replies { noun: "reply from the file's home site", has: 0, needed: 1, missing: vec![home] })
     }
 
     fn timestamp(&self, file: FileId, version: Version) -> Option<Time> {

@@ -85,6 +85,7 @@ table!(Settings {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NoChange {}
 
+// A second `Rule` for the released `NoRule` would make calls of its methods ambiguous.
 impl Rule<Settings> for NoChange {
     fn apply(self, _: &mut Settings) {
         match self {}
