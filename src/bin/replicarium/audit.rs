@@ -126,7 +126,7 @@ impl Audited {
         }
         let tried = format!("The audit tried {} single faults and {} pairs.", report.singles_tried, report.pairs_tried);
         let method = [
-            "Faults strike an idle cluster, and at the ack of a write. They last, unless they name a restart.",
+            "Faults strike an idle cluster, and at the ack of a write, also while replicas lag. They last, unless they name a restart.",
             "A harm is listed only for the mildest fault that causes it.",
             "A survived fault may still lose a write at another moment, such as during its failover. `replicarium search` tries those.",
         ];

@@ -5,7 +5,7 @@ use replicarium::session::{Harm, Session};
 use replicarium::sim::{ClientId, ServerId};
 
 use super::in_flight::{SINGLES, cluster, replayed};
-use super::{S1, S2, S3, crash, kill, run, singles};
+use super::{S1, S2, S3, crash, kill, run, singles, write};
 
 const RESOLUTIONS: [&str; 4] = ["siblings", "last writer wins", "home site", "set"];
 
@@ -69,4 +69,21 @@ fn the_ledger_warns_of_a_loss_while_only_one_site_has_a_write() {
     let row = session.ledger().rows.remove(0);
     assert_eq!(row.verdict, Verdict::AtRisk);
     assert!(row.reason.contains("the loss of one disk could lose it"), "{}", row.reason);
+}
+
+#[test]
+fn the_audit_says_what_it_leaves_out() {
+    // The initial write of b times out on its way to its home.
+    let mut session = cluster(
+        "cluster.zones = ['A', 'B']
+        network.between_zones = '450 ms'
+        protocol = { name = 'multi-primary', resolution = 'home site' }
+        clients = [{ zone = 'A' }]
+        files = [{ name = 'a', text = '1' }, { name = 'b', text = '1' }]",
+    );
+    let notes = singles(&session).notes.join(" ");
+    assert!(notes.contains("1 file without an acknowledged write, such as b."), "{notes}");
+    assert!(notes.contains("that the sites still get each other's updates") && !notes.contains("waiting"), "{notes}");
+    write(&mut session, "a", "2");
+    assert!(singles(&session).notes.join(" ").contains("still waiting for an answer"));
 }

@@ -25,7 +25,7 @@ const ATTEMPTS: usize = 3;
 const ROUNDS: u64 = 4;
 /// The file to write if the world has none.
 pub(super) const NEW_FILE: &str = "a new file";
-const SITES_LACK_A_WRITE: &str = "an acknowledged write is on no site that clients can reach";
+const SITES_LACK_A_WRITE: &str = "an acknowledged write is on no site that clients can reach, so reads miss it";
 
 /// The next batch of requests.
 #[derive(Clone, Copy, Debug)]

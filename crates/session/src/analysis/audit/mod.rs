@@ -24,9 +24,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use replicarium_engine::check::LedgerRow;
 use replicarium_engine::notation::Names;
+use replicarium_engine::replication::counted;
 use replicarium_engine::sim::Span;
-use replicarium_engine::world::World;
+use replicarium_engine::text::shortened;
+use replicarium_engine::world::{OperationKind, OperationView, World};
 use serde::Serialize;
 
 use self::asker::{ProbeClient, SEPARATE_LIMIT};
@@ -148,6 +151,7 @@ impl Audit {
             );
         }
         let rows = world.ledger().rows;
+        notes.extend(blind_spots(session, &rows));
         let total = waiting.len() + 1;
         let rehearsal = (!is_idle_only).then(|| Rehearsal::new(&world, in_flight::load(&world, &subjects)));
         let initial = InitialState { topology, subjects: Arc::new(subjects), rows };
@@ -375,6 +379,29 @@ impl Audit {
         let others = self.faults.iter().enumerate().filter(|(_, other)| covering_faults.contains(other));
         core::iter::once(index).chain(others.map(|(other, _)| other)).collect()
     }
+}
+
+/// Notes on what a survived fault may still harm.
+fn blind_spots(session: &Session, rows: &[LedgerRow]) -> impl Iterator<Item = String> {
+    let acknowledged: BTreeSet<_> = rows.iter().filter(|row| row.acknowledged.is_some()).map(|row| row.file).collect();
+    let unacknowledged: Vec<_> = session.world.files().filter(|file| !acknowledged.contains(file)).collect();
+    let is_writing =
+        |one: &OperationView| one.ended.is_none() && matches!(one.kind, OperationKind::Write | OperationKind::Delete);
+    let notes = [
+        unacknowledged.first().map(|first| {
+            let files = counted(unacknowledged.len() as u64, "file");
+            format!("The audit leaves out {files} without an acknowledged write, such as {}.", shortened(session.file_name(*first)))
+        }),
+        session.view().operations.iter().any(is_writing).then(|| {
+            "The audit does not check the writes whose clients are still waiting for an answer.".to_owned()
+        }),
+        session.settings().policy.description().sites().map(|_| {
+            "The audit does not check that the sites still get each other's updates. While a survived fault lasts, reads \
+             may stay stale, and new writes may stay on one disk."
+                .to_owned()
+        }),
+    ];
+    notes.into_iter().flatten()
 }
 
 /// Notes on the shortcuts that the audit takes to save time.
