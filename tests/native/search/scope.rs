@@ -152,6 +152,19 @@ fn a_remedy_is_tried_with_as_many_faults_as_the_failure_took() {
 }
 
 #[test]
+fn a_remedy_that_fails_with_more_faults_says_so() {
+    let mut settings = looking_for(SearchGoal::LostWrite, 1);
+    settings.schedules = 300;
+    let design = "protocol.name = 'multi-primary'\ncluster.zones = ['A', 'B', 'C']\nnetwork.between_zones = '120 ms'\nclients = [{ zone = 'A' }]";
+    let mut search = Search::new(&session(design), settings).expect("it fits");
+    search.finish().expect("it runs");
+    let mut remedies = search.remedies().expect("there is a failure");
+    while remedies.go_on(|| true).is_some() {}
+    let advice = &remedies.remedy().expect("one more site takes one more fault").advice;
+    assert!(advice.starts_with("Add one server") && advice.contains("This only helps"), "{advice}");
+}
+
+#[test]
 fn a_lost_write_says_what_a_restore_does_about_it() {
     let design = "protocol.acks = 'none'\nbackups = [{ name = 'vault' }]";
     let found = find(&session(design), looking_for(SearchGoal::LostWrite, 1));

@@ -28,6 +28,7 @@ const FEWEST_SCHEDULES: u64 = 2_000;
 const MOST_SCHEDULES: u64 = 15_000;
 /// Between those, a change is confirmed with this many times the schedules that the failure took to find.
 const MARGIN: u64 = 3;
+const ONLY_HELPS: &str = " This only helps: with more faults, the search still finds such a failure.";
 
 /// A change after which the search finds no such failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -185,10 +186,11 @@ impl RemedySearch {
                 Explored::Exhausted => {
                     let session = &explorer.origin.session;
                     let is_planned = self.design.changed(changes).plan == self.design.scenario.plan;
+                    let limit = if self.has_fewer_faults { ONLY_HELPS } else { "" };
                     let remedy = SearchRemedy {
                         changes: changes.to_vec(),
                         settings: if is_planned { self.design.overrides(changes) } else { Vec::new() },
-                        advice: session.named(self.design.advice(changes, session)),
+                        advice: session.named(self.design.advice(changes, session)) + limit,
                         coverage: Coverage::of(&explorer, explorer.schedules),
                     };
                     return Some(ControlFlow::Break(if self.has_fewer_faults {

@@ -95,7 +95,10 @@ impl DatabaseRemedy {
             outage => format!("Then {loss}, and writes stop {}.", outage.text(words.follower).to_lowercase()),
         };
         let lines = names.iter().map(|name| configuration.instruction(name)).collect();
-        let cost = distinct(names.iter().map(|name| configuration.price(name))).join(" ");
+        let prices = distinct(names.iter().map(|name| configuration.price(name)));
+        let is_repeated =
+            |price: &str| prices.iter().any(|other| *other != price && other.starts_with(price.trim_end_matches('.')));
+        let cost = prices.iter().copied().filter(|price| !is_repeated(price)).collect::<Vec<_>>().join(" ");
         Self { configuration, lines, loss: search.loss, outage: search.outage, effect, cost, names }
     }
 
