@@ -46,6 +46,24 @@ test("Back and Undo take a remedy back, and keep what was assumed about a pasted
   await page.context().close();
 });
 
+test("two remedies in a row are undone one by one", async () => {
+  const page = await visit(`${site.origin}/#/database/postgresql`, { width: 1366, height: 768 });
+  const tried = page.getByTestId("tried");
+  await page.getByTestId("row-primary-destroyed").getByRole("button").click();
+  await page.getByTestId("try-remedy").click();
+  await says(page.getByTestId("answer"), /Of the same/);
+  const first = await tried.textContent();
+  await page.locator("tr:has(.loss.bad) button").last().click();
+  await page.getByTestId("try-remedy").click();
+  await tried.filter({ hasNotText: first }).waitFor();
+  await page.getByTestId("undo-remedy").click();
+  await tried.filter({ hasText: first }).waitFor();
+  await page.getByTestId("undo-remedy").click();
+  await tried.waitFor({ state: "detached" });
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+});
+
 test("a pasted file fills in the form on a phone, and its password is not kept", async () => {
   const page = await visit(`${site.origin}/#/database/kafka`, { width: 390, height: 844 });
   await page.getByTestId("paste").click();

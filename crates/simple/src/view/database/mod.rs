@@ -48,7 +48,8 @@ pub(super) enum Message {
     Set(form::Change),
     /// Applies the remedy of the selected row.
     Try,
-    Undo,
+    /// Takes back the remedies from this index of `tried` on.
+    Undo(usize),
     Import(Reading),
     Show(usize),
     Open(Option<Sheet>),
@@ -69,9 +70,8 @@ pub(super) struct Database {
     selected: Option<usize>,
     /// The row that was selected before the settings changed.
     followed: Option<DatabaseFailure>,
-    before: Option<Before>,
-    /// Waits for the browser's Back after *Try it*.
-    back: Option<EventListener>,
+    /// For each *Try it* in a row, what came before it, and the listener for the browser's Back.
+    tried: Vec<(Before, Option<EventListener>)>,
     /// Counts the clicks on *Show me*, each of which starts the story anew.
     showings: usize,
     sheet: Option<Sheet>,
@@ -128,8 +128,7 @@ impl Component for Database {
             others: Vec::new(),
             selected: None,
             followed: None,
-            before: None,
-            back: None,
+            tried: Vec::new(),
             verdict: NodeRef::default(),
             showings: 0,
             sheet: None,
@@ -148,9 +147,12 @@ impl Component for Database {
             }
             Message::Set((name, value)) => self.change(ctx, [(name, value.as_str())]),
             Message::Try => drop(self.try_remedy(ctx)),
-            Message::Undo => {
-                if let Some(before) = self.before.take() {
+            Message::Undo(index) => {
+                let mut tried = core::mem::take(&mut self.tried);
+                tried.truncate(index + 1);
+                if let Some((before, _)) = tried.pop() {
                     self.configure(ctx, before.reading);
+                    self.tried = tried;
                     reveal(&self.verdict);
                 }
             }
@@ -174,7 +176,7 @@ impl Component for Database {
         let to_settings = move |_| reveal(&settings);
         let settings_label =
             if self.reading.configuration.changed().is_empty() { "Default settings ↓" } else { "Your settings ↓" };
-        let before = self.before.as_ref();
+        let before = self.tried.last().map(|(before, _)| before);
         let (verdict, answer) = match &self.search {
             Ok(search) => {
                 let (show, tried) = (link.callback(Message::Show), link.callback(|_| Message::Try));
@@ -236,10 +238,13 @@ impl Database {
             lines: remedy.lines,
         };
         let (new, old) = (&remedy.configuration, &before.reading.configuration);
-        let back = on_back(ctx.link().callback(|()| Message::Undo));
+        let mut tried = core::mem::take(&mut self.tried);
+        let index = tried.len();
+        let back = on_back(ctx.link().callback(move |()| Message::Undo(index)));
         let names = new.system().settings().iter().map(|setting| setting.name);
         self.change(ctx, names.filter(|name| new.text(name) != old.text(name)).map(|name| (name, new.text(name))));
-        (self.before, self.back) = (Some(before), back);
+        tried.push((before, back));
+        self.tried = tried;
         self.verdict.cast::<HtmlElement>()?.focus().ok()
     }
 
@@ -252,7 +257,7 @@ impl Database {
 
     fn configure(&mut self, ctx: &Context<Self>, reading: Reading) {
         let before = core::mem::replace(&mut self.reading, reading);
-        (self.before, self.back) = (None, None);
+        self.tried.clear();
         self.followed = self.selected_row().map(|row| row.failure).or(self.followed);
         let system = before.configuration.system();
         if system != self.reading.configuration.system() {
