@@ -87,9 +87,12 @@ async function run(isCurrent) {
 /** @param {() => boolean} isCurrent */
 async function tryToBreak(isCurrent) {
   const source = editor.text;
-  if ((await tryOut(isCurrent, true))?.error !== null) {
+  const tried = await tryOut(isCurrent, true);
+  if (tried?.error !== null) {
     return;
   }
+  shownSource = source;
+  show(tried.link, "Your code");
   setGrading(true);
   showUntried(exercise.criteria);
   const criteria = await grade(id, source, (done) => {
@@ -107,7 +110,6 @@ async function tryToBreak(isCurrent) {
   const error = failed.find(({ run }) => run?.error)?.run?.error;
   editor.mark(error ?? "", true);
   if (failed.length > 0) {
-    shownSource = source;
     say(error ?? `${failed.length} of ${criteria.length} checks failed. The stage shows a run that fails.`, "failed");
   } else if (failures.size > 0) {
     say("The checks pass, but a kept test still fails.", "failed");

@@ -52,6 +52,7 @@ test("a find is told in steps, stays as a test, and passes once the code is righ
   await page.locator("#tests .passed").waitFor();
   await page.getByRole("button", { name: "Try to break it" }).click();
   await says(page.locator("#status"), /All 4 checks pass/);
+  await says(page.locator("#run-title"), /^Your code$/);
 
   await page.getByRole("button", { name: "Share or hand in" }).click();
   const link = await until(() => page.locator("#link").inputValue(), "there is a link");
