@@ -84,7 +84,7 @@ impl QuorumEvidence {
         let place = match &shards {
             Some((left, _)) => say![file.data(), " has ", left.clone()],
             None if file.writes > 1 => say![file.data(), " are kept as siblings on ", Claim::Holders(holders.clone())],
-            None => say![file.data(), " is on ", Claim::Holders(holders.clone())],
+            None => say![file.data_is(), "on ", Claim::Holders(holders.clone())],
         };
         let but = |verdict, why: Statement| (verdict, say![place.clone(), ", but ", why, "."]);
         let (needs, reaches) = (Claim::ReadNeeds(self.needed()), Claim::ReadReaches(reached));

@@ -56,8 +56,7 @@ impl SiteEvidence {
             let answers = |one: &&Holding| self.reachable.contains(&one.server) && Some(one.server) != failed;
             is_whole(file.holdings.iter().filter(answers), file.writes)
         };
-        let place =
-            say![file.data(), if file.writes > 1 { " are on " } else { " is on " }, Claim::Holders(file.holders())];
+        let place = say![file.data_is(), "on ", Claim::Holders(file.holders())];
         let but = |verdict, why: Statement| (verdict, say![place.clone(), ", but ", why, "."]);
         let corrupt = file.servers(|holding| holding.health == CopyHealth::Corrupt);
         if let Some(stopped) = file.assess_running() {

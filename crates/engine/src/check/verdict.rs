@@ -100,6 +100,11 @@ impl FileEvidence {
         Claim::Acknowledged { version: self.acknowledged.unwrap_or(Version(0)), writes: self.writes }
     }
 
+    /// The same, with its verb.
+    pub(super) fn data_is(&self) -> Statement {
+        say![self.data(), if self.writes > 1 { " are " } else { " is " }]
+    }
+
     /// The servers that have some of the data, running or not.
     pub(crate) fn holders(&self) -> Vec<ServerId> {
         self.servers(|holding| holding.share != Share::Nothing)
@@ -114,7 +119,7 @@ impl FileEvidence {
     }
 
     pub(crate) fn intact(&self) -> Statement {
-        say![self.data(), " is intact on ", Claim::Holders(self.holders())]
+        say![self.data_is(), "intact on ", Claim::Holders(self.holders())]
     }
 
     fn still_readable(&self, servers: &[ServerId]) -> Statement {
@@ -149,7 +154,7 @@ impl FileEvidence {
         }
         let running = self.running_holders();
         let reason = if running.is_empty() {
-            say![self.data(), " is only on ", self.stopped_holders(), "."]
+            say![self.data_is(), "only on ", self.stopped_holders(), "."]
         } else {
             let place = say![Claim::Holders(running), self.also_stopped()];
             say!["Only part of ", self.data(), " is available. The data is on ", place, "."]
@@ -181,9 +186,9 @@ impl FileEvidence {
         let is_in_memory = |holding: &Holding| holding.share == Share::All && holding.health != CopyHealth::Fresh;
         let corrupt = |server| Claim::Copies { servers: vec![server], health: CopyHealth::Corrupt };
         let but_intact =
-            |running| say![" is corrupt, but ", self.data(), " is intact on ", Claim::Holders(running), "."];
+            |running| say![" is corrupt, but ", self.data_is(), "intact on ", Claim::Holders(running), "."];
         let reason = if self.servers(|holding| holding.is_up && is_in_memory(holding)) == running {
-            say![self.data(), " is only in memory on ", Claim::InMemory(running), self.also_stopped(), "."]
+            say![self.data_is(), "only in memory on ", Claim::InMemory(running), self.also_stopped(), "."]
         } else if health == CopyHealth::Corrupt {
             say!["The copy on the ", role, " ", corrupt(leader), but_intact(running)]
         } else if let Some(reader) = self.corrupt_reader {
@@ -191,11 +196,11 @@ impl FileEvidence {
         } else if self.survives_one() {
             return (Verdict::Safe, self.safe_reason(role, running));
         } else if let Some(stopped) = self.also_stopped() {
-            say![self.data(), " is on ", Claim::Holders(running), stopped, "."]
+            say![self.data_is(), "on ", Claim::Holders(running), stopped, "."]
         } else {
             let disk = if running.len() == 1 { "that disk" } else { "one of those disks" };
             let loss = say![Claim::CouldLose, "Losing ", disk, " would lose it."];
-            say![self.data(), " is only on ", Claim::OnlyHolders(running), ". ", loss]
+            say![self.data_is(), "only on ", Claim::OnlyHolders(running), ". ", loss]
         };
         (Verdict::AtRisk, reason)
     }
@@ -203,7 +208,7 @@ impl FileEvidence {
     fn safe_reason(&self, role: &'static str, mut running: Vec<ServerId>) -> Statement {
         running.retain(|server| !self.ahead.iter().any(|(ahead, _)| ahead == server));
         let place =
-            say![self.data(), " is on ", Claim::Holders(running), self.also_stopped(), Claim::SurvivesOneLoss, "."];
+            say![self.data_is(), "on ", Claim::Holders(running), self.also_stopped(), Claim::SurvivesOneLoss, "."];
         self.ahead.iter().fold(place, |reason, (server, version)| {
             let has = Claim::Has { server: *server, version: *version };
             say![reason, " ", has, " instead, which was never acknowledged and is not on the ", role, "."]
