@@ -26,13 +26,14 @@ test("a loss is shown, and its remedy is tried and kept in the address", async (
   await page.context().close();
 });
 
-test("Back and Undo take a remedy back, and keep what was assumed about a pasted file", async () => {
+test("Back and Undo take a remedy back, and keep the warnings about a pasted file", async () => {
   const page = await visit(`${site.origin}/#/database/redis`, { width: 1366, height: 768 });
   await page.getByTestId("paste").click();
-  await page.locator("#pasted").fill("appendonly no\n");
+  await page.locator("#pasted").fill("appendonly no\nappendfsinc always\n");
   await page.getByTestId("use-pasted").click();
   const answer = page.getByTestId("answer");
-  await says(answer, /This assumes Redis 8/);
+  const warning = page.locator(".warnings li", { hasText: "Did you mean" });
+  await warning.waitFor();
   const address = page.url();
   for (const undo of [() => page.goBack(), () => page.getByTestId("undo-remedy").click()]) {
     await page.getByTestId("try-remedy").click();
@@ -40,7 +41,7 @@ test("Back and Undo take a remedy back, and keep what was assumed about a pasted
     await undo();
     await page.getByTestId("tried").waitFor({ state: "detached" });
     await says(answer, /This assumes Redis 8/);
-    assert.equal(page.url(), address);
+    assert.deepEqual([page.url(), await warning.count()], [address, 1]);
   }
   assert.deepEqual(page.complaints, []);
   await page.context().close();

@@ -259,7 +259,7 @@ fn a_zone_takes_the_standby_that_shares_it_and_a_remedy_says_where_and_at_what_p
 #[test]
 fn a_remedy_names_each_cost_once() {
     let configuration = configuration(System::PostgreSql, "synchronous_commit=off");
-    let answer = DatabaseSearch::new(&configuration).and_then(|search| search.finish()).expect("an answer");
+    let answer = DatabaseSearch::new(&configuration).and_then(DatabaseSearch::finish).expect("an answer");
     let remedy = row(&answer, PrimaryDestroyed).remedy.as_ref().expect("a remedy");
     assert_eq!((remedy.lines.len(), remedy.cost.matches("round trip").count()), (2, 1), "{remedy:?}");
 }

@@ -119,6 +119,7 @@ impl Component for Front {
 
     fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
         match message {
+            Message::Routed if database::back::take_undo() => {}
             Message::Routed => {
                 self.route();
                 (self.moves, self.has_moved) = (self.moves + 1, true);

@@ -2,6 +2,7 @@
 
 pub(super) mod address;
 mod answer;
+pub(super) mod back;
 mod changes;
 mod form;
 mod paste;
@@ -9,13 +10,14 @@ mod text;
 
 use std::sync::Arc;
 
-use gloo::events::{EventListener, EventListenerOptions};
+use gloo::events::EventListener;
 use replicarium_session::analysis::{DatabaseError, DatabaseFailure, DatabaseRow, DatabaseSearch};
 use replicarium_systems::{Configuration, Reading, System};
 use wasm_bindgen::JsValue;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use self::back::{history, on_back};
 use self::changes::Before;
 use self::paste::Paste;
 use self::text::with_code;
@@ -83,25 +85,6 @@ pub(super) struct Database {
 fn next_slice(ctx: &Context<Database>) -> NextSlice {
     let link = ctx.link().clone();
     NextSlice::new(move || link.send_message(Message::Slice))
-}
-
-fn history() -> Option<web_sys::History> {
-    web_sys::window()?.history().ok()
-}
-
-/// Adds an entry to the history, and calls `undo` when the browser returns from it. The front page doesn't hear of
-/// that, because it would open the address anew, without the warnings about a pasted file.
-fn on_back(undo: Callback<()>) -> Option<EventListener> {
-    let window = web_sys::window()?;
-    let (location, options) = (window.location(), EventListenerOptions::run_in_capture_phase());
-    let fragment = location.hash();
-    history()?.push_state(&JsValue::NULL, "").ok()?;
-    Some(EventListener::new_with_options(&window, "hashchange", options, move |event| {
-        if location.hash() == fragment {
-            event.stop_immediate_propagation();
-            undo.emit(());
-        }
-    }))
 }
 
 fn search(reading: &Reading) -> Result<DatabaseSearch, DatabaseError> {
