@@ -31,6 +31,13 @@ async fn clipped_texts(page: &Page, selector: &str) -> serde_json::Value {
     page.measure(script, vec![selector.into()]).await
 }
 
+/// Enter does nothing until the choice is rendered, which a slow machine defers.
+async fn choose_and_submit(page: &Page) {
+    page.keys(" ").await;
+    page.find_css("form.ask [type=submit]:enabled").await;
+    page.keys(ENTER).await;
+}
+
 #[test]
 fn a_newcomer_takes_the_first_lesson_by_mouse() {
     with_page(DESKTOP, "#/course/one-copy", async |page| {
@@ -142,7 +149,7 @@ fn a_lesson_is_taken_by_keyboard_and_only_the_first_try_counts_as_right() {
     with_page(PHONE, "#/course/waiting-for-some", async |page| {
         page.find("answer-v2").await;
         page.script("document.querySelector('[data-testid=answer-v2] input').focus()", vec![]).await;
-        page.keys(&format!(" {ENTER}")).await;
+        choose_and_submit(&page).await;
         // The run may also reach its end by itself.
         let focus =
             "document.querySelector('.lesson-go:focus, [data-step=happened] [data-testid=step-body]:focus')?.tagName";
@@ -152,7 +159,7 @@ fn a_lesson_is_taken_by_keyboard_and_only_the_first_try_counts_as_right() {
         page.find_css("[data-testid=step-body]:focus").await;
         page.script("document.querySelector('.answer:not([data-testid=answer-lost-told]) input').focus()", vec![])
             .await;
-        page.keys(&format!(" {ENTER}")).await;
+        choose_and_submit(&page).await;
         page.expect("judged-vanished", "data-right", "false").await;
         page.check_accessibility().await;
         page.client.refresh().await.expect("the page loads again");
