@@ -4,6 +4,7 @@ import type * as f00cbcb from "./released/f00cbcb/types.js";
 import type * as fa610d4f from "./released/fa610d4f/types.js";
 import type * as r44d605f6 from "./released/44d605f6/types.js";
 import type * as fda7da14 from "./released/fda7da14/types.js";
+import type * as eab82651 from "./released/eab82651/types.js";
 
 type None<Names extends never> = Names;
 
@@ -63,6 +64,9 @@ export type Checked = [
   None<ChangedReports<fda7da14.Reports>>,
   None<NarrowedValues<fda7da14.Values>>,
   None<ChangedExports<fda7da14.Module>>,
+  None<ChangedReports<eab82651.Reports>>,
+  None<NarrowedValues<eab82651.Values>>,
+  None<ChangedExports<eab82651.Module>>,
 ];
 
 // Each comparison notices a break.

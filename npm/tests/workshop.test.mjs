@@ -111,6 +111,14 @@ test("the page's program finds the same failure as the package, with the same ev
   assert.deepEqual(session.expectations().map(({ fulfilment }) => fulfilment), ["met"]);
 });
 
+test("the exercise, the submission and the shared link of eab82651 keep their results", () => {
+  const released = (name) => readFileSync(`released/eab82651/workshop/${name}`, "utf8");
+  const { score, maximum } = grade(released("exercise.toml"), "survive-a-restart", released("submission.toml"));
+  assert.deepEqual([score, maximum], [4, 4]);
+  const session = Session.fromLink(released("link.txt").trim().split("/").at(-1));
+  assert.match(session.scenarioToml(), /node\.store\(request\.key/);
+});
+
 test("the package has no solution", () => {
   const texts = Object.values(readTree(INSTALLED));
   for (const { id, solution } of LADDER) {

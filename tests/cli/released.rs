@@ -17,7 +17,7 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 4] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14"];
+const RELEASES: [&str; 5] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651"];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -108,6 +108,11 @@ fn the_exit_codes_and_json_fields_of_44d605f6_are_kept() {
 #[test]
 fn the_exit_codes_and_json_fields_of_fda7da14_are_kept() {
     check_outputs("fda7da14", &[]);
+}
+
+#[test]
+fn the_exit_codes_and_json_fields_of_eab82651_are_kept() {
+    check_outputs("eab82651", &[]);
 }
 
 #[test]

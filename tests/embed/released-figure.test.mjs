@@ -9,6 +9,7 @@ import { says } from "./simple.mjs";
 
 const released = fixture("44d605f6/figure.json");
 const added = fixture("fda7da14/figure.json");
+const latest = fixture("eab82651/figure.json");
 const nines = fixture("fda7da14/nines.json");
 const EVENTS = { ...released.events, ...added.events, ...nines.events };
 const files = folder(dist);
@@ -63,7 +64,7 @@ async function show(page, { attributes, toml }, event = "replicarium-ready") {
 /** The test ids of today's controls, where they differ from the released names of buttons and actions. */
 function control(name, server = "S1") {
   const ofServer = `button-${server}`;
-  const ids = { kill: ofServer, crash: ofServer, restart: ofServer, resume: ofServer, timeout: `timeout-${server}`, settings: "read_quorum", open: "open-lab" };
+  const ids = { kill: ofServer, crash: ofServer, restart: ofServer, resume: ofServer, offline: ofServer, timeout: `timeout-${server}`, settings: "read_quorum", open: "open-lab" };
   return ids[name] ?? name;
 }
 
@@ -108,7 +109,7 @@ test("figure: the released methods work", async () => {
   assert.ok(matches(exports, released.exports), String(exports));
   const figure = await show(page, { attributes: { scenario: "at-work", autoplay: "false" } });
   const call = (name) => figure.evaluate((element, name) => element[name](), name);
-  assert.deepEqual(await figure.evaluate((element, names) => names.filter((name) => typeof element[name] !== "function"), [...released.methods, ...added.methods]), []);
+  assert.deepEqual(await figure.evaluate((element, names) => names.filter((name) => typeof element[name] !== "function"), [...released.methods, ...added.methods, ...latest.methods]), []);
   await call("play");
   await says(figure.getByTestId("play"), /Pause/);
   await call("pause");
@@ -172,7 +173,7 @@ test("nines: the released attributes, property and event work", async () => {
 
 test("figure: every released action and caption topic is reported", async () => {
   const page = await article();
-  for (const one of [...released.actions, ...added.actions]) {
+  for (const one of [...released.actions, ...added.actions, ...latest.actions]) {
     const figure = await show(page, one);
     if (one.fromTheEnd) {
       await figure.getByTestId("timeline").press("End");
@@ -228,14 +229,16 @@ const VIEWS = {
   "challenge in the lab": "#app .story[data-testid=exercise]",
   database: "[data-testid=database]",
   nines: "replicarium-nines [data-testid=sentence]",
+  workshop: ".cm-content",
+  manual: "main h1",
 };
 
 test("the released addresses of the site open their views", async () => {
   const page = await visit("about:blank");
   // The offline worker would fetch the whole site.
   await page.addInitScript("delete Navigator.prototype.serviceWorker");
-  const routes = ["44d605f6", "fda7da14"].flatMap((release) => fixture(`${release}/routes.json`));
-  for (const { address, shows, server, text, seed, settings = {}, inputs } of routes) {
+  const routes = ["44d605f6", "fda7da14", "eab82651"].flatMap((release) => fixture(`${release}/routes.json`));
+  for (const { address, shows, server, text, seed, exercise, settings = {}, inputs } of routes) {
     await page.goto(SITE + address);
     await page.locator(VIEWS[shows]).first().waitFor();
     if (server) {
@@ -244,6 +247,9 @@ test("the released addresses of the site open their views", async () => {
     }
     if (text) {
       await page.getByText(text).first().waitFor();
+    }
+    if (exercise) {
+      assert.equal(await page.locator("select#exercise").inputValue(), exercise, address);
     }
     if (seed) {
       await until(() => page.evaluate((line) => localStorage.getItem("replicarium-course")?.includes(line), `\nseed = ${seed}\n`), `${address} has its variant`);

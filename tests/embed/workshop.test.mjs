@@ -83,13 +83,19 @@ test("an assessment has no hints and no advice", async () => {
   await close(page);
 });
 
-test("saved code and tests of version 1 open", async () => {
-  const saved = readFileSync(new URL("../fixtures/released/formats/workshop-1.json", import.meta.url), "utf8");
-  const page = await visit(`${address}favicon.svg`);
-  await page.evaluate((text) => localStorage.setItem("replicarium.workshop.1.survive-a-restart", text), saved);
-  await page.goto(`${address}workshop/index.html`);
+test("saved code, kept tests and a shared link of version 1 open", async () => {
+  const released = (path) => readFileSync(new URL(`../fixtures/released/${path}`, import.meta.url), "utf8");
+  const page = await visit("about:blank");
+  for (const storage of [{ "replicarium.workshop.1.survive-a-restart": released("formats/workshop-1.json") }, JSON.parse(released("eab82651/workshop/storage.json"))]) {
+    await page.goto(`${address}favicon.svg`);
+    await page.evaluate((storage) => Object.assign(localStorage, storage), storage);
+    await page.goto(`${address}workshop/index.html`);
+    await says(page.locator(".cm-content"), /state\.data = disk/);
+    await page.locator("#tests .passed").waitFor();
+    assert.equal(await page.locator("#replace option", { hasText: "replaced" }).count(), 1);
+  }
+  await type(page, "function onRequest() {}");
+  await page.goto(address + released("eab82651/workshop/link.txt").trim());
   await says(page.locator(".cm-content"), /state\.data = disk/);
-  await page.locator("#tests .passed").waitFor();
-  assert.equal(await page.locator("#replace option", { hasText: "replaced" }).count(), 1);
   await close(page);
 });

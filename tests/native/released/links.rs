@@ -7,7 +7,8 @@ use replicarium::world::{Command, Placement};
 
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
-    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed,
+    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names,
+    moment, text, timed,
 };
 
 fn open(name: &str) -> Session {
@@ -49,6 +50,11 @@ fn links_of_44d605f6_hold_the_same_commands_for_every_protocol() {
 fn links_of_fda7da14_hold_the_same_commands_and_options() {
     check("fda7da14", runs::fda7da14::runs(), |notice| assert_notice_names(notice, ENGINE_OF_FDA7DA14));
     assert_eq!(open("fda7da14/links/backups.txt").scenario().versioned_slug(), "gitlab-2017@2");
+}
+
+#[test]
+fn links_of_eab82651_hold_the_same_edits_and_topologies() {
+    check("eab82651", runs::eab82651::runs(), |notice| assert_notice_names(notice, ENGINE_OF_EAB82651));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, assigned_seed,
 use replicarium::sim::{ServerId, Time};
 use replicarium::world::Command;
 
-use super::{ENGINE_OF_44D605F6, ENGINE_OF_FDA7DA14, assert_notice_names, text};
+use super::{ENGINE_OF_44D605F6, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, assert_notice_names, text};
 
 fn open(id: &str) -> (Exercise, Submission) {
     open_of("fa610d4f", id)
@@ -48,6 +48,18 @@ fn submissions_graded_by_a_restore_the_durability_model_or_a_search_get_the_same
         assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
         assert_notice_names(submission.engine_notice(), ENGINE_OF_FDA7DA14);
     }
+}
+
+#[test]
+fn submissions_graded_by_tolerated_failures_or_by_divergence_get_the_same_points() {
+    for (id, points) in [("survive-any-zone", 5), ("archive-on-a-budget", 4), ("count-every-like", 3)] {
+        let (exercise, submission) = open_of("eab82651", id);
+        let graded = grade(&exercise, &submission).expect("it is graded");
+        assert_eq!((graded.score, graded.maximum, graded.passed), (points, points, true), "{id}");
+        assert_notice_names(submission.engine_notice(), ENGINE_OF_EAB82651);
+    }
+    let with_moments = text("eab82651/exercises/plan-the-recovery.toml");
+    Exercise::parse("plan-the-recovery.toml", &with_moments).expect("it opens");
 }
 
 #[test]
