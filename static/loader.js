@@ -1,6 +1,7 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
 import { keepFocus } from "./site/focus.js";
+import { unlessLeaving } from "./site/leaving.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
 
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
@@ -44,9 +45,10 @@ async function showProgress(response) {
 
 /**
  * @param {unknown} error
- * @returns {void}
+ * @returns {Promise<void>}
  */
-function showFailure(error) {
+async function showFailure(error) {
+  await unlessLeaving();
   console.error(error);
   // A frame without an origin of its own is refused the files, and no retry helps.
   const isSandboxed = self.origin === "null";

@@ -1,6 +1,7 @@
 // Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/figure.md.
 
 import { keepFocus } from "../site/focus.js";
+import { unlessLeaving } from "../site/leaving.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
 import { followTheme } from "./theme.js";
@@ -243,11 +244,11 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     this.#say("Loading the simulator…", "status");
     const program = await (loading ??= download()).catch((error) => {
       loading = undefined;
-      console.error(error);
+      void unlessLeaving().then(() => console.error(error));
     });
     const needsStories = this.hasAttribute("scenario") || this.hasAttribute("link");
     const isLoaded = program && (!needsStories || hasStopped || (await program.loadStories()));
-    await parsed();
+    await (isLoaded ? parsed() : unlessLeaving());
     if (start !== this.#start) {
       return;
     }

@@ -3,6 +3,7 @@
 import { GLOBAL, unknownName } from "../figure/attributes.js";
 import { followTheme } from "../figure/theme.js";
 import { Calculator } from "./calculator.js";
+import { unlessLeaving } from "../site/leaving.js";
 import { button, element } from "./dom.js";
 import { Model } from "./model.js";
 import { STYLES } from "./styles.js";
@@ -81,6 +82,7 @@ export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
       });
       this.inputs = this.#inputs ?? this.#attributes();
     } catch (error) {
+      await unlessLeaving();
       console.error(error);
       this.#model?.stop();
       this.#model = undefined;

@@ -1,5 +1,7 @@
 // Starts the workshop, and says so if one of its many files doesn't arrive.
-import("./page.js").catch((error) => {
+import("./page.js").catch(async (error) => {
+  // As in `site/leaving.js`, which might be one of them.
+  await new Promise((resolve) => setTimeout(resolve));
   console.error(error);
   Object.assign(document.querySelector("#status") ?? {}, {
     className: "failed",

@@ -86,6 +86,33 @@ test("a download that breaks off is reported, and can be tried again", async () 
   await page.context().close();
 });
 
+test("a download that is cut off because its page is left is reported to nobody", async () => {
+  let pending;
+  const stall = (_request, response) => {
+    pending = response.writeHead(200, { "Content-Type": "application/wasm" });
+    pending.write(wasm.subarray(0, 8));
+  };
+  const programs = readdirSync(dist, { recursive: true }).filter((name) => name.endsWith("_bg.wasm"));
+  const site = await serve({ "/outer": () => "<!doctype html><body>", ...Object.fromEntries(programs.map((name) => [`/${name}`, stall])), "/": files });
+  const page = await visit(`${site.origin}/outer`);
+  await page.evaluate(() => {
+    window.errors = [];
+    addEventListener("message", ({ data }) => data.type === "replicarium-error" && window.errors.push(data.detail));
+  });
+  for (const address of ["index.html", "embed/jsinput.html?exercises=one-copy", "figure/index.html#scenario=chain", "nines/index.html"]) {
+    pending = undefined;
+    await page.evaluate((src) => document.body.replaceChildren(Object.assign(document.createElement("iframe"), { src })), address);
+    const download = await until(() => pending, `${address} downloads its program`);
+    // The bindings arrive beside the Wasm, and only then is its body read.
+    const frame = page.frames().at(-1);
+    await until(() => address.startsWith("nines") || frame.evaluate(() => performance.getEntriesByType("resource").some(({ name }) => /(program|playground)-\w+\.js$/.test(name))), "the bindings arrive");
+    await page.locator("iframe").evaluate((iframe) => new Promise((onload) => Object.assign(iframe, { onload, src: "/outer" })));
+    await until(() => download.destroyed, "the download is cut off");
+    assert.deepEqual([page.complaints, await page.evaluate(() => window.errors)], [[], []], address);
+  }
+  await page.context().close();
+});
+
 test("a missing file of the program is reported", async () => {
   for (const missing of [WASM, BINDINGS]) {
     const site = await serve({ "/": (path) => (path === missing ? null : files(path)) });
