@@ -18,6 +18,10 @@ impl Locks {
         Self { opened: opened.cloned() }
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.opened.is_none()
+    }
+
     /// The reason why an action is locked, or `None` if it is allowed.
     pub(crate) fn on(&self, act: &Act) -> Option<String> {
         exercise_lock(self.opened.as_ref()?, act)

@@ -332,6 +332,10 @@ impl CommandDialog {
 
 /// Whether an example is locked: a command by its name, a setting by its key.
 fn is_locked(line: &str, Props { locks, view, .. }: &Props) -> Option<&'static str> {
+    // Each key draws the list again, and parsing all its examples takes longer than a frame.
+    if locks.is_empty() {
+        return None;
+    }
     let parse = |line: &str| command_from_line(line, 0, ClientId(1)).ok();
     match restart_override(line) {
         Some(Override { key, value }) => locks.marks(&Act::Policy(PolicyAct::Again(vec![(key, value)]))),
