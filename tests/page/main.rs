@@ -1,6 +1,8 @@
 //! The built page in a real browser, end to end. `cargo xtask test` serves the page and runs these.
 #![cfg(not(target_arch = "wasm32"))]
 
+#[path = "../support/allocator.rs"]
+mod allocator;
 mod boxes;
 mod branches;
 mod browser;

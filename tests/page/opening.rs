@@ -1,6 +1,6 @@
 //! Opening a long run doesn't block the page: it works in slices, shows its progress, and can be cancelled.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{ClientId, Span};
@@ -14,6 +14,9 @@ use crate::wait::eventually;
 const RECORD_ANNOUNCEMENTS: &str = "window.told = new Set();
     const spoken = document.querySelector('[data-testid=spoken]');
     new MutationObserver(() => told.add(spoken.textContent)).observe(spoken, { subtree: true, childList: true, characterData: true });";
+
+/// A link that takes many slices to open.
+static HEAVY_LINK: LazyLock<String> = LazyLock::new(|| heavy_link(6));
 
 /// The link to a run in which a client writes at the maximum rate for this many seconds.
 fn heavy_link(seconds: u64) -> String {
@@ -63,7 +66,6 @@ async fn expect_announcement(page: &Page, text: &str) {
 
 #[test]
 fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
-    let link = heavy_link(6);
     for screen in sample([PHONE, DESKTOP], 1) {
         with_page(screen, "", async |page| {
             page.script(RECORD_ANNOUNCEMENTS, Vec::new()).await;
@@ -71,7 +73,7 @@ fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
             page.click("server-S1").await;
             page.click("action-kill").await;
             page.expect("server-S1", "data-status", "killed").await;
-            start_opening(&page, &link).await;
+            start_opening(&page, &HEAVY_LINK).await;
             // The current run continues and stays usable.
             page.expect("server-S2", "data-role", "primary").await;
             page.check_accessibility().await;
@@ -100,7 +102,7 @@ fn a_heavy_link_shows_progress_and_cancelling_changes_nothing() {
 fn a_heavy_link_can_be_cancelled_at_startup_and_opens_if_left_alone() {
     with_page(DESKTOP, "", async |page| {
         let mut address = page.client.current_url().await.expect("the page has an address");
-        address.set_fragment(Some(&heavy_link(6)));
+        address.set_fragment(Some(&HEAVY_LINK));
         page.client.goto("about:blank").await.expect("the page is left");
         page.add_script("probe.holdSlices();").await;
         page.client.goto(address.as_str()).await.expect("the link opens");
@@ -123,16 +125,15 @@ fn a_heavy_link_can_be_cancelled_at_startup_and_opens_if_left_alone() {
 
 #[test]
 fn opening_is_cancelled_by_another_scenario_or_by_escape() {
-    let link = heavy_link(6);
     with_page(DESKTOP, "", async |page| {
-        start_opening(&page, &link).await;
+        start_opening(&page, &HEAVY_LINK).await;
         let list = page.find("scenario").await;
         list.select_by_value("split-brain").await.expect("the scenario is in the list");
         release(&page).await;
         let title = &Scenario::by_slug("split-brain").expect("it is built in").title;
         page.expect("undo", "aria-label", &format!("Undo: {title}")).await;
         assert!(!is_opening(&page).await, "the first one was given up");
-        start_opening(&page, &link).await;
+        start_opening(&page, &HEAVY_LINK).await;
         page.keys("\u{e00c}").await;
         page.find("toast").await;
         assert!(!is_opening(&page).await, "Escape cancels");

@@ -14,6 +14,15 @@ use crate::wait::timeout;
 /// The browsers that no test is using. There are never more browsers than test threads.
 static IDLE: Mutex<Vec<Browser>> = Mutex::new(Vec::new());
 
+/// All tabs of a browser run in one process, where they share the compiled code of equal Wasm modules.
+const ONE_PROCESS: [&str; 2] = ["--renderer-process-limit=1", "--disable-site-isolation-trials"];
+
+/// Keeps the lab's module alive in the first tab, so that each of its functions is compiled once and not in every test.
+const KEEP_MODULE: &str = "return (async () => {
+        const page = new DOMParser().parseFromString(await (await fetch('index.html')).text(), 'text/html');
+        window.kept = await WebAssembly.compileStreaming(fetch(page.querySelector('meta[name=replicarium-program]').content));
+    })();";
+
 /// A WebDriver session, and the runtime that drives its connection.
 pub struct Browser {
     pub runtime: Runtime,
@@ -52,7 +61,14 @@ impl Browser {
         let mut builder = ClientBuilder::new(HttpConnector::new());
         builder.capabilities(capabilities(is_traced));
         let client = runtime.block_on(builder.connect(&environment("WEBDRIVER_URL")));
-        Self { client: client.expect("the driver starts a browser"), runtime, is_traced }
+        let client = client.expect("the driver starts a browser");
+        if !is_traced {
+            runtime.block_on(async {
+                client.goto(&format!("{}favicon.svg", environment("PLAYGROUND_URL"))).await.expect("the site answers");
+                client.execute(KEEP_MODULE, Vec::new()).await.expect("the lab's Wasm compiles");
+            });
+        }
+        Self { runtime, client, is_traced }
     }
 }
 
@@ -63,7 +79,9 @@ fn capabilities(is_traced: bool) -> serde_json::Map<String, Value> {
     let options = &mut capabilities["goog:chromeOptions"];
     options["binary"] = json!(environment("CHROME_BINARY"));
     // The browser ends when this pipe closes, even if the driver is killed.
-    options["args"].as_array_mut().expect("a list of arguments").push(json!("--remote-debugging-pipe"));
+    let arguments = options["args"].as_array_mut().expect("a list of arguments");
+    arguments.push(json!("--remote-debugging-pipe"));
+    arguments.extend(ONE_PROCESS.into_iter().filter(|_| !is_traced).map(Value::from));
     let mut logs = json!({ "browser": "ALL" });
     if is_traced {
         options["perfLoggingPrefs"] =

@@ -7,7 +7,7 @@
     setTimeout: setTimeout.bind(window),
     clearTimeout: clearTimeout.bind(window),
     requestAnimationFrame: requestAnimationFrame.bind(window),
-    cancelAnimationFrame: cancelAnimationFrame.bind(window),
+    now: performance.now.bind(performance),
     attachShadow: Element.prototype.attachShadow,
   };
   const nextTask = () => new Promise((resolve) => real.setTimeout(resolve));
@@ -51,25 +51,38 @@
   // Drawing a running cluster without a GPU takes a whole core at 60 frames a second. The page keeps its speed at 15.
   const SHORTEST_FRAME_MS = 60;
   let lastFrame = -Infinity;
-  /** The browser's current request for each request of the page. @type {Map<number, number>} */
+  /** The callback of each request for a frame. @type {Map<number, FrameRequestCallback>} */
   const frames = new Map();
-  window.requestAnimationFrame = (callback) => {
-    const deliver = (time) => {
-      if (frameHolds > 0 || (time !== lastFrame && time - lastFrame < SHORTEST_FRAME_MS)) {
-        frames.set(id, real.requestAnimationFrame(deliver));
-      } else {
-        frames.delete(id);
-        lastFrame = time;
-        callback(time);
+  let frameRequests = 0;
+  let isFrameComing = false;
+  // A pending request makes the browser prepare every frame, so it is asked only when one is due.
+  function awaitFrame(delayMs) {
+    isFrameComing = true;
+    real.setTimeout(() => real.requestAnimationFrame(deliverFrame), delayMs);
+  }
+  function deliverFrame(time) {
+    if (frameHolds > 0) {
+      return awaitFrame(SHORTEST_FRAME_MS);
+    }
+    [isFrameComing, lastFrame] = [false, time];
+    for (const [id, callback] of [...frames]) {
+      try {
+        if (frames.delete(id)) {
+          callback(time);
+        }
+      } catch (error) {
+        reportError(error);
       }
-    };
-    const id = real.requestAnimationFrame(deliver);
-    return id;
+    }
+  }
+  window.requestAnimationFrame = (callback) => {
+    frames.set(++frameRequests, callback);
+    if (!isFrameComing) {
+      awaitFrame(Math.max(0, lastFrame + SHORTEST_FRAME_MS - real.now()));
+    }
+    return frameRequests;
   };
-  window.cancelAnimationFrame = (id) => {
-    real.cancelAnimationFrame(frames.get(id) ?? id);
-    frames.delete(id);
-  };
+  window.cancelAnimationFrame = (id) => void frames.delete(id);
 
   let resizes = 0;
   addEventListener("resize", () => (resizes += 1));
