@@ -1,6 +1,8 @@
 //! Tests that only run natively: the analyses, policy changes, whole clusters and the code's layers.
 #![cfg(not(target_arch = "wasm32"))]
 
+#[path = "../support/allocator.rs"]
+mod allocator;
 mod audit;
 mod authoring;
 mod causality;
@@ -14,7 +16,6 @@ mod experiment;
 mod layers;
 mod leaderless;
 mod ledger;
-mod memory;
 #[cfg(feature = "report")]
 mod names;
 mod nines;

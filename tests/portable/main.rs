@@ -1,5 +1,7 @@
 //! The tests that run natively, and as Wasm in Node and in Chrome.
 
+#[path = "../support/allocator.rs"]
+mod allocator;
 #[path = "../support/depth.rs"]
 mod depth;
 mod engine;

@@ -10,6 +10,8 @@
 
 mod ack_levels;
 mod agreement;
+#[path = "../support/allocator.rs"]
+mod allocator;
 mod backups;
 mod claims;
 #[path = "../support/depth.rs"]
@@ -47,10 +49,6 @@ mod verdicts;
 use depth::count;
 use options::Family;
 use seeds::{deep, for_each_seed, run};
-
-/// A run builds a view after each step. The system's allocator would take a sixth of the time of these tests.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 #[test]
 fn calm() {

@@ -1,4 +1,7 @@
 //! The memory that clones and long runs take, by counting allocations.
+//!
+//! This is a program of its own, because the counting allocator would slow down every other test in it.
+#![cfg(not(target_arch = "wasm32"))]
 
 use std::sync::Arc;
 
