@@ -50,6 +50,7 @@ jobs:
         with:
           path: |
             ~/.cargo/bin/mdbook
+            ~/.cargo/bin/trunk
             ~/.cargo/bin/wasm*
             ~/.cargo/registry
             ~/.cache/replicarium

@@ -66,10 +66,12 @@ impl How {
 pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
     let build = Build::new(project, toolchain, how);
     let all = || {
+        println!("The first time, this takes several minutes.");
         // Each program is bound and optimized while the next one compiles.
         thread::scope(|scope| {
             let mut bindings = Vec::new();
             for program in [&SIMPLE_VIEW, &LAB, &NINES] {
+                println!("Compiling {}", program.title);
                 run(&mut build.cargo(program))?;
                 bindings.push(scope.spawn(|| build.bind(program)));
             }

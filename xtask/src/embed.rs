@@ -1,4 +1,4 @@
-//! The commands for `tests/embed/` and `tests/serve/`, which drive a real browser from Node.
+//! The commands for `tests/embed/`, `tests/serve/` and `tests/trunk/`, which drive a real browser from Node.
 
 use std::path::Path;
 use std::process::Command;
@@ -28,6 +28,15 @@ pub fn serve(project: &Project, browser: &Browser) -> Result<Command> {
     let mut node = node(project, browser, test_files::SERVE, None)?;
     node.env("XTASK", env::current_exe().context("this program can't find itself")?);
     node.env("CARGO_TARGET_DIR", project.target());
+    Ok(node)
+}
+
+/// The tests that start Trunk, which finds the programs of the built site ready.
+pub fn trunk(project: &Project, browser: &Browser, is_optimized: bool) -> Result<Command> {
+    setup::trunk()?;
+    let mut node = node(project, browser, test_files::TRUNK, None)?;
+    node.env("SITE", project.dist()).env("CARGO_TARGET_DIR", project.target());
+    node.env("TRUNK_BUILD_RELEASE", is_optimized.to_string());
     Ok(node)
 }
 

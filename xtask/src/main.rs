@@ -46,6 +46,7 @@ mod summary;
 mod tally;
 mod test;
 mod test_files;
+mod trunk;
 mod webdriver;
 mod workshop;
 
@@ -96,6 +97,9 @@ enum Task {
         #[arg(long, conflicts_with = "smallest")]
         quick: bool,
     },
+    /// Build the site for Trunk, which runs this by itself.
+    #[command(hide = true)]
+    TrunkHook,
     /// Build only the manual, into the site that `serve` has built. A running `serve` shows it after a reload.
     Manual,
     /// Build the site, and the npm package with it into `dist-npm/` and print its sizes.
@@ -213,6 +217,7 @@ fn run(task: Task) -> Result<ExitCode> {
             }
             true
         }
+        Task::TrunkHook => trunk::hook(&project).map(|()| true)?,
         Task::Manual => manual::add(&project.with_quick_site()).map(|()| true)?,
         Task::Npm { test } => {
             let ready = How::Small.set_up(&project, if test { Scope::Everything } else { Scope::Build })?;

@@ -1,6 +1,6 @@
 //! The worker that lets the built page work without a network, and the list of the files that it keeps.
 
-use anyhow::{Result, bail};
+use anyhow::{Context as _, Result, bail};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use sha2::{Digest as _, Sha256};
@@ -29,6 +29,13 @@ pub fn add(project: &Project) -> Result<()> {
     files::write(&index, page)?;
     // This comes last: a page that waits for the lab to be compiled reloads when it is there.
     files::write(&site.join("offline.json"), list)
+}
+
+/// Takes the version out of the built page, which then doesn't ask for the worker.
+pub fn disable(project: &Project) -> Result<()> {
+    let (index, list) = (project.dist().join("index.html"), files::read_text(&project.dist().join("offline.json"))?);
+    let version = list.split('"').nth(3).context("offline.json has no version")?;
+    files::write(&index, files::read_text(&index)?.replace(version, PLACE))
 }
 
 /// The page and the list, both with the version that follows from the page and the files with their checksums.

@@ -113,6 +113,16 @@ impl Beside {
         Ok(Self { what, child, lines })
     }
 
+    /// Prints its output until it exits, and passes each line to `on_line`.
+    pub fn tee(mut self, mut on_line: impl FnMut(&str)) -> Result<ExitStatus> {
+        println!("$ {}", self.what);
+        for line in &self.lines {
+            println!("{line}");
+            on_line(&line);
+        }
+        self.child.wait().with_context(|| format!("the end of `{}` can't be awaited", self.what))
+    }
+
     /// Prints its output, indented, until it exits. The error for a failure includes the last lines.
     ///
     /// With a `limit`, it is killed once that much more time has passed.

@@ -73,8 +73,7 @@ const PARTS_LOADER: &str = "__wasm_split.js";
 
 /// The folder with a program's files, under names without a checksum.
 pub fn folder(project: &Project, program: &Program) -> PathBuf {
-    let site = project.dist().file_name().map(PathBuf::from).unwrap_or_default();
-    project.target().join("programs").join(site).join(program.target[1])
+    project.programs().join(program.target[1])
 }
 
 /// Makes the program's files from the Wasm that cargo has `built`, unless they were made from that same file.
@@ -91,6 +90,8 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
     let main = if is_split { split(program, built, &folder)? } else { built.to_owned() };
     let mut bindgen = setup::bindgen(project)?;
     bindgen.arg(&main).args(["--target", "web", "--no-typescript", "--omit-default-module-path"]);
+    // The functions' names would be a third of the download. A panic still names its line, and wasm-opt sorts by them.
+    bindgen.args(setup::WITHOUT_NAMES.into_iter().filter(|_| !is_optimized));
     // The parts import what only the linker's exports keep alive.
     bindgen.args(is_split.then_some("--keep-lld-exports")).args(["--out-name", program.stem, "--out-dir"]).arg(&folder);
     run(&mut bindgen).with_context(|| format!("the bindings of {} can't be made", program.title))?;

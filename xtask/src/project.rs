@@ -10,6 +10,8 @@ use anyhow::{Context as _, Result};
 pub struct Project {
     root: PathBuf,
     dist: PathBuf,
+    /// The name under which the site's programs are kept between builds.
+    site_name: &'static str,
 }
 
 impl Project {
@@ -20,12 +22,22 @@ impl Project {
             .ancestors()
             .find(|folder| folder.join("xtask").join("Cargo.toml").is_file())
             .context("this is not inside a checkout of the project: no xtask folder was found upwards from here")?;
-        Ok(Self { root: root.to_owned(), dist: root.join("dist") })
+        Ok(Self { root: root.to_owned(), dist: root.join("dist"), site_name: "dist" })
     }
 
     /// The same checkout with its site in cargo's folder, so that a quick build never replaces one to be published.
     pub fn with_quick_site(&self) -> Self {
-        Self { root: self.root.clone(), dist: self.target().join("site") }
+        Self { root: self.root.clone(), dist: self.target().join("site"), site_name: "site" }
+    }
+
+    /// The same site in another folder. Its programs are not made again.
+    pub fn with_site_in(&self, dist: PathBuf) -> Self {
+        Self { root: self.root.clone(), dist, site_name: self.site_name }
+    }
+
+    /// The folder that keeps the site's programs between builds.
+    pub fn programs(&self) -> PathBuf {
+        self.target().join("programs").join(self.site_name)
     }
 
     /// The top folder of the checkout.
@@ -101,6 +113,17 @@ version = "0.4.80"
 name = "wasm-bindgen"
 version = "0.2.130"
 "#;
+
+    #[test]
+    fn the_top_level_has_what_the_design_requires() {
+        let project = Project::find().unwrap();
+        for name in ["Cargo.toml", "src", "static", "index.html", "tests", "Trunk.toml", "README.md"] {
+            assert!(project.root().join(name).exists(), "the project's design requires {name} at the top level");
+        }
+        for package in ["wasm-bindgen", "yew", "serde", "gloo", "web-sys", "wasm-bindgen-test"] {
+            assert!(project.locked_version(package).is_ok(), "the project's design requires the package {package}");
+        }
+    }
 
     #[test]
     fn a_locked_version_is_found_by_the_exact_name() {

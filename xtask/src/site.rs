@@ -30,7 +30,9 @@ pub fn begin(project: &Project) -> Result<()> {
     let styles = inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?;
     let styles_name = with_checksum("lab.css", &checksum([styles.as_bytes()]));
     files::write(&site.join(&styles_name), styles)?;
-    let page = inline(&sources, &files::read_text(&project.root().join("index.html"))?, &mut Vec::new())?;
+    let source = files::read_text(&project.root().join("index.html"))?;
+    let page: String = source.split_inclusive('\n').filter(|line| !line.contains("data-trunk")).collect();
+    let page = inline(&sources, &page, &mut Vec::new())?;
     files::write(&site.join("index.html"), page.replace("./lab.css", &format!("./{styles_name}")))?;
     stories::write_previews(project.root(), &site)?;
     for path in ARTICLES.into_iter().chain(["index.html"]) {

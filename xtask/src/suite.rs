@@ -17,17 +17,17 @@ pub enum Level {
     Deep(u32),
 }
 
-/// A part of the tests that can be run by itself. `cargo xtask test` runs them in this order.
+/// A part of the tests that can be run by itself. `cargo xtask test` reports them in this order.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Suite {
-    /// Unit tests, the engine's suites, random runs and the command line.
-    Native,
     /// The engine as Wasm in Node.
     Node,
     /// The engine's golden traces as Wasm in headless Chrome.
     Chrome,
     /// The page's components in headless Chrome.
     Components,
+    /// Unit tests, the engine's suites, random runs and the command line.
+    Native,
     /// The built page, end to end.
     Page,
     /// The front page, figures in other pages, and the course inside learning platforms.
@@ -36,6 +36,8 @@ pub enum Suite {
     Downloads,
     /// `cargo xtask serve` as a newcomer uses it (--full).
     Serve,
+    /// `trunk build` and `trunk serve` (--full).
+    Trunk,
     /// The npm package, installed (--full).
     Npm,
     /// `cargo package`, and `cargo install` of the last commit (--full).
@@ -61,7 +63,7 @@ impl Suite {
     fn level(self) -> Level {
         match self {
             Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Page | Self::Platforms => Level::Usual,
-            Self::Downloads | Self::Serve | Self::Npm | Self::Install => Level::Full,
+            Self::Downloads | Self::Serve | Self::Trunk | Self::Npm | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
     }
@@ -77,6 +79,7 @@ impl Suite {
             Self::Platforms => "front page, figures, platforms",
             Self::Downloads => "the sizes of downloads",
             Self::Serve => "cargo xtask serve",
+            Self::Trunk => "Trunk",
             Self::Npm => "the npm package, installed",
             Self::Install => "the crates, packaged and installed",
             Self::Solution => "the students' solution in Node",
@@ -91,11 +94,10 @@ impl Suite {
         let seconds = match self {
             Self::Native => 600,
             Self::Node => 210,
-            Self::Chrome | Self::Components => 30,
+            Self::Chrome | Self::Components | Self::Serve | Self::Trunk => 30,
             Self::Page => 300,
             Self::Platforms => 240,
             Self::Downloads => 5,
-            Self::Serve => 60,
             Self::Npm => 150,
             Self::Install => 120,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => return None,
@@ -110,6 +112,6 @@ impl Suite {
 
     /// Whether it tests the built site.
     pub fn needs_site(self) -> bool {
-        matches!(self, Self::Page | Self::Platforms | Self::Downloads | Self::Npm | Self::Browsers)
+        matches!(self, Self::Page | Self::Platforms | Self::Downloads | Self::Trunk | Self::Npm | Self::Browsers)
     }
 }

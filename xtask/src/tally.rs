@@ -1,10 +1,10 @@
 //! Counting what passed and failed.
 
-use std::process::Command;
+use std::process::{Command, ExitStatus};
 
 use anyhow::Result;
 
-use crate::process::tee;
+use crate::process::{Beside, tee};
 
 /// The tests of one or more suites.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -25,9 +25,17 @@ impl Tally {
 
     /// Runs Rust's or Node's test runner, and counts its tests.
     pub fn of_command(runner: &mut Command) -> Result<Self> {
+        Self::of_lines(|on_line| tee(runner, on_line))
+    }
+
+    /// The same for a runner that was started earlier.
+    pub fn of_beside(runner: Beside) -> Result<Self> {
+        Self::of_lines(|on_line| runner.tee(on_line))
+    }
+
+    fn of_lines(run: impl FnOnce(&mut dyn FnMut(&str)) -> Result<ExitStatus>) -> Result<Self> {
         let mut tally = Self::default();
-        let status =
-            tee(runner, |line| tally.add(Self::of_line(line).or(Self::of_node_line(line)).unwrap_or_default()))?;
+        let status = run(&mut |line| tally.add(Self::of_line(line).or(Self::of_node_line(line)).unwrap_or_default()))?;
         if status.success() && tally.passed + tally.failed == 0 {
             println!("error: this suite ran no test");
         }

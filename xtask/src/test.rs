@@ -10,6 +10,7 @@ use crate::browser::Browser;
 use crate::build::{How, QUICK_BUILD};
 use crate::headings::under;
 use crate::install::Packages;
+use crate::process::Beside;
 use crate::project::Project;
 use crate::serve::Site;
 use crate::setup::{self, Ready, TARGET};
@@ -64,6 +65,12 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
         took,
         budget: budget.filter(|_| level == Level::Full),
     };
+    // The steps before the native tests mostly use one core or wait for a server, so those run beside them.
+    let has_company = suites.iter().any(|suite| suite.scope().is_some());
+    let mut native = (has_company && suites.contains(&Suite::Native)).then(|| {
+        println!("The native tests run in the background. Their output follows that of the Wasm tests.");
+        Beside::start(&mut native_tests(project, filter, level))
+    });
     let ready = suites.iter().find_map(|suite| suite.scope()).and_then(|scope| {
         let how = if suites.iter().any(|suite| suite.needs_site()) { how } else { How::Quick };
         let (ready, took) = under("set up", || {
@@ -76,15 +83,18 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
     });
     let mut site: Option<Result<()>> = None;
     for &suite in suites {
-        if suite.needs_site() && site.is_none() {
+        let is_site_next = suite == Suite::Native && suites.iter().any(|suite| suite.needs_site());
+        if (suite.needs_site() || is_site_next) && site.is_none() {
             let begun = Instant::now();
             site =
                 Some(ready.as_ref().context(NOT_SET_UP).and_then(|ready| build::build(project, ready.toolchain, how)));
             rows.push(row("build the site", Outcome::Prepared, begun.elapsed(), Some(SITE_BUDGET)));
         }
-        let (tally, took) = under(suite.title(), || match &site {
-            Some(Err(error)) if suite.needs_site() => bail!("{error:#}"),
-            _ => run_suite(project, suite, filter, ready.as_ref(), level),
+        let started = native.take_if(|_| suite == Suite::Native);
+        let (tally, took) = under(suite.title(), || match (started, &site) {
+            (Some(runner), _) => Tally::of_beside(runner?),
+            (_, Some(Err(error))) if suite.needs_site() => bail!("{error:#}"),
+            _ => run_suite(project, suite, filter, ready.as_ref(), level, is_optimized),
         });
         let outcome = tally.inspect_err(|error| eprintln!("error: {error:#}")).map_or(Outcome::NotRun, Outcome::Tested);
         rows.push(row(suite.title(), outcome, took, suite.budget()));
@@ -101,6 +111,7 @@ fn run_suite(
     filter: Option<&str>,
     ready: Option<&Ready>,
     level: Level,
+    is_optimized: bool,
 ) -> Result<Tally> {
     let ready = || ready.context(NOT_SET_UP);
     let browser = || ready()?.browser.as_ref().context("there is no browser with its driver");
@@ -117,17 +128,7 @@ fn run_suite(
         count(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))
     };
     match suite {
-        Suite::Native => {
-            let mut cargo = native::tests(project);
-            cargo.args(filter);
-            if let Level::Deep(seconds) = level {
-                // With all seeds, the tests' own models are worth optimizing.
-                cargo.args(["--config", "profile.test.package.replicarium.opt-level=1"]);
-                // Without `--tests`, the examples in the docs that are not meant to compile would be included too.
-                cargo.args(["--tests", "--", "--include-ignored"]).env("REPLICARIUM_DEEP_SECONDS", seconds.to_string());
-            }
-            count(&mut cargo)
-        }
+        Suite::Native => Tally::of_command(&mut native_tests(project, filter, level)),
         Suite::Node if is_deep || filter.is_some() => count(&mut wasm_tests("portable", filter)?),
         Suite::Node => count(wasm_tests("portable", None)?.args(NOT_IN_NODE)),
         Suite::Chrome => in_chrome("portable", filter.or((!is_deep).then_some(IN_CHROME))),
@@ -139,6 +140,7 @@ fn run_suite(
         Suite::Platforms => count(&mut embed::platforms(project, browser()?, filter)?),
         Suite::Downloads => sizes::check_site(&project.dist()),
         Suite::Serve => count(&mut embed::serve(project, browser()?)?),
+        Suite::Trunk => count(&mut embed::trunk(project, browser()?, is_optimized)?),
         Suite::Npm => npm::test::test(project, &npm::build(project, ready()?.toolchain)?),
         Suite::Install => install::test(project, if is_deep { Packages::Compiled } else { Packages::Listed }),
         Suite::Solution => {
@@ -148,6 +150,19 @@ fn run_suite(
         Suite::Slurm => slurm::test(project),
         Suite::Databases => databases::test(project, filter),
     }
+}
+
+fn native_tests(project: &Project, filter: Option<&str>, level: Level) -> Command {
+    let mut cargo = native::tests(project);
+    cargo.args(filter);
+    if let Level::Deep(seconds) = level {
+        // With all seeds, the tests' own models are worth optimizing.
+        cargo.args(["--config", "profile.test.package.replicarium.opt-level=1"]);
+        // Without `--tests`, the examples in the docs that are not meant to compile would be included too.
+        cargo.args(["--tests", "--", "--include-ignored"]);
+        cargo.env(DEEP, "1").env("REPLICARIUM_DEEP_SECONDS", seconds.to_string());
+    }
+    cargo
 }
 
 /// Judges a student's protocol as Wasm, in Node or in Chrome. Returns whether it keeps every guarantee.

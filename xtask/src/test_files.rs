@@ -11,6 +11,7 @@ use crate::process::command;
 /// The folders whose JavaScript tests are run, each by one suite.
 pub const PLATFORMS: &str = "tests/embed";
 pub const SERVE: &str = "tests/serve";
+pub const TRUNK: &str = "tests/trunk";
 pub const BROWSERS: &str = "tests/browsers";
 pub const NPM: &str = "npm/tests";
 
@@ -76,7 +77,9 @@ mod tests {
     fn left_out(all: &[(String, String)]) -> Vec<&str> {
         let is_left_out = |path: &str, text: &str| {
             if is_javascript_test(path) {
-                return ![PLATFORMS, SERVE, BROWSERS, NPM].iter().any(|folder| path.starts_with(&format!("{folder}/")));
+                return ![PLATFORMS, SERVE, TRUNK, BROWSERS, NPM]
+                    .iter()
+                    .any(|folder| path.starts_with(&format!("{folder}/")));
             }
             let has =
                 |attribute: &str| files::has_extension(path, "rs") && text.lines().any(|line| line.trim() == attribute);

@@ -25,6 +25,8 @@ fn main() -> Result<()> {
             "--no-typescript" => bindgen.typescript(false),
             "--omit-default-module-path" => bindgen.omit_default_module_path(true),
             "--keep-lld-exports" => bindgen.keep_lld_exports(true),
+            "--no-demangle" => bindgen.demangle(false),
+            "--remove-name-section" => bindgen.remove_name_section(true),
             "--out-name" => bindgen.out_name(&value()?),
             "--out-dir" => {
                 folder = Some(value()?);

@@ -8,6 +8,7 @@ use anyhow::{Result, bail};
 
 use crate::process::{command, find, stream};
 use crate::project;
+use crate::setup::conda;
 use crate::setup::release::Release;
 use crate::setup::step::Way;
 
@@ -59,6 +60,13 @@ pub fn ways(tool: &Tool) -> Vec<Way> {
     let package = format!("{}@{}", tool.package, tool.version);
     ways.push(Way::new("cargo install", move || install(name, |cargo| cargo.arg(&package).args(options))));
     ways
+}
+
+/// The same for a program that conda-forge has too.
+pub fn ways_with_conda(tool: &Tool) -> Vec<Way> {
+    let mut ways = ways(tool);
+    let from_source = ways.pop();
+    ways.into_iter().chain(conda::way(tool.package, &tool.version)).chain(from_source).collect()
 }
 
 /// Runs `cargo install` with the arguments that `select` adds.

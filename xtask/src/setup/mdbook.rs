@@ -4,7 +4,6 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::process::{command, output};
 use crate::setup::cargo_install::{self, Tool};
-use crate::setup::conda;
 use crate::setup::release::{self, Checksum, Release};
 use crate::setup::step::{Step, Way};
 
@@ -40,11 +39,12 @@ impl Step for MdBook {
 
     fn ways(&self) -> Vec<Way> {
         let options = &["--locked", "--no-default-features", "--features", "search"];
-        let mut ways =
-            cargo_install::ways(&Tool { package: "mdbook", version: VERSION.into(), options, release: release() });
-        // The last way compiles it.
-        let from_source = ways.pop();
-        ways.into_iter().chain(conda::way("mdbook", VERSION)).chain(from_source).collect()
+        cargo_install::ways_with_conda(&Tool {
+            package: "mdbook",
+            version: VERSION.into(),
+            options,
+            release: release(),
+        })
     }
 
     fn without(&self) -> Option<&'static str> {

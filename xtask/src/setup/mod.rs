@@ -14,6 +14,7 @@ mod release;
 mod splitter;
 mod step;
 mod toolchain;
+mod trunk;
 mod typescript;
 mod wasm_bindgen;
 mod wasm_opt;
@@ -36,7 +37,7 @@ pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::typescript::compiler as typescript_compiler;
-pub use crate::setup::wasm_bindgen::bindgen;
+pub use crate::setup::wasm_bindgen::{WITHOUT_NAMES, bindgen};
 
 /// Whether a usable wasm-opt is installed. The page also builds without one.
 pub fn has_wasm_opt() -> bool {
@@ -59,6 +60,12 @@ pub fn mdbook() -> Result<bool> {
     let steps: [Box<dyn Step>; 1] = [Box::new(mdbook::MdBook)];
     step::run_range(&steps, 0..steps.len())?;
     Ok(mdbook::MdBook.detect().is_ok())
+}
+
+/// Gets Trunk. It is in no [`Scope`], because only its own suite needs it.
+pub fn trunk() -> Result<()> {
+    let steps: [Box<dyn Step>; 1] = [Box::new(trunk::Trunk)];
+    step::run_range(&steps, 0..steps.len())
 }
 
 /// Gets the workshop's libraries, and returns whether they are there. The front page never waits for them either.

@@ -19,6 +19,9 @@ const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 /// The program of `xtask/bindgen`, which stands in for `wasm-bindgen` and has a third of its dependencies.
 const STAND_IN: &str = "replicarium-bindgen";
 
+/// The options that leave out the names of functions.
+pub const WITHOUT_NAMES: [&str; 2] = ["--no-demangle", "--remove-name-section"];
+
 /// The command that makes a program's bindings for JavaScript.
 pub fn bindgen(project: &Project) -> Result<Command> {
     find_bindgen(&project.locked_version(BINDGEN)?).map(command)
@@ -31,7 +34,9 @@ fn find_bindgen(version: &str) -> Result<PathBuf> {
 /// The tools refuse Wasm that was built with another version of the library.
 fn find_version(program: &str, version: &str) -> Result<PathBuf> {
     let path = find(program).with_context(|| format!("{program} is not installed"))?;
-    let found = output(command(program).arg("--version")).unwrap_or_default();
+    // A stand-in of an earlier checkout refuses the options that it doesn't know.
+    let options = WITHOUT_NAMES.into_iter().filter(|_| program == STAND_IN);
+    let found = output(command(program).args(options).arg("--version")).unwrap_or_default();
     ensure!(found.split_whitespace().nth(1) == Some(version), "{program} is of another version: {found}");
     Ok(path)
 }

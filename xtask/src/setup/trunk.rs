@@ -1,0 +1,53 @@
+//! Step: Trunk, which only its own suite needs.
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::process::{command, output};
+use crate::setup::cargo_install::{self, Tool};
+use crate::setup::release::{self, Checksum, Release};
+use crate::setup::step::{Step, Way};
+
+/// The oldest version that `Trunk.toml` accepts.
+const VERSION: &str = "0.21.14";
+
+pub struct Trunk;
+
+impl Step for Trunk {
+    fn name(&self) -> String {
+        "Trunk".into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "10 s, or 5 min from source"
+    }
+
+    fn detect(&self) -> Result<String> {
+        let version = output(command("trunk").arg("--version")).context("trunk is not installed")?;
+        ensure!(is_recent(&version), "Trunk.toml needs Trunk {VERSION} or later, but this is {version}");
+        Ok(version)
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        // It downloads nothing here, so it needs no TLS.
+        let options = &["--locked", "--no-default-features"];
+        cargo_install::ways_with_conda(&Tool { package: "trunk", version: VERSION.into(), options, release: release() })
+    }
+
+    fn manual_instructions(&self) -> String {
+        format!("run `cargo install trunk@{VERSION} --locked`")
+    }
+}
+
+fn is_recent(version: &str) -> bool {
+    let numbers = |text: &str| text.split(['.', ' ', '-']).filter_map(|part| part.parse().ok()).collect::<Vec<u32>>();
+    numbers(version) >= numbers(VERSION)
+}
+
+fn release() -> Option<Release> {
+    let platform = release::platform("gnu")?;
+    Some(Release {
+        archive: format!("https://github.com/trunk-rs/trunk/releases/download/v{VERSION}/trunk-{platform}.tar.gz"),
+        checksum: Checksum::Published(".sha256"),
+        programs: &["trunk"],
+    })
+}
