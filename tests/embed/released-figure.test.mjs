@@ -249,7 +249,7 @@ test("the released addresses of the site open their views", async () => {
       await page.getByText(text).first().waitFor();
     }
     if (exercise) {
-      assert.equal(await page.locator("select#exercise").inputValue(), exercise, address);
+      await until(async () => (await page.locator("select#exercise").inputValue()) === exercise, `${address} opens its exercise`);
     }
     if (seed) {
       await until(() => page.evaluate((line) => localStorage.getItem("replicarium-course")?.includes(line), `\nseed = ${seed}\n`), `${address} has its variant`);
