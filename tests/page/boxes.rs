@@ -3,6 +3,7 @@
 //! Without `--deep`, it checks four of the sizes, and each arrangement of the stage in a sample of the scenarios.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use replicarium::session::Scenario;
 use serde_json::{Value, json};
@@ -148,6 +149,9 @@ fn nothing_overlaps_in_any_dialog_or_view_at_any_size() {
         found.extend(problems(&page, "the menu of a server").await);
         page.click("action-kill").await;
         page.expect("server-S2", "data-role", "primary").await;
+        // The clock and the metrics then have more digits.
+        page.speed("5×").await;
+        page.run_for(Duration::from_secs(10)).await;
         page.click("play").await;
         for dialog in
             ["write-open", "partition-open", "command-open", "help", "share", "export", "runs", "why-draft.txt"]
