@@ -66,7 +66,9 @@ impl How {
 pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
     let build = Build::new(project, toolchain, how);
     let all = || {
-        println!("The first time, this takes several minutes.");
+        if !project.programs().is_dir() {
+            println!("The first time, this takes several minutes.");
+        }
         // Each program is bound and optimized while the next one compiles.
         thread::scope(|scope| {
             let mut bindings = Vec::new();
