@@ -133,6 +133,9 @@ fn in_browser<F: Future<Output = ()>>(screen: Screen, fragment: &str, kind: Kind
             page.add_script(include_str!("probe.js")).await;
         }
         page.show(screen, fragment).await.expect("the page is shown");
+        if kind != Kind::Traced {
+            page.wait_while_opening().await;
+        }
         test(Rc::clone(&page)).await;
         let errors = page.console_errors().await;
         assert!(errors.is_empty(), "the console has complaints: {errors:?}");

@@ -52,6 +52,7 @@ async fn progress_above(page: &Page, before: f64) -> f64 {
 /// Resumes the suspended work and waits until it is done.
 async fn release(page: &Page) {
     page.script("probe.releaseSlices();", Vec::new()).await;
+    page.wait_while_opening().await;
     page.idle().await;
 }
 

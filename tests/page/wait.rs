@@ -61,6 +61,24 @@ impl Page {
         self.script("", Vec::new()).await;
     }
 
+    /// Waits until a run that is being opened is there. That may take longer than the timeout, as long as its bar moves.
+    pub async fn wait_while_opening(&self) {
+        let read = "return document.querySelector('[data-testid=opening-bar]')?.value ?? null;";
+        let mut shown = Value::Null;
+        loop {
+            let before = shown.clone();
+            shown = eventually(async || {
+                let now = self.client.execute(read, Vec::new()).await.expect("the script runs");
+                if now.is_null() || now != before { Ok(now) } else { Err(format!("the opening stays at {now}")) }
+            })
+            .await;
+            if shown.is_null() {
+                return;
+            }
+            tokio::time::sleep(POLL).await;
+        }
+    }
+
     /// Waits until the layout and the colours are final.
     pub async fn settle(&self) {
         self.measure("", Vec::new()).await;
