@@ -13,6 +13,15 @@ pub(crate) struct Gallery {
     pub(crate) topics: Vec<Topic>,
     #[serde(rename = "incident")]
     incidents: Vec<Incident>,
+    keywords: Vec<Keywords>,
+}
+
+/// Words that people search for, which the texts of these scenarios don't have.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Keywords {
+    words: String,
+    scenarios: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -41,6 +50,10 @@ impl Gallery {
         all.find(|known| *known == slug).and(all.next()).map(String::as_str)
     }
 
+    pub(crate) fn keywords(&self, slug: &str) -> impl Iterator<Item = &str> {
+        self.keywords.iter().filter(move |one| one.scenarios.iter().any(|known| known == slug)).map(|one| &*one.words)
+    }
+
     pub(crate) fn incident(&self, slug: &str) -> Option<&Incident> {
         self.incidents.iter().find(|incident| incident.scenario == slug)
     }
@@ -65,6 +78,13 @@ mod tests {
         shown.sort_unstable();
         built_in.sort_unstable();
         assert_eq!(shown, built_in);
+    }
+
+    #[test]
+    fn keywords_name_only_listed_scenarios() {
+        for slug in GALLERY.keywords.iter().flat_map(|one| &one.scenarios) {
+            assert!(GALLERY.topics.iter().any(|topic| topic.scenarios.contains(slug)), "{slug}");
+        }
     }
 
     #[test]

@@ -13,7 +13,7 @@ pub(super) fn matches(query: &str, topic: &str, scenario: &Scenario) -> bool {
         |word: &str, wanted: &str| word.get(..wanted.len()).is_some_and(|start| start.eq_ignore_ascii_case(wanted));
     words(query).all(|wanted| {
         let singular = wanted.strip_suffix('s').filter(|rest| rest.len() > 2).unwrap_or(wanted);
-        texts.iter().flat_map(|text| words(text)).any(|word| starts(word, singular))
+        texts.into_iter().chain(GALLERY.keywords(&scenario.slug)).flat_map(words).any(|word| starts(word, singular))
     })
 }
 
@@ -43,6 +43,21 @@ mod tests {
         }
         for query in ["raft shard", "aft", "é"] {
             assert!(!finds(query), "{query}");
+        }
+    }
+
+    #[test]
+    fn the_words_that_people_use_find_a_story_on_their_subject() {
+        for (query, slug) in [
+            ("postgres", "ack-none"),
+            ("cassandra", "quorum-overlap"),
+            ("etcd", "raft-election"),
+            ("backups", "gitlab-2017"),
+            ("RAID", "erasure-any-two"),
+            ("eventual consistency", "sites-counter"),
+        ] {
+            let finds = |slug| matches(query, "", Scenario::by_slug(slug).unwrap());
+            assert!(finds(slug) && !finds("lossy-links"), "{query}");
         }
     }
 
