@@ -98,6 +98,7 @@ earlier! {
         "raft-membership", "raft-membership-bug", "raft-minority", "raft-stale-read", "read-spread", "rot-caught",
         "rot-unseen", "scrub", "semi-sync", "skewed-lease", "slow-disk", "split-brain",
         "stale-reads", "stormy-weather", "three-coordinators", "three-copies", "twice", "unclean-election",
+        "at-work",
     ]
 }
 
