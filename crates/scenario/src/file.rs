@@ -30,7 +30,7 @@ use super::{Presentation, SCENARIO_VERSION, Scenario, StagePart, check, cluster,
 use crate::TimedCommand;
 
 /// The default seed.
-const SEED: u64 = 61;
+pub(super) const SEED: u64 = 61;
 /// The default duration of a run.
 const UNTIL: Span = Span::from_millis(5_000);
 

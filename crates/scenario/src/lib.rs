@@ -20,6 +20,7 @@ mod examples;
 mod expect;
 mod fields;
 mod file;
+mod first_look;
 mod generated;
 mod latency;
 mod limits;
@@ -28,6 +29,7 @@ mod loose;
 mod named;
 mod names;
 mod older;
+mod on_demand;
 mod options;
 mod plan;
 mod presentation;
@@ -68,6 +70,9 @@ pub use limits::{
 pub use loose::command_from_line;
 pub use named::{from_the_beginning, nearest_setting, override_from_line, setting_from_line};
 pub use older::modern_key;
+#[doc(hidden)]
+pub use on_demand::load_reader;
+use on_demand::reader;
 pub use plan::{command_from_text, parse_command};
 pub use presentation::Presentation;
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
@@ -136,10 +141,6 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// The text of the front page's scenario, for a program that is not to contain the others.
-    #[doc(hidden)]
-    pub const FIRST_LOOK: &str = include_str!(concat!(env!("SCENARIOS"), "/first-look.toml"));
-
     /// All built-in scenarios, in the order in which they are offered.
     #[must_use]
     pub fn all() -> &'static [Arc<Self>] {
@@ -184,31 +185,31 @@ impl Scenario {
     /// # Errors
     /// As [`Self::parse`]. An error in an override names its key.
     pub fn parse_with(file_name: &str, source: &str, overrides: &[Override]) -> Result<Self, ScenarioError> {
-        file::parse(file_name, source, overrides)
+        (reader().parse)(file_name, source, overrides)
     }
 
     /// How it is shown to a reader. This parses its text again, so a session keeps the result.
     #[must_use]
     pub fn presentation(&self) -> Presentation {
-        file::presentation(self)
+        (reader().presentation)(self)
     }
 
     /// The names of its servers, zones and clients. This is cheaper than the whole [`Self::presentation`].
     #[must_use]
     pub fn names(&self) -> Names {
-        file::names(self)
+        (reader().names)(self)
     }
 
     /// Its backups. If it has any, this parses its text again.
     #[must_use]
     pub fn backups(&self) -> Vec<BackupSettings> {
-        file::backups(self)
+        (reader().backups)(self)
     }
 
     /// The names that it gives to the first files of its workloads. If it has any, this parses its text again.
     #[must_use]
     pub fn workload_files(&self) -> Vec<String> {
-        file::workload_files(self)
+        (reader().workload_files)(self)
     }
 
     /// Advice on updating its text, if it uses an older version of the format.
@@ -220,7 +221,7 @@ impl Scenario {
     /// A one-line warning that it may play differently than its author saw it, if it has an older format version.
     #[must_use]
     pub fn engine_notice(&self) -> Option<String> {
-        older::engine_notice(&self.source)
+        (reader().engine_notice)(&self.source)
     }
 
     /// Whether a file looks like an attempt at a scenario, so that its errors are worth reporting.

@@ -105,7 +105,7 @@ pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywh
 pub use protocol::{Effect, Identity, Out, Protocol, RecordOf};
 pub use redundancy::Redundancy;
 #[doc(hidden)]
-pub use registry::load_protocols;
+pub use registry::{IS_SPLIT, load_protocols};
 pub use registry::{
     Input, Instance, InstanceEffect, PeerMessage, Policy, PolicyChange, PolicyForm, PolicyRemedy, ProtocolFact,
     ProtocolForm, ProtocolKind, ProtocolTimer, ProtocolWord,

@@ -7,7 +7,9 @@ use std::sync::OnceLock;
 
 use super::{Instance, ProtocolKind, Step};
 
-const IS_ON: bool = cfg!(all(feature = "on-demand", target_arch = "wasm32"));
+/// Whether this program is split, and gets some of its code later.
+#[doc(hidden)]
+pub const IS_SPLIT: bool = cfg!(all(feature = "on-demand", target_arch = "wasm32"));
 
 static ANY_PROTOCOL: OnceLock<fn(&mut Instance, Step<'_>)> = OnceLock::new();
 
@@ -20,14 +22,14 @@ pub fn load_protocols() {
 impl ProtocolKind {
     /// Whether a world can run it now. If not, its servers do nothing.
     pub(crate) fn is_loaded(self) -> bool {
-        !IS_ON || matches!(self, Self::PrimaryReplica(()) | Self::OneCopy(())) || ANY_PROTOCOL.get().is_some()
+        !IS_SPLIT || matches!(self, Self::PrimaryReplica(()) | Self::OneCopy(())) || ANY_PROTOCOL.get().is_some()
     }
 }
 
 impl Instance {
     #[inline]
     pub(super) fn step(&mut self, step: Step<'_>) {
-        if !IS_ON {
+        if !IS_SPLIT {
             return self.step_any(step);
         }
         match self {

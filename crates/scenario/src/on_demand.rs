@@ -1,0 +1,90 @@
+//! Lets a split Wasm program leave the reader of scenarios out of its first download.
+//!
+//! Until [`load_reader`] is called, such a program has only [`Scenario::first_look`]. That scenario has no names, steps,
+//! backups or workloads, so nothing is missing from it.
+
+use std::sync::OnceLock;
+
+use replicarium_engine::notation::Names;
+use replicarium_engine::replication::IS_SPLIT;
+use replicarium_engine::world::BackupSettings;
+
+use super::{Override, Presentation, Scenario, ScenarioError, ScenarioPlace, file, older};
+
+/// Everything that parses a scenario's text.
+#[derive(Clone, Copy)]
+pub(super) struct Reader {
+    pub parse: fn(&str, &str, &[Override]) -> Result<Scenario, ScenarioError>,
+    pub presentation: fn(&Scenario) -> Presentation,
+    pub names: fn(&Scenario) -> Names,
+    pub backups: fn(&Scenario) -> Vec<BackupSettings>,
+    pub workload_files: fn(&Scenario) -> Vec<String>,
+    pub engine_notice: fn(&str) -> Option<String>,
+}
+
+const WHOLE: Reader = Reader {
+    parse: file::parse,
+    presentation: file::presentation,
+    names: file::names,
+    backups: file::backups,
+    workload_files: file::workload_files,
+    engine_notice: older::engine_notice,
+};
+
+const NOT_LOADED: Reader = Reader {
+    parse: parse_first_look,
+    presentation: |_| Presentation::default(),
+    names: |_| Names::default(),
+    backups: |_| Vec::new(),
+    workload_files: |_| Vec::new(),
+    engine_notice: |_| None,
+};
+
+static LOADED: OnceLock<Reader> = OnceLock::new();
+
+/// Makes every scenario readable.
+#[doc(hidden)]
+pub fn load_reader() {
+    LOADED.get_or_init(|| WHOLE);
+}
+
+pub(super) fn reader() -> Reader {
+    if IS_SPLIT { LOADED.get().copied().unwrap_or(NOT_LOADED) } else { WHOLE }
+}
+
+fn parse_first_look(file_name: &str, source: &str, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
+    let known = Scenario::first_look();
+    if file_name == known.file_name() && source == &*known.source && overrides.is_empty() {
+        return Ok(known);
+    }
+    Err(ScenarioError {
+        file: file_name.to_owned(),
+        place: ScenarioPlace::Whole,
+        field: String::new(),
+        message: "the part of the simulator that reads scenarios has not been loaded".to_owned(),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_front_pages_scenario_is_the_same_without_the_reader_and_no_other_is_accepted() {
+        let scenario = Scenario::first_look();
+        let read = |reader: Reader| {
+            (
+                (reader.parse)("first-look.toml", Scenario::FIRST_LOOK, &[]),
+                (reader.presentation)(&scenario),
+                (reader.names)(&scenario),
+                (reader.backups)(&scenario),
+                (reader.workload_files)(&scenario),
+                (reader.engine_notice)(&scenario.source),
+            )
+        };
+        assert_eq!(read(NOT_LOADED), read(WHOLE));
+        let no_acks = [Override { key: "protocol.acks".to_owned(), value: "none".to_owned() }];
+        assert!((NOT_LOADED.parse)("first-look.toml", Scenario::FIRST_LOOK, &no_acks).is_err());
+        assert!((NOT_LOADED.parse)("first-look.toml", "version = 2", &[]).is_err());
+    }
+}
