@@ -247,7 +247,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       void unlessLeaving().then(() => console.error(error));
     });
     const needsStories = this.hasAttribute("scenario") || this.hasAttribute("link");
-    const isLoaded = program && (!needsStories || hasStopped || (await program.loadStories()));
+    const isLoaded = program && (hasStopped || (await (needsStories ? program.loadStories() : program.loadReader())));
     await (isLoaded ? parsed() : unlessLeaving());
     if (start !== this.#start) {
       return;

@@ -4,9 +4,11 @@ export default function init(options: { module_or_path: URL | Response }): Promi
 
 export function onPanic(report: () => void): void;
 
-export function mountFront(root: Element): void;
+export function mountFront(root: Element, playedMicros?: number): void;
 
 export function loadStories(): Promise<boolean>;
+
+export function loadReader(): Promise<boolean>;
 
 export class Figure {
   /** Throws a sentence if an attribute or the scenario is wrong. */

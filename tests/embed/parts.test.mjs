@@ -23,7 +23,8 @@ async function gatedSite() {
     return status ? answer([request, response]) : held.push([request, response]);
   };
   const figure = '<!doctype html><script type="module" src="figure/figure.js"></script><replicarium-figure scenario="chain"></replicarium-figure>';
-  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/": files });
+  const own = figure.replace(' scenario="chain">', '><script type="application/toml">version = 2</script>');
+  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/own": () => own, "/": files });
   const answerWith = (code) => {
     status = code;
     held.splice(0).forEach(answer);
@@ -51,7 +52,7 @@ test("the front page plays without any part, and a click waits visibly for its o
   const page = await visit(site.origin);
   await page.getByTestId("button-S1").click();
   await page.getByTestId("share").click();
-  await page.getByTestId("share-link").waitFor();
+  const link = await page.getByTestId("share-link").inputValue();
   await page.getByTestId("close").click();
   assert.deepEqual(site.named(), []);
 
@@ -64,6 +65,18 @@ test("the front page plays without any part, and a click waits visibly for its o
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
   assert.deepEqual([...new Set(site.named())], ["stories", "databases"]);
+  // The first download writes its links without deflate.
+  await page.goto(link);
+  await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
+  await page.context().close();
+});
+
+test("a figure with a scenario of its own gets the reader, but not the built-in stories", options, async () => {
+  const site = await gatedSite();
+  site.answerWith(200);
+  const page = await visit(`${site.origin}/own`);
+  await page.getByTestId("server-S1").waitFor();
+  assert.deepEqual(site.named(), ["reader"]);
   await page.context().close();
 });
 

@@ -34,7 +34,6 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   await says(page.getByTestId("search-remedy"), /^How to prevent it: Wait for an ack from 1 replica/);
   await page.getByTestId("search-details").click();
   await says(page.getByTestId("search-confirmation"), /found no loss/);
-  await page.getByTestId("search-settings").click();
   await assertAccessible(page);
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("search-save").click()]);
   assert.equal(download.suggestedFilename(), "ack-none-failure.toml");
@@ -49,6 +48,7 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   }
   await says(page.getByTestId("caption"), /only S1 had it on disk/);
   await page.getByTestId("leave-failure").click();
+  await page.getByTestId("leave-failure").waitFor({ state: "detached" });
   await page.getByTestId("try").waitFor();
   await close(page);
 });
@@ -67,9 +67,19 @@ test("the game starts healthy, shows the loss, and searches again with the fix",
   assert.equal(await page.getByTestId("copy-S1-draft.txt").getAttribute("data-health"), "lost");
   await page.getByTestId("fix").click();
   await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
-  await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s*1–3\s*\d+–\d+ ms[^]*2 copies[^]*2–3/);
+  await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s*1–3\s*\d+–\d+ ms[^]*3 copies/);
+  await page.getByTestId("search-toggle").click();
+  await page.getByTestId("search-rerun").click(SLOW);
+  await page.locator('[data-step="1"]').waitFor();
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  for (let step = 0; step < 9; step++) {
+    await page.keyboard.press("ArrowRight");
+  }
+  await page.getByTestId("fix").waitFor(SLOW);
+  await says(page.getByTestId("caption"), /^No acknowledged write is lost this time/);
+  await page.getByTestId("fix").click();
   await page.getByTestId("search-adopt").click();
-  await says(page.getByTestId("tally-draft.txt"), /2 copies/);
+  await says(page.getByTestId("tally-draft.txt"), /3 copies/);
   await page.getByTestId("tally-todo.txt").waitFor();
   await close(page);
 });
@@ -80,13 +90,13 @@ test("a search can be stopped, says what it tried, and keeps to the chosen fault
   await page.getByTestId("search").click();
   await page.getByTestId("search-toggle").click();
   await ended(page);
-  await says(page.getByTestId("search-sentence"), /^The search was stopped\. No loss .* Other schedules may still fail/);
-  await page.getByTestId("search-settings").click();
+  await says(page.getByTestId("search-sentence"), /^The search was stopped after/);
+  await page.getByTestId("search-details").click();
   await page.getByTestId("search-faults").selectOption("0");
   await page.getByTestId("search-schedules").selectOption("1000");
   await page.getByTestId("search-toggle").click();
   await page.getByTestId("search-coverage").filter({ hasText: "999 random ones without faults" }).waitFor({ ...SLOW, state: "attached" });
-  for (const goal of ["lost-write", "invariant", "outage", "linearizability"]) {
+  for (const goal of ["lost-write", "outage"]) {
     await page.getByTestId(`search-${goal}`).uncheck();
   }
   await page.getByTestId("search-toggle").click();

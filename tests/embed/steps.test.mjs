@@ -32,6 +32,7 @@ test("an example is told in steps, by button and by key, and ends with a variati
     }
     assert.match(captions.join("\n"), /on a majority, but not committed/);
     assert.deepEqual(await next.boundingBox(), place);
+    await page.getByTestId("try").waitFor();
     await assertAccessible(page);
 
     await page.getByTestId("offer-variation").click();

@@ -185,6 +185,7 @@ impl<'a> Known<'a> {
             | Command::HealAll
             | Command::BeginChaos { .. }
             | Command::EndChaos
+            | Command::EndPlan
             | Command::Restore { .. }
             | Command::Backup { .. } => Ok(()),
             // The values were range-checked during parsing, and the number of servers is not known yet.

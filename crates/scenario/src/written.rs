@@ -12,7 +12,7 @@ use super::word::DirectionWord;
 /// Formats a command as an `[[at]]` entry without a time, such as `kill = "S1"`. [`super::command_from_text`] parses
 /// the line back to the same command.
 ///
-/// `None` for what the format can't express: random faults, and contents that are not UTF-8.
+/// `None` for what the format can't express: random faults, the end of the plan, and contents that are not UTF-8.
 #[must_use]
 pub fn command_text(command: &Command) -> Option<String> {
     let text = match command {
@@ -106,7 +106,7 @@ pub fn command_text(command: &Command) -> Option<String> {
         }
         Command::Restore { backup, to } => restore_text(backup.as_deref(), *to),
         Command::Backup { backup, action } => format!("{} = {}", action.keyword(), toml_string(backup)),
-        Command::BeginChaos { .. } | Command::EndChaos => return None,
+        Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan => return None,
     };
     Some(text)
 }

@@ -6,6 +6,8 @@
 pub mod analysis;
 mod session;
 
+#[doc(hidden)]
+pub use session::load_reader_and_checks;
 pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,

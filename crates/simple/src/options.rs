@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
 use replicarium_session::Opening;
@@ -76,6 +77,8 @@ pub(crate) struct Options {
     pub(crate) autoplay: bool,
     /// The index of the step at which a story opens. Without one, the narrator has the run.
     pub(crate) step: Option<usize>,
+    /// How far the page's placeholder has played the run.
+    pub(crate) played: Span,
     /// Whether a step was named, so that a run without steps is a mistake.
     pub(crate) requires_steps: bool,
     /// Whether a story goes from step to step by itself.
@@ -99,6 +102,7 @@ impl Options {
             history: false,
             autoplay: true,
             step: None,
+            played: Span::ZERO,
             requires_steps: false,
             plays_steps: false,
             loops: false,
@@ -143,6 +147,7 @@ impl Options {
         let loops = switch("loop", false)?;
         Ok(Self {
             step: step.or(has_story.then_some(0)),
+            played: Span::ZERO,
             requires_steps: step.is_some(),
             plays_steps: switch("autoplay", loops)?,
             loops,

@@ -35,10 +35,16 @@ impl<T: Copy> Part<T> {
     }
 }
 
-/// Makes a part bring the protocols that the first download lacks: all but primary–replica.
+/// Makes a part bring what any scenario but the front page's needs.
+pub(crate) fn with_reader<T>(table: T) -> T {
+    replicarium_session::load_reader_and_checks();
+    table
+}
+
+/// The same, with the protocols that the first download lacks: all but primary–replica.
 pub(crate) fn with_protocols<T>(table: T) -> T {
     replicarium_engine::replication::load_protocols();
-    table
+    with_reader(table)
 }
 
 /// Declares a part. Its functions go into the file `split_FILE.wasm`, which several parts may share.

@@ -24,7 +24,10 @@ pub(crate) fn tally(row: &LedgerRow, view: &View) -> Tally {
             let is_left = row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
             (0, if is_left { "write lost" } else { "lost" }.to_owned(), "lost")
         }
-        Verdict::Pending => (0, "being written".to_owned(), "quiet"),
+        Verdict::Pending if view.operations.iter().any(|one| one.file == row.file && one.ended.is_none()) => {
+            (0, "being written".to_owned(), "quiet")
+        }
+        Verdict::Pending => (0, "not acknowledged".to_owned(), "risk"),
         Verdict::Deleted => (0, "deleted".to_owned(), "quiet"),
         _ if copies == 0 => (0, "unavailable".to_owned(), "risk"),
         _ if copies == 1 => (1, "only 1 copy".to_owned(), "risk"),

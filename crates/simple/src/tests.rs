@@ -5,10 +5,12 @@ mod claims;
 mod guide;
 mod hints;
 mod names;
+mod placeholder;
 mod quorums;
 mod sites;
 mod steps;
 mod systems;
+mod takeover;
 
 use std::sync::Arc;
 

@@ -7,7 +7,7 @@ use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{Fulfilment, Session};
 
 use crate::run::Run;
-use crate::story::{Caption, Topic};
+use crate::story::{Caption, Topic, in_plain_words};
 
 /// The time to look at the picture, beyond that to read the caption.
 const LOOKING_MS: f64 = 1_500.0;
@@ -44,7 +44,7 @@ pub struct Walkthrough {
     /// The session whose story it is, without the reader's actions.
     untouched: Session,
     steps: Vec<Step>,
-    /// Whether the first step shows the run before its first command. The scenario has only the others.
+    /// Whether the first step shows the run just before the others. The scenario has only the others.
     has_opening: bool,
     index: usize,
     phase: Phase,
@@ -83,9 +83,15 @@ impl Walkthrough {
         }))
     }
 
-    /// The same story, after a step that shows the cluster before anything happens.
-    pub(crate) fn with_opening(mut self, text: &str) -> Self {
-        self.steps.insert(0, Step::new(Span::ZERO, Some(text)));
+    /// The same story as one that a search has made: in the stage's words, and after a step with this text that shows
+    /// the cluster just before.
+    pub(crate) fn of_search(mut self, opening: &str) -> Self {
+        let view = self.untouched.view();
+        for caption in self.steps.iter_mut().filter_map(|step| step.caption.as_mut()) {
+            caption.parts.iter_mut().for_each(|(_, text)| *text = in_plain_words(text, &view));
+        }
+        let before = Span::from_micros(self.steps[0].at.as_micros().saturating_sub(1));
+        self.steps.insert(0, Step::new(before, Some(opening)));
         Self { has_opening: true, ..self }
     }
 
@@ -162,7 +168,7 @@ impl Walkthrough {
             };
             *run = Run::new(session).judged_by(run.judge());
         }
-        let start = if is_same_run { self.steps[from].at } else { Span::ZERO };
+        let start = if is_same_run || leaves_opening { self.steps[from].at } else { Span::ZERO };
         let plays = is_animated && self.is_active() && index == from + 1 && start < step.at;
         self.index = index;
         if plays {
@@ -202,7 +208,7 @@ impl Walkthrough {
 
     /// Shows the step at once.
     pub fn arrive(&mut self, run: &mut Run) {
-        if self.has_opening && self.index == 0 {
+        if self.has_opening && self.index == 0 && self.steps[1].at == Span::ZERO {
             let healthy = Scenario { plan: Vec::new(), chaos: None, ..Scenario::clone(self.untouched.scenario()) };
             run.show_opening(Session::new(&Arc::new(healthy), self.untouched.seed()));
         } else {

@@ -315,6 +315,9 @@ pub enum Command {
         /// What happens to it.
         action: BackupAction,
     },
+    /// Ends the scenario's script: its later planned commands, and those of its chaos, are not applied. The clients'
+    /// workloads continue.
+    EndPlan,
 }
 
 impl Command {
@@ -388,6 +391,7 @@ impl Command {
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }
             | Self::Restore { .. }
+            | Self::EndPlan
             | Self::EndChaos => false,
         }
     }

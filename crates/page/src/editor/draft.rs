@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_course::{Exercise, ExerciseError, Field, Kind, Manuscript, Trial, name_of};
 use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, exact_span};
 
 use crate::browser::dom;
@@ -340,6 +341,13 @@ fn planned(scenario: &Scenario, commands: &[TimedCommand]) -> Result<Vec<String>
     if scenario.variation.is_some() && !commands.is_empty() {
         return Err(
             "This run is a variation of its scenario. Start the original scenario and perform the actions yourself."
+                .to_owned(),
+        );
+    }
+    let (ends, commands): (Vec<_>, Vec<_>) = commands.iter().partition(|timed| timed.command == Command::EndPlan);
+    if ends.iter().any(|end| scenario.chaos.is_some() || scenario.plan.iter().any(|timed| timed.at > end.at)) {
+        return Err(
+            "This run has stopped its scenario's script. Start the scenario in the lab and perform the actions there."
                 .to_owned(),
         );
     }

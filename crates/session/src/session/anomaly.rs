@@ -103,6 +103,17 @@ impl Session {
         self.world.lost_writes(file)
     }
 
+    /// The lost write of a file that an explanation is about: the ledger's. For a visitor who has ended the script, it
+    /// is the last write that a later timestamp has replaced, since an earlier one may be the script's.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn loss_to_explain(&self, file: FileId) -> Option<LostWrite> {
+        match self.world.lost_writes(file).pop() {
+            Some(last) if self.has_plan_ended && last.outranked_by.is_some() => Some(last),
+            _ => self.world.lost_write(file),
+        }
+    }
+
     /// What a write stores, if it is pending or among the last 200 operations.
     #[must_use]
     pub fn written_by(&self, operation: OperationId) -> Option<&Content> {

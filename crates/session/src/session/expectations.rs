@@ -2,11 +2,13 @@
 
 use core::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use replicarium_consistency::{Answer, Level};
 use replicarium_engine::check::{Claim, CopyHealth};
 use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::notation::shown;
+use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Span, Time};
 use replicarium_engine::sort;
 use replicarium_engine::text::quoted;
@@ -57,6 +59,8 @@ impl Session {
         let mut order: Vec<(usize, &Expectation)> = expectations.iter().enumerate().collect();
         sort::by_key(&mut order, |(index, expectation)| (expectation.at, *index));
         let mut past: Option<Self> = None;
+        let judge =
+            if IS_SPLIT { JUDGE.get().copied().unwrap_or(|_, _| (Fulfilment::Open, String::new())) } else { judge };
         let mut results: BTreeMap<usize, ExpectationResult> = BTreeMap::new();
         for (index, expectation) in order {
             let at = self.start() + expectation.at;
@@ -84,6 +88,15 @@ impl Session {
         }
         results.into_values().collect()
     }
+}
+
+type Judge = fn(&Session, &Expectation) -> (Fulfilment, String);
+
+/// A split Wasm program leaves [`judge`] out of its first download.
+static JUDGE: OnceLock<Judge> = OnceLock::new();
+
+pub(super) fn load_judge() {
+    JUDGE.get_or_init(|| judge);
 }
 
 fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {

@@ -13,7 +13,9 @@ impl Session {
     /// Every command so far from the plan, chaos and the user, in time order. Chaos appears as the faults it generated.
     pub(crate) fn command_history(&self) -> Vec<TimedCommand> {
         let all = self.plan[..self.planned].iter().chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
-        let is_plain = |timed: &&TimedCommand| !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos);
+        let is_plain = |timed: &&TimedCommand| {
+            !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan)
+        };
         let mut all: Vec<TimedCommand> = all.filter(is_plain).cloned().collect();
         sort::by_key(&mut all, |timed| timed.at);
         all

@@ -15,6 +15,7 @@ mod modelled;
 mod names;
 mod observation;
 mod observer;
+mod on_demand;
 mod opening;
 pub(crate) mod patience;
 mod plan;
@@ -69,6 +70,15 @@ const LIMIT_CHECK_INTERVAL: Span = Span::from_millis(1_000);
 /// Worlds are saved only at multiples of this interval.
 const SAVE_INTERVAL: Span = Span::from_millis(20);
 
+/// Gives a split Wasm program what the front page's own run doesn't need: the reader of scenarios, the invariants, the
+/// judge of expectations, and deflate. Only the sessions that begin afterwards check their invariants.
+#[doc(hidden)]
+pub fn load_reader_and_checks() {
+    replicarium_scenario::load_reader();
+    expectations::load_judge();
+    on_demand::load();
+}
+
 /// Commands with the same time are applied in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum CommandSource {
@@ -118,6 +128,8 @@ pub struct Session {
     pub(crate) planned: usize,
     /// The number of planned commands that were refused.
     refused: usize,
+    /// Whether [`Command::EndPlan`] has been applied.
+    has_plan_ended: bool,
     /// The random faults that the user started.
     live_chaos: LiveChaos,
     pub(crate) commands: Vec<TimedCommand>,
@@ -163,6 +175,7 @@ impl Session {
             plan: Arc::from(plan),
             planned: 0,
             refused: 0,
+            has_plan_ended: false,
             live_chaos: LiveChaos::default(),
             commands: Vec::new(),
             given: 0,
@@ -318,6 +331,7 @@ impl Session {
         self.given = saved.commands;
         self.planned = saved.planned;
         self.refused = saved.refused;
+        self.has_plan_ended = saved.has_plan_ended;
         self.live_chaos = saved.live_chaos.clone();
     }
 
@@ -364,7 +378,7 @@ impl Session {
 
     /// The next command due by `until`, and its source. Ties go to the plan, then to chaos.
     fn next_command(&self, until: Time) -> Option<(TimedCommand, CommandSource)> {
-        let planned = self.plan.get(self.planned).filter(|timed| timed.at <= until);
+        let planned = self.plan.get(self.planned).filter(|timed| timed.at <= until && !self.has_plan_ended);
         let struck = self.live_chaos.next(until);
         let given = self.commands.get(self.given).filter(|timed| timed.at <= until);
         let all = [(planned, CommandSource::Plan), (struck, CommandSource::Chaos), (given, CommandSource::Person)];
@@ -373,6 +387,7 @@ impl Session {
     }
 
     fn on_command(&mut self, command: &Command) {
+        self.has_plan_ended |= matches!(command, Command::EndPlan);
         if matches!(command, Command::BeginChaos { .. } | Command::EndChaos) {
             let files = self.scenario.file_names();
             self.live_chaos.on_command(&self.world, self.seed, &files, command);
@@ -414,6 +429,7 @@ impl Session {
             commands: self.given,
             planned: self.planned,
             refused: self.refused,
+            has_plan_ended: self.has_plan_ended,
             live_chaos: self.live_chaos.clone(),
         }
     }

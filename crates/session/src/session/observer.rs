@@ -4,6 +4,7 @@ use replicarium_engine::check::{Checker, Meter, Metrics, StaleReads};
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::World;
 
+use super::on_demand;
 use super::read_sources::ReadSources;
 
 /// Watches a session's world. Invariants are checked from the beginning, and metrics start after the opening.
@@ -23,6 +24,11 @@ pub(super) struct Observer {
 pub(super) const HAS_CHECKS: bool = cfg!(feature = "checks");
 
 impl Observer {
+    /// A checker that joined a run later would report what it has missed as violations.
+    pub fn new() -> Self {
+        Self { skips_checks: on_demand::loaded().is_none(), ..Self::default() }
+    }
+
     /// Advances to `until` and observes each step.
     pub fn advance(&mut self, world: &mut World, until: Time) {
         while let Some(next) = world.next_at().filter(|at| *at <= until) {
@@ -38,8 +44,10 @@ impl Observer {
     pub fn observe(&mut self, world: &World) {
         let fresh = world.fresh_events();
         if let Some(events) = fresh.get(self.seen..).filter(|events| !events.is_empty()) {
-            if !self.skips_checks {
-                self.checker.observe(world, events);
+            if !self.skips_checks
+                && let Some(loaded) = on_demand::loaded()
+            {
+                (loaded.check_invariants)(&mut self.checker, world, events);
             }
             self.read_sources.observe(world, events);
             if HAS_CHECKS && let Some(meter) = &mut self.meter {

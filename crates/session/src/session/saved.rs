@@ -30,6 +30,7 @@ pub(super) struct Saved {
     pub commands: usize,
     pub planned: usize,
     pub refused: usize,
+    pub has_plan_ended: bool,
     pub live_chaos: LiveChaos,
 }
 

@@ -38,7 +38,7 @@ impl Session {
 
     /// A copy that continues this run from a saved world, without the events before it.
     fn copy_from(&self, from: Saved) -> Self {
-        let Saved { world, observer, live_chaos, commands, planned, refused, events: _ } = from;
+        let Saved { world, observer, live_chaos, commands, planned, refused, has_plan_ended, events: _ } = from;
         Self {
             presentation: Arc::clone(&self.presentation),
             names: Arc::clone(&self.names),
@@ -48,6 +48,7 @@ impl Session {
             plan: Arc::clone(&self.plan),
             planned,
             refused,
+            has_plan_ended,
             live_chaos,
             commands: self.commands.clone(),
             given: commands,

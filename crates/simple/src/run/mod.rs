@@ -1,10 +1,11 @@
 //! A session as the simple view plays it: paced by its messages and captions, and at rest when nothing is left to see.
 
 mod motion;
+mod takeover;
 
 use std::mem::{Discriminant, discriminant};
 
-use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
 use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
@@ -63,6 +64,7 @@ pub struct Run {
     before_actions: Vec<Session>,
     hidden: Hidden,
     hides_anomalies: bool,
+    has_left_story: bool,
     judge: Option<Judge>,
     /// What is shown even if the story doesn't need it.
     detail: Detail,
@@ -70,6 +72,8 @@ pub struct Run {
     highlight: Option<Vec<Highlight>>,
     /// Where it is going and, if it hurries, for how many milliseconds it has been moving.
     target: Option<(Time, Option<f64>)>,
+    /// The visitor's write until a server has it, and for how many milliseconds it has been under way.
+    awaited: Option<(OperationId, f64)>,
 }
 
 impl Run {
@@ -97,10 +101,12 @@ impl Run {
             before_actions: Vec::new(),
             hidden,
             hides_anomalies: false,
+            has_left_story: false,
             judge: None,
             detail: Detail::default(),
             highlight: None,
             target: None,
+            awaited: None,
             session,
             narrator,
             view,
@@ -164,6 +170,7 @@ impl Run {
     /// Hands the run back to the narrator.
     pub(crate) fn leave_story(&mut self) {
         (self.hidden.captions, self.highlight, self.target) = (false, None, None);
+        self.has_left_story = true;
         self.show_now();
     }
 
@@ -233,7 +240,9 @@ impl Run {
     /// The times of the planned faults and of the visitor's.
     pub(crate) fn faults(&self) -> Vec<Time> {
         let (plan, start) = (&self.session.scenario().plan, self.session.start());
+        let end = self.session.commands().iter().find(|timed| timed.command == Command::EndPlan);
         let planned = plan.iter().map(|timed| (start + timed.at.since(Time::ZERO), &timed.command));
+        let planned = planned.filter(|(at, _)| end.is_none_or(|end| *at <= end.at));
         let given = self.session.commands().iter().map(|timed| (timed.at, &timed.command));
         planned.chain(given).filter(|(_, command)| command.is_fault()).map(|(at, _)| at).collect()
     }
@@ -281,7 +290,14 @@ impl Run {
     }
 
     fn write_caption(&mut self) {
-        let caption = self.answer().unwrap_or_else(|| caption(self.narrator.beat(), &self.session, &self.view));
+        let caption = self.answer().unwrap_or_else(|| {
+            // The opening's sentence may be about what the story has not come to yet.
+            let beat = match self.narrator.beat() {
+                Beat::Opening if self.has_left_story => &Beat::Summary,
+                beat => beat,
+            };
+            self.narrator.with_texts(caption(beat, &self.session, &self.view), &self.session)
+        });
         if caption != self.caption {
             self.written_ms = 0.0;
         }
@@ -350,18 +366,24 @@ impl Run {
     /// # Errors
     /// If the engine refuses it; nothing changes then.
     pub fn apply(&mut self, command: Command) -> Result<(), CommandError> {
+        self.apply_all([command]).map(drop)
+    }
+
+    /// Applies commands as one action, and returns the operation that the last one starts.
+    fn apply_all(&mut self, commands: impl IntoIterator<Item = Command>) -> Result<Option<OperationId>, CommandError> {
         let before = self.session.clone();
         // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
         if self.narrator.at() == self.session.now() && self.narrator.number() > 0 {
             self.session.advance(self.session.now() + Span::from_micros(1));
         }
-        if let Err(error) = self.session.apply(command) {
+        let applied = commands.into_iter().try_fold(None, |_, command| self.session.apply(command));
+        if applied.is_err() {
             self.session = before;
             // The picture may be waiting for its caption, and not show the reason yet.
             if !self.is_caption_current() {
                 self.show_now();
             }
-            return Err(error);
+            return applied;
         }
         if self.before_actions.len() == UNDO_LIMIT {
             self.before_actions.remove(0);
@@ -369,13 +391,13 @@ impl Run {
         self.before_actions.push(before);
         self.horizon = planned_end(&self.session);
         self.show_now();
-        Ok(())
+        applied
     }
 
     /// Takes back the last action.
     pub fn undo(&mut self) {
         if let Some(before) = self.before_actions.pop() {
-            self.session = before;
+            (self.session, self.awaited) = (before, None);
             self.horizon = planned_end(&self.session);
             self.show_now();
         }
@@ -398,7 +420,7 @@ impl Run {
 
     /// Goes to a time, which may be beyond what was run so far.
     pub fn seek(&mut self, to: Time) {
-        self.target = None;
+        (self.target, self.awaited) = (None, None);
         self.session.seek(to);
         self.session.advance(to);
         self.horizon = self.horizon.max(self.session.now());

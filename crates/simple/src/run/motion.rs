@@ -17,11 +17,14 @@ const LONGEST_HURRY_MS: f64 = 4_000.0;
 impl Run {
     /// Lets so many milliseconds of the wall clock pass, at the usual speed.
     pub fn tick(&mut self, frame_ms: f64) {
-        self.tick_until(frame_ms, Time::from_micros(u64::MAX));
+        match self.awaited {
+            Some((write, moved_ms)) => self.hurry_write(write, moved_ms, frame_ms),
+            None => self.tick_until(frame_ms, Time::from_micros(u64::MAX)),
+        }
     }
 
     /// The same, but virtual time stops at `limit`.
-    fn tick_until(&mut self, frame_ms: f64, limit: Time) {
+    pub(super) fn tick_until(&mut self, frame_ms: f64, limit: Time) {
         self.unread_ms -= frame_ms;
         self.written_ms += frame_ms;
         if self.is_caption_current() {

@@ -7,6 +7,7 @@ mod consensus;
 mod elections;
 mod narrator;
 mod outcome;
+mod own_writes;
 mod quorum_tracker;
 mod quorums;
 mod sentences;
@@ -20,12 +21,12 @@ use replicarium_scenario::StoryStep;
 pub(crate) use beat::Beat;
 pub use beat::Topic;
 pub use claim::Claim;
-pub(crate) use narrator::{Narrator, QUIET};
+pub(crate) use narrator::{Narrator, QUIET, takeover_time};
 pub use outcome::outcome;
 pub(crate) use sentences::caption;
 pub(crate) use sites::has_siblings;
 pub(crate) use survival::live_copies;
-pub(crate) use words::{client_name, list, short_name};
+pub(crate) use words::{client_name, in_plain_words, list, short_name};
 
 /// How a part of a caption is emphasized.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

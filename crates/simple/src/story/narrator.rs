@@ -7,8 +7,10 @@ use replicarium_engine::sim::{GroupId, NodeId, OperationId, ServerId, Span, Time
 use replicarium_engine::world::{Cargo, Command, Event, EventKind, LossReason, MAIN_GROUP, MessageKind, OperationKind};
 use replicarium_session::Session;
 
-use super::beat::{Beat, Failure, Request, Update};
+use super::Caption;
+use super::beat::{Beat, Failure, Request, Topic, Update};
 use super::elections::Elections;
+use super::own_writes::OwnWrites;
 use super::quorum_tracker::QuorumTracker;
 
 /// A summary follows this long after the last beat. It is longer than a failure detector's usual timeout, so that it
@@ -19,11 +21,23 @@ const MOST_EVENTS: usize = 50_000;
 /// A server that doesn't catch up within this time no longer keeps the run going.
 const CATCH_UP_LIMIT: Span = Span::from_millis(3_000);
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Origin {
+    Visitor,
+    /// Anything else that began before the visitor took over.
+    Plan,
+    /// A workload, since then.
+    Background,
+}
+
 /// An operation that is under way.
 #[derive(Clone)]
 struct Operation {
     id: OperationId,
     is_followed: bool,
+    origin: Origin,
+    /// Whether a card shows it.
+    has_arrived: bool,
     acknowledged_before: Option<Version>,
 }
 
@@ -66,6 +80,9 @@ pub(crate) struct Narrator {
     elections: Option<Elections>,
     /// Only if operations wait for quorums.
     tracker: Option<QuorumTracker>,
+    /// When the visitor ended the script.
+    takeover: Option<Time>,
+    own_writes: OwnWrites,
 }
 
 impl Narrator {
@@ -91,6 +108,8 @@ impl Narrator {
             catching_up: Vec::new(),
             elections: session.consensus_view().map(|_| Elections::default()),
             tracker: session.description().has_peers().then(QuorumTracker::default),
+            takeover: None,
+            own_writes: OwnWrites::default(),
         };
         narrator.read(session);
         narrator
@@ -140,7 +159,12 @@ impl Narrator {
     pub(crate) fn read(&mut self, session: &Session) -> bool {
         let events = session.events();
         let mut has_changed = false;
+        self.takeover = takeover_time(session);
         for event in events.skip(self.read) {
+            if self.takeover.is_some_and(|at| event.at >= at) {
+                self.drop_the_script();
+            }
+            self.note_arrival(&event);
             has_changed |=
                 self.has_elections() || cargo(&event.kind).is_none_or(|one| one.kind != MessageKind::Heartbeat);
             let elections = self.elections.as_mut().filter(|_| event.at >= session.start());
@@ -152,7 +176,9 @@ impl Narrator {
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
             let beat = beat.or_else(|| self.fault(&event)).or_else(|| self.reaction(&event, session));
             // What a scenario sets up at its very start is part of its opening.
-            let is_set_up = |beat: &Beat| event.at == session.start() && matches!(beat, Beat::Other(_));
+            let is_set_up = |beat: &Beat| {
+                event.at == session.start() && matches!(beat, Beat::Other(_)) && self.takeover != Some(event.at)
+            };
             if let Some(beat) = beat.filter(|beat| event.at >= session.start() && !is_set_up(beat)) {
                 self.report(beat, event.at);
             }
@@ -164,6 +190,54 @@ impl Narrator {
             self.report(self.conclusion().cloned().unwrap_or(Beat::Summary), self.at + QUIET);
         }
         has_changed
+    }
+
+    /// Once the visitor has acted, the caption no longer follows what the script has begun.
+    fn drop_the_script(&mut self) {
+        for operation in self.operations.iter_mut().filter(|one| one.origin == Origin::Plan && one.is_followed) {
+            operation.is_followed = false;
+            self.followed.take_if(|followed| followed.operation == operation.id);
+        }
+    }
+
+    fn note_arrival(&mut self, event: &Event) {
+        let (EventKind::UpdateLogged { file, version, operation, .. }
+        | EventKind::UpdateOnDisk { file, version, operation, .. }) = event.kind
+        else {
+            return;
+        };
+        let known = self.operations.iter_mut().find(|one| one.id == operation);
+        self.own_writes.add(file, version, operation, known.as_ref().is_some_and(|one| one.origin == Origin::Visitor));
+        if let Some(known) = known {
+            // The card of a peer shows only what is on its disk.
+            known.has_arrived |= self.tracker.is_none() || matches!(event.kind, EventKind::UpdateOnDisk { .. });
+        }
+    }
+
+    /// Whether no card shows this write yet, and its client still waits.
+    pub(crate) fn is_on_its_way(&self, write: OperationId) -> bool {
+        self.operations.iter().any(|one| one.id == write && !one.has_arrived)
+    }
+
+    /// A caption of the current beat, in which the writes of a visitor who has taken over are named by their texts.
+    pub(crate) fn with_texts(&self, caption: Caption, session: &Session) -> Caption {
+        let is_of_update = matches!(self.beat, Beat::Update { .. } | Beat::Ack { .. } | Beat::Confirmed { .. });
+        let followed = self.followed.as_ref().filter(|_| is_of_update).map(|followed| followed.operation);
+        if self.takeover.is_some() { self.own_writes.name(caption, &self.beat, followed, session) } else { caption }
+    }
+
+    /// The same for any sentence about the run.
+    pub(crate) fn text_with_texts(&self, text: &str, session: &Session) -> String {
+        let caption = Caption::plain(Topic::Other, text);
+        if self.takeover.is_some() { self.own_writes.name(caption, &Beat::Summary, None, session) } else { caption }
+            .text()
+    }
+
+    /// Ends an operation that has failed. Only the visitor's own failures interrupt a request of the visitor's.
+    fn is_failure_reported(&mut self, operation: OperationId, event: &Event) -> Option<bool> {
+        let ended = self.end(operation)?;
+        let is_own = |one: &Operation| self.takeover.is_some() && one.origin == Origin::Visitor;
+        Some(ended.is_followed || is_own(&ended) || !self.operations.iter().any(is_own) && self.is_first(event))
     }
 
     fn report(&mut self, beat: Beat, at: Time) {
@@ -207,11 +281,28 @@ impl Narrator {
                 let is_followed = event.at >= session.start() && (is_chosen || is_commanded(session, event.at));
                 self.follows_background &= !is_followed;
                 let acknowledged_before = self.acknowledged[index];
-                self.operations.push(Operation { id: operation, is_followed, acknowledged_before });
+                let is_given = is_given(session, event.at);
+                if is_given && self.takeover.is_some() {
+                    // The caption is about the latest action.
+                    self.operations.iter_mut().for_each(|earlier| earlier.is_followed = false);
+                    self.followed = None;
+                }
+                self.operations.push(Operation {
+                    id: operation,
+                    is_followed,
+                    origin: match self.takeover {
+                        _ if is_given => Origin::Visitor,
+                        Some(at) if event.at > at => Origin::Background,
+                        _ => Origin::Plan,
+                    },
+                    has_arrived: false,
+                    acknowledged_before,
+                });
                 // The first request travels while the opening caption is read.
-                let is_early = self.beat == Beat::Opening && event.at.since(session.start()) < Span::from_millis(5);
-                let is_news =
-                    is_followed && (kind != OperationKind::Call || self.is_first(event) || is_given(session, event.at));
+                let is_early = self.beat == Beat::Opening
+                    && event.at.since(session.start()) < Span::from_millis(5)
+                    && !(is_given && self.takeover.is_some());
+                let is_news = is_followed && (kind != OperationKind::Call || self.is_first(event) || is_given);
                 (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
             EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. }
@@ -271,11 +362,11 @@ impl Narrator {
                 (self.follows(operation) && self.is_first(event)).then(|| Beat::Other(event.clone()))
             }
             EventKind::OperationRefused { operation, client, kind, file, refusal } => {
-                let is_reported = self.end(operation)?.is_followed || self.is_first(event);
+                let is_reported = self.is_failure_reported(operation, event)?;
                 is_reported.then_some(Beat::Refused(Request { operation, client, kind, file }, refusal))
             }
             EventKind::OperationUnknown { operation, client, kind, file } => {
-                let is_reported = self.end(operation)?.is_followed || self.is_first(event);
+                let is_reported = self.is_failure_reported(operation, event)?;
                 is_reported.then_some(Beat::Unanswered(Request { operation, client, kind, file }))
             }
             _ => None,
@@ -449,6 +540,11 @@ pub(super) fn is_operation(command: &Command) -> bool {
             | Command::Delete { .. }
             | Command::Call { .. }
     )
+}
+
+/// When the visitor ended the scenario's script, if that has happened by now.
+pub(crate) fn takeover_time(session: &Session) -> Option<Time> {
+    session.commands()[..session.given()].iter().find(|timed| timed.command == Command::EndPlan).map(|timed| timed.at)
 }
 
 /// Whether the visitor asked for an operation at this time.

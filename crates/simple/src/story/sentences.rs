@@ -8,7 +8,7 @@ use replicarium_stage::scene::primaries;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
-use super::words::{client_subject, first_sentence, list, short_name, with_client_names, with_names};
+use super::words::{client_subject, first_sentence, in_plain_words, list, short_name, with_names};
 use super::{Caption, Claim, Tone, answers, consensus, quorums, shards, sites};
 use crate::action::is_service;
 
@@ -209,7 +209,7 @@ impl Writer<'_> {
                 format!("The coordinator crashes. Its job is to detect failures and choose the {}.", self.roles.leader)
             });
         }
-        self.say(&with_client_names(&self.session.sentence(event), self.view));
+        self.say(&in_plain_words(&self.session.sentence(event), self.view));
         if matches!(event.kind, EventKind::CopyRotted { .. }) {
             self.losses();
         }

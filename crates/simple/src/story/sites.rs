@@ -1,7 +1,8 @@
 //! The words for a cluster in which each site accepts writes by itself.
 
 use replicarium_engine::check::{self, CopyHealth, Verdict};
-use replicarium_engine::world::{ServerStatus, View};
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::{Direction, Event, EventKind, ServerStatus, View};
 use replicarium_session::Session;
 
 use super::beat::{Beat, Update};
@@ -22,6 +23,11 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             let count = caption.claim(Claim::Siblings { read, count: session.siblings(read).len() });
             caption.say(&format!("{client} reads {} and gets", name(request.file)));
             caption.sentence(Tone::Strong, &format!("{count} siblings.")).say("The client must merge them.");
+        }
+        Beat::Other(Event { kind: EventKind::Partitioned { ref side, direction: Direction::Both }, .. }) => {
+            let mut sites = side.iter().filter(|node| !matches!(node, NodeId::Client(_)));
+            let (Some(NodeId::Server(site)), None) = (sites.next(), sites.next()) else { return false };
+            caption.say(&format!("{site} goes offline: it can't reach the other sites."));
         }
         Beat::Summary => {
             let mut rows = view.ledger.rows.iter();

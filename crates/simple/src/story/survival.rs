@@ -6,7 +6,7 @@ use replicarium_engine::world::{Duty, OperationKind, ServerStatus, View};
 use replicarium_session::Session;
 
 use super::words::{list, short_name};
-use super::{Caption, Claim, Tone};
+use super::{Caption, Claim, Tone, own_writes, takeover_time};
 
 /// After more letters than this, a caption has no room for both a loss and its reason.
 const SHORT_SENTENCE: usize = 45;
@@ -143,7 +143,7 @@ fn is_corrupted(session: &Session, row: &LedgerRow) -> bool {
 
 /// The lost write of a file of which something is left. It need not be the last one that was acknowledged.
 fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str) {
-    let lost = session.describe(file).and_then(|file| file.lost);
+    let lost = session.loss_to_explain(file);
     let is_deletion = lost.is_some_and(|lost| lost.deletes);
     let (_, reason) = session.ledger_reason(file);
     if is_deletion && reason.claims().any(|claim| matches!(claim, check::Claim::Has { .. })) {
@@ -154,7 +154,9 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
     let version = caption.claim(Claim::Lost { file, version: lost.map(|lost| lost.version) });
     let write = match lost {
         Some(_) if is_deletion => format!("A deletion of {name}"),
-        Some(_) => format!("{name} {version}"),
+        Some(lost) => takeover_time(session)
+            .and_then(|_| own_writes::quoted(lost.operation, session))
+            .unwrap_or_else(|| format!("{name} {version}")),
         None => format!("A write of {name}"),
     };
     let has_room = caption.text().len() < SHORT_SENTENCE;
@@ -204,7 +206,9 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
     if view.servers.iter().all(|server| server.status != ServerStatus::Up) {
         caption.claims.extend(view.servers.iter().map(|server| Claim::Running { server: server.id, is_up: false }));
         caption.say("No server is running.");
-    } else if caption.parts.is_empty() {
+    } else if caption.parts.is_empty()
+        || takeover_time(session).is_some() && view.ledger.rows.iter().any(|row| row.verdict == Verdict::Pending)
+    {
         nothing_acknowledged(caption, view);
     }
 }

@@ -27,15 +27,39 @@ pub(super) fn client_subject(node: NodeId, view: &View) -> String {
 
 /// A text of the engine, which calls a client C1, with the names that the stage uses.
 pub(super) fn with_client_names(text: &str, view: &View) -> String {
-    let word = |(index, word): (usize, &str)| {
-        let name = word.trim_end_matches([',', '.']);
-        let Some(client) = view.clients.iter().find(|client| client.id.to_string() == name) else {
-            return word.to_owned();
-        };
-        let client = client_subject(NodeId::Client(client.id), view);
-        format!("{}{}", if index == 0 { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
-    };
-    text.split(' ').enumerate().map(word).collect::<Vec<_>>().join(" ")
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split(' ') {
+        let name = word.trim_end_matches([',', '.', ':']).trim_end_matches("'s");
+        words.push(match view.clients.iter().find(|client| client.id.to_string() == name) {
+            None => word.to_owned(),
+            Some(client) => {
+                let client = client_subject(NodeId::Client(client.id), view);
+                let starts_sentence = words.last().is_none_or(|last| last.ends_with('.'));
+                format!("{}{}", if starts_sentence { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
+            }
+        });
+    }
+    words.join(" ")
+}
+
+/// The same, and with a group's files in place of its number.
+pub(crate) fn in_plain_words(text: &str, view: &View) -> String {
+    let text = with_client_names(text, view);
+    let mut parts = text.split("group ");
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| {
+        let rest = part.trim_start_matches(|letter: char| letter.is_ascii_digit());
+        let group = format!("group {}", &part[..part.len() - rest.len()]);
+        let copies = || view.servers.iter().flat_map(|server| &server.copies);
+        let is_in_group = |file| copies().any(|copy| copy.file == file && copy.group.to_string() == group);
+        let files = view.ledger.rows.iter().filter(|row| is_in_group(row.file));
+        let files: Vec<String> = files.map(|row| short_name(&row.name)).collect();
+        match &files[..] {
+            [] if rest.len() == part.len() => format!("{text}group {part}"),
+            [] => format!("{text}a file{rest}"),
+            files => format!("{text}{}{rest}", list(files, 2, "files")),
+        }
+    })
 }
 
 /// A finished part of a caption, with the author's names. A caption calls an only client "the client".

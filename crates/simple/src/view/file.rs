@@ -1,7 +1,7 @@
 //! The form in which a visitor writes a file, or looks at one of its copies.
 
 use gloo::file::Blob;
-use replicarium_engine::check::CopyHealth;
+use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::replication::DataType;
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, ServerStatus};
@@ -16,6 +16,9 @@ use crate::run::Run;
 
 /// A bigger text can be downloaded, but not edited.
 const EDITABLE_BYTES: usize = 20_000;
+
+/// So much of it is shown.
+const PREVIEW_BYTES: usize = 2_000;
 
 /// Draws the form for a server's copy, or for a new file.
 pub(super) type Form = fn(SharedRun, Option<(ServerId, FileId)>, Callback<Action>) -> Html;
@@ -90,6 +93,12 @@ impl Opened {
     }
 }
 
+/// The beginning of a text that is too long to edit.
+fn preview(content: &Content) -> Option<&str> {
+    let text = std::str::from_utf8(content.bytes()).ok()?;
+    (0..=PREVIEW_BYTES).rev().find_map(|end| text.get(..end))
+}
+
 #[function_component]
 fn FileForm(Props { run, copy, act }: &Props) -> Html {
     let (name, text, submit) = (use_node_ref(), use_node_ref(), use_node_ref());
@@ -97,7 +106,13 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
         run.read(|run| copy.map_or_else(|| Opened::new(run), |(server, file)| Opened::of(run, server, file)))
             .unwrap_or_default()
     });
-    let (is_new, known) = (copy.is_none(), opened.text());
+    let (is_new, known, typed_name) = (copy.is_none(), opened.text(), use_state(|| opened.name.clone()));
+    let has_file = |run: &Run| {
+        run.view().ledger.rows.iter().any(|row| row.name == typed_name.trim() && row.verdict != Verdict::Deleted)
+    };
+    let exists = is_new && run.read(has_file) == Some(true);
+    let oninput = move |event: InputEvent| typed_name.set(event.target_unchecked_into::<HtmlInputElement>().value());
+    let rows = known.as_ref().map_or(0, |text| text.lines().count().max(text.len() / 60)).clamp(3, 10);
     use_effect_with(
         (name.clone(), text.clone(), opened.name.clone(), known.clone()),
         move |(name, text, file, known)| {
@@ -154,12 +169,17 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
             if let Some(edits) = edits { { edits } } else if known.is_some() {
                 <form method="dialog" class="file-form" {onsubmit}>
                     if is_new {
-                        <label>{ "Name" }<input ref={name} required=true maxlength="60" pattern=".*\\S.*" dir="auto" data-testid="file-name" /></label>
+                        <label>{ "Name" }<input ref={name} required=true maxlength="60" pattern=".*\\S.*" dir="auto" data-testid="file-name" {oninput} /></label>
+                        <small role="status" class="name-taken" data-testid="file-exists">{ exists.then_some("A file with this name exists. Your text becomes its new version.") }</small>
                     }
-                    <label>{ "Text" }<textarea ref={text} rows="3" autofocus=true dir="auto" data-testid="file-text" {onkeydown} /></label>
-                    <button ref={submit} class="next" data-testid="file-write">{ if is_new { "Write" } else { "Write a new version" } }</button>
+                    <label>{ "Text" }<textarea ref={text} rows={rows.to_string()} autofocus=true dir="auto" data-testid="file-text" {onkeydown} /></label>
+                    <button ref={submit} class="next" data-testid="file-write">{ if is_new && !exists { "Write" } else { "Write a new version" } }</button>
                     <small>{ "Enter writes it. Shift+Enter starts a new line." }</small>
                 </form>
+            } else if let Some(text) = opened.content.as_ref().and_then(preview) {
+                <div class="file-form">
+                    <label>{ "The text is too long to edit here. This is its beginning:" }<textarea readonly=true rows="10" dir="auto" value={text.to_owned()} data-testid="file-preview" /></label>
+                </div>
             }
             if !is_new {
                 <form method="dialog" class="actions" onsubmit={read}>

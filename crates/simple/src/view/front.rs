@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use gloo::events::EventListener;
+use replicarium_engine::sim::Span;
 use replicarium_scenario::Scenario;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
@@ -34,6 +35,12 @@ pub(crate) const BUTTONS: [Button; 11] = [
     Button::Undo,
     Button::Replay,
 ];
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    /// How far the page's placeholder has played the first run.
+    pub(crate) played: Span,
+}
 
 pub(crate) enum Message {
     Routed,
@@ -87,14 +94,14 @@ fn source(fragment: &str) -> Option<Result<Source, String>> {
     }
     let scenario = match fragment.strip_prefix("#/example/") {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
-        None => Scenario::parse(OPENING, Scenario::FIRST_LOOK).map(Arc::new).map_err(|error| error.to_string()),
+        None => Ok(Arc::new(Scenario::first_look())),
     };
     Some(scenario.map(|scenario| Source::Scenario(Arc::clone(&scenario), scenario.seed)))
 }
 
 impl Component for Front {
     type Message = Message;
-    type Properties = ();
+    type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link().clone();
@@ -145,8 +152,8 @@ impl Component for Front {
                             { EXAMPLES.get().map(|examples| (examples.links)(&scenario.slug)) }
                         }
                         <button type="button" class="share" data-testid="share" onclick={open(Sheet::Share)}>{ "Share" }</button>
-                        <LabLink run={self.run.clone()} site={None::<String>} {warn}>{ "Open the lab" }</LabLink>
                     }
+                    <LabLink run={self.run.clone()} site={None::<String>} {warn}>{ "Open the lab" }</LabLink>
                 </section>
                 <main key="main">
                     <div key="run" class="run" hidden={self.examples.is_some()}>{ for self.has_content.then(|| self.content(ctx)) }</div>
@@ -240,8 +247,8 @@ impl Front {
             buttons.retain(|button| *button != Button::Picture);
             buttons.push(Button::Variations);
         }
-        let options =
-            Options { has_usual_buttons: true, step: self.example().map(|_| 0), ..Options::in_page(source, buttons) };
+        let (step, played) = (self.example().map(|_| 0), if self.moves == 0 { ctx.props().played } else { Span::ZERO });
+        let options = Options { has_usual_buttons: true, step, played, ..Options::in_page(source, buttons) };
         let notify = ctx.link().batch_callback(|notice| match notice {
             Notice::Error(error) => Some(Message::Failed(error)),
             _ => None,

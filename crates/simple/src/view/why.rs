@@ -5,6 +5,8 @@ use yew::prelude::*;
 
 use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
+use crate::run::Run;
+use crate::story::in_plain_words;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
@@ -46,17 +48,21 @@ impl Component for Why {
         self.next.is_none()
     }
 
-    fn view(&self, _: &Context<Self>) -> Html {
+    fn view(&self, ctx: &Context<Self>) -> Html {
         let Some(Explanation { summary, steps, causes, .. }) = &self.explanation else {
             let error = self.search.as_ref().err().map_or("", String::as_str);
             return html! { <p role="alert">{ format!("There is no explanation: {error}.") }</p> };
         };
         let causes = causes.as_ref().map_or("Repeating the run with fewer faults…", |causes| &causes.sentence);
+        let plain = |text: &str| {
+            let words = |run: &Run| run.narrator().text_with_texts(&in_plain_words(text, run.view()), run.session());
+            ctx.props().run.read(words)
+        };
         html! {
             <>
-                <p data-testid="why-summary">{ summary.clone() }</p>
-                <ol>{ for steps.iter().map(|step| html! { <li>{ step.sentence.clone() }</li> }) }</ol>
-                <p data-testid="why-causes" role="status">{ causes.to_owned() }</p>
+                <p data-testid="why-summary">{ plain(summary) }</p>
+                <ol>{ for steps.iter().map(|step| html! { <li>{ plain(&step.sentence) }</li> }) }</ol>
+                <p data-testid="why-causes" role="status">{ plain(causes) }</p>
             </>
         }
     }

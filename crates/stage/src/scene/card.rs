@@ -365,7 +365,9 @@ impl<'a> Cards<'a> {
         let existing = files.partition_point(is_older);
         let was_here = |row: &&LedgerRow| {
             let is_member = row.copies.iter().any(|(id, _)| *id == server);
-            is_member && row.verdict != Verdict::Deleted && (row.file.0 as usize) < existing
+            is_member
+                && ![Verdict::Deleted, Verdict::Pending].contains(&row.verdict)
+                && (row.file.0 as usize) < existing
         };
         let chip = |row: &LedgerRow| {
             let is_left = row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);

@@ -46,8 +46,14 @@ impl Outcome {
         let counts =
             |one: &&OperationView| one.ended.is_some() || !is_busy || view.now.since(one.started) >= NOTICEABLE_WAIT;
         // A response stays in sight if the next request leaves at the same moment.
-        let last =
-            own().filter(counts).max_by_key(|one| (one.ended.unwrap_or(one.started), one.ended.is_some(), one.id))?;
+        let latest =
+            || own().filter(counts).max_by_key(|one| (one.ended.unwrap_or(one.started), one.ended.is_some(), one.id));
+        // The visitor's own write stays in sight until it is answered.
+        let is_given =
+            |one: &OperationView| session.commands().binary_search_by_key(&one.started, |timed| timed.at).is_ok();
+        let is_awaited =
+            |one: &&OperationView| one.kind == OperationKind::Write && one.ended.is_none() && is_given(one);
+        let last = own().find(is_awaited).or_else(latest)?;
         let (anomaly, lost) = (session.anomaly(last), lost_files(view));
         let mut writes =
             own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(MOST_WRITES);

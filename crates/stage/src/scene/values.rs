@@ -10,7 +10,7 @@ use crate::words::{seconds, shortened};
 
 /// Only so much of a text is kept, from its end, where writes usually differ.
 const TEXT_LIMIT_BYTES: usize = 120;
-/// A bigger file shows its text only if the scenario lists the contents under `show`.
+/// So much of a file's beginning decides whether it is a text.
 const SHORT_BYTES: usize = 500;
 const SHORT_CHARACTERS: usize = 60;
 
@@ -43,21 +43,27 @@ impl Value {
         let text = content.and_then(if is_listed { text } else { short_text });
         let is_list = is_listed && content.is_some_and(|content| content.bytes().trim_ascii_end().contains(&b'\n'));
         let timestamp = is_shown(session, StagePart::Timestamps).then(|| session.timestamp(server, file, version));
-        let timestamp = timestamp.flatten().map(|at| since_start(session, at));
+        let is_initial =
+            || version.0 == 1 && session.scenario().files.iter().any(|(name, ..)| name == session.file_name(file));
+        let timestamp = timestamp.flatten();
+        let timestamp = timestamp.map(|at| if is_initial() { "start".to_owned() } else { since_start(session, at) });
         (text.is_some() || timestamp.is_some()).then_some(Self { version, text, is_list, timestamp })
     }
 }
 
-/// The beginning of a short text, on one line. A corrupt one keeps what is left of it.
+/// The beginning of a text, on one line. A short one that is corrupt keeps what is left of it.
 #[must_use]
 pub fn short_text(content: &Content) -> Option<String> {
-    let bytes = Some(content.bytes()).filter(|bytes| (1..=SHORT_BYTES).contains(&bytes.len()))?;
+    let (all, is_short) = (content.bytes(), content.bytes().len() <= SHORT_BYTES);
+    let starts_letter = |at: &usize| all[*at] & 0xc0 != 0x80;
+    let bytes = if is_short { all } else { &all[..(SHORT_BYTES - 3..=SHORT_BYTES).rfind(starts_letter)?] };
     // Generated contents begin with four words of five letters, and mean nothing.
     if bytes.iter().skip(5).step_by(6).take(4).eq(b"---\n") && bytes[..5].iter().all(u8::is_ascii_lowercase) {
         return None;
     }
     let whole = String::from_utf8_lossy(bytes);
-    let is_text = content.is_corrupt() || matches!(whole, std::borrow::Cow::Borrowed(_)) && !bytes.contains(&0);
+    let is_text =
+        is_short && content.is_corrupt() || matches!(whole, std::borrow::Cow::Borrowed(_)) && !bytes.contains(&0);
     is_text.then(|| shortened(&one_line(&whole), SHORT_CHARACTERS)).filter(|text| !text.is_empty())
 }
 

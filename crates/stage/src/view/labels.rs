@@ -15,12 +15,18 @@ const LABEL_CHARACTERS: usize = 14;
 
 /// A layout, with what the labels of messages need to know.
 pub struct Labelled<'a> {
-    pub(super) layout: &'a Layout,
-    pub(super) scene: &'a Scene,
-    pub(super) view: &'a View,
+    layout: &'a Layout,
+    scene: &'a Scene,
+    view: &'a View,
+    /// The place of the note on what a server waits for.
+    waiting: Option<Rect>,
 }
 
-impl Labelled<'_> {
+impl<'a> Labelled<'a> {
+    pub(super) fn new(layout: &'a Layout, scene: &'a Scene, view: &'a View) -> Self {
+        Self { layout, scene, view, waiting: super::waiting_note(scene, layout).map(|(_, place)| place) }
+    }
+
     /// The short text that a write, an update or the reply to a read carries.
     fn text(&self, message: &MessageView, verb: &str) -> Option<&str> {
         match (message.kind, message.from) {
@@ -63,7 +69,7 @@ impl Surface for Labelled<'_> {
     /// A label that overlaps a card by a little is still readable; the card covers the rest.
     fn has_room(&self, label: &Rect) -> bool {
         let buttons = self.layout.buttons.iter().map(|(.., rect)| *rect);
-        !self.layout.taken().chain(buttons).any(|rect| rect.overlaps(&label.grown(-2.0)))
+        !self.layout.taken().chain(buttons).chain(self.waiting).any(|rect| rect.overlaps(&label.grown(-2.0)))
     }
 
     fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str> {

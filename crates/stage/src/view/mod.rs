@@ -28,7 +28,7 @@ pub use self::labels::Labelled;
 use self::placed::{data_box, place_all, set};
 use crate::export::{self, Drawing, Surroundings};
 use crate::flight::Flight;
-use crate::geometry::Point;
+use crate::geometry::{Point, Rect};
 use crate::layout::{Adjustments, Input, Layout, Side};
 use crate::painter::Painter;
 use crate::scene::{Card, Scene};
@@ -103,8 +103,7 @@ impl Stage {
             })
         });
         let drawing = self.layout().map(|layout| {
-            let waiting = scene.waiting.as_ref();
-            let waiting = waiting.and_then(|(server, text)| Some((text, layout.beside(*server, text_width(text) * 1.05)?)));
+            let waiting = waiting_note(scene, layout);
             let walls = controls.diagrams.map(|diagrams| (diagrams.walls)(layout, scene)).unwrap_or_default();
             let callouts = layout.callouts(scene, waiting.map(|(_, place)| place), &walls);
             let waiting = waiting.map(|(text, place)| {
@@ -178,7 +177,7 @@ impl Stage {
     /// The ways and labels of messages.
     #[must_use]
     pub fn surface<'a>(&'a self, scene: &'a Scene, view: &'a View) -> Option<Labelled<'a>> {
-        Some(Labelled { layout: self.layout()?, scene, view })
+        Some(Labelled::new(self.layout()?, scene, view))
     }
 
     /// A picture of the stage as it is on screen, to be saved.
@@ -198,11 +197,16 @@ impl Stage {
     /// Draws the messages and the election timers as they are now.
     pub fn paint(&mut self, scene: &Scene, view: &View, traffic: Traffic<'_>) {
         let (Some(canvas), Some((_, layout))) = (self.canvas.cast(), &self.layout) else { return };
-        self.painter.paint(&canvas, &Labelled { layout, scene, view }, traffic);
+        self.painter.paint(&canvas, &Labelled::new(layout, scene, view), traffic);
         if let Some(room) = self.room.cast::<Element>().filter(|_| layout.logs.is_some()) {
             ring::turn_timers(&room, scene, traffic.now);
         }
     }
+}
+
+fn waiting_note<'a>(scene: &'a Scene, layout: &Layout) -> Option<(&'a String, Rect)> {
+    let (server, text) = scene.waiting.as_ref()?;
+    Some((text, layout.beside(*server, text_width(text) * 1.05)?))
 }
 
 fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Option<Html> {

@@ -207,6 +207,8 @@ impl World {
                 self.request(Requester { client, options }, via, request)
             }
             Command::Call { service } => self.call(client, &service).map(Some),
+            // The plan belongs to the session.
+            Command::EndPlan => Ok(None),
             command => {
                 self.operate(command)?;
                 self.check_restore_source();
@@ -223,6 +225,7 @@ impl World {
             | Command::Read { .. }
             | Command::Delete { .. }
             | Command::Call { .. }
+            | Command::EndPlan
             | Command::ByClient { .. }
             | Command::WithOptions { .. } => Ok(()),
             Command::AddServer { zone } => self.add_server(zone),

@@ -20,7 +20,7 @@ use replicarium_engine::sim::ServerId;
 pub(crate) use self::failure::{Failure, Onsets};
 pub(crate) use self::loss::LossSearch;
 use self::onset::Onset;
-pub(crate) use self::rehearsal::{Load, Rehearsal};
+pub(crate) use self::rehearsal::{Load, NOTES, Rehearsal};
 pub(crate) use self::trial::{Action, Awaited, Request, Trial, Variant, Write};
 
 /// All trials of one failure under one load. `K` says how bad a trial is.

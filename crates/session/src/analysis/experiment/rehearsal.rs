@@ -8,9 +8,22 @@ use super::files::is_lost;
 use super::trial::{Action, Awaited, Request, Trial, Write};
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
+/// What experiments and searches write. All have the same size, so removing one write doesn't change the timing of the
+/// others.
+pub(crate) const NOTES: [&[u8; 11]; 8] = [
+    b"Buy coffee\n",
+    b"Call Maria\n",
+    b"Pay Ann $5\n",
+    b"Fix a lamp\n",
+    b"Book a cab\n",
+    b"Wash socks\n",
+    b"Bake bread\n",
+    b"Post a box\n",
+];
+
 /// Each file is written twice, because the first write may be on its way to the other servers when it is acknowledged,
-/// while the second still waits behind it. The search repeats them with contents of the same size.
-const CONTENTS: [&[u8]; 2] = [b"Write 001.\n", b"Write 002.\n"];
+/// while the second still waits behind it.
+const CONTENTS: [&[u8]; 2] = [NOTES[0], NOTES[1]];
 
 /// What the clients do until a failure strikes.
 #[derive(Clone, Debug)]

@@ -101,6 +101,13 @@ impl<R> Selection<R> {
         self.waiting.retain(|changes| !is_speculative(changes));
     }
 
+    /// Leaves out the changes that give a file its own group of fewer than so many servers.
+    pub(super) fn drop_copies_below(&mut self, servers: usize) {
+        let is_partial =
+            |change: &RemedyChange| matches!(change, RemedyChange::Copies { copies } if usize::from(*copies) < servers);
+        self.waiting.retain(|changes| !changes.iter().any(is_partial));
+    }
+
     pub(super) fn progress(&self) -> Progress {
         Progress { done: self.total.saturating_sub(self.waiting.len()), total: self.total }
     }

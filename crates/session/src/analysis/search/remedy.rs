@@ -9,6 +9,7 @@ use std::sync::Arc;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{EventId, Span};
 use replicarium_engine::sort;
+use replicarium_engine::world::Placement;
 use replicarium_scenario::{Override, Scenario};
 
 use super::coverage::{Coverage, with_faults};
@@ -109,6 +110,18 @@ impl RemedySearch {
             has_fewer_faults: false,
             stage: Stage::Next,
         })
+    }
+
+    /// Where other files are on every server, a file that needs more copies joins them. A group of its own would be
+    /// cheaper, but could move it off the server that it was on.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keeping_one_group(mut self) -> Self {
+        let Scenario { files, settings, .. } = &*self.design.scenario;
+        if files.iter().any(|(.., placement)| *placement == Placement::EveryServer) {
+            self.selection.drop_copies_below(settings.servers.len());
+        }
+        self
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns none once the search has ended.

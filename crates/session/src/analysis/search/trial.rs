@@ -12,6 +12,7 @@ use super::origin::{Origin, Target};
 use super::role::{Role, Roles};
 use super::schedule::{Decision, Ending, Schedule, Wait};
 use super::settings::SearchGoal;
+use crate::analysis::experiment::NOTES;
 use crate::analysis::experiment::moment::Moment;
 use crate::analysis::experiment::repair::repair_of;
 use crate::session::{JudgedHistory, Session};
@@ -246,9 +247,11 @@ impl Trial {
     /// Applies a command, unless the world refuses it.
     fn apply(&mut self, mut command: Command) -> Option<OperationId> {
         if let Some(content) = command.content_mut() {
-            // All contents have the same size, so removing one write doesn't change the timing of the others.
+            *content = NOTES.get(self.writes).map_or_else(
+                || Content::new(format!("Note {:05}\n", self.writes).as_bytes()),
+                |note| Content::new(*note),
+            );
             self.writes += 1;
-            *content = Content::new(format!("Write {:03}.\n", self.writes).as_bytes());
         }
         self.repairs.retain(|repair| *repair != command);
         let (repair, is_fault, is_loss) = (repair_of(&command), is_counted(&command), destroys_data(&command));

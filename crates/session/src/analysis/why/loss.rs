@@ -25,7 +25,7 @@ pub(super) fn explain(
     file: FileId,
     attribution: &Attribution,
 ) -> Option<Statement> {
-    let (lost, name) = (session.world.lost_write(file)?, Statement::quote(session.file_name(file)));
+    let (lost, name) = (session.loss_to_explain(file)?, Statement::quote(session.file_name(file)));
     let trace = Trace::of(session, session.events(), file, lost.operation)?;
     let headline = if lost.deletes {
         say!["The deletion of ", name, " was undone. "]

@@ -53,7 +53,7 @@ impl Symptom {
             row.copies.iter().find(|(_, found)| *found == health).map(|(server, _)| Self::Copy(*server, health))
         };
         let found = match row.verdict {
-            Verdict::LostAcknowledged => Some(Self::Lost(session.world.lost_write(row.file))),
+            Verdict::LostAcknowledged => Some(Self::Lost(session.loss_to_explain(row.file))),
             _ if has_diverged(&session.world, row.file) => Some(Self::Divergence),
             Verdict::LostUnacknowledged if was_logged(session, row.file) => Some(Self::LostUnacknowledged),
             Verdict::Unavailable => Some(Self::Unavailable),

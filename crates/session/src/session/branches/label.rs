@@ -73,6 +73,7 @@ pub fn label(command: &Command) -> String {
         },
         Command::BeginChaos { .. } => "start chaos".to_owned(),
         Command::EndChaos => "stop chaos".to_owned(),
+        Command::EndPlan => "stop the script".to_owned(),
     }
 }
 

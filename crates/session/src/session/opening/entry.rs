@@ -64,7 +64,7 @@ impl Entry {
             world: World::new(scenario.settings.clone(), seed)
                 .with_backups(scenario.backups())
                 .with_workload_files(scenario.workload_files()),
-            observer: Observer::default(),
+            observer: Observer::new(),
             written: 0,
             next: Next::Settle,
             stride: Stride::default(),

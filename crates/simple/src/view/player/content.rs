@@ -159,7 +159,14 @@ impl Player {
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
         });
         let is_last = matches!(next, Some(Step::Press(Button::Picture | Button::Replay)));
-        let way_on = if props.is_front && is_last { " Or open Examples, under Learn." } else { "" };
+        let way_on = match next {
+            _ if !props.is_front => "",
+            _ if is_last => " Or open Examples, under Learn.",
+            Some(Step::Act(Action::Kill(_))) if run.session().given() > 0 && run.faults().is_empty() => {
+                " Or open a copy."
+            }
+            _ => "",
+        };
         let live = if self.is_announced { "polite" } else { "off" };
         // Two live regions, so that a screen reader doesn't repeat the suggestion after every caption.
         html! {
@@ -173,6 +180,6 @@ impl Player {
 
 /// The front page's cards have room for every file, so that their buttons stay in place while copies arrive.
 pub(super) fn adjustments(run: &Run) -> Adjustments {
-    let is_opening = run.session().scenario().slug == OPENING;
+    let is_opening = run.session().scenario().slug.starts_with(OPENING);
     Adjustments { reserved_copies: if is_opening { run.view().ledger.rows.len() } else { 0 }, ..Adjustments::default() }
 }

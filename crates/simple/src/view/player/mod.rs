@@ -424,7 +424,11 @@ impl Player {
 
     fn act(&mut self, ctx: &Context<Self>, action: Action) {
         let notice = Notice::Action(action.name(), action.server());
-        match ctx.props().run.change(|run| run.act(action).map_err(|error| run.session().named(error.to_string()))) {
+        match ctx
+            .props()
+            .run
+            .change(|run| run.take_over(action).map_err(|error| run.session().named(error.to_string())))
+        {
             Some(Ok(())) => {
                 self.leave_story(ctx);
                 (self.is_playing, self.is_announced) = (true, true);

@@ -91,6 +91,9 @@ impl Player {
                 if self.is_playing {
                     session.seek(session.start());
                 }
+                if run.read(|_| ()).is_none() {
+                    session.advance(session.start() + ctx.props().options.played);
+                }
                 if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
                     self.show_notice(ctx, notice);
                 }

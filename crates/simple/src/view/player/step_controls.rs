@@ -8,7 +8,7 @@ use crate::action::Button;
 use crate::options::STORIES;
 use crate::view::caption;
 use crate::view::save::Save;
-use crate::view::search::FIX;
+use crate::view::search::{FIX, is_rerun};
 use crate::walkthrough::{Step, Walkthrough};
 
 /// With more steps than this, only their count is shown.
@@ -57,7 +57,7 @@ impl StepControls<'_> {
         let play_all = html! {
             <button type="button" class="play-all" data-testid="play-all" {onclick}>{ if is_playing { "Pause" } else { "Play all" } }</button>
         };
-        // The last step's offers take the places of those two, so that the stage keeps its size.
+        // The last step's offer takes the place of *Play all*, so that the stage keeps its size.
         html! {
             <div class="story-controls" data-testid="story" data-step={(index + 1).to_string()}
                 data-moving={self.story.is_moving().to_string()}>
@@ -76,7 +76,7 @@ impl StepControls<'_> {
                         { "Next" }<span aria-hidden="true">{ " →" }</span>
                     </button>
                 </div>
-                { self.way_back().or_else(|| self.next_example()).or(try_it).unwrap_or_default() }
+                <div class="ways-on">{ try_it }{ self.way_back().or_else(|| self.next_example()) }</div>
             </div>
         }
     }
@@ -96,8 +96,9 @@ impl StepControls<'_> {
 
     fn fix(&self) -> Option<Html> {
         let onclick = self.send.reform(|_| Message::Fix);
+        let label = if is_rerun(self.scenario) { "Back to the result" } else { FIX };
         (self.is_failure && self.story.is_over() && !self.is_playing).then(|| {
-            html! { <button type="button" class="next offer" data-testid="fix" {onclick}><span>{ FIX }</span></button> }
+            html! { <button type="button" class="next offer" data-testid="fix" {onclick}><span>{ label }</span></button> }
         })
     }
 
@@ -112,7 +113,7 @@ impl StepControls<'_> {
         let title = next.title.clone();
         Some(html! {
             <a class="button next offer" href={format!("#/example/{}", next.slug)} data-testid="offer-example" title={title.clone()}>
-                <span><b>{ "Next example: " }</b>{ title }</span>
+                <span><b>{ "Next example" }</b><span class="title-of-next">{ ": " }{ title }</span></span>
             </a>
         })
     }

@@ -6,12 +6,14 @@ use yew::prelude::*;
 
 use super::{Message, Player, prefers_reduced_motion};
 use crate::settings;
+use crate::view::search::is_rerun;
 use crate::walkthrough::Walkthrough;
 
 /// A narrated run that loops rests this long at its end, beyond the time to read its last caption.
 const REST_MS: f64 = 2_000.0;
 
 const HEALTHY: &str = "The cluster starts without any fault. The next steps show what the search has found.";
+const FIXED: &str = "This is the design with your fixes. The next steps repeat what broke it before.";
 
 /// Where to go in a story.
 #[derive(Clone, Copy, Debug)]
@@ -51,8 +53,11 @@ impl Player {
     /// Finds the story of the first run, and starts it if a step was asked for.
     pub(super) fn open_story(&mut self, ctx: &Context<Self>) -> Result<(), String> {
         let props = ctx.props();
+        let is_fixed = props.run.read(|run| is_rerun(run.session().scenario())) == Some(true);
         match props.run.read(|run| Walkthrough::of(run.session())) {
-            Some(Ok(Some(story))) if self.shows_failure(ctx) => self.walkthrough = Some(story.with_opening(HEALTHY)),
+            Some(Ok(Some(story))) if self.shows_failure(ctx) => {
+                self.walkthrough = Some(story.of_search(if is_fixed { FIXED } else { HEALTHY }));
+            }
             Some(Ok(Some(story))) => self.walkthrough = Some(story),
             Some(Err(error)) if self.first_step.is_some() => return Err(error),
             _ if props.options.requires_steps => {
@@ -66,7 +71,7 @@ impl Player {
             let is_announced = self.is_announced;
             self.move_story(ctx, Move::To(index));
             (self.is_playing, self.is_announced) =
-                (props.options.plays_steps && !prefers_reduced_motion(), is_announced);
+                ((props.options.plays_steps || is_fixed) && !prefers_reduced_motion(), is_announced);
         }
         Ok(())
     }

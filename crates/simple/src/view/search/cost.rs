@@ -1,7 +1,9 @@
-//! What a design costs while nothing fails: its copies, and the time that a write takes.
+//! What a design costs: its copies, the time that a write takes, and how soon it refuses writes.
 
-use replicarium_engine::sim::{Content, Span};
-use replicarium_engine::world::{Command, OutcomeView, Placement, World};
+use replicarium_engine::check::LedgerRow;
+use replicarium_engine::replication::counted;
+use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
+use replicarium_engine::world::{Command, FileRequest, OutcomeView, Placement, World};
 use replicarium_session::Session;
 
 /// So many files are measured, and each with so many writes.
@@ -11,12 +13,18 @@ const WRITES: u64 = 5;
 const SLICES: usize = 20;
 const SLICE: Span = Span::from_millis(250);
 
+/// At most so many servers are crashed, and the others then get this long to take over.
+const MOST_DOWN: usize = 3;
+const FAILOVER: Span = Span::from_millis(3_000);
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Cost {
     /// The fewest and the most for a file, as "1–3".
     pub(super) copies: String,
     /// The same for the mean time of a write, as "31–62 ms".
     pub(super) latency: String,
+    /// The fewest crashed servers at which a write to some file failed, as "with 2 servers down".
+    pub(super) refusal: String,
 }
 
 impl Cost {
@@ -26,31 +34,47 @@ impl Cost {
         let rows = world.ledger().rows;
         let unit = if session.description().splits_files() { " shards" } else { "" };
         let copies = range(rows.iter().map(|row| row.copies.len() as u64), unit);
-        let latencies = rows.iter().take(FILES).filter_map(|row| latency(&mut world, &row.name));
-        Self { copies, latency: range(latencies, " ms") }
+        let measured = &rows[..rows.len().min(FILES)];
+        let refusal = match (0..=MOST_DOWN).find(|down| measured.iter().any(|row| refuses(&world, row, *down))) {
+            _ if measured.is_empty() => "not measured".to_owned(),
+            Some(down) => format!("with {} down", counted(down as u64, "server")),
+            None => format!("not with {MOST_DOWN} down"),
+        };
+        let latencies = measured.iter().filter_map(|row| latency(&mut world, &row.name));
+        Self { copies, latency: range(latencies, " ms"), refusal }
     }
+}
+
+/// Whether no server takes a write once the first so many servers of a file have crashed.
+fn refuses(world: &World, row: &LedgerRow, down: usize) -> bool {
+    let mut world = world.clone();
+    for (server, _) in row.copies.iter().take(down) {
+        // One that is down already stays so.
+        world.apply(Command::Crash { server: *server }).ok();
+    }
+    world.advance(world.now() + FAILOVER);
+    let running = row.copies.iter().skip(down).map(|(server, _)| Some(*server));
+    [None].into_iter().chain(running).all(|via| write(&mut world, &row.name, via).is_none())
 }
 
 /// In milliseconds; none if a write fails.
 fn latency(world: &mut World, file: &str) -> Option<u64> {
-    let mut micros = 0;
-    for _ in 0..WRITES {
-        let write =
-            Command::Write { file: file.to_owned(), content: Content::new(b"1"), placement: Placement::EveryServer };
-        let id = world.apply(write).ok()??;
-        (0..SLICES).find(|_| {
-            world.advance(world.now() + SLICE);
-            world.drop_events();
-            world.outcome_of(id).is_some()
-        })?;
-        let write = world
-            .view()
-            .operations
-            .into_iter()
-            .find(|one| one.id == id && matches!(one.outcome, OutcomeView::Ok { .. }))?;
-        micros += write.ended?.since(write.started).as_micros();
-    }
+    let micros: u64 = (0..WRITES).map(|_| write(world, file, None)).sum::<Option<u64>>()?;
     Some((micros / WRITES + 500) / 1_000)
+}
+
+/// The microseconds that a write takes, through this server or else the usual one. None if it fails.
+fn write(world: &mut World, file: &str, via: Option<ServerId>) -> Option<u64> {
+    let request =
+        FileRequest::Write { file: file.to_owned(), content: Content::new(b"1"), placement: Placement::EveryServer };
+    let id = world.apply(Command::ByClient { client: ClientId(1), via, request }).ok()??;
+    (0..SLICES).find(|_| {
+        world.advance(world.now() + SLICE);
+        world.drop_events();
+        world.outcome_of(id).is_some()
+    })?;
+    let write = world.view().operations.into_iter().find(|one| one.id == id)?;
+    Some(write.ended.filter(|_| matches!(write.outcome, OutcomeView::Ok { .. }))?.since(write.started).as_micros())
 }
 
 fn range(values: impl Iterator<Item = u64>, unit: &str) -> String {

@@ -34,12 +34,11 @@ pub(super) struct Form {
 
 impl Form {
     /// A run that the user has changed is searched from now, since the changes may be part of its design. A game
-    /// starts from a healthy cluster, so there it is searched from the start after any fault.
+    /// is only about lost writes and stopped service, unless the visitor asks for more.
     pub(super) fn new(session: &Session, is_game: bool) -> Self {
-        let mut commands = session.scenario().plan.iter().chain(&session.commands()[..session.given()]);
-        let is_from_now = session.given() > 0 && !(is_game && commands.any(|timed| timed.command.is_fault()));
+        let is_from_now = session.given() > 0;
         let mut settings = SearchSettings::default();
-        settings.goals = goals(session);
+        settings.goals = if is_game { vec![SearchGoal::LostWrite, SearchGoal::Outage] } else { goals(session) };
         let schedules = usize::try_from(settings.schedules).unwrap_or(usize::MAX);
         Self { settings, kinds: session.usual_faults(), schedules, is_from_now }
     }
@@ -90,9 +89,8 @@ impl Form {
             |kind: &SearchFault| check(kind.name(), kind.plural(), self.kinds.contains(kind), Change::Kind(*kind));
         let has_past = session.now() > session.start() || session.given() > 0;
         html! {
-            <details class="search-form">
-                <summary data-testid="search-settings">{ "Choose what to search for" }</summary>
-                <fieldset><legend>{ "Failures" }</legend>{ for goals(session).iter().map(goal) }</fieldset>
+            <div class="search-form">
+                <fieldset><legend>{ "Failures to search for" }</legend>{ for goals(session).iter().map(goal) }</fieldset>
                 <fieldset><legend>{ "Faults" }</legend>{ for SearchFault::ALL.iter().map(kind) }</fieldset>
                 <fieldset>
                     <legend>{ "Limits" }</legend>
@@ -101,7 +99,7 @@ impl Form {
                     { select("schedules", "Schedules", &SCHEDULES, self.schedules, Change::Schedules) }
                 </fieldset>
                 if has_past { { check("from-now", "Continue from this moment, not from the start", self.is_from_now, Change::FromNow) } }
-            </details>
+            </div>
         }
     }
 }

@@ -2,15 +2,36 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::replication::counted;
-use replicarium_scenario::Override;
-use replicarium_session::analysis::{Progress, RemedySearch, Search, SearchRemedy, SearchResult};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::Command;
+use replicarium_scenario::{Override, Scenario};
+use replicarium_session::analysis::{Counterexample, Progress, RemedySearch, Search, SearchRemedy, SearchResult};
 use replicarium_session::{Opening, Session};
 
 use super::cost::Cost;
-use super::form::Form;
-use super::given;
+use super::form::{Change, Form};
+use super::{given, rerun, verdict};
 use crate::settings;
+
+/// The time that each of the visitor's writes gets to reach its servers.
+const WRITE_TIME: Span = Span::from_millis(500);
+
+/// The run that a game starts from: the visitor's servers and files, without the faults and the rest of the script.
+fn healthy(session: &Session) -> Session {
+    let mut healthy = Session::new(session.scenario(), session.seed());
+    let is_kept = |command: &Command| matches!(*command.plain(), Command::Write { .. } | Command::AddServer { .. });
+    let kept: Vec<Command> = given(session).map(|timed| timed.command).filter(is_kept).collect();
+    let starts_broken = session.scenario().plan.iter().any(|timed| timed.at == Time::ZERO && timed.command.is_fault());
+    if kept.is_empty() || starts_broken {
+        return healthy;
+    }
+    for command in [Command::EndPlan].into_iter().chain(kept) {
+        // A write may name a server that only the script had added.
+        healthy.apply(command).ok();
+        healthy.advance(healthy.now() + WRITE_TIME);
+    }
+    healthy
+}
 
 pub(super) enum Work {
     /// Opens the run with the fixes.
@@ -43,15 +64,22 @@ pub(super) struct Game {
     change: Option<String>,
     /// Whether the remedy is applied as soon as it is found.
     pub(super) wants_fix: bool,
+    /// Whether only those remedies are tried that leave the picture as it is.
+    keeps_layout: bool,
+    /// The failure that the last fix was for.
+    fixed: Option<Counterexample>,
+    /// The story in which the design with the fixes survives that failure.
+    pub(super) rerun: Option<Arc<Scenario>>,
 }
 
 impl Game {
     /// It starts to search at once.
-    pub(super) fn new(session: Session, form: Form) -> Self {
+    pub(super) fn new(session: &Session, is_game: bool) -> Self {
+        let session = if is_game { healthy(session) } else { session.clone() };
         let mut game = Self {
+            form: Form::new(&session, is_game),
             session,
             fixes: Vec::new(),
-            form,
             work: None,
             progress: Progress { done: 0, total: 1 },
             result: None,
@@ -59,6 +87,9 @@ impl Game {
             rounds: Vec::new(),
             change: Some("The design as it was".to_owned()),
             wants_fix: false,
+            keeps_layout: is_game,
+            fixed: None,
+            rerun: None,
         };
         game.start();
         game
@@ -88,10 +119,21 @@ impl Game {
                 search.stop();
                 self.work = Some(Work::Search(search));
             }
-            Some(Work::Remedy(remedies)) => self.conclude(&remedies),
+            Some(Work::Remedy(remedies)) => self.conclude(&remedies, false),
             opening @ Some(Work::Opening(_)) => self.work = opening,
             None => self.start(),
         }
+    }
+
+    /// Begins a round in which so many disks may be destroyed.
+    pub(super) fn raise_level(&mut self, disks: usize, word: &str) {
+        self.form.apply(Change::LostDisks(disks));
+        self.change = Some(format!("The same design, with up to {word} disks destroyed"));
+        self.start();
+    }
+
+    pub(super) fn found(&self) -> Option<&Counterexample> {
+        self.result.as_ref()?.as_ref().ok()?.counterexample.as_ref()
     }
 
     /// The remedy, if settings alone make it.
@@ -112,12 +154,17 @@ impl Game {
         let opening = Opening::like_until(&scenario, old.seed(), commands, old.now().since(old.start()));
         self.fixes.retain(|old| settings.iter().all(|new| new.key != old.key));
         self.fixes.extend(settings);
+        (self.fixed, self.rerun) = (self.found().cloned(), None);
         self.change = Some(advice.split_inclusive(". ").next().unwrap_or_default().trim_end().to_owned());
         (self.work, self.result, self.remedy) = (Some(Work::Opening(Box::new(opening))), None, None);
     }
 
-    fn conclude(&mut self, remedies: &RemedySearch) {
-        self.remedy = Some((remedies.sentence(), remedies.remedy().cloned()));
+    fn conclude(&mut self, remedies: &RemedySearch, is_complete: bool) {
+        let sentence = match (self.found(), remedies.remedy()) {
+            (Some(found), None) if is_complete => verdict::lesson(found, &self.session),
+            _ => remedies.sentence(),
+        };
+        self.remedy = Some((sentence, remedies.remedy().cloned()));
         if self.wants_fix {
             self.apply_fix();
         }
@@ -145,7 +192,7 @@ impl Game {
             },
             Some(Work::Remedy(mut remedies)) => match remedies.go_on(has_time) {
                 Some(progress) => (self.progress, self.work) = (progress, Some(Work::Remedy(remedies))),
-                None => self.conclude(&remedies),
+                None => self.conclude(&remedies, true),
             },
         }
     }
@@ -156,41 +203,10 @@ impl Game {
             Err(error) => self.fail(&error),
         }
         if let Some((round, Ok(result))) = self.rounds.last_mut().zip(self.result.as_ref()) {
-            let none = || format!("No failure was found in {}.", counted(result.coverage.schedules, "schedule"));
-            round.result = result.counterexample.as_ref().map_or_else(none, |found| found.sentence.clone());
+            round.result = verdict::sentence(result);
         }
-        self.work = search.remedies().map(|remedies| Work::Remedy(Box::new(remedies)));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use replicarium_scenario::Scenario;
-
-    use super::super::form::Change;
-    use super::*;
-
-    #[test]
-    fn a_few_fixes_lead_from_one_copy_to_a_design_that_withstands_the_search() {
-        let session = Session::new(Scenario::by_slug("first-look").unwrap(), 61);
-        let mut form = Form::new(&session, true);
-        form.apply(Change::Schedules(300));
-        let mut game = Game::new(session, form);
-        // The first fix is asked for before its remedy is known.
-        while game.result.is_none() {
-            game.go_on(|| false);
-        }
-        game.apply_fix();
-        while game.work.is_some() && game.rounds.len() < 6 {
-            game.go_on(|| true);
-            if game.work.is_none() {
-                game.apply_fix();
-            }
-        }
-        let told: Vec<_> = game.rounds.iter().map(|round| (&round.change, &round.cost, &round.result)).collect();
-        assert!(matches!(&game.result, Some(Ok(result)) if result.counterexample.is_none()), "{told:#?}");
-        let (first, last) = (told[0], told[told.len() - 1]);
-        assert!(first.2.contains("draft.txt is lost") && first.1.copies == "1–3", "{told:#?}");
-        assert!(!last.1.copies.starts_with('1') && last.1.latency != first.1.latency, "{told:#?}");
+        self.rerun = self.fixed.as_ref().and_then(|fixed| rerun::of(fixed, &self.fixes));
+        let remedies = search.remedies().map(|all| if self.keeps_layout { all.keeping_one_group() } else { all });
+        self.work = remedies.map(|remedies| Work::Remedy(Box::new(remedies)));
     }
 }

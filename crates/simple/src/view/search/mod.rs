@@ -4,6 +4,10 @@ mod cost;
 mod form;
 mod game;
 mod outcome;
+mod rerun;
+#[cfg(test)]
+mod tests;
+mod verdict;
 
 use std::any::Any;
 use std::cell::{Cell, OnceCell, RefCell};
@@ -17,13 +21,19 @@ use replicarium_session::Session;
 use replicarium_session::analysis::Progress;
 use yew::prelude::*;
 
-use self::form::{Change, Form};
+use self::form::Change;
 use self::game::{Game, Work};
 use super::time_slice::{NextSlice, time_slice};
 
 /// The title of its dialog.
 pub const TITLE: &str = "Try to break it";
 pub(crate) const FIX: &str = "Fix it and try again";
+/// The end of the slug of a story in which a fixed design survives.
+const RERUN: &str = "-fixed";
+
+pub(crate) fn is_rerun(scenario: &Scenario) -> bool {
+    scenario.slug.strip_suffix(RERUN).is_some_and(|slug| slug.ends_with("-failure"))
+}
 
 /// A run as it was when the panel opened. A later panel for it goes on where the earlier one was.
 #[derive(Clone)]
@@ -103,6 +113,9 @@ enum Input {
     Toggle,
     Slice,
     Watch,
+    WatchRerun,
+    /// Lets so many disks be destroyed.
+    Level(usize, &'static str),
     Fix,
     Adopt,
 }
@@ -119,7 +132,7 @@ impl Component for SearchPanel {
 
     fn create(ctx: &Context<Self>) -> Self {
         let Shared { session, is_game, game, wants_fix } = &*ctx.props().searched.0;
-        let new = || Rc::new(RefCell::new(Game::new(session.clone(), Form::new(session, *is_game))));
+        let new = || Rc::new(RefCell::new(Game::new(session, *is_game)));
         let game = Rc::clone(game.get_or_init(|| new())).downcast().unwrap_or_else(|_| new());
         ctx.link().send_message(Message(if wants_fix.take() { Input::Fix } else { Input::Slice }));
         Self { game, next: None }
@@ -133,10 +146,9 @@ impl Component for SearchPanel {
             Input::Slice => game.go_on(time_slice()),
             Input::Fix => game.apply_fix(),
             Input::Adopt => ctx.props().fix.emit(game.fixes.clone()),
-            Input::Watch => {
-                let found = game.result.iter().flatten().filter_map(|result| result.counterexample.as_ref());
-                found.for_each(|found| ctx.props().watch.emit(Arc::clone(&found.scenario)));
-            }
+            Input::Level(disks, word) => game.raise_level(disks, word),
+            Input::Watch => game.found().iter().for_each(|found| ctx.props().watch.emit(Arc::clone(&found.scenario))),
+            Input::WatchRerun => game.rerun.iter().for_each(|rerun| ctx.props().watch.emit(Arc::clone(rerun))),
         }
         self.next = game.work.as_ref().map(|_| NextSlice::new(move || link.send_message(Message(Input::Slice))));
         true
@@ -150,7 +162,7 @@ impl Component for SearchPanel {
             Some(Work::Search(search)) if search.has_found() => {
                 ("searching", "Removing what the failure doesn't need…".to_owned())
             }
-            Some(Work::Search(_)) => ("searching", format!("Trying schedule {} of {total}…", total.min(done + 1))),
+            Some(Work::Search(_)) => ("searching", format!("Trying run {} of {total}…", total.min(done + 1))),
             Some(Work::Remedy(_)) => ("remedy", "Searching for a remedy…".to_owned()),
             None => ("ended", String::new()),
         };
@@ -162,7 +174,10 @@ impl Component for SearchPanel {
             Some(Err(_)) | None => outcome::rounds(&game, &send),
         };
         let sentence = game.result.as_ref().map(|result| match result {
-            Ok(result) => result.counterexample.as_ref().map_or(&result.sentence, |found| &found.sentence).clone(),
+            Ok(result) => match verdict::next_level(result) {
+                Some((_, word)) => format!("{} Try {word}?", verdict::sentence(result)),
+                None => verdict::sentence(result),
+            },
             Err(error) => error.clone(),
         });
         html! {
@@ -177,7 +192,11 @@ impl Component for SearchPanel {
                         <label><progress max={total.to_string()} value={(state == "searching").then(|| done.to_string())} />{ status }</label>
                     }
                 </div>
-                { game.form.draw(&game.session, &send.reform(Input::Change)) }
+                <details>
+                    <summary data-testid="search-details">{ "Details" }</summary>
+                    <div class="search-result">{ outcome::details(&game) }</div>
+                    { game.form.draw(&game.session, &send.reform(Input::Change)) }
+                </details>
             </div>
         }
     }

@@ -9,63 +9,87 @@ use replicarium_stage::export::download;
 use yew::prelude::*;
 
 use super::game::{Game, Round};
-use super::{FIX, Input};
+use super::{FIX, Input, verdict};
+use crate::story::in_plain_words;
+
+fn button(id: &'static str, label: String, is_next: bool, input: Input, send: &Callback<Input>) -> Html {
+    let class = is_next.then_some("next primary");
+    html! { <button type="button" {class} data-testid={id} onclick={send.reform(move |_| input)}>{ label }</button> }
+}
 
 pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -> Html {
-    let tried = html! { <p data-testid="search-coverage">{ result.coverage.sentences().join(" ") }</p> };
-    let summary = html! { <summary data-testid="search-details">{ "Details" }</summary> };
     let Some(found) = &result.counterexample else {
-        return html! { <>{ rounds(game, send) }<details>{ summary }{ tried }</details></> };
+        let watch = |_| button("search-rerun", "Watch the fix at work".to_owned(), true, Input::WatchRerun, send);
+        let level = verdict::next_level(result).map(|(disks, word)| {
+            button(
+                "search-level",
+                format!("Destroy {word} disks"),
+                game.rerun.is_none(),
+                Input::Level(disks, word),
+                send,
+            )
+        });
+        return html! { <><div class="search-actions">{ game.rerun.as_ref().map(watch) }{ level }</div>{ rounds(game, send) }</> };
     };
-    let advice =
-        game.remedy.as_ref().map(|(sentence, remedy)| remedy.as_ref().map_or(sentence, |remedy| &remedy.advice));
+    let advice = game.remedy.as_ref().map(|(sentence, remedy)| match remedy {
+        Some(remedy) => html! { <><b>{ "How to prevent it: " }</b>{ remedy.advice.clone() }</> },
+        None => Html::from(sentence.clone()),
+    });
     html! {
         <>
-            <p data-testid="search-why">{ found.why.clone() }</p>
-            <p role="status" data-testid="search-remedy">
-                if let Some(advice) = advice { <b>{ "How to prevent it: " }</b>{ advice.clone() } }
-            </p>
+            <p data-testid="search-why">{ in_plain_words(&found.why, &game.session.view()) }</p>
+            <p role="status" data-testid="search-remedy">{ advice }</p>
             <div class="search-actions">
-                <button type="button" class="next primary" data-testid="search-watch" onclick={send.reform(|_| Input::Watch)}>{ "Watch it" }</button>
+                { button("search-watch", "Watch it".to_owned(), true, Input::Watch, send) }
                 if game.remedy.is_none() || game.fix().is_some() {
                     <button type="button" data-testid="search-fix" disabled={game.wants_fix} onclick={send.reform(|_| Input::Fix)}>{ FIX }</button>
                 }
             </div>
             { rounds(game, send) }
-            <details>
-                { summary }
-                <ol data-testid="search-steps">{ for found.steps.iter().map(|step| html! { <li>{ step.text.clone() }</li> }) }</ol>
-                if result.sentence != found.sentence { <p>{ result.sentence.clone() }</p> }
-                { tried }
-                if let Some((sentence, Some(_))) = &game.remedy { <p data-testid="search-confirmation">{ sentence.clone() }</p> }
-                <button type="button" data-testid="search-save" onclick={save(&found.scenario)}>{ "Save as a scenario" }</button>
-            </details>
         </>
     }
 }
 
-/// Nothing before the first fix.
+pub(super) fn details(game: &Game) -> Html {
+    let Some(Ok(result)) = &game.result else { return Html::default() };
+    let (view, found) = (game.session.view(), result.counterexample.as_ref());
+    html! {
+        <>
+            if let Some(found) = found {
+                <ol data-testid="search-steps">{ for found.steps.iter().map(|step| html! { <li>{ in_plain_words(&step.text, &view) }</li> }) }</ol>
+            }
+            if result.sentence != verdict::sentence(result) { <p>{ result.sentence.clone() }</p> }
+            <p data-testid="search-coverage">{ result.coverage.sentences().join(" ") }</p>
+            if let Some((sentence, Some(_))) = &game.remedy { <p data-testid="search-confirmation">{ sentence.clone() }</p> }
+            if let Some(found) = found {
+                <p><button type="button" data-testid="search-save" onclick={save(&found.scenario)}>{ "Save as a scenario" }</button></p>
+            }
+        </>
+    }
+}
+
+/// The last round's result is the panel's headline.
 pub(super) fn rounds(game: &Game, send: &Callback<Input>) -> Html {
     let row = |(number, Round { change, cost, result }): (usize, &Round)| {
         html! {
             <tr>
-                <th scope="row">{ number }</th>
-                <td><b>{ change.clone() }</b>{ " " }{ result.clone() }</td>
+                <th scope="row"><b>{ format!("{number}. {change}") }</b>{ " " }{ (number < game.rounds.len()).then(|| result.clone()) }</th>
                 <td>{ cost.copies.clone() }</td>
                 <td>{ cost.latency.clone() }</td>
+                <td>{ cost.refusal.clone() }</td>
             </tr>
         }
     };
     html! {
-        if game.rounds.len() > 1 {
+        <>
             <table class="search-rounds" data-testid="search-rounds">
-                <thead><tr>{ for ["Round", "Change and result", "Copies of a file", "A write takes"].map(|title| html! { <th scope="col">{ title }</th> }) }</tr></thead>
+                <thead><tr>{ for ["Round", "Copies", "A write takes", "Writes refused"].map(|title| html! { <th scope="col">{ title }</th> }) }</tr></thead>
                 <tbody>{ for (1..).zip(&game.rounds).map(row) }</tbody>
             </table>
-            <div class="search-actions">
-                <button type="button" data-testid="search-adopt" onclick={send.reform(|_| Input::Adopt)}>{ "Rerun with these fixes" }</button>
-            </div>
-        }
+            if !game.fixes.is_empty() {
+                <div class="search-actions">{ button("search-adopt", "Rerun with these fixes".to_owned(), false, Input::Adopt, send) }</div>
+            }
+        </>
     }
 }
 

@@ -1,0 +1,103 @@
+//! Names the visitor's writes by their texts, which the visitor knows, in place of their version numbers.
+
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{FileId, OperationId};
+use replicarium_engine::world::OperationKind;
+use replicarium_session::Session;
+use replicarium_stage::scene::short_text;
+use replicarium_stage::words::shortened;
+
+use super::Caption;
+use super::beat::{Beat, Request};
+use super::words::short_name;
+
+const TEXT_CHARACTERS: usize = 24;
+/// So many of the latest logged versions are remembered.
+const MOST_VERSIONS: usize = 64;
+
+#[derive(Clone)]
+struct Logged {
+    file: FileId,
+    version: Version,
+    write: OperationId,
+    is_own: bool,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct OwnWrites(Vec<Logged>);
+
+impl OwnWrites {
+    pub(super) fn add(&mut self, file: FileId, version: Version, write: OperationId, is_own: bool) {
+        if self.0.iter().any(|one| (one.write, one.version) == (write, version)) {
+            return;
+        }
+        if self.0.len() == MOST_VERSIONS {
+            self.0.remove(0);
+        }
+        self.0.push(Logged { file, version, write, is_own });
+    }
+
+    /// `followed` is the write whose update the beat reports, if it reports one.
+    pub(super) fn name(
+        &self,
+        mut caption: Caption,
+        beat: &Beat,
+        followed: Option<OperationId>,
+        session: &Session,
+    ) -> Caption {
+        let name = |file| short_name(session.file_name(file));
+        let mut names = Vec::new();
+        if let Beat::Request(Request { operation, kind: OperationKind::Write, file, .. }) = *beat
+            && let Some(text) = quoted(operation, session)
+        {
+            names.push((format!("writes {}", name(file)), format!("writes {text} to {}", name(file))));
+        }
+        // A version alone belongs to the file that the caption names, if it names only one.
+        let whole = caption.text();
+        let is_only_one = |file| self.0.iter().all(|one| whole.contains(&name(one.file)) == (one.file == file));
+        // Two writes can get the same number, as after a failover or at two sites.
+        let is_meant = |one: &Logged| {
+            let mut twins = self.0.iter().filter(|other| (other.file, other.version) == (one.file, one.version));
+            followed == Some(one.write) || twins.all(|twin| twin.write == one.write)
+        };
+        for Logged { file, version, write, .. } in self.0.iter().filter(|one| one.is_own && is_meant(one)) {
+            let Some(text) = quoted(*write, session) else { continue };
+            names.extend(is_only_one(*file).then(|| (version.to_string(), text.clone())));
+            names.push((format!("{} {version}", name(*file)), text));
+        }
+        caption.parts.iter_mut().for_each(|(_, text)| *text = replaced(text, &names));
+        caption
+    }
+}
+
+pub(super) fn quoted(write: OperationId, session: &Session) -> Option<String> {
+    Some(format!("“{}”", shortened(&short_text(session.written_by(write)?)?, TEXT_CHARACTERS)))
+}
+
+/// Replaces whole words in one pass, so that nothing in a visitor's text is replaced again.
+fn replaced(mut rest: &str, names: &[(String, String)]) -> String {
+    let mut text = String::new();
+    while let Some(letter) = rest.chars().next() {
+        let starts_word = text.is_empty() || text.ends_with(' ');
+        let after = |old: &str| rest.strip_prefix(old).filter(|after| !after.starts_with(char::is_alphanumeric));
+        if starts_word && let Some((new, after)) = names.iter().find_map(|(old, new)| Some((new, after(old)?))) {
+            text.push_str(new);
+            rest = after;
+        } else {
+            text.push(letter);
+            rest = &rest[letter.len_utf8()..];
+        }
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_names_and_versions_are_replaced_and_only_once() {
+        let names = [("a v1", "“a v2”"), ("a v2", "“B”")].map(|(old, new)| (old.to_owned(), new.to_owned()));
+        assert_eq!(replaced("a v1, a v12, ba v1 and a v2.", &names), "“a v2”, a v12, ba v1 and “B”.");
+    }
+}
