@@ -1,5 +1,6 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
+import { showPlaceholder } from "./placeholder/placeholder.js";
 import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
@@ -21,6 +22,11 @@ const program = /** @type {HTMLMetaElement} */ (
   document.querySelector(`meta[name=${isLab ? "replicarium-program" : "replicarium-simple"}]`)
 );
 const front = /** @type {HTMLElement} */ (document.querySelector("#front"));
+const placeholderHost = /** @type {HTMLElement} */ (document.querySelector("#placeholder"));
+const placeholder = isLab || location.hash ? undefined : showPlaceholder(placeholderHost);
+if (!placeholder) {
+  placeholderHost.remove();
+}
 
 /**
  * Moves the bar until the body has arrived. It counts decoded bytes, as the recorded size does; Content-Length counts
@@ -60,7 +66,7 @@ async function showFailure(error) {
 }
 
 /**
- * Replaces the placeholder with the simple view, in a shadow tree that the lab's styles don't reach.
+ * Shows the simple view, in a shadow tree that the lab's styles don't reach.
  *
  * @param {typeof import("./figure/program.js")} bindings
  * @returns {void}
@@ -76,7 +82,8 @@ function showFront(bindings) {
     const message = Object.assign(document.createElement("p"), { textContent: STOPPED, role: "alert" });
     root.replaceWith(message);
   });
-  bindings.mountFront(root);
+  bindings.mountFront(root, placeholder?.stop());
+  void placeholder?.handOver(shadow);
 }
 
 /** @returns {Promise<void>} */
@@ -114,7 +121,7 @@ if (isLab) {
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
 } else {
-  front.querySelector("main")?.append(/** @type {HTMLElement} */ (statusLine.parentElement));
+  front.append(/** @type {HTMLElement} */ (statusLine.parentElement));
   document.querySelector("#app")?.remove();
 }
 interpretOnDemand(() => import("./workshop/interpreter.js"));

@@ -26,7 +26,7 @@ await new Promise((resolve) => server.listen(0, "127.0.0.1", () => resolve(undef
 const { port } = /** @type {import("node:net").AddressInfo} */ (server.address());
 const browser = await chromium.launch({ executablePath: process.env.CHROME_BINARY });
 
-/** Clicks on Kill as soon as it is there, and gives the times once the answer has been drawn. */
+/** Clicks on the placeholder's Kill, and gives the times once the program has drawn the answer. */
 const CLICK = `new Promise((resolve) => {
   const find = (id) => document.querySelector("#front")?.shadowRoot?.querySelector("[data-testid=" + id + "]");
   const look = () => {
@@ -35,7 +35,7 @@ const CLICK = `new Promise((resolve) => {
       requestAnimationFrame(() => resolve([paint, performance.now()]));
       return;
     }
-    find("button-S1")?.click();
+    document.querySelector("#placeholder")?.shadowRoot?.querySelector("[data-for=button-S1]").click();
     requestAnimationFrame(look);
   };
   look();

@@ -189,6 +189,22 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await close(page);
 });
 
+test("the form says when a name exists, and a long text has its beginning on the card", async () => {
+  const page = await open();
+  await page.getByTestId("write").click();
+  await page.getByTestId("file-name").fill("notes.txt");
+  await says(page.getByTestId("file-exists"), /exists/);
+  await page.getByTestId("file-name").fill("mine.txt");
+  await says(page.getByTestId("file-exists"), /^$/);
+  await page.getByTestId("file-text").fill("A long story. ".repeat(2000));
+  await page.keyboard.press("Enter");
+  await says(page.getByTestId("copy-S1-mine.txt"), /A long story/);
+  await page.getByTestId("copy-S1-mine.txt").click();
+  assert.match(await page.getByTestId("file-preview").inputValue(), /^A long story/);
+  assert.equal(await page.locator("a[href*='?lab']:visible").count(), 1);
+  await close(page);
+});
+
 test("a file that is too big is refused with the limit", async () => {
   const page = await open();
   await page.getByTestId("picture").setInputFiles({ name: "<b>.zip", mimeType: "application/zip", buffer: Buffer.alloc(2 << 20) });
@@ -261,7 +277,7 @@ test("without its program the front page still shows the cluster, and reports th
   const broken = await serve({ "/": (path) => (path.endsWith(".wasm") ? null : files(path)) });
   const page = await visit(broken.origin, { allowed: /404/ });
   await says(page.getByRole("alert"), /could not be loaded/);
-  await page.getByRole("img", { name: /a primary server and two replicas/ }).waitFor();
+  await page.getByRole("group", { name: "Server S1 primary" }).waitFor();
   await page.getByRole("button", { name: "Try again" }).waitFor();
   await close(page);
 });

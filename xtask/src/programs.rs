@@ -65,8 +65,16 @@ pub const NINES: Program = Program {
 
 /// Sorting by name puts the instances of a generic function side by side, where gzip finds what they have in common.
 /// Inlining them into their only callers would scatter them again.
-const OPTIMIZATIONS: [&str; 4] =
-    ["--one-caller-inline-max-function-size=20", "-Oz", "--reorder-functions-by-name", "--strip-debug"];
+/// The lowest kilobyte of memory is the far end of the stack, so offsets may be folded into loads and stores.
+const OPTIMIZATIONS: [&str; 7] = [
+    "--one-caller-inline-max-function-size=20",
+    "--low-memory-unused",
+    "-Oz",
+    "--reorder-functions-by-name",
+    "--strip-debug",
+    "--strip-producers",
+    "--strip-target-features",
+];
 
 /// The splitter's loader of parts.
 const PARTS_LOADER: &str = "__wasm_split.js";

@@ -3,7 +3,7 @@
 mod header;
 mod stories;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
@@ -27,12 +27,12 @@ pub fn begin(project: &Project) -> Result<()> {
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
     student_copies::replace_exercises(&site.join("exercises"))?;
-    let styles = inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?;
+    let styles = without_comments(&inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?);
     let styles_name = with_checksum("lab.css", &checksum([styles.as_bytes()]));
     files::write(&site.join(&styles_name), styles)?;
     let source = files::read_text(&project.root().join("index.html"))?;
     let page: String = source.split_inclusive('\n').filter(|line| !line.contains("data-trunk")).collect();
-    let page = inline(&sources, &page, &mut Vec::new())?;
+    let page = without_comments(&inline(&sources, &page, &mut Vec::new())?);
     files::write(&site.join("index.html"), page.replace("./lab.css", &format!("./{styles_name}")))?;
     stories::write_previews(project.root(), &site)?;
     for path in ARTICLES.into_iter().chain(["index.html"]) {
@@ -123,15 +123,16 @@ pub fn renamed(text: &str, names: &[(String, String)]) -> String {
 ///
 /// The lines are `@import "./a.css";`, `import "./a.js";` and `import { … } from "./a.js";`. A page then needs no further
 /// request before it can fetch its program, and a cache can't mix two versions of its parts.
-fn inline(folder: &Path, text: &str, known: &mut Vec<String>) -> Result<String> {
+fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String> {
     let inlined = |line: &str| {
         let is_import = ["@import \"", "import \"", "import {"].iter().any(|start| line.starts_with(start));
         let name = line.trim_end().strip_suffix("\";").and_then(|rest| rest.rsplit('"').next()).filter(|_| is_import);
-        match name {
-            Some(name) if known.iter().any(|known| known == name) => Ok(String::new()),
-            Some(name) => {
-                known.push(name.to_owned());
-                Ok(inline(folder, &files::read_text(&folder.join(name))?, known)?.replace("\nexport ", "\n"))
+        match name.map(|name| folder.join(name)) {
+            Some(path) if known.contains(&path) => Ok(String::new()),
+            Some(path) => {
+                known.push(path.clone());
+                let text = inline(path.parent().unwrap_or(folder), &files::read_text(&path)?, known)?;
+                Ok(text.replace("\nexport ", "\n"))
             }
             None => Ok(line.to_owned()),
         }
@@ -139,9 +140,28 @@ fn inline(folder: &Path, text: &str, known: &mut Vec<String>) -> Result<String> 
     text.split_inclusive('\n').map(inlined).collect()
 }
 
+/// A text without the comments that fill whole lines. No string in it may have a line that begins like one.
+fn without_comments(text: &str) -> String {
+    let mut is_in_block = false;
+    let is_code = |line: &&str| {
+        let line = line.trim();
+        let ends_within = line.find("*/").is_some_and(|end| end + 2 < line.len());
+        let is_comment = is_in_block || line.starts_with("/*") && !ends_within;
+        is_in_block = is_comment && !line.ends_with("*/");
+        !is_comment && !line.starts_with("//")
+    };
+    text.split_inclusive('\n').filter(is_code).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_lines_that_are_all_comment_are_left_out() {
+        let code = "/** @type {A} */ (a).b();\nc(); // d\n* { e: f }\n";
+        assert_eq!(without_comments(&format!("// g\n/**\n * h\n */\n{code}  /* i */\n")), code);
+    }
 
     #[test]
     fn each_imported_file_is_inlined_once() {
