@@ -60,8 +60,7 @@ function traffic(boxes, wait, micros, size, isStill) {
     const half = message.label.length * 3.6 * size;
     const [across, down] = [-sin * (11 * size + half), cos * 16 * size];
     const side = wait && Math.max(...gaps(wait, { x: x + across - half, y: y + down - 7, width: 2 * half, height: 14 })) < 0 ? -1 : 1;
-    return `<path class="${message.shape}" d="${SHAPES[message.shape]}" transform="translate(${x} ${y}) rotate(${turn}) scale(${size})"/>
-      <text x="${x + side * across}" y="${y + side * down + 4}">${message.label}</text>`;
+    return `<path class="${message.shape}" d="${SHAPES[message.shape]}" transform="translate(${x} ${y}) rotate(${turn}) scale(${size})"/><text x="${x + side * across}" y="${y + side * down + 4}">${message.label}</text>`;
   });
   return [...links, ...messages].join("");
 }

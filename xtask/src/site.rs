@@ -27,12 +27,12 @@ pub fn begin(project: &Project) -> Result<()> {
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
     student_copies::replace_exercises(&site.join("exercises"))?;
-    let styles = without_comments(&inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?);
+    let styles = compacted(&inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?);
     let styles_name = with_checksum("lab.css", &checksum([styles.as_bytes()]));
     files::write(&site.join(&styles_name), styles)?;
     let source = files::read_text(&project.root().join("index.html"))?;
     let page: String = source.split_inclusive('\n').filter(|line| !line.contains("data-trunk")).collect();
-    let page = without_comments(&inline(&sources, &page, &mut Vec::new())?);
+    let page = compacted(&inline(&sources, &page, &mut Vec::new())?);
     files::write(&site.join("index.html"), page.replace("./lab.css", &format!("./{styles_name}")))?;
     stories::write_previews(project.root(), &site)?;
     for path in ARTICLES.into_iter().chain(["index.html"]) {
@@ -140,8 +140,8 @@ fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String>
     text.split_inclusive('\n').map(inlined).collect()
 }
 
-/// A text without the comments that fill whole lines. No string in it may have a line that begins like one.
-fn without_comments(text: &str) -> String {
+/// A text without its indentation, and without the comments that fill whole lines. No string in it may have several lines.
+fn compacted(text: &str) -> String {
     let mut is_in_block = false;
     let is_code = |line: &&str| {
         let line = line.trim();
@@ -150,7 +150,7 @@ fn without_comments(text: &str) -> String {
         is_in_block = is_comment && !line.ends_with("*/");
         !is_comment && !line.starts_with("//")
     };
-    text.split_inclusive('\n').filter(is_code).collect()
+    text.split_inclusive('\n').filter(is_code).map(|line| line.trim_start_matches(' ')).collect()
 }
 
 #[cfg(test)]
@@ -160,7 +160,7 @@ mod tests {
     #[test]
     fn only_lines_that_are_all_comment_are_left_out() {
         let code = "/** @type {A} */ (a).b();\nc(); // d\n* { e: f }\n";
-        assert_eq!(without_comments(&format!("// g\n/**\n * h\n */\n{code}  /* i */\n")), code);
+        assert_eq!(compacted(&format!("// g\n/**\n * h\n */\n  {code}  /* i */\n")), code);
     }
 
     #[test]

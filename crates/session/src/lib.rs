@@ -6,11 +6,11 @@
 pub mod analysis;
 mod session;
 
-#[doc(hidden)]
-pub use session::load_reader_and_checks;
 pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
     JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
     STAND_IN_ABOVE_BYTES, Session, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit, command_label,
 };
+#[doc(hidden)]
+pub use session::{load_invariants, load_reader_and_judge};

@@ -100,7 +100,11 @@ pub(super) fn load_judge() {
 }
 
 fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {
-    if !HAS_CHECKS && needs_checks(&expectation.condition) {
+    let counts_invariants =
+        matches!(expectation.condition, Condition::Count { counted: Counted::BrokenInvariants, .. });
+    if !HAS_CHECKS && needs_checks(&expectation.condition)
+        || IS_SPLIT && session.observer.skips_checks && counts_invariants
+    {
         return (Fulfilment::Open, String::new());
     }
     let (is_met, fact) = examine(session, &session.view(), &expectation.condition);

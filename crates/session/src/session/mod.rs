@@ -43,6 +43,7 @@ pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};
 pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES};
 pub use live_chaos::ChaosTally;
+pub use on_demand::load_invariants;
 pub use opening::{Doing, Opened, Opening, OpeningError};
 pub use promise::ConsistencyPromise;
 pub use recording::ENGINE_VERSION;
@@ -70,13 +71,13 @@ const LIMIT_CHECK_INTERVAL: Span = Span::from_millis(1_000);
 /// Worlds are saved only at multiples of this interval.
 const SAVE_INTERVAL: Span = Span::from_millis(20);
 
-/// Gives a split Wasm program what the front page's own run doesn't need: the reader of scenarios, the invariants, the
-/// judge of expectations, and deflate. Only the sessions that begin afterwards check their invariants.
+/// Gives a split Wasm program what any scenario but the front page's needs: the reader of scenarios, the judge of
+/// expectations, and deflate.
 #[doc(hidden)]
-pub fn load_reader_and_checks() {
+pub fn load_reader_and_judge() {
     replicarium_scenario::load_reader();
     expectations::load_judge();
-    on_demand::load();
+    on_demand::load_deflate();
 }
 
 /// Commands with the same time are applied in this order.

@@ -26,7 +26,7 @@ pub(super) const HAS_CHECKS: bool = cfg!(feature = "checks");
 impl Observer {
     /// A checker that joined a run later would report what it has missed as violations.
     pub fn new() -> Self {
-        Self { skips_checks: on_demand::loaded().is_none(), ..Self::default() }
+        Self { skips_checks: on_demand::invariants().is_none(), ..Self::default() }
     }
 
     /// Advances to `until` and observes each step.
@@ -45,9 +45,9 @@ impl Observer {
         let fresh = world.fresh_events();
         if let Some(events) = fresh.get(self.seen..).filter(|events| !events.is_empty()) {
             if !self.skips_checks
-                && let Some(loaded) = on_demand::loaded()
+                && let Some(check) = on_demand::invariants()
             {
-                (loaded.check_invariants)(&mut self.checker, world, events);
+                check(&mut self.checker, world, events);
             }
             self.read_sources.observe(world, events);
             if HAS_CHECKS && let Some(meter) = &mut self.meter {

@@ -2,34 +2,40 @@
 
 use std::sync::OnceLock;
 
+use miniz_oxide::deflate::compress_to_vec;
 use replicarium_engine::check::Checker;
 use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::world::{Event, World};
 
-#[derive(Clone, Copy)]
-pub(super) struct Functions {
-    pub check_invariants: fn(&mut Checker, &World, &[Event]),
-    deflate: fn(&[u8], u8) -> Vec<u8>,
+type CheckInvariants = fn(&mut Checker, &World, &[Event]);
+type Deflate = fn(&[u8], u8) -> Vec<u8>;
+
+const CHECK_INVARIANTS: CheckInvariants = |checker, world, events| checker.observe(world, events);
+
+static INVARIANTS: OnceLock<CheckInvariants> = OnceLock::new();
+static DEFLATE: OnceLock<Deflate> = OnceLock::new();
+
+/// Makes the sessions that begin from now on check their invariants.
+#[doc(hidden)]
+pub fn load_invariants() {
+    INVARIANTS.get_or_init(|| CHECK_INVARIANTS);
 }
 
-const ALL: Functions = Functions {
-    check_invariants: |checker, world, events| checker.observe(world, events),
-    deflate: miniz_oxide::deflate::compress_to_vec,
-};
-
-static LOADED: OnceLock<Functions> = OnceLock::new();
-
-pub(super) fn load() {
-    LOADED.get_or_init(|| ALL);
+pub(super) fn load_deflate() {
+    DEFLATE.get_or_init(|| compress_to_vec);
 }
 
 #[inline]
-pub(super) fn loaded() -> Option<Functions> {
-    if IS_SPLIT { LOADED.get().copied() } else { Some(ALL) }
+pub(super) fn invariants() -> Option<CheckInvariants> {
+    if IS_SPLIT { INVARIANTS.get().copied() } else { Some(CHECK_INVARIANTS) }
 }
 
 pub(super) fn deflate(bytes: &[u8], level: u8) -> Vec<u8> {
-    loaded().map_or_else(|| uncompressed(bytes), |loaded| (loaded.deflate)(bytes, level))
+    if IS_SPLIT {
+        DEFLATE.get().map_or_else(|| uncompressed(bytes), |deflate| deflate(bytes, level))
+    } else {
+        compress_to_vec(bytes, level)
+    }
 }
 
 /// Deflate's blocks without compression (RFC 1951, 3.2.4). For a few commands they are hardly longer.
