@@ -115,14 +115,17 @@ export function layOut(width, height) {
  * @param {Box[]} places
  * @param {Box} stage
  * @param {Box[]} boxes
+ * @param {boolean} [mayCoverLinks] Whether a link may be covered where no place is clear.
  * @returns {Box | undefined}
  */
-export function firstFree(places, stage, boxes) {
+export function firstFree(places, stage, boxes, mayCoverLinks = false) {
   const points = boxes.slice(1, 4).flatMap((box) => {
     const [from, to] = way(boxes[0], box);
     return Array.from({ length: 21 }, (_, step) => around(from.x + ((to.x - from.x) * step) / 20, from.y + ((to.y - from.y) * step) / 20, 0, 0));
   });
   /** @type {(place: Box) => boolean} */
   const isOnStage = ({ x, y, width, height }) => x >= 0 && y >= 0 && x + width <= stage.width && y + height <= stage.height;
-  return places.find((place) => isOnStage(place) && [...boxes, ...points].every((box) => Math.max(...gaps(place, box)) > 2));
+  /** @type {(taken: Box[]) => Box | undefined} */
+  const clearOf = (taken) => places.find((place) => isOnStage(place) && taken.every((box) => Math.max(...gaps(place, box)) > 2));
+  return clearOf([...boxes, ...points]) ?? (mayCoverLinks ? clearOf(boxes) : undefined);
 }

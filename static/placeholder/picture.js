@@ -104,7 +104,7 @@ export function draw(root, { frame, micros }, isStill) {
   const x = clamp(client.x + (client.width - width) / 2, 2, stage.width);
   const places = [[x, client.y + client.height + 7], [x, client.y - 7 - height], [client.x + client.width + 7, client.y + (client.height - height) / 2]];
   find(".told").className = `told ${tone}${isRoomy ? " large" : ""}`;
-  place(find(".told"), firstFree(places.map(([x, y]) => ({ x, y, width, height })), stage, wait ? [...boxes, wait] : boxes));
+  place(find(".told"), firstFree(places.map(([x, y]) => ({ x, y, width, height })), stage, wait ? [...boxes, wait] : boxes, true));
   write(find(".told b"), subject);
   write(find(".told span"), status);
 }

@@ -76,7 +76,8 @@ impl StepControls<'_> {
                         { "Next" }<span aria-hidden="true">{ " →" }</span>
                     </button>
                 </div>
-                <div class="ways-on">{ try_it }{ self.way_back().or_else(|| self.next_example()) }</div>
+                // Without a key, the focused button would be reused as another one when the story is left.
+                <div key="ways-on" class="ways-on">{ try_it }{ self.way_back().or_else(|| self.next_example()) }</div>
             </div>
         }
     }
