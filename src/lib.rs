@@ -44,7 +44,7 @@ pub use replicarium_durability as durability;
 pub use replicarium_engine::{client, event, notation, sim, text};
 #[cfg(feature = "app")]
 #[doc(inline)]
-pub use replicarium_page as app;
+pub use replicarium_lab as app;
 #[doc(inline)]
 pub use replicarium_systems as systems;
 

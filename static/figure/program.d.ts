@@ -1,4 +1,4 @@
-// The exports of `crates/simple/src/program.rs`. The build makes the module itself.
+// The exports of `crates/player/src/program.rs`. The build makes the module itself.
 
 export default function init(options: { module_or_path: URL | Response }): Promise<unknown>;
 

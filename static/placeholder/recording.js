@@ -1,4 +1,4 @@
-// Recorded by crates/simple/src/tests/placeholder.rs. `ms` is the wall clock, and all other times are the run's.
+// Recorded by crates/player/src/tests/placeholder.rs. `ms` is the wall clock, and all other times are the run's.
 
 export const FRAMES = [
   { ms: 0, micros: 0, caption: "A client stores two files in a cluster of three servers.", copies: [["Meet at 5", "v1", "fresh"], ["Meet at 5", "v1", "fresh"], ["Meet at 5", "v1", "fresh"]], told: ["“Meet at 6”", "writing", "waiting"], waiting: "" },

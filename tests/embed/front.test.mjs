@@ -1,4 +1,4 @@
-// The front page, as a newcomer uses it. The timing and the truth of its captions are tested in crates/simple.
+// The front page, as a newcomer uses it. The timing and the truth of its captions are tested in crates/player.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

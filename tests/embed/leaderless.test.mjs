@@ -1,4 +1,4 @@
-// The pictures of quorums and erasure codes. The truth of their captions is tested in crates/simple.
+// The pictures of quorums and erasure codes. The truth of their captions is tested in crates/player.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

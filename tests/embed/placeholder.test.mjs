@@ -1,4 +1,4 @@
-// The front page while its program downloads. That its recording is the engine's is tested in crates/simple.
+// The front page while its program downloads. That its recording is the engine's is tested in crates/player.
 
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";

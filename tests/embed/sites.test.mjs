@@ -1,4 +1,4 @@
-// A visitor takes a site offline, edits on both sides and reconnects. The captions are tested in crates/simple.
+// A visitor takes a site offline, edits on both sides and reconnects. The captions are tested in crates/player.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,4 +1,4 @@
-// Stories in the gallery and in figures. The truth of each step is tested in crates/simple.
+// Stories in the gallery and in figures. The truth of each step is tested in crates/player.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

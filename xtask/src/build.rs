@@ -21,12 +21,12 @@ pub const QUICK_BUILD: [&str; 11] = [
     "--package",
     "replicarium",
     "--package",
-    "replicarium-simple",
+    "replicarium-player",
     "--package",
     "replicarium-nines",
     "--no-default-features",
     "--features",
-    "replicarium/playground,replicarium/course,replicarium-simple/program",
+    "replicarium/playground,replicarium/course,replicarium-player/program",
 ];
 
 /// The build folder of `How::Smallest`.

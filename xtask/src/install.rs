@@ -94,7 +94,7 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     let compiled = fs::read_dir(folder.join("target/debug/deps"))?.flatten();
     let compiled: Vec<_> = compiled.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
     let has = |name: &str| compiled.iter().any(|file| file.contains(name));
-    ensure!(has("replicarium_engine") && !has("replicarium_page") && !has("yew"), "it compiled the page");
+    ensure!(has("replicarium_engine") && !has("replicarium_lab") && !has("yew"), "it compiled the page");
 
     let bin = folder.join("bin");
     let name = format!("replicarium{}", env::consts::EXE_SUFFIX);

@@ -36,7 +36,7 @@ pub const SIMPLE_VIEW: Program = Program {
     scripts: &["figure.js", "frame.css", "frame.js", "index.html"],
     target: ["--example", "figure"],
     // It doesn't use `formats`, but with that feature it shares more libraries with the lab.
-    alone: &["--package", "replicarium-simple", "--features", "program,replicarium-consistency/formats"],
+    alone: &["--package", "replicarium-player", "--features", "program,replicarium-consistency/formats"],
     built: "examples/figure.wasm",
     has_parts: true,
 };

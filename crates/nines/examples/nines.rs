@@ -1,3 +1,3 @@
-//! The calculator's program. It is an example for the same reason as `crates/simple/examples/figure.rs`.
+//! The calculator's program. It is an example for the same reason as `crates/player/examples/figure.rs`.
 
 use replicarium_nines as _;

@@ -36,8 +36,8 @@ const LAYERS: [&str; 24] = [
     "classroom",
     "api",
     "stage",
-    "simple",
-    "page",
+    "player",
+    "lab",
     "nines",
     "bin",
 ];
@@ -55,8 +55,8 @@ const CRATES: [(&str, Option<&str>); 14] = [
     ("classroom", Some("classroom")),
     ("api", Some("api")),
     ("stage", Some("stage")),
-    ("simple", Some("simple")),
-    ("page", Some("page")),
+    ("player", Some("player")),
+    ("lab", Some("lab")),
     ("nines", Some("nines")),
 ];
 

@@ -84,8 +84,8 @@ fn names_setting(text: &str, name: &str) -> bool {
 const ALLOWED: [(&str, &str); 4] = [
     ("course::built_in", "conflicts"),
     ("nines", "source"),
-    ("simple::view::examples", "source"),
-    ("page::workshop", "source"),
+    ("player::view::examples", "source"),
+    ("lab::workshop", "source"),
 ];
 
 #[test]

@@ -32,7 +32,7 @@ pub fn write_previews(root: &Path, site: &Path) -> Result<()> {
 /// The section with the lessons and stories that link to the page at this path; empty if there are none.
 pub fn links_back(root: &Path, path: &str) -> Result<String> {
     let mut items = String::new();
-    for line in files::read_text(&root.join("crates/simple/src/related.txt"))?.lines() {
+    for line in files::read_text(&root.join("crates/player/src/related.txt"))?.lines() {
         let [manual, lesson, stories @ ..] = &line.split_whitespace().collect::<Vec<_>>()[..] else { continue };
         if path != format!("manual/{manual}.html") {
             continue;

@@ -1,6 +1,6 @@
 //! The search for a schedule that breaks the design.
 
-use replicarium_simple::view::search::{SearchPanel, Searched, TITLE};
+use replicarium_player::view::search::{SearchPanel, Searched, TITLE};
 use yew::prelude::*;
 
 use super::modal::Modal;

@@ -5,9 +5,9 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Command, CommandError};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::Session;
-use replicarium_simple::moments::{Moment, moments};
-use replicarium_simple::run::{Hidden, Run};
-use replicarium_simple::story::{Caption, Topic, outcome};
+use replicarium_player::moments::{Moment, moments};
+use replicarium_player::run::{Hidden, Run};
+use replicarium_player::story::{Caption, Topic, outcome};
 use replicarium_stage::scene::Detail;
 
 use crate::policy::rows;

@@ -17,7 +17,7 @@ use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
 use replicarium_scenario::exact_span;
 use replicarium_session::Session;
-use replicarium_simple::view::embedded::EmbeddedStage;
+use replicarium_player::view::embedded::EmbeddedStage;
 use yew::prelude::*;
 
 use self::design::Design;

@@ -58,7 +58,7 @@ fn recording() -> String {
         if visit.has_seen(LAST_CAPTION) {
             let messages: String = messages.into_iter().map(|(_, line)| line).collect();
             return format!(
-                "// Recorded by crates/simple/src/tests/placeholder.rs. `ms` is the wall clock, and all other times are the run's.\n\n\
+                "// Recorded by crates/player/src/tests/placeholder.rs. `ms` is the wall clock, and all other times are the run's.\n\n\
                  export const FRAMES = [\n{frames}];\n\nexport const MESSAGES = [\n{messages}];\n"
             );
         }

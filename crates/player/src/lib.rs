@@ -1,4 +1,4 @@
-//! The simple view: one stage, one caption and a few buttons. It is the front page, and a figure in any other page.
+//! The story player, which visitors know as the simple view: one stage, one caption and a few buttons. It is the front page, and a figure in any other page.
 //!
 //! Everything but [`view`] and `program` is free of the browser, and tested natively.
 

@@ -1,7 +1,7 @@
 //! A challenge's stage, with its caption above and the controls of time below.
 
 use replicarium_engine::sim::{ServerId, Span};
-use replicarium_simple::view::caption;
+use replicarium_player::view::caption;
 use yew::prelude::*;
 
 use super::moves::Choice;

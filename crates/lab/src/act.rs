@@ -16,7 +16,7 @@ use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Fault, WritesInFlight};
 use replicarium_session::{BranchId, Stop};
-use replicarium_simple::view::search::Searched;
+use replicarium_player::view::search::Searched;
 
 use self::arrange::Move;
 use self::candidate::Candidate;

@@ -2,4 +2,4 @@
 //!
 //! It is an example because cargo can build one with the features of the tests, so that both share their dependencies.
 
-use replicarium_simple as _;
+use replicarium_player as _;

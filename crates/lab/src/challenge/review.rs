@@ -4,8 +4,8 @@ use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submi
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
-use replicarium_simple::moments::moments;
-use replicarium_simple::walkthrough::{Step, Walkthrough, steps_of};
+use replicarium_player::moments::moments;
+use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 
 use super::playback::Playback;
 

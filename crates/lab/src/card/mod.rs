@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use replicarium_engine::world::View;
 use replicarium_scenario::Scenario;
-use replicarium_simple::hint::Hint;
+use replicarium_player::hint::Hint;
 use yew::prelude::*;
 
 use self::question::{Choice, Question};

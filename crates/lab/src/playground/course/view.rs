@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::Time;
 use replicarium_scenario::TimedCommand;
-use replicarium_simple::related::Related;
+use replicarium_player::related::Related;
 use replicarium_stage::history;
 use yew::prelude::*;
 

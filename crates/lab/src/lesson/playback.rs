@@ -5,7 +5,7 @@ use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleA
 use replicarium_engine::sim::Span;
 use replicarium_scenario::Expectation;
 use replicarium_session::{ExpectationResult, Session};
-use replicarium_simple::run::{Hidden, Run};
+use replicarium_player::run::{Hidden, Run};
 
 pub(super) struct Playback {
     pub(super) plan: LessonPlan,
