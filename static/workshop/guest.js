@@ -196,7 +196,7 @@ export function createGuest() {
   }
 
   /**
-   * Runs one handler. `crates/engine/src/replication/script` writes the call and reads the result.
+   * Runs one handler. `crates/engine/src/replication/protocols/script` writes the call and reads the result.
    *
    * @param {() => [Record<string, Function>, unknown[]]} load runs the source, and returns its handlers and constants
    * @param {string} text

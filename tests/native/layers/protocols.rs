@@ -26,7 +26,7 @@ fn listed(sources: &Sources) -> Vec<Listed> {
     let entries = list.lines().map(|line| line.trim().trim_end_matches(',')).filter(|line| !line.is_empty());
     let entries = entries.map(|entry| entry.split_once(": "));
     let folder = |name: &str| {
-        let folder = ["replication", name].map(str::to_owned).to_vec();
+        let folder = ["replication", "protocols", name].map(str::to_owned).to_vec();
         assert!(sources.contains_key(&folder), "{name} has a folder of its own");
         folder
     };

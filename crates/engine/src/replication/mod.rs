@@ -1,4 +1,4 @@
-//! The protocols, one per folder and all behind one trait, and the coordinator that appoints primaries.
+//! The protocols (`protocols/`), what they share, and the coordinator that appoints primaries.
 //!
 //! A protocol is a pure state machine: see [`Protocol`]. Outside of its folder only the [registry](Instance) names it.
 
@@ -6,7 +6,6 @@ mod acks;
 mod after_sync;
 mod cargo;
 mod causal;
-pub mod chain;
 mod change_queue;
 mod consensus;
 mod control;
@@ -16,7 +15,6 @@ mod describe;
 mod description;
 mod detector;
 pub(crate) mod edit;
-pub mod erasure;
 mod file_map;
 mod group;
 mod hand_over;
@@ -24,46 +22,30 @@ mod held;
 pub(crate) mod interpreter;
 pub mod log_disk;
 mod membership;
-pub mod multi_primary;
 pub mod mutation;
 mod note;
 mod observed;
 pub mod offered;
-pub mod one_copy;
 mod options;
 mod packet;
 mod placement;
 mod policy;
-pub mod primary_replica;
 mod promises;
 mod protocol;
-pub mod quorum;
-pub mod raft;
+mod protocols;
 mod redundancy;
 mod registry;
 mod request;
 mod request_id;
 mod ring;
 mod rot_repair;
-pub mod script;
 mod scrubber;
-pub mod service;
 mod settings;
 mod sites;
-/// A solution to the protocol exercise for students.
-#[cfg(feature = "solution")]
-#[path = "../../../../examples/solution/mod.rs"]
-pub mod solution;
 mod status;
 mod store;
 mod stored;
-/// The protocol that students write.
-#[cfg(feature = "student")]
-#[path = "../../../../examples/student/given/mod.rs"]
-pub mod student;
 mod timing;
-#[cfg(test)]
-mod toy;
 mod update;
 
 pub use acks::{AckTerms, AckWhen, Acks};
@@ -103,6 +85,7 @@ pub use policy::{
 };
 pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywhere, ReadsForward, WriteOrder};
 pub use protocol::{Effect, Identity, Out, Protocol, RecordOf};
+pub use protocols::*;
 pub use redundancy::Redundancy;
 #[doc(hidden)]
 pub use registry::{IS_SPLIT, load_protocols};

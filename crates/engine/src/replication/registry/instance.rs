@@ -14,7 +14,7 @@ macro_rules! instances {
     ($($(#[$on:meta])* $field:ident: $name:ident,)+) => {
         $(
             $(#[$on])*
-            use crate::replication::$field::$name;
+            use crate::replication::protocols::$field::$name;
         )+
 
         /// One member of a group: its durable state, and its memory while the server is up.

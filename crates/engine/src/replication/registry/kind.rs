@@ -22,7 +22,7 @@ macro_rules! kinds {
     ($($(#[$on:meta])* $field:ident: $name:ident,)+) => {
         $(
             $(#[$on])*
-            use crate::replication::$field::$name;
+            use crate::replication::protocols::$field::$name;
         )+
 
         impl ProtocolKind {

@@ -1,9 +1,9 @@
 //! Tests of how the policy is displayed, and of each setting that can change.
 
 use super::{Input, Instance, Policy, PolicyChange, PolicyRemedy, ProtocolKind};
-use crate::replication::chain;
-use crate::replication::primary_replica::{SettingChange, Settings, WhenShort};
-use crate::replication::service::ServiceMode;
+use crate::replication::protocols::chain;
+use crate::replication::protocols::primary_replica::{SettingChange, Settings, WhenShort};
+use crate::replication::protocols::service::ServiceMode;
 use crate::replication::{
     AckWhen, Acks, Change, ControlChange, ControlPolicy, Detector, Epoch, Failover, Incarnation, Rank, Request,
     Rule as _, Version, WriteId,

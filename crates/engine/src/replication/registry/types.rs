@@ -21,7 +21,7 @@ macro_rules! words {
     ($($(#[$on:meta])* $field:ident: $name:ident,)+) => {
         $(
             $(#[$on])*
-            use crate::replication::$field::$name;
+            use crate::replication::protocols::$field::$name;
         )+
 
         /// A message between the members of a group, for any protocol.

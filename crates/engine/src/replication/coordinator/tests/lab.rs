@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use super::laws::{self, Cause};
 use crate::replication::coordinator::{Coordinator, CoordinatorEffect, CoordinatorNote, CoordinatorOut};
-use crate::replication::primary_replica::Settings;
+use crate::replication::protocols::primary_replica::Settings;
 use crate::replication::{
     Acks, ControlMessage, ControlPolicy, Directive, Epoch, Failover, GroupPlacement, GroupSpec, Incarnation,
     MemberReport, Membership, Policy, Position, ProtocolKind, RingSettings, share_of_sum,

@@ -17,7 +17,7 @@ macro_rules! policies {
     ($($(#[$on:meta])* $field:ident: $name:ident,)+) => {
         $(
             $(#[$on])*
-            use crate::replication::$field::$name;
+            use crate::replication::protocols::$field::$name;
         )+
 
         /// Which protocol a group runs, and which variant of it.

@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{OwnChange, PolicyChange};
-use crate::replication::primary_replica::{SettingChange, WhenShort};
+use crate::replication::protocols::primary_replica::{SettingChange, WhenShort};
 use crate::replication::{AckWhen, Acks, ControlChange, Detector, Failover};
 use crate::sim::Span;
 

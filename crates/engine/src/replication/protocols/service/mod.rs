@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::{
+use crate::replication::{
     Answer, ControlPolicy, Directive, Identity, MemberReport, Membership, NoFact, Note, Observed, Out, Position,
     Promises, Protocol, Rank, Request, Stored,
 };

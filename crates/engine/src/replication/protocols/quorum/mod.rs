@@ -31,7 +31,7 @@ pub use settings::{Conflicts, SettingChange, Settings};
 pub use siblings::Siblings;
 
 use self::coordinator::Coordination;
-use super::{
+use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed,
     OperationOptions, Out, Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Version,
     Wait, WriteContext, WriteOrder, counted,
@@ -272,7 +272,7 @@ impl Protocol for Quorum {
         match (request, context) {
             (Request::Read { file, .. }, _) => self.coordinate_read(client, operation, file, options.read_quorum, out),
             (Request::Change { file, change, .. }, Some(context)) => {
-                let update = context.update(file, change, operation, super::Revisions::None);
+                let update = context.update(file, change, operation, crate::replication::Revisions::None);
                 self.coordinate_write(now, client, update, context.vector, options.write_quorum, out);
             }
             // A change always comes with its context.

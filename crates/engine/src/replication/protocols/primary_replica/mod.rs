@@ -64,8 +64,8 @@ use primary::Leadership;
 use timeouts::Trigger;
 use writes::Deferred;
 
-use super::log_disk::{LogDisk, LogRecord};
-use super::{
+use crate::replication::log_disk::{LogDisk, LogRecord};
+use crate::replication::{
     AckWhen, Acks, AfterSync, Answer, AskedChange, ControlPolicy, Directive, Epoch, FileMap, Files, Identity, Keeps,
     MemberReport, Membership, OperationOptions, Out, Promises, Protocol, ReadsAnywhere, ReadsForward, Request,
     Scrubber, Store, Timing, Update, WriteContext,

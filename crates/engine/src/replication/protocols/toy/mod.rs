@@ -8,7 +8,7 @@ mod types;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::{
+use crate::replication::{
     Answer, ControlPolicy, Directive, Identity, MemberReport, Membership, Observed, Out, Position, Promises, Protocol,
     Rank, Request, Stored,
 };

@@ -37,8 +37,8 @@ pub use remedy::Remedy;
 pub use settings::{ReadMode, SettingChange, Settings};
 
 use self::leadership::Leadership;
-use super::rot_repair::RotRepair as _;
-use super::{
+use crate::replication::rot_repair::RotRepair as _;
+use crate::replication::{
     AfterSync, ConsensusLog as _, ControlPolicy, DecidedBy, ElectionTimer, Epoch, FileMap, Identity, Note,
     OperatorRequest, Out, Promises, Protocol, Request, Scrubber, Startup, Voter, majority,
 };

@@ -7,7 +7,7 @@
 use core::convert::Infallible;
 use std::collections::VecDeque;
 
-use super::{
+use crate::replication::{
     AckTerms, Answer, ControlPolicy, Copy, FileMap, Files, Identity, Keeps, NoFact, Note, Observed, Out, Position,
     Promises, Protocol, ReadsAnywhere, ReadsForward, Request, Scrubber, Stored, Update, Version, WriteId,
 };
@@ -49,7 +49,7 @@ impl Stored for OneCopyDisk {
     }
 
     fn rot(&mut self, file: FileId, bit: u64) -> bool {
-        super::store::rot(self.files.get_mut(&file), bit)
+        crate::replication::store::rot(self.files.get_mut(&file), bit)
     }
 }
 
@@ -196,7 +196,7 @@ impl Protocol for OneCopy {
     }
 
     fn on_rot(&mut self, file: FileId, bit: u64) {
-        super::store::rot(self.files.get_mut(&file), bit);
+        crate::replication::store::rot(self.files.get_mut(&file), bit);
     }
 
     fn on_synced(&mut self, _: Time, synced_count: u64, out: &mut Out<Self>) {

@@ -31,7 +31,7 @@ pub use settings::{Resolution, SettingChange, Settings};
 use self::message::ClientWrite;
 use self::update::SiteUpdate;
 use self::vector::Origin;
-use super::{
+use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
     Promises, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, Wait, WriteContext, WriteOrder,
     counted,

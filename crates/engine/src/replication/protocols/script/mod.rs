@@ -2,7 +2,7 @@
 //!
 //! The state is JSON text, so a world is cloned as cheaply as with any protocol. **Promises** nothing.
 //!
-//! [`Interpreter`]: super::Interpreter
+//! [`Interpreter`]: crate::replication::Interpreter
 
 mod disk;
 mod effects;
@@ -19,8 +19,8 @@ pub use message::Message;
 pub use settings::{NoChange, SOURCE_LIMIT_BYTES, Settings, Source};
 
 use self::json::{Json, Known, Reference, literal};
-use super::interpreter::interpret;
-use super::{
+use crate::replication::interpreter::interpret;
+use crate::replication::{
     AfterSync, Answer, Change, ControlPolicy, Copy, Description, FileMap, Identity, Layout, MessageKind, Note,
     Observed, Out, Payload as _, Promises, Protocol, Request, Revisions, Startup, WriteContext, WriteOrder,
 };

@@ -37,7 +37,7 @@ pub use shards::{Ballot, Shards, Stripe};
 use self::code::Code;
 use self::read::{Read, Reader};
 use self::write::Write;
-use super::{
+use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
     Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Wait,
 };

@@ -60,9 +60,9 @@ pub use settings::{SettingChange, Settings};
 
 use head::Head;
 
-use super::log_disk::{LogDisk, LogRecord};
-use super::mutation::{Mutation, broken};
-use super::{
+use crate::replication::log_disk::{LogDisk, LogRecord};
+use crate::replication::mutation::{Mutation, broken};
+use crate::replication::{
     AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Description, Directive, Epoch, FileMap, Identity, Keeps,
     Layout, MemberReport, Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request,
     Roles, Scrubber, Store, Timing, Update,
