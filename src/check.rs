@@ -2,12 +2,13 @@
 
 pub use replicarium_engine::check::{
     Acknowledged, ByteCounts, COPIES_FILES_LIMIT, COPIES_POINTS_LIMIT, Checker, Claim, CopiesAt, CopiesOverTime,
-    CopyHealth, Deletion, FAILOVERS_LIMIT, FailoverTimes, FileEvidence, Holding, Invariant, Ledger, LedgerRow,
-    LostWrite, Meter, Metrics, Obstacle, Operations, Oracle, Phrase, QuorumEvidence, Reach, Repairs, ReplicaLag, Row,
-    ServedBy, Share, SiteDifference, Statement, Times, VIOLATIONS_LIMIT, Verdict, Violation, Votes, WriteHistory,
+    CopyHealth, FAILOVERS_LIMIT, FailoverTimes, Invariant, LostWrite, Meter, Metrics, Obstacle, Operations, Oracle,
+    Phrase, Repairs, ReplicaLag, Row, SiteDifference, Statement, Times, VIOLATIONS_LIMIT, Violation, WriteHistory,
     check_converged,
 };
-// The names of earlier releases.
-pub use replicarium_engine::check::{
-    ByteCounts as Bytes, FileEvidence as Evidence, Oracle as GroundTruth, WriteHistory as LedgerBook,
+pub use replicarium_engine::world::ledger::{
+    Deletion, FileEvidence, Holding, Ledger, LedgerRow, QuorumEvidence, Reach, ServedBy, Share, Verdict, Votes,
 };
+// The names of earlier releases.
+pub use replicarium_engine::check::{ByteCounts as Bytes, Oracle as GroundTruth, WriteHistory as LedgerBook};
+pub use replicarium_engine::world::ledger::FileEvidence as Evidence;

@@ -20,8 +20,8 @@ pub use replicarium_engine::replication::{
     majority, mutation, of_group, offered, one_copy, primary_replica, quorum, raft, service, share_of_sum,
 };
 pub use replicarium_engine::replication::{
-    CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, DataType, Edit, OperationOptions, QuorumSize, SiteTopology, Sites,
-    Standbys, SyncPolicy, UnsyncedIn, multi_primary,
+    CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, DataType, Edit, OperationOptions, Property, QuorumSize, SiteTopology,
+    Sites, Standbys, SyncPolicy, UnsyncedIn, multi_primary,
 };
 // The names of earlier releases.
 pub use replicarium_engine::replication::{

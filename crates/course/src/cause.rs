@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::{OperationId, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 use replicarium_scenario::{Condition, Counted, Expectation, RecoveryMeasure};
 use replicarium_session::Session;

@@ -1,8 +1,8 @@
 //! Facts about a run: the conditions that a teacher can choose from.
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, OutcomeView, Role};
 use replicarium_scenario::{Condition, Counted, Expectation};
 use replicarium_session::{Fulfilment, Session};

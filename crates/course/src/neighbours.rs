@@ -1,8 +1,8 @@
 //! Finds designs that pass a build challenge by luck: they meet its criteria, but not under more seeds.
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::{Condition, Counted, Override, modern_key, parse_span};
 
 use super::criterion::{Criterion, Seeds};

@@ -12,11 +12,11 @@ use crate::labels::Shared;
 use replicarium_consistency::formats::HistoryFile;
 use replicarium_engine::sim::{Content, FileId, ServerId, Time};
 use replicarium_engine::world::Command;
+use replicarium_player::view::search::Searched;
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Fault, WritesInFlight};
 use replicarium_session::{BranchId, Stop};
-use replicarium_player::view::search::Searched;
 
 use self::arrange::Move;
 use self::candidate::Candidate;

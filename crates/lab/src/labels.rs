@@ -3,11 +3,12 @@
 use std::ops::Deref;
 use std::rc::Rc;
 
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::check::Statement;
-use replicarium_engine::check::{CopyHealth, Verdict};
 use replicarium_engine::event::refusal_sentence;
-use replicarium_engine::replication::Description;
+use replicarium_engine::replication::{Description, Property};
 use replicarium_engine::sim::{FileId, LinkQuality, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{
     CopyView, Duty, MAIN_GROUP, OperationKind, OperationView, OutcomeView, Role, ServerStatus, ServerView, View,
 };
@@ -90,7 +91,7 @@ pub(crate) fn role_name(server: &ServerView, shown: Role, protocol: Description)
         (None, Some(roles), Role::Primary) => roles.leader,
         (None, Some(roles), Role::Replica) => roles.follower,
         (None, None, Role::Replica) if protocol.splits_files() => status(server.status),
-        (None, None, Role::Replica) if protocol.sites().is_some() => "site",
+        (None, None, Role::Replica) if protocol.has(Property::AnswersLocally) => "site",
         _ => title(server, shown),
     }
 }

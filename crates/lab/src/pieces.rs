@@ -20,9 +20,10 @@ pub(crate) fn version(copy: &CopyView, view: &View) -> String {
 pub(crate) fn lines(session: &Session, view: &View, server: ServerId) -> Vec<(&'static str, String)> {
     let [mut shards, mut siblings, mut tombstones, mut hints] = [const { Vec::<String>::new() }; 4];
     for row in &view.ledger.rows {
-        let Some(file) = session.describe(row.file).filter(|file| {
-            file.protocol.waits_for_quorums() || file.protocol.sites().is_some_and(|sites| sites.data_type.is_none())
-        }) else {
+        let Some(file) = session
+            .describe(row.file)
+            .filter(|file| file.protocol.waits_for_quorums() || file.protocol.keeps_concurrent_values())
+        else {
             continue;
         };
         let Some(holder) = file.holders.iter().find(|one| one.server == server && !one.copies.is_empty()) else {

@@ -22,7 +22,7 @@ fn with_source(source: &str) -> Vec<Override> {
 }
 
 fn source_of(scenario: &Scenario) -> Option<String> {
-    let value = scenario.settings.policy.value("source").filter(|_| scenario.settings.runs_user_code())?;
+    let value = scenario.settings.policy.value("source").filter(|_| scenario.settings.needs_interpreter())?;
     serde_json::from_str(&value.to_string()).ok()
 }
 

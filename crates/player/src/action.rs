@@ -1,5 +1,6 @@
 //! What a visitor can do, and the command that each action stands for.
 
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ClientId, Content, MessageId, NodeId, ServerId};
 use replicarium_engine::world::{
     Command, Direction, FileRequest, MessageKind, MessageView, OperationKind, Placement, ReadFrom, ServerStatus, View,
@@ -155,8 +156,9 @@ impl Action {
     pub(crate) fn command(self, session: &Session, view: &View) -> Command {
         let featured = featured(session, view).map(|featured| session.file_name(featured.file).to_owned());
         // Peers are about what becomes of one file.
-        let featured = featured
-            .or_else(|| Some(view.ledger.rows.last().filter(|_| session.description().has_peers())?.name.clone()));
+        let featured = featured.or_else(|| {
+            Some(view.ledger.rows.last().filter(|_| session.description().has(Property::AnyMemberServes))?.name.clone())
+        });
         let placement = session.scenario().files.iter().map(|(.., placement)| *placement);
         let placement = placement.into_iter().find(|one| matches!(one, Placement::Ring { .. }));
         let placement = placement.unwrap_or(Placement::EveryServer);

@@ -1,6 +1,6 @@
 //! The lab's hint: the narrator's summary of the present, and one thing to try.
 
-use replicarium_engine::check::Verdict;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{
     Command, Importance, OperationKind, OutcomeView, ReadFrom, ServerStatus, ServerView, View,
 };

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
@@ -177,18 +178,16 @@ impl Options {
         }
         let topology = run.scene().topology;
         if topology == Topology::Sites && self.has_usual_buttons {
-            let has_sites = run.scene().protocol.sites().is_some();
+            let works_offline = run.scene().protocol.has(Property::AnswersLocally);
             buttons.retain(|button| {
-                ![Button::Add, Button::Picture].contains(button) && (*button != Button::Kill || !has_sites)
+                ![Button::Add, Button::Picture].contains(button) && (*button != Button::Kill || !works_offline)
             });
             // A counter or a list is edited at a site, and not replaced by a sentence.
-            if run.scene().protocol.sites().is_some_and(|sites| sites.data_type.is_some())
-                && !run.view().ledger.rows.is_empty()
-            {
+            if run.scene().protocol.data_type().is_some() && !run.view().ledger.rows.is_empty() {
                 buttons.retain(|button| *button != Button::Write);
             }
             buttons.push(Button::Read);
-            buttons.extend(has_sites.then_some(Button::Offline));
+            buttons.extend(works_offline.then_some(Button::Offline));
         }
         if matches!(topology, Topology::Column | Topology::Row) && self.has_usual_buttons {
             buttons.retain(|button| ![Button::Write, Button::Add, Button::Picture].contains(button));

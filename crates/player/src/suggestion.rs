@@ -1,5 +1,6 @@
 //! The one next step that the caption suggests. It is always something that can be done now, with a button in sight.
 
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::world::{Command, ServerStatus, ServerView};
 
@@ -51,7 +52,7 @@ pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     if buttons.contains(&Button::Offline) {
         return guide.for_sites();
     }
-    if run.scene().protocol.runs_user_code() {
+    if run.scene().protocol.has(Property::Opaque) {
         return None;
     }
     if is_untouched && (has_script || scenario.variation.is_some()) {

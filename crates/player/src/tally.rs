@@ -1,8 +1,9 @@
 //! The count of each file's copies, beside the front page's buttons.
 
-use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::View;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 
 use crate::story::{live_copies, short_name};
 

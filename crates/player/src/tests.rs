@@ -15,8 +15,9 @@ mod takeover;
 use std::sync::Arc;
 
 use rand_core::{Rng as _, SeedableRng as _};
-use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{ServerStatus, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;

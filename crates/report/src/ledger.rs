@@ -1,7 +1,8 @@
 //! The survival ledger.
 
-use replicarium_engine::check::{CopyHealth, Ledger, LedgerRow, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::ledger::{Ledger, LedgerRow, Verdict};
 use serde::Serialize;
 
 use super::{Health, VerdictLabel};

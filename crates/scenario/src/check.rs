@@ -71,7 +71,7 @@ pub(super) fn check(
 }
 
 fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
-    if !scenario.settings.runs_user_code() || replicarium_engine::replication::has_interpreter() {
+    if !scenario.settings.needs_interpreter() || replicarium_engine::replication::has_interpreter() {
         return Ok(());
     }
     let message = "a protocol in JavaScript needs the interpreter of the npm package (docs/install.md); use that package's \
@@ -278,7 +278,7 @@ impl<'a> Known<'a> {
                 self.file(file).map_err(|message| ("edit", message))?;
                 let settings = &self.scenario.settings;
                 let protocol = settings.group_of_file(file, Placement::EveryServer).protocol;
-                let data_type = protocol.description(&settings.policy).sites().and_then(|sites| sites.data_type);
+                let data_type = protocol.description(&settings.policy).data_type();
                 if let Some(data_type) = data_type.filter(|data_type| *data_type != edit.data_type()) {
                     let (is, needed) = (data_type.noun(), edit.data_type().noun());
                     return Err((

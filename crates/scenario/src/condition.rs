@@ -1,8 +1,9 @@
 //! What can be expected of a run.
 
 use replicarium_consistency::Level;
-use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, ServerStatus};
 
 /// What can be counted, from the beginning of the world.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::sim::{Content, ServerId, Span, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Placement, WorldSettings};
 
 use super::{Condition, Expectation, Scenario, TimedCommand, Try, file};

@@ -1,9 +1,10 @@
 //! The format's keywords, each for one value of an engine type.
 
-use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::client::{Arrivals, ReadTarget};
 use replicarium_engine::notation::{read_labels, word, words};
 use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Direction, ServerStatus};
 use serde::Deserialize;
 use serde::de::Deserializer;

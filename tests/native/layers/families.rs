@@ -6,26 +6,26 @@ use super::source::Source;
 /// Names that query the family. Released programs may still use them.
 const QUESTIONS: [&str; 7] =
     ["Redundancy", "redundancy", "is_leaderless", "HAS_LEADERLESS", "DecidedBy", "DECIDED_BY", "SpreadView"];
+/// Methods that do the same. A `Property` answers instead.
+const CALLS: [&str; 3] = ["sites", "has_peers", "runs_user_code"];
 /// These decide how the world runs a group. The checks and the layers above the world must not use them.
 const RUNTIME_QUESTIONS: [&str; 2] = ["elects_leader", "is_managed"];
 
 /// The modules outside `replication` that build the released views.
-const VIEWS: [&str; 5] =
-    ["world", "world::description", "world::quorum_ledger", "check::quorums", "session::description"];
-/// The modules of the world that only observe it.
-const OBSERVERS: [&str; 6] = ["ledger", "quorum_ledger", "holdings", "losses", "reach", "diagnosis"];
+const VIEWS: [&str; 4] = ["world", "world::view::file", "world::ledger::quorums", "session::description"];
 
 fn questions(module: &[String], source: &Source) -> Vec<String> {
     let name = module.join("::");
     let layer = module.first().map_or("", String::as_str);
-    let is_runtime = layer == "world" && !module.last().is_some_and(|last| OBSERVERS.contains(&last.as_str()));
+    let is_runtime = layer == "world" && module.get(1).is_none_or(|folder| folder != "ledger");
     let is_forbidden = |word: &&String| {
         let is_question = QUESTIONS.contains(&word.as_str()) || word.to_lowercase().contains("leaderless");
         (is_question && !VIEWS.contains(&name.as_str()))
             || (RUNTIME_QUESTIONS.contains(&word.as_str()) && !is_runtime && layer != "scenario")
     };
     let paths = source.paths.iter().chain(source.imports.iter().map(|import| &import.path));
-    paths.flatten().filter(is_forbidden).map(|word| format!("{name} asks {word}")).collect()
+    let calls = source.calls.iter().filter(|call| CALLS.contains(&call.as_str()));
+    paths.flatten().filter(is_forbidden).chain(calls).map(|word| format!("{name} asks {word}")).collect()
 }
 
 #[test]
@@ -63,5 +63,12 @@ fn a_family_query_is_detected_as_a_method_and_as_a_pattern() {
     );
     let asked =
         |module: &[&str]| questions(&module.iter().map(|part| (*part).to_owned()).collect::<Vec<_>>(), &source).len();
-    assert_eq!([asked(&["analysis", "why"]), asked(&["world", "ledger"]), asked(&["world", "elections"])], [3, 3, 2]);
+    assert_eq!([asked(&["analysis", "why"]), asked(&["world", "ledger"]), asked(&["world", "runtime"])], [3, 3, 2]);
+}
+
+#[test]
+fn asking_for_sites_peers_or_user_code_is_detected() {
+    let text = "fn f(sites: u8) {\n    one.sites().is_some() || one.has_peers() || all.any(Kind::runs_user_code) || two.sites == 2\n}\n";
+    let asked = questions(&["stage".to_owned()], &Source::read(text));
+    assert_eq!(asked, ["stage asks sites", "stage asks has_peers", "stage asks runs_user_code"]);
 }

@@ -17,6 +17,8 @@ pub struct Source {
     tests: Vec<String>,
     /// Every name and path outside `use` declarations.
     pub paths: Vec<Vec<String>>,
+    /// The methods that it calls without arguments, or passes by their paths.
+    pub calls: Vec<String>,
     /// The fields of the policy that it reads.
     pub of_policy: Vec<String>,
     /// Its string literals.
@@ -26,7 +28,7 @@ pub struct Source {
 impl Source {
     pub fn read(text: &str) -> Self {
         let (imports, tests, paths_written, texts) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
-        let mut source = Self { imports, tests, paths: paths_written, of_policy: Vec::new(), texts };
+        let mut source = Self { imports, tests, paths: paths_written, calls: Vec::new(), of_policy: Vec::new(), texts };
         let mut code = String::new();
         let is_code = |line: &&str| !line.trim_start().starts_with("//");
         let mut lines = text.lines().filter(is_code);
@@ -46,6 +48,7 @@ impl Source {
                 Some((before, declared)) if before.starts_with("pub") && before.ends_with(' ') => (true, declared),
                 _ => {
                     source.paths.extend(paths(line));
+                    source.calls.extend(calls(line));
                     source.of_policy.extend(fields_of("policy", line));
                     code += line;
                     code.push('\n');
@@ -141,6 +144,15 @@ fn texts_of(code: &str) -> Vec<String> {
 fn fields_of<'a>(name: &'a str, line: &'a str) -> impl Iterator<Item = String> + 'a {
     let after = line.split(name).skip(1).filter_map(|rest| rest.trim_start_matches("()").strip_prefix('.'));
     after.map(|rest| rest.chars().take_while(|letter| letter.is_alphanumeric() || *letter == '_').collect())
+}
+
+fn calls(line: &str) -> impl Iterator<Item = String> + '_ {
+    let methods = line.split('.').skip(1).filter_map(|rest| Some(rest.split_once("()")?.0.to_owned()));
+    methods.chain(
+        paths(line)
+            .filter(|path| path.len() > 1 && path[0].starts_with(char::is_uppercase))
+            .filter_map(|mut path| path.pop()),
+    )
 }
 
 /// The names and paths of a line.

@@ -112,7 +112,7 @@ fn load(host: &dyn Host, catalog: &Catalog<'_>, names: &[String]) -> Result<Vec<
         let id = &exercise.id;
         ensure!(id != "course", "{} would replace the course map, course.toml; rename the file", quoted(name));
         ensure!(
-            !exercise.scenario.settings.runs_user_code(),
+            !exercise.scenario.settings.needs_interpreter(),
             "{} needs the workshop's editor, which a package can't open; link to workshop/index.html#{id} on your site, and collect the submissions",
             quoted(name)
         );

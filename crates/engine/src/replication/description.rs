@@ -1,7 +1,8 @@
 //! How a protocol describes itself. The ledger, the analyses and the views read this, and never ask which protocol it
 //! is.
 
-use super::{Redundancy, Sites};
+use super::property::Properties;
+use super::{DataType, Property, Redundancy, SiteTopology, Sites};
 use crate::sim::{FileId, OperationId, ServerId};
 
 /// How a protocol keeps a file, what an operation needs, and what it calls things.
@@ -13,7 +14,7 @@ pub struct Description {
     servers: Option<usize>,
     shards_needed: Option<usize>,
     sites: Option<Sites>,
-    runs_user_code: bool,
+    properties: Properties,
 }
 
 /// How a picture should arrange the servers.
@@ -126,7 +127,7 @@ impl Description {
             servers: None,
             shards_needed: None,
             sites: None,
-            runs_user_code: false,
+            properties: Properties::NONE,
         }
     }
 
@@ -140,6 +141,8 @@ impl Description {
     #[must_use]
     pub const fn with_quorums(self, servers: usize, read: usize, write: usize) -> Self {
         Self { servers: Some(servers), quorums: Some(Quorums { read, write }), ..self }
+            .with(Property::AnyMemberServes)
+            .with(Property::CountsOnlyDisks)
     }
 
     /// The same with one shard on each server, of which `needed` rebuild the file.
@@ -152,11 +155,40 @@ impl Description {
     #[must_use]
     pub const fn with_sites(self, sites: Sites) -> Self {
         Self { sites: Some(sites), ..self }
+            .with(Property::AnyMemberServes)
+            .with(Property::CountsOnlyDisks)
+            .with(Property::AnswersLocally)
+            .with(Property::CanDiverge)
     }
 
-    /// The same for code that the user has written, of which nothing else is known.
-    pub(crate) const fn with_user_code(self) -> Self {
-        Self { runs_user_code: true, ..self }
+    /// The same with one more property.
+    #[must_use]
+    pub const fn with(self, property: Property) -> Self {
+        Self { properties: self.properties.with(property), ..self }
+    }
+
+    /// Whether the protocol declares a property.
+    #[must_use]
+    pub const fn has(self, property: Property) -> bool {
+        self.properties.has(property)
+    }
+
+    /// What every file is, if concurrent changes are merged.
+    #[must_use]
+    pub fn data_type(self) -> Option<DataType> {
+        self.sites?.data_type
+    }
+
+    /// Which server sends updates to which, if that is fixed.
+    #[must_use]
+    pub fn topology(self) -> Option<SiteTopology> {
+        Some(self.sites?.topology)
+    }
+
+    /// Whether members that have accepted concurrent writes end up with whole values, and don't merge them.
+    #[must_use]
+    pub fn keeps_concurrent_values(self) -> bool {
+        self.has(Property::CanDiverge) && self.data_type().is_none()
     }
 
     /// How the servers exchange and merge updates, if each of them accepts writes by itself.
@@ -168,13 +200,13 @@ impl Description {
     /// Whether the handlers are the user's own.
     #[must_use]
     pub const fn runs_user_code(self) -> bool {
-        self.runs_user_code
+        self.has(Property::Opaque)
     }
 
     /// Whether every member takes requests, and the disks alone say what the group has of a file.
     #[must_use]
     pub const fn has_peers(self) -> bool {
-        self.waits_for_quorums() || self.sites.is_some() || self.runs_user_code
+        self.has(Property::AnyMemberServes)
     }
 
     /// The same for a file that asks for its own number of copies.

@@ -31,6 +31,7 @@ mod packet;
 mod placement;
 mod policy;
 mod promises;
+mod property;
 mod protocol;
 mod protocols;
 mod redundancy;
@@ -84,6 +85,7 @@ pub use policy::{
     UnsyncedIn,
 };
 pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywhere, ReadsForward, WriteOrder};
+pub use property::Property;
 pub use protocol::{Effect, Identity, Out, Protocol, RecordOf};
 pub use protocols::*;
 pub use redundancy::Redundancy;

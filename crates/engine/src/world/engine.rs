@@ -3,25 +3,24 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::backup::Backups;
-use super::budget::ContentBudget;
-use super::catalogue::Catalogue;
-use super::clients::Clients;
-use super::coordinators::Coordinators;
-use super::due::Due;
-use super::envelope::Envelope;
-use super::event_log::EventLog;
-use super::forcing_state::Forcings;
-use super::quorums::LastQuorums;
-use super::records::OperationRecords;
-use super::servers::Servers;
 use super::settings::WorldSettings;
+use super::state::backup::Backups;
+use super::state::budget::ContentBudget;
+use super::state::catalogue::Catalogue;
+use super::state::clients::Clients;
+use super::state::coordinators::Coordinators;
+use super::state::due::Due;
+use super::state::envelope::Envelope;
+use super::state::event_log::EventLog;
+use super::state::forcings::Forcings;
+use super::state::last_quorums::LastQuorums;
+use super::state::ledger_model::LedgerModel;
+use super::state::operations::OperationRecords;
+use super::state::servers::Servers;
 use crate::check::WriteHistory;
-use crate::client::{Client, Contexts, Refusal};
-use crate::event::{Event, EventKind, sentence};
-use crate::replication::{
-    AfterRestart, Coordinator, GroupPlacement, GroupSpec, Layout, MAIN_GROUP, Roles, in_group, of_group,
-};
+use crate::client::{Client, Contexts};
+use crate::event::{Event, EventKind};
+use crate::replication::{Coordinator, Description, GroupPlacement, GroupSpec, Layout};
 use crate::sim::{
     ClientId, CoordinatorId, EventId, FileId, GroupId, Network, NodeId, Queue, ServerId, Streams, Time, ZoneId,
 };
@@ -169,96 +168,21 @@ impl World {
         self.catalogue.name(file)
     }
 
-    /// The sentence of an event of this world.
+    /// How the protocol of a group describes itself, with the group's own number of copies.
     #[must_use]
-    pub fn sentence(&self, event: &Event) -> String {
-        let text =
-            self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
-        let text = self.reword(text);
-        // Refer to a service's group by the service's name.
-        self.catalogue.services().fold(text, |text, (name, group)| {
-            text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
-        })
+    pub fn description(&self, group: GroupId) -> Description {
+        let Some(spec) = self.catalogue.spec(group) else { return Description::new(Layout::Fan) };
+        let description = spec.protocol.description(&self.settings.policy);
+        match spec.placement {
+            GroupPlacement::Ring { factor, .. } => description.on_servers(factor),
+            GroupPlacement::Everyone | GroupPlacement::Fixed(_) => description,
+        }
     }
 
-    /// The sentence of an event, where the usual one would speak of copies, replicas or an in-sync set that the file lacks.
-    fn own_sentence(&self, kind: &EventKind) -> Option<String> {
-        let description = |file: &FileId| Some(self.description(self.catalogue.group(*file)?));
-        let name = |file: &FileId| description(file)?.splits_files().then(|| self.file_name(*file));
-        let is_chain = |group: &GroupId| self.description(*group).layout() == Layout::Line;
-        Some(match kind {
-            // A primary that resumes after a restart gets a new epoch too, but is not promoted.
-            EventKind::Promoted { server, group, epoch, by_hand: false, .. }
-                if self.settings.policy.control.after_restart != AfterRestart::Elect =>
-            {
-                format!("Epoch {epoch} begins with {server} as primary{}.", of_group(*group))
-            }
-            EventKind::UpdateLogged { server, group, file, version, .. }
-                if !self.has_quorums(*group) && self.has_peers(*group) =>
-            {
-                let verb = if self.description(*group).runs_user_code() { "receives the write of" } else { "accepts" };
-                format!("{server} {verb} {} {version}.", self.file_name(*file))
-            }
-            EventKind::UpdateAnswered { server, group, file, version, .. }
-                if !self.has_quorums(*group) && self.has_peers(*group) =>
-            {
-                format!("{server} acknowledges {} {version}.", self.file_name(*file))
-            }
-            EventKind::AckCounted { server, group, by, index, .. } if is_chain(group) => {
-                format!("The head, {server}, learns that update {index} has reached the tail, {by}.")
-            }
-            EventKind::UpdateAnswered { server, group, file, version, .. } if is_chain(group) => {
-                let name = self.file_name(*file);
-                format!("{name} {version} has reached the end of the chain, so {server} acknowledges it to the client.")
-            }
-            EventKind::OperationRefused { client, file, refusal: Refusal::TooFewInSync, .. } => {
-                let name = description(file)?.waits_for_quorums().then(|| self.file_name(*file))?;
-                format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
-            }
-            EventKind::UpdateOnDisk { server, file, version, .. } if self.settings.policy.control.defers_syncs() => {
-                format!("{server} has written {} {version}, but has not synced it.", self.file_name(*file))
-            }
-            EventKind::UpdateOnDisk { server, file, version, .. } => {
-                format!("{server} has its shard of {} {version} on disk.", name(file)?)
-            }
-            EventKind::UpdateAnswered { server, file, version, .. } => {
-                format!("{server} acknowledges {} {version} to the client, as enough shards are stored.", name(file)?)
-            }
-            EventKind::CopyRotted { server, file, version } => {
-                format!("A bit flipped silently in the shard of {} {version} on {server}.", name(file)?)
-            }
-            EventKind::RotFound { server, file } => {
-                format!("{server} found that its shard of {} fails its checksum.", name(file)?)
-            }
-            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).has_peers() => {
-                format!("An operator asked {server} to take over. That has no effect, because no server leads.")
-            }
-            EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {
-                let name = description(file)?.waits_for_quorums().then(|| self.file_name(*file))?;
-                format!("{server} replaced its corrupt copy of {name} with a good one.")
-            }
-            EventKind::RotRepaired { server, file, .. } => {
-                format!("{server} replaced its corrupt shard of {}.", name(file)?)
-            }
-            EventKind::RepairStarted { server, group } if self.has_quorums(*group) => {
-                format!("{server} starts to rebuild the shards that it lacks.")
-            }
-            _ => return None,
-        })
-    }
-
-    /// A text about this world, with the protocol's own words for a primary, a replica and an epoch. File names are kept.
+    /// Whether the coordinator chooses the leader of a group.
     #[must_use]
-    pub fn reword(&self, text: String) -> String {
-        let Some(roles) = self.description(MAIN_GROUP).roles().filter(|roles| *roles != Roles::PRIMARY) else {
-            return text;
-        };
-        let reworded = roles.reword(&text);
-        let is_renamed = |(file, _)| {
-            let name = self.file_name(file);
-            text.contains(name) && roles.reword(name) != name
-        };
-        if reworded != text && self.catalogue.entries().any(is_renamed) { text } else { reworded }
+    pub fn is_appointed(&self, group: GroupId) -> bool {
+        self.description(group).has_appointed_leader()
     }
 
     /// Whether it has services and has never had a file.
@@ -323,13 +247,14 @@ impl World {
     /// Creates a group. A managed group is announced to every coordinator node, and an unmanaged one gets its members
     /// from its placement.
     pub(super) fn add_group(&mut self, spec: &GroupSpec) -> GroupId {
-        let id = self.catalogue.add_group(spec.clone());
+        let ledger_model = LedgerModel::of(spec.protocol.description(&self.settings.policy), &spec.placement);
+        let id = self.catalogue.add_group(spec.clone(), ledger_model);
         if spec.protocol.is_managed() {
             self.with_coordinators(|node, now, out| node.add_group(now, id, spec.clone(), out));
         } else {
             self.settle_members(id);
             self.found_group(id);
-            if self.has_peers(id) {
+            if !self.catalogue.has_single_log(id) {
                 self.announce_members(id);
             }
         }

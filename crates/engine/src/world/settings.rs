@@ -106,17 +106,23 @@ impl WorldSettings {
             .find_map(|protocol| protocol.conflict(policy, None, servers).map(|(name, why)| (protocol, name, why)))
     }
 
-    /// Whether any protocol in use is the user's own code.
+    /// Whether any protocol in use runs in an [`Interpreter`](crate::replication::Interpreter).
+    #[must_use]
+    pub fn needs_interpreter(&self) -> bool {
+        self.protocols_in_use().any(ProtocolKind::needs_interpreter)
+    }
+
+    /// The same as [`Self::needs_interpreter`].
     #[must_use]
     pub fn runs_user_code(&self) -> bool {
-        self.protocols_in_use().any(ProtocolKind::runs_user_code)
+        self.needs_interpreter()
     }
 
     /// Whether a page is still downloading something that a world with these settings needs.
     #[doc(hidden)]
     #[must_use]
     pub fn awaits_download(&self) -> bool {
-        (self.runs_user_code() && interpreter::is_being_downloaded())
+        (self.needs_interpreter() && interpreter::is_being_downloaded())
             || !self.protocols_in_use().all(ProtocolKind::is_loaded)
     }
 

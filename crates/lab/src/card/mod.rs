@@ -8,8 +8,8 @@ pub(crate) mod steps;
 use std::sync::Arc;
 
 use replicarium_engine::world::View;
-use replicarium_scenario::Scenario;
 use replicarium_player::hint::Hint;
+use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
 use self::question::{Choice, Question};

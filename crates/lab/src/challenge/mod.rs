@@ -15,9 +15,9 @@ use gloo::timers::callback::Timeout;
 use replicarium_course::{Attempt, Entry, Kind, Question};
 use replicarium_engine::sim::{NodeId, Span};
 use replicarium_engine::world::Command;
+use replicarium_player::view::embedded::EmbeddedStage;
 use replicarium_scenario::exact_span;
 use replicarium_session::Session;
-use replicarium_player::view::embedded::EmbeddedStage;
 use yew::prelude::*;
 
 use self::design::Design;

@@ -3,9 +3,9 @@
 use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
-use replicarium_session::Session;
 use replicarium_player::moments::moments;
 use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
+use replicarium_session::Session;
 
 use super::playback::Playback;
 

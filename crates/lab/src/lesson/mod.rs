@@ -6,10 +6,10 @@ mod playback;
 use replicarium_course::{Entry, Pause};
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, ServerStatus};
-use replicarium_scenario::exact_span;
 use replicarium_player::related::Related;
 use replicarium_player::view::caption;
 use replicarium_player::view::embedded::EmbeddedStage;
+use replicarium_scenario::exact_span;
 use yew::prelude::*;
 
 use self::playback::{Outcome, Playback};

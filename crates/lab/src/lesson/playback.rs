@@ -3,9 +3,9 @@
 
 use replicarium_course::{Attempt, Exercise, LessonPlan, Pause, Played, PossibleAnswer, is_measurement};
 use replicarium_engine::sim::Span;
+use replicarium_player::run::{Hidden, Run};
 use replicarium_scenario::Expectation;
 use replicarium_session::{ExpectationResult, Session};
-use replicarium_player::run::{Hidden, Run};
 
 pub(super) struct Playback {
     pub(super) plan: LessonPlan,

@@ -1,7 +1,7 @@
 //! The invariants: a single line while all hold, and the time and details of each violation.
 
 use replicarium_engine::check::Invariant;
-use replicarium_engine::replication::{Contract, Description};
+use replicarium_engine::replication::{Contract, Description, Property};
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -14,7 +14,7 @@ fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item 
     let applies = move |invariant: &Invariant| {
         let is_promised = contracts.iter().any(|contract| invariant.is_promised(contract));
         match invariant {
-            _ if protocol.runs_user_code() => is_promised,
+            _ if protocol.has(Property::Opaque) => is_promised,
             Invariant::HandlersSucceed => is_promised,
             Invariant::OnePrimaryPerEpoch => is_promised || protocol.has_leader(),
             Invariant::NoUpdateWithoutPredecessor => {

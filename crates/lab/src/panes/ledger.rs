@@ -1,7 +1,8 @@
 //! The survival ledger: which files survive, and why.
 
-use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{Description, Layout, Roles};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
 use yew::prelude::*;
 

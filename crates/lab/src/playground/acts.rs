@@ -4,9 +4,9 @@ use gloo::render::request_animation_frame;
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::{FileId, ServerId, Span, Time};
 use replicarium_engine::world::{Command, OutcomeView, ServerStatus};
+use replicarium_player::view::search::Searched;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Begun, BranchError, Branches, Opening};
-use replicarium_player::view::search::Searched;
 use yew::{Callback, MouseEvent};
 
 use super::opening::Trigger;

@@ -3,8 +3,8 @@
 use replicarium_engine::check::Operations;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageView, Traffic, View};
-use replicarium_session::Session;
 use replicarium_player::hint::{Hint, hint};
+use replicarium_session::Session;
 use replicarium_stage::scene::{Detail, Scene};
 
 use super::handle::Frame;

@@ -1,6 +1,6 @@
 //! A short summary of a branch's outcome.
 
-use replicarium_engine::check::Verdict;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Duty, View};
 
 /// The worst condition in a branch's final state.

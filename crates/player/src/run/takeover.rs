@@ -1,5 +1,6 @@
 //! The visitor's action comes first: it ends the scenario's script, and a write waits behind nothing.
 
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError};
 
@@ -25,7 +26,7 @@ impl Run {
         let command = action.command(&self.session, &self.view);
         let end = takeover_time(&self.session).is_none().then_some(Command::EndPlan);
         let is_idle = !self.narrator.is_following() && !self.session.is_followed_by_commands();
-        if is_write && end.is_none() && self.scene().protocol.sites().is_some() && is_idle {
+        if is_write && end.is_none() && self.scene().protocol.has(Property::AnswersLocally) && is_idle {
             // Two writes that a visitor makes one after the other would otherwise be concurrent even without a fault.
             self.session.advance(self.session.now() + BETWEEN_WRITES);
         }

@@ -14,6 +14,7 @@ mod sentences;
 mod shards;
 mod sites;
 mod survival;
+mod vocabulary;
 mod words;
 
 use replicarium_scenario::StoryStep;

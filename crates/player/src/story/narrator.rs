@@ -2,7 +2,7 @@
 
 use std::mem::{Discriminant, discriminant};
 
-use replicarium_engine::replication::Version;
+use replicarium_engine::replication::{Property, Version};
 use replicarium_engine::sim::{GroupId, NodeId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Cargo, Command, Event, EventKind, LossReason, MAIN_GROUP, MessageKind, OperationKind};
 use replicarium_session::Session;
@@ -12,6 +12,7 @@ use super::beat::{Beat, Failure, Request, Topic, Update};
 use super::elections::Elections;
 use super::own_writes::OwnWrites;
 use super::quorum_tracker::QuorumTracker;
+use super::vocabulary::Vocabulary;
 
 /// A summary follows this long after the last beat. It is longer than a failure detector's usual timeout, so that it
 /// doesn't interrupt a failover.
@@ -107,7 +108,7 @@ impl Narrator {
             primaries: Vec::new(),
             catching_up: Vec::new(),
             elections: session.consensus_view().map(|_| Elections::default()),
-            tracker: session.description().has_peers().then(QuorumTracker::default),
+            tracker: session.description().has(Property::AnyMemberServes).then(QuorumTracker::default),
             takeover: None,
             own_writes: OwnWrites::default(),
         };
@@ -171,7 +172,10 @@ impl Narrator {
             let beat = elections.and_then(|elections| elections.read(&event));
             let follows = |id| self.operations.iter().any(|one| one.id == id && one.is_followed);
             let beat = beat.or_else(|| {
-                self.tracker.as_mut().filter(|_| session.description().has_peers())?.read(&event, session, follows)
+                self.tracker
+                    .as_mut()
+                    .filter(|_| session.description().has(Property::AnyMemberServes))?
+                    .read(&event, session, follows)
             });
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
             let beat = beat.or_else(|| self.fault(&event)).or_else(|| self.reaction(&event, session));
@@ -306,7 +310,7 @@ impl Narrator {
                 (is_news && !is_early).then_some(Beat::Request(Request { operation, client, kind, file }))
             }
             EventKind::UpdateLogged { .. } | EventKind::UpdateAnswered { .. }
-                if self.tracker.is_some() && session.description().sites().is_none() =>
+                if self.tracker.is_some() && Vocabulary::of(session.description()) != Vocabulary::Sites =>
             {
                 None
             }

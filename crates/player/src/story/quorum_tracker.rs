@@ -1,6 +1,6 @@
 //! Follows a run whose operations wait for quorums: whom each write and read reached, and what the protocol does in the background.
 
-use replicarium_engine::replication::{Describe as _, Importance, OperationOptions, Version};
+use replicarium_engine::replication::{Describe as _, Importance, OperationOptions, Property, Version};
 use replicarium_engine::sim::{FileId, OperationId, ServerId};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::Session;
@@ -86,7 +86,7 @@ impl QuorumTracker {
             }
             EventKind::Protocol { ref fact, .. } if fact.importance() != Importance::Routine => {
                 let kind: String = fact.label().chars().filter(|letter| !letter.is_ascii_digit()).collect();
-                if session.description().runs_user_code() {
+                if session.description().has(Property::Opaque) {
                     return Some(Beat::Other(event.clone()));
                 } else if !self.reported.contains(&kind) {
                     self.reported.push(kind);

@@ -1,7 +1,7 @@
 //! The words for the writes and reads of a quorum system.
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::replication::{Description, OperationOptions, Quorums};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, View};
 use replicarium_session::Session;
 

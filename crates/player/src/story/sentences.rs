@@ -8,6 +8,7 @@ use replicarium_stage::scene::primaries;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
+use super::vocabulary::Vocabulary;
 use super::words::{client_subject, first_sentence, in_plain_words, list, short_name, with_names};
 use super::{Caption, Claim, Tone, answers, consensus, quorums, shards, sites};
 use crate::action::is_service;
@@ -16,18 +17,16 @@ use crate::action::is_service;
 pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
     let (group, protocol) = (session.consensus_view(), session.description());
     let mut caption = Caption { topic: beat.topic(), parts: Vec::new(), claims: Vec::new() };
-    let is_written = if protocol.splits_files() {
-        shards::write(&mut caption, beat, session, view)
-    } else if protocol.sites().is_some() {
-        sites::write(&mut caption, beat, session, view)
-    } else if protocol.waits_for_quorums() {
-        quorums::write(&mut caption, beat, session, view)
-    } else {
-        group.as_ref().is_some_and(|group| consensus::write(&mut caption, beat, session, group))
+    let vocabulary = Vocabulary::of(protocol);
+    let is_written = match vocabulary {
+        Vocabulary::Shards => shards::write(&mut caption, beat, session, view),
+        Vocabulary::Sites => sites::write(&mut caption, beat, session, view),
+        Vocabulary::Quorums => quorums::write(&mut caption, beat, session, view),
+        Vocabulary::Roles => group.as_ref().is_some_and(|group| consensus::write(&mut caption, beat, session, group)),
     };
     // Services have a primary whatever protocol keeps the files.
     let roles = protocol.roles().unwrap_or(Roles::PRIMARY);
-    let mut writer = Writer { session, view, roles, has_elections: group.is_some(), caption };
+    let mut writer = Writer { session, view, vocabulary, roles, has_elections: group.is_some(), caption };
     if !is_written {
         writer.beat(beat);
     }
@@ -54,6 +53,7 @@ pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Cap
 struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
+    vocabulary: Vocabulary,
     roles: Roles,
     has_elections: bool,
     caption: Caption,
@@ -238,7 +238,7 @@ impl Writer<'_> {
             _ if self.station(server).is_some() && self.is_replicated(id) => {
                 format!("{server}, the {leader}, stores {file} {version} and passes it down the chain.")
             }
-            _ if self.session.description().sites().is_some() => format!("{server} accepts {file} {version} at once."),
+            _ if self.vocabulary == Vocabulary::Sites => format!("{server} accepts {file} {version} at once."),
             [] if self.is_replicated(id) || self.view.servers.len() == 1 => {
                 format!("{server} stores {file} {version}.")
             }

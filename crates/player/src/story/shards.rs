@@ -1,8 +1,9 @@
 //! The words for an erasure-coded file.
 
-use replicarium_engine::check::{self, CopyHealth, LedgerRow, Statement, Verdict};
+use replicarium_engine::check::{self, CopyHealth, Statement};
 use replicarium_engine::replication::{Description, counted};
 use replicarium_engine::sim::FileId;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{FileDescription, OperationKind, View};
 use replicarium_session::Session;
 

@@ -1,7 +1,9 @@
 //! The words for a cluster in which each site accepts writes by itself.
 
-use replicarium_engine::check::{self, CopyHealth, Verdict};
+use replicarium_engine::check::{self, CopyHealth};
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Direction, Event, EventKind, ServerStatus, View};
 use replicarium_session::Session;
 
@@ -54,8 +56,8 @@ fn agreement(caption: &mut Caption, session: &Session, view: &View) -> Option<()
     let row = view.ledger.rows.last().filter(|row| row.verdict != Verdict::Deleted)?;
     let has = |health| row.copies.iter().any(|(_, own)| *own == health);
     let are_up = view.servers.iter().all(|server| server.status == ServerStatus::Up);
-    session.describe(row.file)?.protocol.sites()?;
-    if !are_up || row.copies.len() < 2 || has(CopyHealth::Corrupt) || has(CopyHealth::Missing) {
+    let can_diverge = session.describe(row.file)?.protocol.has(Property::CanDiverge);
+    if !can_diverge || !are_up || row.copies.len() < 2 || has(CopyHealth::Corrupt) || has(CopyHealth::Missing) {
         return None;
     }
     caption.claim(Claim::SitesAgree(row.file));
@@ -74,7 +76,6 @@ fn agreement(caption: &mut Caption, session: &Session, view: &View) -> Option<()
 /// Whether every site has several values of the last file, which a client has to merge.
 pub(crate) fn has_siblings(session: &Session, view: &View) -> bool {
     view.ledger.rows.last().and_then(|row| session.describe(row.file)).is_some_and(|file| {
-        file.protocol.sites().is_some_and(|sites| sites.data_type.is_none())
-            && file.holders.iter().all(|holder| holder.copies.len() > 1)
+        file.protocol.keeps_concurrent_values() && file.holders.iter().all(|holder| holder.copies.len() > 1)
     })
 }

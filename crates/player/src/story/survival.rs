@@ -1,7 +1,8 @@
 //! The sentences about what is left of the files and services. They come from the ledger as it is now.
 
-use replicarium_engine::check::{self, CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::check::{self, CopyHealth};
 use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Duty, OperationKind, ServerStatus, View};
 use replicarium_session::Session;
 

@@ -1,9 +1,10 @@
 //! The form in which a visitor writes a file, or looks at one of its copies.
 
 use gloo::file::Blob;
-use replicarium_engine::check::{CopyHealth, Verdict};
-use replicarium_engine::replication::DataType;
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::{DataType, Property};
 use replicarium_engine::sim::{Content, FileId, ServerId};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, ServerStatus};
 use replicarium_stage::export::download;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
@@ -76,7 +77,8 @@ impl Opened {
             }
         };
         let reason = view.ledger.rows.iter().find(|row| row.file == file).map_or("", |row| &row.reason);
-        let site = session.description().sites().map(|sites| (server, sites.data_type));
+        let protocol = session.description();
+        let site = protocol.has(Property::AnswersLocally).then_some((server, protocol.data_type()));
         let reason = if site.is_some() { "Your change goes to this site first." } else { reason };
         Self {
             name: session.file_name(file).to_owned(),

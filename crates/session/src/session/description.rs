@@ -2,9 +2,10 @@
 
 use core::ops::Range;
 
-use replicarium_engine::check::{Claim, Statement, Verdict};
+use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::replication::{Description, Version};
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{BackupView, Command, FileDescription, Recovery, SpreadView, WindowView};
 
 use super::Session;

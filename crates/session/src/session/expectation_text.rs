@@ -2,11 +2,11 @@
 
 use core::fmt::Display;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::OperationKind;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::embedding::{describe, percent};
 use replicarium_scenario::{Condition, Counted, Health, StatusLabel};
 

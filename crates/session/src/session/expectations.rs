@@ -462,7 +462,7 @@ fn count(session: &Session, view: &View, counted: Counted) -> u64 {
         }
         Counted::StaleReads => stale_reads(session.events()),
         Counted::LostFiles => {
-            let is_lost = |verdict| verdict == replicarium_engine::check::Verdict::LostAcknowledged;
+            let is_lost = |verdict| verdict == replicarium_engine::world::ledger::Verdict::LostAcknowledged;
             view.ledger.rows.iter().filter(|row| is_lost(row.verdict)).count() as u64
         }
         Counted::DifferingFiles => {

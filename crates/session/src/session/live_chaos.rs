@@ -6,9 +6,9 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::{ServerId, Span, Time, ZoneId};
 use replicarium_engine::sort;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, RandomFault, RandomFaultKind, World};
 use replicarium_scenario::TimedCommand;
 use replicarium_scenario::{Chaos, FaultRate};

@@ -1,7 +1,7 @@
 //! The names of servers, zones and clients in what a session says.
 
-use replicarium_engine::check::Ledger;
 use replicarium_engine::notation::Names;
+use replicarium_engine::world::ledger::Ledger;
 use replicarium_engine::world::{Command, FileRequest};
 
 use super::Session;

@@ -1,8 +1,9 @@
 //! What can be seen of a session's present: its view, its ledger, its checks and its events.
 
-use replicarium_engine::check::{Ledger, Metrics, Violation};
+use replicarium_engine::check::{Metrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId};
+use replicarium_engine::world::ledger::Ledger;
 use replicarium_engine::world::{ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World};
 
 use super::{EventList, Session, events, readable};

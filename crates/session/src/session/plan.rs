@@ -41,7 +41,7 @@ impl Session {
         let is_error = |event: &Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.is_error());
         let cure = match self.events().first(self.opening_events).into_iter().find(is_error) {
             Some(error) => self.sentence(&error),
-            None if self.settings().runs_user_code() => "Check that the code replies to a write.".to_owned(),
+            None if self.settings().needs_interpreter() => "Check that the code replies to a write.".to_owned(),
             None => "Check that the settings allow a write, or raise the client's time_out.".to_owned(),
         };
         Some(format!("{files} not acknowledged before the run began. {cure}"))

@@ -2,7 +2,7 @@
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::client::ReadTarget;
-use replicarium_engine::replication::{Consistency, Contract, ReadsAnywhere, ReadsForward};
+use replicarium_engine::replication::{Consistency, Contract, Property, ReadsAnywhere, ReadsForward};
 use replicarium_engine::sim::{GroupId, ServerId};
 use replicarium_engine::world::{Command, Event, EventKind, ReadFrom};
 
@@ -54,7 +54,7 @@ impl Session {
     /// The first circumstance that the contract doesn't cover.
     fn exception(&self, file: &str, group: GroupId, contract: &Contract) -> Option<&'static str> {
         let (consistency, promises) = (contract.consistency(), contract.promises);
-        if self.world.description(group).runs_user_code() {
+        if self.world.description(group).has(Property::Opaque) {
             return Some("for a protocol that you have written");
         }
         if consistency == Consistency::Eventual {

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::check::{Invariant, LedgerRow, Oracle as _, Verdict, Violation};
+use replicarium_engine::check::{Invariant, Oracle as _, Violation};
 use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::{Copy, ReadsAnywhere, Revision};
 use replicarium_engine::sim::{FileId, OperationId, Time};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, ReadFrom, World};
 
 use super::Session;
@@ -138,9 +139,7 @@ fn finding(world: &World, operation: OperationId, outcome: &Outcome, claim: &Cla
 
 /// The concurrent writes that the value of a CRDT includes. Its read names only the newest one.
 fn merged_with<'a>(world: &'a World, file: FileId, read: &'a Copy) -> impl Iterator<Item = &'a Copy> {
-    let group = world
-        .group_of(file)
-        .filter(|group| world.description(*group).sites().is_some_and(|sites| sites.data_type.is_some()));
+    let group = world.group_of(file).filter(|group| world.description(*group).data_type().is_some());
     let disks = world.servers().filter_map(move |server| Some(world.held_on_disk(server, group?, file).all()));
     disks.filter(move |copies| copies.contains(read)).flatten()
 }

@@ -1,9 +1,10 @@
 //! A server's card, with a chip for each copy.
 
-use replicarium_engine::check::{CopyHealth, LedgerRow, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::notation::Names;
-use replicarium_engine::replication::{AckWhen, Contract, Roles, Version};
+use replicarium_engine::replication::{AckWhen, Contract, Property, Roles, Version};
 use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, ZoneId};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{CopyView, Duty, EventKind, FileDescription, Role, ServerStatus, ServerView, View};
 use replicarium_session::{Session, Subject};
 
@@ -117,7 +118,7 @@ impl<'a> Cards<'a> {
                 (holders::chip(self.session, file, server).into_iter().collect(), others)
             }
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
-            None if self.view.policy.description().sites().is_some() => {
+            None if self.view.policy.description().has(Property::CanDiverge) => {
                 let (rows, more) = (&self.view.ledger.rows, server.copies.len().saturating_sub(MOST_CHIPS));
                 let files = rows[rows.len().saturating_sub(MOST_CHIPS)..]
                     .iter()

@@ -26,7 +26,7 @@ pub(super) fn chip(session: &Session, file: &FileDescription, server: &ServerVie
         return Some(Chip { name: shard_name(shard, data), kind, ..chip });
     }
     // The concurrent updates of a CRDT have one value.
-    let is_merged = file.protocol.sites().is_some_and(|sites| sites.data_type.is_some());
+    let is_merged = file.protocol.data_type().is_some();
     let merged = holder.copies.iter().max_by_key(|copy| (copy.content.is_some(), copy.version)).filter(|_| is_merged);
     let shown = merged.map_or(&holder.copies[..], std::slice::from_ref);
     let copies = shown.iter();

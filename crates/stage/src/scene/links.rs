@@ -168,7 +168,7 @@ impl Links<'_> {
             Topology::Sites => {
                 let members: Vec<ServerId> = view.servers.iter().map(|server| server.id).collect();
                 for (from, to) in members.iter().flat_map(|from| members.iter().map(move |to| (*from, *to))) {
-                    if scene.protocol.sites().is_none_or(|sites| sites.topology.sends(&members, from, to)) {
+                    if scene.protocol.topology().is_none_or(|topology| topology.sends(&members, from, to)) {
                         self.add(from.into(), to.into(), "live");
                     }
                 }

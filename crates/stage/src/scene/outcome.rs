@@ -1,8 +1,8 @@
 //! What a client was told last, and what is wrong with it.
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{ClientId, FileId, Span};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, OperationView, OutcomeView, View};
 use replicarium_session::{Anomaly, Session};
 

@@ -1,9 +1,10 @@
 //! An erasure-coded file as a client would get it now. The read runs in a copy of the world, so it changes nothing.
 
-use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{ClientId, Content, NodeId, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{
     Command, EventKind, FileDescription, FileRequest, OperationKind, ReadFrom, ServerStatus, View,
 };

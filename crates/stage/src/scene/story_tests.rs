@@ -1,7 +1,8 @@
 //! Every step of every built-in story, judged by its picture.
 
-use replicarium_engine::check::{CopyHealth, Verdict};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, OutcomeView};
 use replicarium_scenario::{Condition, Highlight, Scenario, StoryStep};
 

@@ -31,7 +31,7 @@ pub fn are_needed(scene: &Scene) -> bool {
 }
 
 fn is_ring_of_sites(scene: &Scene) -> bool {
-    scene.protocol.sites().is_some_and(|sites| sites.topology == SiteTopology::Ring) && scene.cards.len() > 2
+    scene.protocol.topology() == Some(SiteTopology::Ring) && scene.cards.len() > 2
 }
 
 /// An arrowhead on each link of a ring of sites, because updates travel only one way.

@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
 
@@ -100,7 +101,7 @@ impl Surface for Labelled<'_> {
         match message.kind {
             MessageKind::Request if is_between_servers && protocol.waits_for_quorums() => "read".into(),
             MessageKind::Request if is_between_servers && has_data => version.into(),
-            MessageKind::Update if protocol.runs_user_code() => version.into(),
+            MessageKind::Update if protocol.has(Property::Opaque) => version.into(),
             MessageKind::Update | MessageKind::Answer
                 if is_between_servers && has_data && topology == Topology::Row =>
             {

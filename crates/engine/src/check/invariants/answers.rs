@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::group::GroupChecks;
 use crate::check::Oracle;
-use crate::replication::{AckWhen, Acks, Copy, Keeps, OperationOptions, Version, majority};
+use crate::replication::{AckWhen, Acks, Copy, Keeps, OperationOptions, Property, Version, majority};
 use crate::sim::{EventId, FileId, GroupId, ServerId};
 
 /// The state of an update from when it is logged until its client learns the outcome.
@@ -70,7 +70,7 @@ impl DataLosses {
             // It was logged under another policy, or under an unknown one.
             return None;
         }
-        if world.description(ack.group).has_peers() {
+        if world.description(ack.group).has(Property::CountsOnlyDisks) {
             return self.quorum_violation(world, state, ack);
         }
         let terms = ack.options.ack_terms(state.contract.promises.acks);

@@ -14,7 +14,9 @@ use super::logs::Growth;
 use super::{Invariant, Violation, check_converged};
 use crate::check::Oracle;
 use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
-use crate::replication::{AckWhen, ConsensusLog, Describe as _, Epoch, PolicyChange, ReadsForward, Revision, Version};
+use crate::replication::{
+    AckWhen, ConsensusLog, Describe as _, Epoch, PolicyChange, Property, ReadsForward, Revision, Version,
+};
 use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
 /// The maximum number of violations recorded. Later ones mostly follow from the first.
@@ -127,7 +129,7 @@ impl Checker {
             EventKind::EntryOnDisk { server, group, index, .. } => self.on_disk(world, event, *server, *group, *index),
             EventKind::UpdateOnDisk { server, group, file, index, .. } => {
                 self.on_disk(world, event, *server, *group, *index);
-                if world.description(*group).has_peers() {
+                if world.description(*group).has(Property::CountsOnlyDisks) {
                     // It may have overwritten a write that is still needed.
                     self.check_kept(world, event, *group, *file);
                 }

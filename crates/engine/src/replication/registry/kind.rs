@@ -310,13 +310,19 @@ with_protocols!(kinds);
 impl ProtocolKind {
     /// The scenario keywords of the protocols for replicated files that need no code from the user.
     pub fn file_words() -> impl Iterator<Item = &'static str> {
-        Self::all_file_words().filter(|word| Self::for_files(word).is_some_and(|kind| !kind.runs_user_code()))
+        Self::all_file_words().filter(|word| Self::for_files(word).is_some_and(|kind| !kind.needs_interpreter()))
     }
 
     /// Whether its handlers are the user's own, so that it needs an [`Interpreter`](crate::replication::Interpreter).
     #[must_use]
-    pub fn runs_user_code(self) -> bool {
+    pub fn needs_interpreter(self) -> bool {
         self.write_order() == WriteOrder::Unknown
+    }
+
+    /// The same as [`Self::needs_interpreter`].
+    #[must_use]
+    pub fn runs_user_code(self) -> bool {
+        self.needs_interpreter()
     }
 
     /// The protocols that have settings, with their keywords.

@@ -1,8 +1,8 @@
 //! The course's views.
 
 use replicarium_engine::sim::Time;
-use replicarium_scenario::TimedCommand;
 use replicarium_player::related::Related;
+use replicarium_scenario::TimedCommand;
 use replicarium_stage::history;
 use yew::prelude::*;
 

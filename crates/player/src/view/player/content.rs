@@ -1,9 +1,10 @@
 //! The player's caption, stage and controls.
 
-use replicarium_engine::check::Verdict;
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::text::visible;
 use replicarium_engine::world::ServerStatus;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_stage::layout::Adjustments;
 use replicarium_stage::scene::Topology;
 use replicarium_stage::view as stage;
@@ -153,7 +154,7 @@ impl Player {
         let lost = run.view().ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
         let is_told = props.options.captions == Captions::Narrated
             && run.caption().parts.iter().any(|(tone, _)| *tone == Tone::Bad);
-        let why = lost.filter(|_| is_told && run.scene().protocol.has_peers()).map(|row| {
+        let why = lost.filter(|_| is_told && run.scene().protocol.has(Property::AnyMemberServes)).map(|row| {
             let file = row.name.clone();
             let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }

@@ -1,5 +1,6 @@
 //! The buttons, the tally of copies and the timeline below the stage.
 
+use replicarium_engine::replication::Property;
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::scene::Topology;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -78,7 +79,7 @@ impl Controls<'_> {
                     if has(Button::Search) { { self.button("search", "Try to break it", false, || Message::Search(true)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                 </div>
-                if self.props.is_front && !self.run.scene().protocol.has_peers() { { tallies(&self.run.shown().tallies) } }
+                if self.props.is_front && !self.run.scene().protocol.has(Property::AnyMemberServes) { { tallies(&self.run.shown().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
                         { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }

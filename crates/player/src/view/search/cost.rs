@@ -1,8 +1,8 @@
 //! What a design costs: its copies, the time that a write takes, and how soon it refuses writes.
 
-use replicarium_engine::check::LedgerRow;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
+use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Command, FileRequest, OutcomeView, Placement, World};
 use replicarium_session::Session;
 

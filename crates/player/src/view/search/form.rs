@@ -1,5 +1,6 @@
 //! The settings of a search.
 
+use replicarium_engine::replication::Property;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 use web_sys::HtmlSelectElement;
@@ -19,10 +20,9 @@ pub(super) enum Change {
     FromNow,
 }
 
-/// Only sites can diverge.
 fn goals(session: &Session) -> Vec<SearchGoal> {
-    let has_sites = session.description().sites().is_some();
-    SearchGoal::ALL.iter().copied().filter(|goal| has_sites || *goal != SearchGoal::Divergence).collect()
+    let can_diverge = session.description().has(Property::CanDiverge);
+    SearchGoal::ALL.iter().copied().filter(|goal| can_diverge || *goal != SearchGoal::Divergence).collect()
 }
 
 pub(super) struct Form {

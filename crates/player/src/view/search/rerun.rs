@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::Span;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, exact_span, toml_string};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Counterexample, SearchGoal};

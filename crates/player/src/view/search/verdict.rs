@@ -1,6 +1,6 @@
 //! What a search has shown, in plain words and with its limit.
 
-use replicarium_engine::replication::counted;
+use replicarium_engine::replication::{Property, counted};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Counterexample, Coverage, SearchFault, SearchGoal, SearchResult};
@@ -62,7 +62,7 @@ pub(super) fn lesson(found: &Counterexample, design: &Session) -> String {
             "Every server lost its disk, and copies only help while one of them is left. That takes more servers, or a \
              backup somewhere else."
         }
-        SearchGoal::LostWrite if !destroyed.is_empty() && design.description().sites().is_some() => {
+        SearchGoal::LostWrite if !destroyed.is_empty() && design.description().has(Property::AnswersLocally) => {
             "A site acknowledges a write before any other site has it, so the write is lost if that site's disk dies \
              first. That is the price of taking writes while offline."
         }

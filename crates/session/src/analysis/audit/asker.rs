@@ -17,7 +17,8 @@ pub(crate) struct ProbeClient {
 
 impl ProbeClient {
     pub(crate) fn new(world: &World, client: ClientId) -> Self {
-        let has_own_site = world.settings().policy.description().sites().is_some() && world.clients().nth(1).is_some();
+        let has_own_site =
+            world.settings().policy.description().has(Property::AnswersLocally) && world.clients().nth(1).is_some();
         Self { client, is_separate: has_own_site || world.cuts_of(NodeId::Client(client)) > 0 }
     }
 

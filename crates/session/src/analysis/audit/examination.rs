@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::client::{ClientSettings, ReadTarget};
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, Span, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
 use super::asker::ProbeClient;
@@ -57,7 +58,7 @@ impl Examination {
         let mut outcome = Aftermath { lost: losses(world), ..Aftermath::default() };
         // A site answers with what it has, so no read would fail. One that does fail replaces this reason.
         let is_out_of_reach = |subject: &&Subject| {
-            world.group_of(subject.file).is_some_and(|group| world.description(group).sites().is_some())
+            world.group_of(subject.file).is_some_and(|group| world.description(group).has(Property::AnswersLocally))
                 && world.ledger_reason(subject.file).0 == Verdict::Unavailable
         };
         for subject in subjects.files.iter().filter(is_out_of_reach) {

@@ -4,10 +4,11 @@ use std::collections::{BTreeSet, VecDeque};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use replicarium_engine::check::{Claim, CopyHealth, LedgerRow, Statement};
+use replicarium_engine::check::{Claim, CopyHealth, Statement};
 use replicarium_engine::say;
 use replicarium_engine::sim::{ClientId, ServerId, Span};
 use replicarium_engine::world::World;
+use replicarium_engine::world::ledger::LedgerRow;
 
 use super::asker::{ProbeClient, probe_clients};
 use super::examination::Examination;

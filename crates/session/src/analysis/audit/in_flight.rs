@@ -2,10 +2,11 @@
 
 use std::cmp::Reverse;
 
-use replicarium_engine::check::{CopyHealth, Oracle as _, Verdict};
-use replicarium_engine::replication::Keeps;
+use replicarium_engine::check::{CopyHealth, Oracle as _};
+use replicarium_engine::replication::{Keeps, Property};
 use replicarium_engine::sim::{ClientId, FileId, ServerId, Span, Time};
 use replicarium_engine::text::listed;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Event, EventKind, World};
 
 use super::asker::probe_clients;
@@ -187,7 +188,7 @@ fn harms<'a>(
 
 /// Whether last writer wins has caused the loss. Sites that lag need no other fault for that.
 fn is_dropped_by_sites(world: &World, file: FileId) -> bool {
-    world.group_of(file).is_some_and(|group| world.description(group).sites().is_some())
+    world.group_of(file).is_some_and(|group| world.description(group).has(Property::AnswersLocally))
         && world.lost_writes(file).iter().all(|lost| lost.outranked_by.is_some())
 }
 

@@ -24,11 +24,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use replicarium_engine::check::LedgerRow;
 use replicarium_engine::notation::Names;
-use replicarium_engine::replication::counted;
+use replicarium_engine::replication::{Property, counted};
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::shortened;
+use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{OperationKind, OperationView, World};
 use serde::Serialize;
 
@@ -395,7 +395,7 @@ fn blind_spots(session: &Session, rows: &[LedgerRow]) -> impl Iterator<Item = St
         session.view().operations.iter().any(is_writing).then(|| {
             "The audit does not check the writes whose clients are still waiting for an answer.".to_owned()
         }),
-        session.settings().policy.description().sites().map(|_| {
+        session.settings().policy.description().has(Property::CanDiverge).then(|| {
             "The audit does not check that the sites still get each other's updates. While a survived fault lasts, reads \
              may stay stale, and new writes may stay on one disk."
                 .to_owned()
@@ -422,7 +422,7 @@ fn shortcuts(world: &World) -> Vec<String> {
     }
     let separate = world.clients().filter(|client| ProbeClient::new(world, *client).is_separate).count();
     if separate > SEPARATE_LIMIT {
-        let why = if world.settings().policy.description().sites().is_some() {
+        let why = if world.settings().policy.description().has(Property::AnswersLocally) {
             "each use one site"
         } else {
             "already have cut links"

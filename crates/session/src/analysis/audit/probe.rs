@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::check::Verdict;
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, GroupId};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{MAIN_GROUP, World};
 
 /// A file that is examined.
@@ -18,7 +19,7 @@ impl Subject {
     /// may have its own home.
     pub(super) fn write_path(&self, world: &World) -> (GroupId, Option<FileId>) {
         let group = world.group_of(self.file).unwrap_or(MAIN_GROUP);
-        (group, world.description(group).sites().map(|_| self.file))
+        (group, world.description(group).has(Property::ResolvesWrites).then_some(self.file))
     }
 }
 

@@ -1,7 +1,8 @@
 //! Why a read, write or call failed, as a clause.
 
-use replicarium_engine::check::{Claim, Oracle as _, Verdict};
+use replicarium_engine::check::{Claim, Oracle as _};
 use replicarium_engine::sim::{FileId, OperationId};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{EventKind, World};
 
 use super::report::{CORRUPT, as_clause};

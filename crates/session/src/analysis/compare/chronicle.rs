@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Event, EventKind, Importance};
 
 use super::contender::{Contender, Side};

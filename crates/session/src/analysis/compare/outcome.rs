@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::check::{CopyHealth, Ledger, Metrics, Verdict};
-use replicarium_engine::replication::Description;
+use replicarium_engine::check::{CopyHealth, Metrics};
+use replicarium_engine::replication::{Description, Property};
 use replicarium_engine::sim::{GroupId, Span};
+use replicarium_engine::world::ledger::{Ledger, Verdict};
 
 use super::chronicle::Timeline;
 use super::contender::Contender;
@@ -83,7 +84,7 @@ fn protocols(session: &Session) -> Vec<Description> {
 /// Whether there is a file with a primary, or a service with a single active instance.
 fn needs_primary(session: &Session) -> bool {
     let services = &session.scenario().settings.services;
-    protocols(session).iter().any(|protocol| !protocol.has_peers())
+    protocols(session).iter().any(|protocol| !protocol.has(Property::AnyMemberServes))
         || services.iter().any(|service| !service.protocol.all_answer())
 }
 

@@ -1,7 +1,8 @@
 //! The state of a run, in the statements of the ledger and of *why*, starting with the worst problem.
 
-use replicarium_engine::check::{Claim, LedgerRow, Operations, Verdict};
+use replicarium_engine::check::{Claim, Operations};
 use replicarium_engine::replication::{Wait, counted};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView};
 use replicarium_scenario::VerdictLabel;
 

@@ -1,8 +1,9 @@
 //! Whether a file has survived a trial.
 
-use replicarium_engine::check::{Oracle as _, Verdict};
+use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::World;
+use replicarium_engine::world::ledger::Verdict;
 
 /// Whether the ledger calls an acknowledged write of it lost.
 pub(super) fn is_lost(world: &World, name: &str) -> bool {

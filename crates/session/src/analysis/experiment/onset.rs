@@ -1,5 +1,6 @@
 //! The moments at which a failure strikes: at the ack of a write, at that ack while replicas lag, and before it.
 
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Span};
 
 use super::failure::{Failure, Onsets};
@@ -43,7 +44,7 @@ pub(super) fn all(rehearsal: &Rehearsal, failure: &Failure, is_at_stake: impl Fn
         // Sites may forward a write to its file's home, and then only the home can lose it.
         let is_at_hit_site = |(_, (_, write, _)): &&(_, (_, &Write, _))| {
             let world = &rehearsal.run().world;
-            world.settings().policy.description().sites().is_some()
+            world.settings().policy.description().has(Property::AnswersLocally)
                 && write.answered.is_some_and(|(_, site)| failure.hit.contains(&site))
         };
         onsets.extend(at_stake.iter().filter(is_at_hit_site).chain(&at_stake).find_map(of_write).unwrap_or_default());
@@ -91,7 +92,7 @@ fn lagging(
     let clients = [request.client].into_iter().chain(own_levels.filter(|client| *client != request.client));
     // A lag for much longer than a write takes would be a fault of its own. A site waits for no other, but may be far away.
     let took = at.since(write.started);
-    let limit = if description.sites().is_some() { rehearsal.load.patience } else { took + took };
+    let limit = if description.has(Property::AnswersLocally) { rehearsal.load.patience } else { took + took };
     let wait = ack(rehearsal, rehearsal.start.writes.len(), limit);
     let onset = |(client, spared): (_, Option<ServerId>)| {
         let lag = Action::Lag(sender, replicas.iter().copied().filter(|replica| Some(*replica) != spared).collect());

@@ -1,7 +1,7 @@
 //! What an operator does after a failure: end its faults, bring the servers back, and restore a backup.
 
-use replicarium_engine::check::Verdict;
 use replicarium_engine::sim::{CoordinatorId, DiskCondition, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, World};
 
 use super::settling::settling_limit;

@@ -4,7 +4,7 @@
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::notation::exact;
 use replicarium_engine::replication::{
-    Acks, ControlRemedy, OperationOptions, Policy, PolicyChange, PolicyRemedy, Price, Standbys,
+    Acks, ControlRemedy, OperationOptions, Policy, PolicyChange, PolicyRemedy, Price, Property, Standbys,
 };
 use replicarium_engine::sim::{ServerId, ZoneId};
 use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings};
@@ -73,7 +73,8 @@ impl RemedyChange {
         };
         let rules = policy.remedies(servers, copies.promoted_by_hand).into_iter().filter(fits).map(Self::Rule);
         let protocol = policy.description();
-        let mut found: Vec<Self> = rules.chain((!protocol.has_peers()).then_some(Self::ReadFromPrimary)).collect();
+        let mut found: Vec<Self> =
+            rules.chain((!protocol.has(Property::AnyMemberServes)).then_some(Self::ReadFromPrimary)).collect();
         if let Some(now) = copies.now.filter(|now| *now == 1 || !protocol.splits_files()) {
             // With one server a second copy takes a second server too, which is tried as a pair.
             let most = u8::try_from(servers.max(2)).unwrap_or(u8::MAX).min(now.saturating_add(3));

@@ -35,8 +35,7 @@ impl SettingValue {
                 let keeps_nothing = |policy: &Policy| policy.promises().keeps == Keeps::Nothing;
                 let is_reckless = (keeps_nothing(&tried) && !keeps_nothing(policy))
                     || undoing.is_some_and(|remedy| remedy.price() == Price::NextToNothing);
-                let data_type =
-                    |policy: &Policy| protocol.description(policy).sites().and_then(|sites| sites.data_type);
+                let data_type = |policy: &Policy| protocol.description(policy).data_type();
                 let fits = data_type(&tried) == data_type(policy)
                     && protocol.conflict(&tried, copies, servers).is_none()
                     && protocol.replicas_needed(&tried) < copies.unwrap_or(servers);

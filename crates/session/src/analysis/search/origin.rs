@@ -1,10 +1,11 @@
 //! The state from which every schedule of a search starts.
 
 use replicarium_consistency::Verdict as Linearizable;
-use replicarium_engine::check::{Oracle as _, Verdict};
-use replicarium_engine::replication::ReadsForward;
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::replication::{Property, ReadsForward};
 use replicarium_engine::sim::{Content, FileId, GroupId, ServerId, Span, ZoneId};
 use replicarium_engine::sort;
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, World};
 use replicarium_scenario::Scenario;
 
@@ -88,15 +89,15 @@ impl Origin {
         if !settles && settings.goals.contains(&SearchGoal::Outage) {
             notes.push("Outages were not checked, because the cluster's timeouts are too long to wait for.".to_owned());
         }
-        let has_sites = targets.iter().any(|target| world.description(target.group).sites().is_some());
-        if !has_sites && settings.goals == [SearchGoal::Divergence] {
+        let can_diverge = targets.iter().any(|target| world.description(target.group).has(Property::CanDiverge));
+        if !can_diverge && settings.goals == [SearchGoal::Divergence] {
             return Err(SearchError::NoSites);
         }
         let is_checked = |goal: &SearchGoal| {
             settings.goals.contains(goal)
                 && match goal {
                     SearchGoal::Outage => settles,
-                    SearchGoal::Divergence => has_sites,
+                    SearchGoal::Divergence => can_diverge,
                     _ => true,
                 }
         };

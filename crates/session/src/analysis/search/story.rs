@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use replicarium_engine::replication::{Describe as _, Importance};
+use replicarium_engine::replication::{Describe as _, Importance, Property};
 use replicarium_engine::sim::{EventId, NodeId, Span, Time};
 use replicarium_engine::text::turns_direction;
 use replicarium_engine::world::{Event, EventKind};
@@ -34,7 +34,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
         matches!(event.kind, EventKind::OperationFound { .. }) && explained.iter().any(|step| step.event == event.id)
     };
     let last_read = session.events().iter().filter(is_explained_read).last().map(|event| event.id);
-    let is_handler = |event: &Event| matches!(&event.kind, EventKind::Protocol { group, fact, .. } if fact.importance() != Importance::Routine && session.world.description(*group).runs_user_code());
+    let is_handler = |event: &Event| matches!(&event.kind, EventKind::Protocol { group, fact, .. } if fact.importance() != Importance::Routine && session.world.description(*group).has(Property::Opaque));
     let mut leader = target.roles.leader;
     let events = session.events().skip(session.events().before_time(session.start()).len());
     for event in events.iter().skip_while(|event| event.id < first.map_or(own, |first| first.min(own))) {

@@ -1,9 +1,10 @@
 //! One run of a schedule.
 
 use replicarium_consistency::Verdict as Linearizable;
-use replicarium_engine::check::Verdict;
 use replicarium_engine::client::{Outcome, ReadTarget};
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{Content, OperationId, Span, Time};
+use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, EventKind, FileRequest, Placement, ReadFrom};
 use replicarium_scenario::TimedCommand;
 
@@ -380,7 +381,7 @@ impl Trial {
         let goal = goals.find(is_reached)?;
         // The user's own code is held to what clients saw.
         let is_allowed = goal == SearchGoal::Linearizability
-            && !session.world.description(target.group).runs_user_code()
+            && !session.world.description(target.group).has(Property::Opaque)
             && !session.consistency_promise(&target.name).is_linearizable;
         Some(Failure { goal, probe: failed_probe, is_allowed })
     }

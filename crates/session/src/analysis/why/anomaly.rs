@@ -33,7 +33,7 @@ pub(super) fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> O
             steps.explain(EventId(response.sequence), Statement::quote(&anomaly.sentence));
         }
     }
-    let promise = (!session.settings().runs_user_code()).then(|| session.consistency_promise(file).sentence);
+    let promise = (!session.settings().needs_interpreter()).then(|| session.consistency_promise(file).sentence);
     let (proof, promise) = (Statement::quote(&blame.sentence), promise.map(|text| say![" ", Statement::quote(text)]));
     Some(say!["The history of ", Statement::quote(file), " is not linearizable. ", proof, promise])
 }

@@ -1,6 +1,6 @@
 //! One incremental run with changed settings, and what happens to the file afterwards.
 
-use replicarium_engine::check::Verdict;
+use replicarium_engine::world::ledger::Verdict;
 
 use super::Trouble;
 use super::evidence::Goal;

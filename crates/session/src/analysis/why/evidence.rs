@@ -1,7 +1,7 @@
 //! Evaluates a changed run: the state of the file, the responses to clients, and whether the result is better.
 
-use replicarium_engine::check::{LedgerRow, Verdict};
 use replicarium_engine::replication::Version;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 use serde::Serialize;
 

@@ -109,7 +109,7 @@ fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace)
     let (disks, memory) = (trace.having(Medium::Disk), trace.having(Medium::Memory));
     let holding = match (disks.len(), memory.len()) {
         // No event says what the user's code keeps in memory.
-        (0, _) if session.settings().runs_user_code() => {
+        (0, _) if session.settings().needs_interpreter() => {
             say![Claim::WasOnDisks { at, servers: disks }, " had it on disk"]
         }
         (0, 0) => say![Claim::WasOnDisks { at, servers: disks }, " had it"],

@@ -1,8 +1,9 @@
 //! The two marks of a loss: when it became unavoidable, and when it was complete.
 
-use replicarium_engine::check::{LostWrite, Verdict};
+use replicarium_engine::check::LostWrite;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{EventId, FileId, OperationId};
+use replicarium_engine::world::ledger::Verdict;
 
 use super::trace::Trace;
 use crate::session::Session;

@@ -1,8 +1,9 @@
 //! What exactly is wrong with a file, in a form that can be looked for in another run.
 
 use replicarium_consistency::Verdict as Linearizable;
-use replicarium_engine::check::{Claim, CopyHealth, LedgerRow, LostWrite, Verdict};
+use replicarium_engine::check::{Claim, CopyHealth, LostWrite};
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Event, EventKind, World};
 
 use super::{Trouble, WhyError};

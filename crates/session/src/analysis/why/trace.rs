@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use replicarium_engine::check::{Claim, Oracle as _, Statement};
-use replicarium_engine::replication::{Describe as _, Description, Epoch, Version};
+use replicarium_engine::replication::{Describe as _, Description, Epoch, Property, Version};
 use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId};
 use replicarium_engine::sort;
@@ -217,7 +217,7 @@ impl Trace {
 
     /// A member of a quorum has a write only once it is on disk, and its coordinator need not have it at all.
     fn counts_memory(&self) -> bool {
-        !self.protocol.has_peers()
+        !self.protocol.has(Property::CountsOnlyDisks)
     }
 
     /// Whether a configuration was forced. Servers then ignore the other cluster in silence, so only disks count.

@@ -62,12 +62,12 @@ use head::Head;
 
 use crate::replication::log_disk::{LogDisk, LogRecord};
 use crate::replication::mutation::{Mutation, broken};
+use crate::replication::rot_repair::RotRepair as _;
 use crate::replication::{
     AckTerms, AfterSync, Answer, AskedChange, ControlPolicy, Description, Directive, Epoch, FileMap, Identity, Keeps,
     Layout, MemberReport, Membership, Note, Out, Position, Promises, Protocol, ReadsAnywhere, ReadsForward, Request,
     Roles, Scrubber, Store, Timing, Update,
 };
-use crate::replication::rot_repair::RotRepair as _;
 use crate::sim::{FileId, NodeId, OperationId, ServerId, Span, Time};
 
 /// The head probes the chain again when an update is unacknowledged for this many units.

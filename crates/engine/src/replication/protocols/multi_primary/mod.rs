@@ -33,8 +33,8 @@ use self::update::SiteUpdate;
 use self::vector::Origin;
 use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
-    Promises, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, Wait, WriteContext, WriteOrder,
-    counted,
+    Promises, Property, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, Wait, WriteContext,
+    WriteOrder, counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -108,7 +108,10 @@ impl Protocol for MultiPrimary {
     }
 
     fn description(settings: &Settings) -> Description {
-        Description::new(Layout::Sites).with_sites(Sites::new(settings.topology, settings.resolution.data_type()))
+        Description::new(Layout::Sites)
+            .with_sites(Sites::new(settings.topology, settings.resolution.data_type()))
+            .with(Property::ResolvesWrites)
+            .with(Property::RebuildsFromLog)
     }
 
     fn patience(settings: &Settings) -> Span {

@@ -22,7 +22,7 @@ use self::json::{Json, Known, Reference, literal};
 use crate::replication::interpreter::interpret;
 use crate::replication::{
     AfterSync, Answer, Change, ControlPolicy, Copy, Description, FileMap, Identity, Layout, MessageKind, Note,
-    Observed, Out, Payload as _, Promises, Protocol, Request, Revisions, Startup, WriteContext, WriteOrder,
+    Observed, Out, Payload as _, Promises, Property, Protocol, Request, Revisions, Startup, WriteContext, WriteOrder,
 };
 use crate::sim::{FileId, NodeId, OperationId, ServerId, SharedMap, Span, Stream, Time};
 
@@ -133,7 +133,10 @@ impl Protocol for Script {
     }
 
     fn description(_: &Settings) -> Description {
-        Description::new(Layout::Sites).with_user_code()
+        Description::new(Layout::Sites)
+            .with(Property::AnyMemberServes)
+            .with(Property::CountsOnlyDisks)
+            .with(Property::Opaque)
     }
 
     fn patience(_: &Settings) -> Span {

@@ -1,0 +1,229 @@
+//! Why an operation failed, or a group has no leader: what the servers report, and how far the request got.
+//!
+//! This describes only the mechanism. Finding the faults that caused it takes an experiment.
+
+use crate::check::{Claim, Obstacle, Oracle as _, Statement};
+use crate::client::{Outcome, Refusal};
+use crate::event::{MAIN_GROUP, OperationKind};
+use crate::replication::{Failover, Inquiry, Instance, Property, Wait};
+use crate::say;
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span};
+use crate::world::engine::World;
+use crate::world::state::operations::{Operation, Reply};
+use crate::world::status::ServerStatus;
+
+/// An operation is overdue after one attempt of its client, within these limits.
+const OVERDUE_MIN: Span = Span::from_millis(1_000);
+const OVERDUE_MAX: Span = Span::from_millis(5_000);
+
+impl World {
+    /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
+    #[must_use]
+    pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
+        self.operations.get(operation)?.failure.as_deref()
+    }
+
+    /// The oldest operation on a file that has waited for a whole attempt, counted as 1 to 5 s, and a clause that says why.
+    #[must_use]
+    pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
+        let is_overdue = |operation: &Operation| {
+            let client = self.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
+            let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
+            operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_MAX)
+        };
+        let (id, operation) = self.operations.iter().find(|(_, found)| found.file == file && is_overdue(found))?;
+        Some((id, self.diagnose(id, operation, &Outcome::Unknown)))
+    }
+
+    /// Why the leader of a file can't serve it now, or why there is none, as a clause.
+    #[must_use]
+    pub fn outage(&self, file: FileId) -> Option<Statement> {
+        let group = self.catalogue.group(file)?;
+        self.missing_leader(group).or_else(|| {
+            let reader = self.reader(group).or(self.current_primary(group).map(|(leader, _)| leader))?;
+            self.wait_of(reader, group, Inquiry { operation: None, file, is_write: false }).map(|wait| say![wait])
+        })
+    }
+
+    pub(crate) fn diagnose(&self, id: OperationId, operation: &Operation, outcome: &Outcome) -> Statement {
+        if *outcome == Outcome::Refused(Refusal::Restoring) {
+            return say!["a restore ", ("is", "was"), " running"];
+        }
+        let group = self.catalogue.group(operation.file).unwrap_or(MAIN_GROUP);
+        let trail = &operation.trail;
+        let reported =
+            trail.wait.as_deref().map(|(server, wait)| Claim::Waited { server: *server, wait: wait.clone() });
+        if let Some((server, reply)) = trail.reply {
+            let role = self.description(group).roles().map_or("file's server", |roles| roles.leader);
+            let (by, is) = (Claim::Answered(server), (" is", " was"));
+            match (outcome, reply, &reported) {
+                (Outcome::Refused(Refusal::DiskFull), ..) => return say!["the disk of ", by, is, " full"],
+                (Outcome::Refused(Refusal::Corrupt), _, None) => {
+                    return say![by, (" finds", " found"), " only corrupt data, and never serves that"];
+                }
+                (Outcome::Refused(Refusal::TooFewInSync), _, None) => {
+                    let needed = Claim::InSyncNeeded(self.promises(group).acks.in_sync_min);
+                    return say![
+                        "fewer servers ",
+                        ("are", "were"),
+                        " in sync than the ",
+                        needed,
+                        " that the policy requires"
+                    ];
+                }
+                (_, Reply::SteppedDown, _) => return say![by, " stepped down before it logged the request"],
+                (_, Reply::Result, _) => return self.missed_answer(operation, server),
+                (_, Reply::NotLeader { .. }, None) if self.description(group).has(Property::Opaque) => {
+                    return say![by, (" refuses", " refused"), " the client's last attempt"];
+                }
+                (_, Reply::NotLeader { redirects }, None) if operation.is_directed => {
+                    let redirect = redirects.then_some(say![" and ", ("redirects", "redirected"), " it"]);
+                    return say!["the client asked only ", by, ", which", is, " not the ", role, redirect];
+                }
+                _ => {}
+            }
+        }
+        let is_write = matches!(operation.kind, OperationKind::Write | OperationKind::Delete);
+        let inquiry = Inquiry { operation: Some(id), file: operation.file, is_write };
+        let waits = self.handler(operation).and_then(|server| self.wait_of(server, group, inquiry));
+        let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
+        self.votes(group)
+            .and_then(|votes| votes.shortage().filter(|_| needs_leader))
+            .or_else(|| Some(self.with_circumstances(group, waits.or(reported)?)))
+            .or_else(|| self.missing_leader(group).filter(|_| needs_leader && !operation.is_directed))
+            .unwrap_or_else(|| self.last_attempt(group, operation))
+    }
+
+    /// The server that last received the request, unless it has stopped or restarted since.
+    fn handler(&self, operation: &Operation) -> Option<ServerId> {
+        let (id, incarnation) = operation.trail.received?;
+        self.servers.get(id).is_some_and(|server| server.is_up() && server.incarnation() == incarnation).then_some(id)
+    }
+
+    fn wait_of(&self, server: ServerId, group: GroupId, inquiry: Inquiry) -> Option<Claim> {
+        let now = self.servers.get(server).filter(|found| found.is_up())?.clock.reading(self.now);
+        Some(Claim::Waited { server, wait: self.servers.instance(server, group)?.wait(now, inquiry)? })
+    }
+
+    /// A full disk holds back an ack, and a leader that waits for replicas needs the coordinator to stop waiting for them.
+    fn with_circumstances(&self, group: GroupId, wait: Claim) -> Statement {
+        let is_for_replies = matches!(wait, Claim::Waited { wait: Wait::Replies { .. }, .. });
+        let is_stuck = is_for_replies && self.is_appointed(group) && !self.has_coordinator_majority();
+        let is_for_acks = matches!(wait, Claim::Waited { wait: Wait::Replies { noun: "ack", .. }, .. });
+        let is_full =
+            |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.is_up() && server.disk_condition().full);
+        let full = self.servers.instances_of(group).map(|(id, _)| id).find(is_full).filter(|_| is_for_acks);
+        say![
+            wait,
+            full.map(|server| say![", while ", Claim::DiskFull(server)]),
+            is_stuck.then(|| say![
+                ", and ",
+                coordinator_down(),
+                " and ",
+                ("can't", "could not"),
+                " change the in-sync set"
+            ])
+        ]
+    }
+
+    fn missed_answer(&self, operation: &Operation, server: ServerId) -> Statement {
+        let client = NodeId::Client(operation.client);
+        match (self.cut(server.into(), client), self.cut(client, server.into())) {
+            (Some(_), Some(cut)) | (Some(cut), None) => say![cut],
+            (None, _) => say!["the answer from ", Claim::Answered(server), (" does", " did"), " not arrive in time"],
+        }
+    }
+
+    /// Describes what happened to the client's last request.
+    fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
+        let (client, trail) = (NodeId::Client(operation.client), &operation.trail);
+        let asked_leader = trail
+            .asked
+            .is_some_and(|asked| self.answering(group, false).contains(&asked) || self.reader(group) == Some(asked));
+        if let Some(lookup) = self.failed_lookup(group, operation).filter(|_| !asked_leader && !operation.is_directed) {
+            return lookup;
+        }
+        let Some(server) = trail.asked else { return say![Claim::NothingSent(client), " in time"] };
+        if trail.received.is_none_or(|(received, _)| received != server) {
+            let stopped =
+                self.stopped(server).map(|stopped| say![stopped, ", so ", Claim::NotDelivered { client, server }]);
+            let stopped = stopped.or_else(|| Some(say![self.cut(client, server.into())?]));
+            return stopped.unwrap_or_else(|| say![Claim::NotDelivered { client, server }, " in time"]);
+        }
+        let (gets, does) = ((" gets", " got"), ("does", "did"));
+        match trail.reply {
+            Some((by, Reply::NotLeader { .. })) if by == server => {
+                let refuses = say![Claim::Answered(server), (" turns", " turned"), " the request away"];
+                say![refuses, ", and no other server ", ("takes", "took"), " it in time"]
+            }
+            _ if self.handler(operation).is_none() => {
+                say![Claim::Received(server), gets, " the request, but ", ("stops", "stopped"), " before answering"]
+            }
+            _ => say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time"],
+        }
+    }
+
+    /// Why a client can't ask the coordinator which server leads.
+    fn failed_lookup(&self, group: GroupId, operation: &Operation) -> Option<Statement> {
+        let role = self.description(group).roles().filter(|roles| roles.is_appointed)?.leader;
+        if !self.has_coordinator_majority() {
+            return Some(say![coordinator_down(), ", so the client ", ("can't", "could not"), " look up the ", role]);
+        }
+        let cut = Claim::CutFromCoordinator(NodeId::Client(operation.client));
+        (!self.reaches_coordinator(operation.client)).then(|| say![cut, " to look up the ", role])
+    }
+
+    fn stopped(&self, server: ServerId) -> Option<Claim> {
+        let status = self.servers.get(server)?.status();
+        (status != ServerStatus::Up).then_some(Claim::Stopped { server, is_paused: status == ServerStatus::Paused })
+    }
+
+    fn cut(&self, from: NodeId, to: NodeId) -> Option<Claim> {
+        self.network.is_cut(from, to).then_some(Claim::Cut(from, to))
+    }
+
+    /// Why a group that needs a leader has no working one.
+    fn missing_leader(&self, group: GroupId) -> Option<Statement> {
+        let (roles, status) = self.description(group).roles().zip(self.group_status(group))?;
+        if let Some(shortage) = self.votes(group).and_then(super::evidence::Votes::shortage) {
+            return Some(shortage);
+        }
+        if let Some((leader, _)) = self.current_primary(group) {
+            let is_isolated = status.quorum.is_some() && !self.reaches_majority(leader, group);
+            return is_isolated.then(|| say![Claim::Obstacle(Obstacle::NoQuorum(leader))]);
+        }
+        let stopped = status.leader.and_then(|leader| self.stopped(leader));
+        let is_suspected =
+            |leader| self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == leader));
+        let (has, role) = ((" has", " had"), roles.leader);
+        let manual = |claim: Claim| match self.servers.ids().nth(1) {
+            Some(_) => say![claim, "failover is manual and no operator", has, " promoted a server"],
+            None => say!["there", (" is", " was"), " no other server"],
+        };
+        let why = if !roles.is_appointed {
+            say!["no candidate", has, " won the votes of a majority"]
+        } else if !self.has_coordinator_majority() {
+            say![coordinator_down(), " and ", ("can't", "could not"), " choose a new ", role]
+        } else if self.waits_for_operator(group) {
+            manual(Claim::WaitsForOperator)
+        } else if self.is_failover_deferred() && self.is_electing(group) {
+            say!["the coordinator ", ("waits", "waited"), " for a server that may have more acknowledged writes"]
+        } else if self.is_electing(group) {
+            say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
+        } else if stopped.is_some() && self.policy().failover == Failover::Manual {
+            manual(Claim::FailoverIsManual)
+        } else if stopped.is_some() && !status.leader.is_some_and(is_suspected) {
+            say![Claim::Undetected, "the coordinator's failure detector", has, " not noticed yet"]
+        } else {
+            say!["no server", has, " taken over as ", role, " yet"]
+        };
+        let has_stepped_down =
+            |leader: &ServerId| self.servers.instance(*leader, group).is_some_and(Instance::has_stepped_down);
+        let former = stopped.or(status.leader.filter(has_stepped_down).map(Claim::SteppedDown));
+        Some(say![Claim::NoLeader, former.map(|former| say!["the ", role, " ", former, ", and "]), why])
+    }
+}
+
+fn coordinator_down() -> Statement {
+    say![Claim::CoordinatorDown, "the coordinator ", ("is", "was"), " down"]
+}

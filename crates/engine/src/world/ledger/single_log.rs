@@ -1,0 +1,224 @@
+//! The model for a file whose writes are in one log, or on one server.
+
+use std::collections::BTreeSet;
+
+use super::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
+use super::reach::ReadPaths;
+use super::rows::Verdict;
+use super::verdict::Assessment;
+use crate::check::{Claim, CopyHealth, Obstacle, Oracle as _};
+use crate::replication::mutation::{Mutation, broken};
+use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Roles, Version};
+use crate::say;
+use crate::sim::{Content, FileId, GroupId, ServerId};
+use crate::world::command::Placement;
+use crate::world::engine::World;
+use crate::world::status::ServerStatus;
+
+impl World {
+    pub(super) fn assess_single_log(
+        &self,
+        file: FileId,
+        group: GroupId,
+        instances: &[ServerId],
+        paths: &ReadPaths,
+        under_way: bool,
+        lost_before: Vec<Version>,
+    ) -> Assessment {
+        let roles = self.description(group).roles().unwrap_or(Roles::PRIMARY);
+        let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
+        let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
+        let mut evidence = FileEvidence { readers, lost_before, ..self.evidence(file, group, instances, under_way) };
+        let in_log = self.count_logs(file, group, &mut evidence);
+        let (mut verdict, mut reason) = match &paths.votes {
+            Some(votes) => evidence.assess_votes(roles, reach, *votes),
+            None => evidence.assess_reach(roles, reach),
+        };
+        // The stopped servers that have the write belong to an old cluster, so restarting them won't bring it back.
+        if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
+            && verdict == Verdict::Unavailable
+            && self.has_older_cluster(group)
+        {
+            (verdict, reason) = evidence.assess_leader(roles, leader);
+        }
+        // The old cluster may still answer reads when the forced one has stopped.
+        if paths.votes.is_some()
+            && reason.claims().any(|claim| *claim == Claim::CouldBlock)
+            && self.has_older_cluster(group)
+        {
+            reason = say![evidence.intact(), ", but one more failure would leave the new cluster without a majority."];
+        }
+        let lacks = reason.claims().find(|claim| matches!(claim, Claim::Lacks(_))).cloned();
+        if let Some(lacks) = lacks {
+            let (leader, holders) = (say!["The ", roles.leader, " ", lacks], evidence.holders());
+            if self.policy().keep_diverged && self.membership(group).is_some() {
+                reason = say![leader, " lacks it, although ", evidence.intact(), "."];
+            } else if holders.iter().all(|holder| self.cluster_of(*holder, group) < self.current_cluster(group)) {
+                let old = say!["It is only in the old cluster, on ", Claim::InOlderCluster(holders), "."];
+                reason = say![leader, " does not have ", evidence.data(), ". ", old];
+            }
+        }
+        if verdict == Verdict::Safe {
+            let mut in_reach = evidence.running_holders().into_iter().filter(|server| paths.in_reach.contains(server));
+            if let (Some(only), None) = (in_reach.next(), in_reach.next()) {
+                verdict = Verdict::AtRisk;
+                reason = say![evidence.intact(), ", but clients can reach only ", Claim::OnlyInReach(only), "."];
+            }
+        }
+        if !in_log.is_empty() && matches!(verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) {
+            let (copies, are) = if in_log.len() == 1 { ("copy", "is") } else { ("copies", "are") };
+            let corrupt = say!["The ", copies, " on ", Claim::InLog(in_log), " ", are, " corrupt"];
+            let blocked = (verdict == Verdict::Unavailable).then_some(say![" No client can read it now."]);
+            reason = say![corrupt, ", but ", evidence.data(), " can be rebuilt from the log.", blocked];
+        }
+        let is_served = !matches!(reach, Reach::Blocked(_)) || !evidence.readers.is_empty();
+        let is_reachable = is_served && verdict != Verdict::Unavailable;
+        let obstacle = match reach {
+            Reach::Blocked(obstacle) if obstacle != Obstacle::NoServer && !is_reachable => Some(obstacle),
+            _ => None,
+        };
+        Assessment { evidence, verdict, reason, is_reachable, obstacle }
+    }
+
+    /// What the servers have of a file whose writes are in one log, or on one server.
+    fn evidence(&self, file: FileId, group: GroupId, instances: &[ServerId], under_way: bool) -> FileEvidence {
+        let placement = self.catalogue.entry(file).and_then(|entry| entry.placement);
+        let holding = |id: ServerId| {
+            let server = self.servers.get(id)?;
+            let held = server.instance(group).map_or(Held::Copy(None), |instance| instance.held_on_disk(file));
+            let (health, share) = self.share(file, held);
+            Some(Holding { server: id, is_up: server.is_up(), health, share })
+        };
+        let mut holdings: Vec<Holding> =
+            self.relevant_servers(group, placement, instances).into_iter().filter_map(holding).collect();
+        let is_paused =
+            |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
+        let paused = holdings.iter().map(|holding| holding.server).filter(is_paused).collect();
+        let last = self.history.last_acknowledged(file);
+        let primary = self.current_primary(group);
+        let primary_id = primary.map(|(id, _)| id);
+        self.count_memory(file, group, primary_id, &mut holdings);
+        let held = primary.map(|(id, instance)| (id, instance.copies().and_then(|files| files.get(file))));
+        let is_corrupt = |id: &ServerId| {
+            let copy = self.servers.instance(*id, group).and_then(|instance| instance.copies()?.get(file));
+            [copy, self.copy_shown(*id, group, file)]
+                .into_iter()
+                .flatten()
+                .any(|copy| copy.content.as_ref().is_some_and(Content::is_corrupt))
+        };
+        let newest = held.and_then(|(_, copy)| copy).map(|copy| copy.version);
+        let ahead = |id: &ServerId| {
+            let version = self.servers.instance(*id, group)?.copy_on_disk(file)?.version;
+            newest.is_some_and(|newest| version > newest).then_some((*id, version))
+        };
+        // Repairing a corrupt copy of an old version doesn't bring the acknowledged one back.
+        let health = |copy: Option<&Copy>| match self.health(file, copy) {
+            CopyHealth::Corrupt if !self.has_acknowledged(file, copy) => CopyHealth::Stale,
+            health => health,
+        };
+        FileEvidence {
+            ahead: if under_way { Vec::new() } else { instances.iter().filter_map(ahead).collect() },
+            acknowledged: last.map(|last| last.revision.version),
+            deletion: self.deletion(file, group, primary_id, &holdings),
+            writes: self.history.frontier(file).len(),
+            under_way,
+            holdings,
+            paused,
+            served_by: match (placement, self.catalogue.protocol(group)) {
+                (Some(Placement::OneServer(_)), _) => ServedBy::OnlyServer,
+                (_, Some(kind)) if !self.description(group).has_leader() => {
+                    ServedBy::Members { needed: kind.members_needed(&self.settings.policy) }
+                }
+                _ => ServedBy::Primary(held.map(|(id, copy)| (id, health(copy)))),
+            },
+            readers: Vec::new(),
+            corrupt_reader: primary.map(|(id, instance)| instance.reader().unwrap_or(id)).filter(is_corrupt),
+            lost_before: Vec::new(),
+        }
+    }
+
+    /// Counts the copies in memory if no running server has the file on disk: a policy may acknowledge before a sync.
+    fn count_memory(&self, file: FileId, group: GroupId, primary: Option<ServerId>, holdings: &mut [Holding]) {
+        let is_on_disk = holdings.iter().any(|holding| holding.is_up && holding.share != Share::Nothing);
+        if is_on_disk || self.membership(group).is_none() {
+            return;
+        }
+        for holding in holdings.iter_mut().filter(|holding| holding.share == Share::Nothing) {
+            let server = holding.server;
+            let shown = self.copy_shown(server, group, file).filter(|_| primary == Some(server));
+            let copies = [self.copy_in_memory(server, group, file), shown];
+            if copies.into_iter().any(|copy| self.health(file, copy) == CopyHealth::Fresh) {
+                holding.share = Share::All;
+            }
+        }
+    }
+
+    /// Counts the corrupt copies that a log can repair, unless enough copies are intact. Returns their servers.
+    fn count_logs(&self, file: FileId, group: GroupId, evidence: &mut FileEvidence) -> Vec<ServerId> {
+        let is_intact = |holding: &&Holding| holding.is_up && holding.share != Share::Nothing;
+        if evidence.holdings.iter().filter(is_intact).count() > 1 {
+            return Vec::new();
+        }
+        let in_log = evidence.holdings.iter_mut().filter(|holding| self.has_only_in_log(holding.server, group, file));
+        let count = |holding: &mut Holding| {
+            holding.share = Share::All;
+            holding.server
+        };
+        in_log.map(count).collect()
+    }
+
+    /// What is known of a file's deletion, if it was deleted.
+    fn deletion(
+        &self,
+        file: FileId,
+        group: GroupId,
+        primary: Option<ServerId>,
+        holdings: &[Holding],
+    ) -> Option<Deletion> {
+        let reader = match self.catalogue.entry(file).and_then(|entry| entry.placement) {
+            Some(Placement::OneServer(only)) => Some(only),
+            _ => primary.map(|id| self.servers.instance(id, group).and_then(Instance::reader).unwrap_or(id)),
+        };
+        let shown = reader.and_then(|id| self.copy_shown(id, group, file));
+        let current = shown.filter(|copy| self.has_acknowledged(file, Some(copy)));
+        if !self.history.last_acknowledged(file).is_some_and(|last| last.deletes) {
+            return current.is_some_and(|copy| copy.content.is_none()).then_some(Deletion::Untold);
+        }
+        let is_newer = |copy: &Copy| self.history.began_after_deletion(file, copy.revision());
+        if current.or(shown.filter(|copy| is_newer(copy))).is_some_and(|copy| copy.content.is_some()) {
+            return Some(Deletion::Rewritten);
+        }
+        // A deletion is not undone if all earlier versions are gone too.
+        let undone = |server: ServerId, copy: Option<&Copy>| {
+            let earlier = copy
+                .filter(|copy| copy.content.is_some() && !self.has_acknowledged(file, Some(copy)) && !is_newer(copy))?;
+            Some(Deletion::Undone { server, version: earlier.version })
+        };
+        let on_disks =
+            || holdings.iter().map(|holding| (holding.server, self.copy_on_disk(holding.server, group, file)));
+        let undone = match primary {
+            Some(primary) => undone(primary, self.copy_in_memory(primary, group, file)),
+            None if on_disks().any(|(_, copy)| self.has_acknowledged(file, copy)) => None,
+            None => on_disks().find_map(|(server, copy)| undone(server, copy)),
+        };
+        undone.filter(|_| !broken(Mutation::LedgerIgnoresUndoneDeletions)).or(Some(Deletion::Acknowledged))
+    }
+
+    /// The servers that should have a copy of the files of this group, and those with an instance of it.
+    fn relevant_servers(
+        &self,
+        group: GroupId,
+        placement: Option<Placement>,
+        instances: &[ServerId],
+    ) -> BTreeSet<ServerId> {
+        if let Some(Placement::OneServer(only)) = placement {
+            return BTreeSet::from([only]);
+        }
+        let placed = self.catalogue.spec(group).map(|spec| &spec.placement);
+        if placed == Some(&GroupPlacement::Everyone) {
+            return self.servers.ids().collect();
+        }
+        let status = self.group_status(group);
+        status.iter().flat_map(GroupStatus::servers).chain(instances.iter().copied()).collect()
+    }
+}

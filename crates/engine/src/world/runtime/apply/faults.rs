@@ -1,0 +1,206 @@
+//! Commands that fail and restore servers, disks, clocks, zones and coordinator nodes.
+
+use super::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
+use crate::event::{EventKind, MAIN_GROUP};
+use crate::replication::{Coordinator, UnsyncedIn};
+use crate::sim::{Clock, CoordinatorId, DRIFT_LIMIT_PPM, DiskCondition, NodeId, ServerId, ZoneId};
+use crate::world::engine::World;
+use crate::world::status::ServerStatus;
+
+impl World {
+    pub(super) fn crash(&mut self, id: ServerId) -> Result<(), CommandError> {
+        let server = self.server_mut(id)?;
+        // After a crash of its process, a machine can still lose its page cache.
+        let (was_running, had_cache) = (server.receives(), server.empty_cache(false));
+        if was_running {
+            let unsynced = server.crash();
+            self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: unsynced || had_cache });
+        }
+        if had_cache {
+            self.emit(EventKind::UnsyncedLost { server: id });
+        }
+        if was_running || had_cache { Ok(()) } else { Err(CommandError::AlreadyDown(id)) }
+    }
+
+    pub(super) fn crash_process(&mut self, id: ServerId) -> Result<(), CommandError> {
+        if !self.server_mut(id)?.receives() {
+            return Err(CommandError::AlreadyDown(id));
+        }
+        self.emit_as_cause(EventKind::ProcessCrashed { server: id });
+        self.close_connections(id);
+        if self.settings.policy.control.unsynced_in == UnsyncedIn::Process {
+            return self.crash(id);
+        }
+        self.keep_written(id);
+        self.server_mut(id)?.crash();
+        self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: false });
+        Ok(())
+    }
+
+    pub(super) fn kill(&mut self, id: ServerId) -> Result<(), CommandError> {
+        // A crashed server can still lose its disk; nothing else can stop twice.
+        if self.status(id)? == ServerStatus::Killed {
+            return Err(CommandError::AlreadyDown(id));
+        }
+        self.server_mut(id)?.kill();
+        self.emit_as_cause(EventKind::ServerKilled { server: id });
+        self.on_disk_lost(id);
+        self.plan_replacement(id);
+        Ok(())
+    }
+
+    pub(super) fn wipe(&mut self, id: ServerId) -> Result<(), CommandError> {
+        let status = self.status(id)?;
+        if status == ServerStatus::Killed {
+            return Err(CommandError::AlreadyDown(id));
+        }
+        self.server_mut(id)?.wipe();
+        self.emit_as_cause(EventKind::DiskWiped { server: id });
+        self.on_disk_lost(id);
+        if matches!(status, ServerStatus::Up | ServerStatus::Paused) {
+            self.start_server(id);
+        }
+        Ok(())
+    }
+
+    pub(super) fn restart(&mut self, id: ServerId) -> Result<(), CommandError> {
+        let with_empty_disk = match self.status(id)? {
+            ServerStatus::Up | ServerStatus::Paused => return Err(CommandError::AlreadyUp(id)),
+            ServerStatus::Crashed => false,
+            ServerStatus::Killed => true,
+        };
+        let zone = self.server_mut(id)?.zone();
+        // Stored runs and the simple view end an outage one server at a time.
+        self.zones_without_power.remove(&zone);
+        self.emit_as_cause(EventKind::ServerRestarted { server: id, with_empty_disk });
+        self.start_server(id);
+        // It may be the spare that the shards of a killed server are waiting for.
+        if self.servers.iter().any(|(_, server)| server.is_given_up()) {
+            self.settle_all_members();
+        }
+        Ok(())
+    }
+
+    pub(super) fn pause(&mut self, id: ServerId) -> Result<(), CommandError> {
+        if self.status(id)? != ServerStatus::Up {
+            return Err(CommandError::Down(id));
+        }
+        self.server_mut(id)?.pause();
+        self.emit_as_cause(EventKind::ServerPaused { server: id });
+        Ok(())
+    }
+
+    pub(super) fn resume(&mut self, id: ServerId) -> Result<(), CommandError> {
+        if self.status(id)? != ServerStatus::Paused {
+            return Err(CommandError::NotPaused(id));
+        }
+        let deferred = self.server_mut(id)?.resume();
+        self.emit_as_cause(EventKind::ServerResumed { server: id });
+        for due in deferred {
+            self.queue.push(self.now, due);
+        }
+        Ok(())
+    }
+
+    pub(super) fn rot(&mut self, id: ServerId, name: &str, bit: u64) -> Result<(), CommandError> {
+        self.status(id)?;
+        let file = self.find_file(name)?;
+        let group = self.catalogue.group(file).unwrap_or(MAIN_GROUP);
+        let no_copy = || CommandError::NoCopyToRot { server: id, file: name.to_owned() };
+        let instance = self.servers.instance(id, group).ok_or_else(no_copy)?;
+        let copy = instance.copy_on_disk(file).ok_or_else(no_copy)?;
+        let (version, size_bytes) = (copy.version, copy.size_bytes());
+        if size_bytes == 0 {
+            return Err(no_copy());
+        }
+        self.reserve_bytes(size_bytes)?;
+        let instance = self.server_mut(id)?.instance_mut(group).ok_or_else(no_copy)?;
+        if !instance.rot(file, bit) {
+            return Err(no_copy());
+        }
+        self.emit_as_cause(EventKind::CopyRotted { server: id, file, version });
+        Ok(())
+    }
+
+    pub(super) fn set_disk(&mut self, id: ServerId, condition: DiskCondition) -> Result<(), CommandError> {
+        self.status(id)?;
+        if !condition.is_stalled() {
+            check_slow_factor(condition.slow_factor)?;
+        }
+        let server = self.server_mut(id)?;
+        let was_stalled = server.disk_condition().is_stalled();
+        server.set_disk_condition(condition);
+        self.emit_as_cause(EventKind::DiskChanged { server: id, condition });
+        if was_stalled {
+            self.begin_sync(id);
+        }
+        Ok(())
+    }
+
+    pub(super) fn skew_clock(&mut self, id: ServerId, offset_us: i64, drift_ppm: i32) -> Result<(), CommandError> {
+        self.status(id)?;
+        if drift_ppm.abs() > DRIFT_LIMIT_PPM {
+            return Err(CommandError::BadDrift(drift_ppm));
+        }
+        if offset_us.abs() > CLOCK_OFFSET_LIMIT_US {
+            return Err(CommandError::BadOffset(offset_us));
+        }
+        self.server_mut(id)?.clock = Clock::skewed(self.now, offset_us, drift_ppm);
+        self.emit_as_cause(EventKind::ClockSkewed { server: id, offset_us, drift_ppm });
+        Ok(())
+    }
+
+    pub(super) fn servers_of(&self, zone: ZoneId, wanted: impl Fn(ServerStatus) -> bool) -> Vec<ServerId> {
+        let found = self.servers.iter().filter(|(_, server)| server.zone() == zone && wanted(server.status()));
+        found.map(|(id, _)| id).collect()
+    }
+
+    pub(super) fn zone_outage(&mut self, zone: ZoneId) -> Result<(), CommandError> {
+        let in_zone = self.servers.iter().filter(|(_, server)| server.zone() == zone);
+        let powered = in_zone.filter(|(_, server)| server.receives() || server.dirty_cache().is_some());
+        let servers: Vec<ServerId> = powered.map(|(id, _)| id).collect();
+        if servers.is_empty() {
+            return Err(CommandError::ZoneIsDown(zone));
+        }
+        self.zones_without_power.insert(zone);
+        let outage = self.emit_as_cause(EventKind::ZoneFailed { zone });
+        for server in servers {
+            self.log.set_cause(Some(outage));
+            self.crash(server)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn zone_return(&mut self, zone: ZoneId) -> Result<(), CommandError> {
+        let servers = self.servers_of(zone, |status| status == ServerStatus::Crashed);
+        let had_power = !self.zones_without_power.remove(&zone);
+        if had_power && servers.is_empty() {
+            return Err(CommandError::ZoneIsUp(zone));
+        }
+        let power = self.emit_as_cause(EventKind::ZoneReturned { zone });
+        for server in servers {
+            self.log.set_cause(Some(power));
+            self.restart(server)?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn crash_coordinator(&mut self, id: CoordinatorId) -> Result<(), CommandError> {
+        if !self.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
+            return Err(CommandError::CoordinatorDown(id));
+        }
+        self.coordinators.crash(id);
+        self.emit_as_cause(EventKind::CoordinatorCrashed { node: id });
+        Ok(())
+    }
+
+    pub(super) fn restart_coordinator(&mut self, id: CoordinatorId) -> Result<(), CommandError> {
+        if self.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
+            return Err(CommandError::CoordinatorUp(id));
+        }
+        self.coordinators.restart(id);
+        self.emit_as_cause(EventKind::CoordinatorRestarted { node: id });
+        self.with_coordinator(id, Coordinator::on_start);
+        Ok(())
+    }
+}

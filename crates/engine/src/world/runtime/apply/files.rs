@@ -1,0 +1,196 @@
+//! Clients write, read and delete files, and call services.
+
+use super::{CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
+use crate::client::{ReadTarget, Target};
+use crate::event::OperationKind;
+use crate::replication::{Change, Copy, Edit, OperationOptions, Property, Request};
+use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
+use crate::world::command::{FileRequest, Placement, ReadFrom};
+use crate::world::engine::World;
+use crate::world::state::operations::Requester;
+
+impl World {
+    /// Starts a client's operation on a file. With `via`, the client asks only that server.
+    pub(super) fn request(
+        &mut self,
+        by: Requester,
+        via: Option<ServerId>,
+        request: FileRequest,
+    ) -> Result<Option<OperationId>, CommandError> {
+        let via = via.map(|server| self.status(server).map(|_| Target::Server(server))).transpose()?;
+        let operation = match request {
+            FileRequest::Write { file, content, placement } => self.write(by, via, &file, content, placement),
+            FileRequest::Read { file, from } => self.read(by, via, &file, from),
+            FileRequest::Delete { file } => self.delete(by, via, &file),
+            FileRequest::Edit { file, edit } => self.edit(by, via, &file, edit),
+            FileRequest::Merge { file, add } => {
+                let merged = self.contexts.merged(by.client, self.find_file(&file)?, &add);
+                self.write(by, via, &file, Content::new(&merged), Placement::EveryServer)
+            }
+        };
+        operation.map(Some)
+    }
+
+    /// Checks that the options suit the request, and the protocol of its file.
+    pub(super) fn check_options(&self, request: &FileRequest, options: OperationOptions) -> Result<(), CommandError> {
+        let (placement, usable) = match request {
+            FileRequest::Write { placement, .. } => (*placement, options.of_write()),
+            FileRequest::Read { .. } => (Placement::EveryServer, options.of_read()),
+            FileRequest::Delete { .. } | FileRequest::Merge { .. } | FileRequest::Edit { .. } => {
+                (Placement::EveryServer, options.of_write())
+            }
+        };
+        if usable != options {
+            let reason = "a read can only have a read quorum, and a write can't have one";
+            return Err(CommandError::ImpossibleSetting(reason.to_owned()));
+        }
+        let known = self.catalogue.find(request.file()).and_then(|file| self.protocol_of(file));
+        let protocol = known.unwrap_or_else(|| self.settings.group_of_file(request.file(), placement).protocol);
+        let entry = self.catalogue.find(request.file()).and_then(|file| self.catalogue.entry(file));
+        let placement = entry.and_then(|entry| entry.placement).unwrap_or(placement);
+        let copies = if let Placement::Ring { factor } = placement { Some(usize::from(factor)) } else { None };
+        let usual = protocol.description(&self.settings.policy).servers();
+        let servers = usual.map_or(self.servers.count(), |usual| copies.unwrap_or(usual));
+        let checked = protocol.check_options(&self.settings.policy, options, servers);
+        checked.map_err(CommandError::ImpossibleSetting)
+    }
+
+    fn write(
+        &mut self,
+        by: Requester,
+        via: Option<Target>,
+        name: &str,
+        content: Content,
+        placement: Placement,
+    ) -> Result<OperationId, CommandError> {
+        let length = name.chars().count();
+        if length == 0 || length > NAME_LIMIT || name.trim().is_empty() || name.chars().any(char::is_control) {
+            return Err(CommandError::BadName);
+        }
+        let size_bytes = content.size_bytes();
+        if size_bytes > FILE_SIZE_LIMIT_BYTES {
+            return Err(CommandError::TooBig { size_bytes });
+        }
+        let known = self.catalogue.find(name).map(|file| self.not_a_service(file, name)).transpose()?;
+        if known.is_none() {
+            self.check_new_file(placement)?;
+            self.check_spread(name, placement)?;
+        }
+        self.reserve_bytes(size_bytes)?;
+        let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
+        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        Ok(self.start_change(by, file, Change::Put(content), target, true))
+    }
+
+    fn edit(
+        &mut self,
+        by: Requester,
+        via: Option<Target>,
+        name: &str,
+        edit: Edit,
+    ) -> Result<OperationId, CommandError> {
+        let file = self.find_file(name)?;
+        let refuse = |reason: String| Err(CommandError::ImpossibleSetting(reason));
+        if matches!(&edit, Edit::Add(item) | Edit::Remove(item) if item.is_empty() || item.contains('\n')) {
+            return refuse("an item of a set is one line that is not empty".to_owned());
+        }
+        let description = self.catalogue.group(file).map(|group| self.description(group));
+        let Some(description) = description.filter(|description| description.has(Property::ResolvesWrites)) else {
+            let content = Content::new(&edit.apply(self.contexts.last(by.client, file)));
+            return self.write(by, via, name, content, Placement::EveryServer);
+        };
+        if let Some(data_type) = description.data_type().filter(|data_type| *data_type != edit.data_type()) {
+            let (is, needed) = (data_type.noun(), edit.data_type().noun());
+            return refuse(format!(
+                "{name} is a {is}, but this edit is for a {needed}; use another edit or another CRDT"
+            ));
+        }
+        // Every update keeps the whole result.
+        let copies = self
+            .servers
+            .iter()
+            .flat_map(|(_, server)| server.instances())
+            .filter_map(|(_, one)| one.copies()?.get(file));
+        let size_bytes = copies.map(Copy::size_bytes).max().unwrap_or(0) + edit.size_bytes();
+        if size_bytes > FILE_SIZE_LIMIT_BYTES {
+            return Err(CommandError::TooBig { size_bytes });
+        }
+        self.reserve_bytes(size_bytes)?;
+        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        Ok(self.start_change(by, file, Change::Edit(edit), target, true))
+    }
+
+    /// Checks that there are enough servers for a new file's protocol.
+    fn check_spread(&self, name: &str, placement: Placement) -> Result<(), CommandError> {
+        let copies = if let Placement::Ring { factor } = placement { Some(usize::from(factor)) } else { None };
+        let protocol = self.settings.group_of_file(name, placement).protocol;
+        let conflict = protocol.conflict(&self.settings.policy, copies, self.servers.count());
+        conflict.map_or(Ok(()), |(_, reason)| Err(CommandError::ImpossibleSetting(reason)))
+    }
+
+    pub(super) fn check_new_file(&self, placement: Placement) -> Result<(), CommandError> {
+        if self.catalogue.len() >= FILES_LIMIT {
+            return Err(CommandError::TooManyFiles);
+        }
+        match placement {
+            Placement::OneServer(server) => self.status(server).map(|_| ()),
+            Placement::Ring { factor: 0 } => Err(CommandError::BadFactor(0)),
+            Placement::Ring { .. } | Placement::EveryServer => Ok(()),
+        }
+    }
+
+    /// Adds a new file to the catalogue, and creates its group if needed.
+    pub(crate) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
+        let spec = self.settings.group_of_file(name, placement);
+        let group = self.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
+        self.catalogue.add_file(name, placement, group)
+    }
+
+    pub(super) fn find_file(&self, name: &str) -> Result<FileId, CommandError> {
+        let file = self.catalogue.find(name).ok_or_else(|| CommandError::NoSuchFile(name.to_owned()))?;
+        self.not_a_service(file, name)
+    }
+
+    pub(super) fn not_a_service(&self, file: FileId, name: &str) -> Result<FileId, CommandError> {
+        let is_file = self.catalogue.entry(file).is_some_and(|entry| entry.placement.is_some());
+        if is_file { Ok(file) } else { Err(CommandError::IsAService(name.to_owned())) }
+    }
+
+    fn read(
+        &mut self,
+        by: Requester,
+        via: Option<Target>,
+        name: &str,
+        from: ReadFrom,
+    ) -> Result<OperationId, CommandError> {
+        let file = self.find_file(name)?;
+        let (target, any_server) = match from {
+            ReadFrom::Primary => (self.target(file, ReadTarget::Primary), false),
+            ReadFrom::Nearest => (self.target(file, ReadTarget::Nearest), true),
+            ReadFrom::Any => (self.target(file, ReadTarget::Any), true),
+            ReadFrom::Server(server) => {
+                self.status(server)?;
+                (Target::Server(server), true)
+            }
+        };
+        let request = |_| Request::Read { file, any_server };
+        let operation = self.start_operation(by, OperationKind::Read, file, request, via.unwrap_or(target), None);
+        self.operations.mark_commanded(operation);
+        Ok(operation)
+    }
+
+    fn delete(&mut self, by: Requester, via: Option<Target>, name: &str) -> Result<OperationId, CommandError> {
+        let file = self.find_file(name)?;
+        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        Ok(self.start_change(by, file, Change::Delete, target, true))
+    }
+
+    pub(super) fn call(&mut self, client: ClientId, name: &str) -> Result<OperationId, CommandError> {
+        let service = self.catalogue.find(name).and_then(|file| Some((file, self.catalogue.entry(file)?)));
+        let Some((file, entry)) = service.filter(|(_, entry)| entry.placement.is_none()) else {
+            return Err(CommandError::NoSuchService(name.to_owned()));
+        };
+        let target = self.member(entry.group, ReadTarget::Primary);
+        Ok(self.start_operation(client.into(), OperationKind::Call, file, |_| Request::Call, target, None))
+    }
+}

@@ -1,0 +1,124 @@
+//! Commands that add and remove servers.
+
+use std::collections::BTreeSet;
+
+use super::CommandError;
+use crate::check::Oracle as _;
+use crate::event::EventKind;
+use crate::replication::{Coordinator, Instance};
+use crate::sim::{FileId, GroupId, NodeId, ServerId, ZoneId};
+use crate::sort::InsertAll as _;
+use crate::world::command::Placement;
+use crate::world::engine::World;
+use crate::world::status::ServerStatus;
+
+impl World {
+    pub(super) fn add_server(&mut self, zone: Option<ZoneId>) -> Result<(), CommandError> {
+        let server = self.servers.next_id().ok_or(CommandError::TooManyServers)?;
+        let zone = zone.unwrap_or_else(|| self.emptiest_zone());
+        if self.zones_without_power.contains(&zone) {
+            return Err(CommandError::NoPower(zone));
+        }
+        self.emit_as_cause(EventKind::ServerAdded { server, zone });
+        self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
+        self.place_server(server, zone);
+        self.update_client_neighbours();
+        self.settle_all_members();
+        Ok(())
+    }
+
+    /// The first of the zones with the fewest servers, preferring those that have power. An initial zone counts even if
+    /// all its servers were removed.
+    fn emptiest_zone(&self) -> ZoneId {
+        let at_first = self.settings.servers.iter().copied();
+        let zones: BTreeSet<ZoneId> = at_first.chain(self.servers.iter().map(|(_, server)| server.zone())).insert_all();
+        let population = |zone: ZoneId| self.servers.iter().filter(|(_, server)| server.zone() == zone).count();
+        zones
+            .into_iter()
+            .min_by_key(|zone| (self.zones_without_power.contains(zone), population(*zone), *zone))
+            .unwrap_or(ZoneId(0))
+    }
+
+    pub(super) fn remove_server(&mut self, server: ServerId) -> Result<(), CommandError> {
+        let status = self.status(server)?;
+        if self.leaving.contains(&server) {
+            return Err(CommandError::AlreadyLeaving(server));
+        }
+        if self.servers.count() == self.leaving.len() + 1 {
+            return Err(CommandError::LastServer);
+        }
+        if self.coordinators.best_informed().is_some_and(|node| node.is_draining(server)) {
+            return Err(CommandError::AlreadyLeaving(server));
+        }
+        let only_here = self.catalogue.entries().find(|(file, entry)| {
+            entry.placement == Some(Placement::OneServer(server)) && self.single_copy_exists(server, entry.group, *file)
+        });
+        if let Some((_, entry)) = only_here {
+            return Err(CommandError::OnlyCopy { server, file: entry.name.to_string() });
+        }
+        self.check_spread_under(&self.settings.policy, self.servers.count() - self.leaving.len() - 1)?;
+        if let Some(file) = self.file_that_needs(server) {
+            return Err(CommandError::StillNeeded { server, file: self.file_name(file).to_owned() });
+        }
+        let groups: Vec<GroupId> = self
+            .coordinators
+            .best_informed()
+            .into_iter()
+            .flat_map(Coordinator::groups)
+            .map(|(group, _)| group)
+            .collect();
+        let is_running = status == ServerStatus::Up;
+        // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
+        let can_hand_over = |group: GroupId| is_running && self.has_other_in_sync_up(server, group);
+        if groups.into_iter().any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group)) {
+            return Err(CommandError::OnlyInSync(server));
+        }
+        if !self.catalogue.electing_groups().is_empty() {
+            // Even a server that is down keeps its vote until the others have committed its removal.
+            self.emit_as_cause(EventKind::ServerLeaves { server });
+            self.leaving.push(server);
+            self.settle_all_members();
+        } else if is_running && self.settings.coordinators > 0 {
+            self.emit_as_cause(EventKind::ServerLeaves { server });
+            self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
+        } else {
+            self.decommission(server);
+        }
+        Ok(())
+    }
+
+    /// Removes a server that no group needs any more.
+    pub(crate) fn decommission(&mut self, server: ServerId) {
+        self.leaving.retain(|other| *other != server);
+        if !self.servers.remove(server) {
+            return;
+        }
+        self.emit_as_cause(EventKind::ServerRemoved { server });
+        self.on_disk_lost(server);
+        let lost = self.network.remove(NodeId::Server(server), self.now);
+        self.emit_lost(&lost);
+        self.update_client_neighbours();
+        self.settle_all_members();
+        self.with_coordinators(|node, now, out| node.remove_server(now, server, out));
+    }
+
+    pub(super) fn single_copy_exists(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+        let instance = self.servers.instance(server, group);
+        let copy = instance.and_then(|instance| instance.copy_on_disk(file));
+        copy.is_some_and(|copy| copy.content.is_some())
+    }
+
+    fn has_other_in_sync_up(&self, server: ServerId, group: GroupId) -> bool {
+        let mut in_sync = self.membership(group).into_iter().flat_map(|membership| &membership.in_sync);
+        in_sync.any(|other| *other != server && self.servers.is_up(*other))
+    }
+
+    pub(super) fn is_ahead_of_other_in_sync(&self, server: ServerId, group: GroupId) -> bool {
+        let Some(membership) = self.membership(group) else { return false };
+        let instance = |id: &ServerId| self.servers.instance(*id, group);
+        let on_disk = |id: &ServerId| instance(id)?.log_end_on_disk();
+        let mut others = membership.in_sync.iter().filter(|other| **other != server);
+        let own = instance(&server).and_then(Instance::log_end);
+        membership.in_sync.contains(&server) && own.is_some() && !others.any(|other| on_disk(other) >= own)
+    }
+}

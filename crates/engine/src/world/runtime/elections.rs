@@ -1,0 +1,178 @@
+//! Groups that elect their own leader: how they start, what their status is, and how operators intervene.
+
+use super::apply::CommandError;
+use crate::event::EventKind;
+use crate::replication::{
+    ConsensusLog, EntryKind, Epoch, GroupStatus, Input, Instance, OperatorRequest, ProtocolKind, Voter, majority,
+};
+use crate::sim::{GroupId, ServerId};
+use crate::world::engine::World;
+use crate::world::state::due::Due;
+
+impl World {
+    /// Whether the members of a group elect their own leader.
+    #[must_use]
+    pub fn elects_leader(&self, group: GroupId) -> bool {
+        self.catalogue.protocol(group).is_some_and(ProtocolKind::elects_leader)
+    }
+
+    /// Records the first voters of a new group, and starts them.
+    pub(crate) fn found_group(&mut self, group: GroupId) {
+        if !self.elects_leader(group) {
+            return;
+        }
+        let founder =
+            |server: &ServerId| Some(Voter { server: *server, disk: self.servers.get(*server)?.incarnation().disk });
+        let founders = self.catalogue.members(group).iter().filter_map(founder).collect();
+        self.catalogue.set_founders(group, founders);
+        let cause = self.log.cause();
+        self.announce_members(group);
+        self.log.set_cause(cause);
+    }
+
+    /// Tells the wanted members, and the servers that are no longer wanted, who should be in the group.
+    pub(crate) fn announce_members(&mut self, group: GroupId) {
+        let members = self.catalogue.members(group).to_vec();
+        for id in self.servers.ids().collect::<Vec<_>>() {
+            if members.contains(&id) || self.servers.instance(id, group).is_some() {
+                self.on_members_changed(id, group);
+            }
+        }
+    }
+
+    /// A paused server learns of the change when it resumes, and one that is down when it starts.
+    pub(crate) fn on_members_changed(&mut self, id: ServerId, group: GroupId) {
+        if self
+            .servers
+            .get_mut(id)
+            .is_some_and(|server| server.runs_or_defers(|| Due::MembersChanged { server: id, group }))
+        {
+            let members = self.catalogue.members(group).to_vec();
+            self.with_instance(id, group, Input::Members(&members));
+            if self.catalogue.has_quorums(group) {
+                let fallbacks = self.catalogue.fallbacks(group).to_vec();
+                self.with_instance(id, group, Input::Fallbacks(&fallbacks));
+            }
+        }
+    }
+
+    /// The voters in a server's newest configuration.
+    fn voters_of<'a>(&'a self, group: GroupId, instance: Option<&'a Instance>) -> &'a [Voter] {
+        let voters = instance.and_then(Instance::consensus_log).map(ConsensusLog::voters);
+        voters.filter(|voters| !voters.is_empty()).unwrap_or_else(|| self.catalogue.founders(group))
+    }
+
+    /// Whether the voter's server is in the cluster and still has that disk.
+    pub(super) fn has_disk(&self, voter: Voter) -> bool {
+        let server = self.servers.get(voter.server);
+        server.is_some_and(|server| [Voter::ANY_DISK, server.incarnation().disk].contains(&voter.disk))
+    }
+
+    /// The highest epoch that a server has seen, whether it is up or down.
+    pub(crate) fn epoch_of(&self, server: ServerId, group: GroupId) -> Epoch {
+        let epoch = |instance: &Instance| instance.rank().map_or_else(|| instance.epoch_on_disk(), |rank| rank.epoch);
+        self.servers.instance(server, group).map(epoch).unwrap_or_default()
+    }
+
+    /// The voters that would still accept this server as the leader of its term, and how many it needs.
+    pub(crate) fn supporters(&self, leader: ServerId, group: GroupId) -> (Vec<ServerId>, usize) {
+        let voters = self.voters_of(group, self.servers.instance(leader, group));
+        let term = self.epoch_of(leader, group);
+        let cluster = self.cluster_of(leader, group);
+        let supports = |voter: &&Voter| {
+            self.has_disk(**voter)
+                && self.epoch_of(voter.server, group) <= term
+                && self.cluster_of(voter.server, group) == cluster
+        };
+        (voters.iter().filter(supports).map(|voter| voter.server).collect(), majority(voters.len()))
+    }
+
+    /// No single server knows this: a leader counts only until a majority has moved to a later term.
+    pub(crate) fn elected_status(&self, group: GroupId) -> GroupStatus {
+        let cluster = self.current_cluster(group);
+        let instances = || self.servers.instances_of(group).filter(|(id, _)| self.cluster_of(*id, group) == cluster);
+        let newest = instances().map(|(_, instance)| instance).max_by_key(|instance| instance.log_end());
+        let logged_epoch = newest.and_then(Instance::log_end).unwrap_or_default().epoch;
+        let is_current = |(id, instance): &(ServerId, &Instance)| {
+            instance.rank().is_some_and(|rank| rank.is_primary && rank.epoch >= logged_epoch) && {
+                let (supporters, quorum) = self.supporters(*id, group);
+                supporters.len() >= quorum
+            }
+        };
+        let leader = instances().filter(is_current).max_by_key(|(id, _)| self.epoch_of(*id, group));
+        let voters = self.voters_of(group, leader.map(|(_, instance)| instance).or(newest));
+        let members: Vec<ServerId> =
+            voters.iter().filter(|voter| self.has_disk(**voter)).map(|voter| voter.server).collect();
+        let latest = || instances().map(|(id, _)| self.epoch_of(id, group)).max().unwrap_or_default();
+        let left_behind = if cluster == 0 { Vec::new() } else { self.left_behind(group) };
+        let is_joining = |id: &ServerId| !members.contains(id) && !left_behind.contains(id);
+        GroupStatus {
+            leader: leader.map(|(id, _)| id),
+            epoch: leader.map_or_else(latest, |(id, _)| self.epoch_of(id, group)),
+            joining: self.catalogue.members(group).iter().copied().filter(is_joining).collect(),
+            members,
+            quorum: Some(majority(voters.len())),
+        }
+    }
+
+    pub(super) fn force_timeout(&mut self, server: ServerId) -> Result<(), CommandError> {
+        let mut groups = self.catalogue.electing_groups();
+        groups.retain(|group| {
+            let state = self.servers.instance(server, *group).and_then(Instance::consensus_state);
+            state.is_some_and(|state| state.timer.is_some())
+        });
+        if groups.is_empty() {
+            return Err(CommandError::NoElectionTimer(server));
+        }
+        let cause = self.emit(EventKind::TimeoutForced { server });
+        for group in groups {
+            self.log.set_cause(Some(cause));
+            self.with_instance(server, group, Input::Operator(OperatorRequest::TimeOut));
+        }
+        Ok(())
+    }
+
+    /// The groups whose running leader could hand over to this server, each with that leader.
+    pub(super) fn possible_transfers(&self, to: ServerId) -> Vec<(GroupId, ServerId)> {
+        let possible = |group: GroupId| {
+            let status = self.elected_status(group);
+            let leader = status.leader.filter(|leader| *leader != to && self.servers.is_up(*leader))?;
+            status.members.contains(&to).then_some((group, leader))
+        };
+        self.catalogue.electing_groups().into_iter().filter_map(possible).collect()
+    }
+
+    pub(super) fn transfer_leadership(&mut self, to: ServerId) {
+        for (group, leader) in self.possible_transfers(to) {
+            self.with_instance(leader, group, Input::Operator(OperatorRequest::TransferTo(to)));
+        }
+    }
+
+    /// Removes the leaving servers whose removal every group has committed.
+    pub(super) fn finish_removals(&mut self) {
+        while let Some(place) = self.leaving.iter().position(|server| self.is_released(*server)) {
+            let server = self.leaving[place];
+            if self.settings.coordinators > 0 && self.servers.is_up(server) {
+                if self.coordinators.best_informed().is_some_and(|node| !node.is_draining(server)) {
+                    self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
+                }
+                return;
+            }
+            self.decommission(server);
+        }
+    }
+
+    fn is_released(&self, server: ServerId) -> bool {
+        self.catalogue.electing_groups().into_iter().all(|group| {
+            let status = self.elected_status(group);
+            let is_settled = |leader: ServerId| {
+                let instance = self.servers.instance(leader, group)?;
+                let (log, state) = (instance.consensus_log()?, instance.consensus_state()?);
+                let mut uncommitted = (state.commit_index + 1..=log.last().index).filter_map(|index| log.entry(index));
+                Some(!uncommitted.any(|entry| matches!(entry.kind, EntryKind::Configuration { .. })))
+            };
+            let has_part = self.servers.instance(server, group).is_some();
+            !status.members.contains(&server) && (!has_part || status.leader.and_then(is_settled) == Some(true))
+        })
+    }
+}

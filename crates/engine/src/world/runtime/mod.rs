@@ -1,0 +1,14 @@
+//! Runs the cluster: applies commands, delivers messages, fires timers, and carries out the effects of the parts.
+
+pub(crate) mod apply;
+mod backup_jobs;
+mod connections;
+mod elections;
+mod forcing;
+mod notes;
+mod operations;
+mod page_cache;
+mod restore;
+mod servers;
+mod traffic;
+mod unmanaged;

@@ -1,0 +1,109 @@
+//! Syncs at intervals, and what a crash of the process keeps.
+//!
+//! With deferred syncs a protocol is told at once that its records are on disk. The real sync follows an interval after
+//! the oldest of them, which is the longest that a periodic sync can take to begin.
+
+use crate::check::{Claim, Statement};
+use crate::event::EventKind;
+use crate::replication::{Incarnation, Input, InstanceEffect, Note, SyncPolicy};
+use crate::say;
+use crate::sim::{EventId, FileId, GroupId, ServerId};
+use crate::world::engine::World;
+use crate::world::ledger::Verdict;
+use crate::world::state::due::Due;
+
+impl World {
+    /// Syncs every disk at once, as if the cluster had been idle for long. It has no effect if disks are never synced.
+    pub fn flush_caches(&mut self) {
+        if let SyncPolicy::Every(_) = self.settings.policy.control.sync {
+            for id in self.servers.ids().collect::<Vec<_>>() {
+                self.servers.get_mut(id).map(|server| server.empty_cache(true));
+            }
+        }
+    }
+
+    /// The records that a server has just written count as on disk.
+    pub(crate) fn on_written(&mut self, id: ServerId, incarnation: Incarnation, cause: Option<EventId>) {
+        let Some(server) = self.current(id, incarnation) else { return };
+        if server.runs_or_defers(|| Due::Written { server: id, incarnation, cause }) {
+            self.log.set_cause(cause);
+            for group in self.apply_written(id) {
+                self.with_instance(id, group, Input::Synced);
+            }
+        }
+    }
+
+    fn apply_written(&mut self, id: ServerId) -> Vec<GroupId> {
+        let is_cached = self.settings.policy.control.defers_syncs();
+        let Some(server) = self.servers.get_mut(id) else { return Vec::new() };
+        let was_clean = server.dirty_cache().is_none();
+        let groups = server.apply_written(is_cached);
+        if let Some(generation) = server.dirty_cache().filter(|_| was_clean) {
+            self.plan_flush(id, generation);
+        }
+        groups
+    }
+
+    fn plan_flush(&mut self, server: ServerId, generation: u64) {
+        if let SyncPolicy::Every(interval) = self.settings.policy.control.sync {
+            self.queue.push(self.now + interval, Due::Flush { server, generation, has_begun: false });
+        }
+    }
+
+    /// A flush begins or ends. The operating system does it, so it continues while the process is down.
+    pub(crate) fn on_flush(&mut self, id: ServerId, generation: u64, has_begun: bool) {
+        let Some(server) = self.servers.get_mut(id).filter(|server| server.dirty_cache() == Some(generation)) else {
+            return;
+        };
+        if has_begun {
+            server.empty_cache(true);
+            self.emit(EventKind::DiskSynced { server: id });
+            return;
+        }
+        server.queue_cache();
+        match server.begin_sync() {
+            Some(span) => self.queue.push(self.now + span, Due::Flush { server: id, generation, has_begun: true }),
+            None => self.plan_flush(id, generation),
+        }
+    }
+
+    /// Keeps what a dying process has written. Its protocols report which updates those are, but can't act on that.
+    pub(super) fn keep_written(&mut self, id: ServerId) {
+        let now = self.now;
+        for group in self.apply_written(id) {
+            let mut effects = self.servers.step(id, |server, effects| {
+                let local = server.clock.reading(now);
+                if let Some(instance) = server.instance_mut(group) {
+                    instance.handle(local, Input::Synced, effects);
+                }
+            });
+            effects.retain(|effect| matches!(effect, InstanceEffect::Note(Note::OnDisk(_) | Note::EntryOnDisk(_))));
+            self.apply_effects(id, group, effects, None);
+        }
+    }
+
+    /// Adds to a verdict that some servers have not synced the acknowledged data.
+    pub(crate) fn with_unsynced(
+        &self,
+        file: FileId,
+        group: GroupId,
+        verdict: Verdict,
+        reason: Statement,
+    ) -> (Verdict, Statement) {
+        if !self.settings.policy.control.defers_syncs() || !matches!(verdict, Verdict::Safe | Verdict::AtRisk) {
+            return (verdict, reason);
+        }
+        let unsynced = self.servers.instances_of(group).filter(|(_, instance)| {
+            let share = |held| self.share(file, held).1;
+            instance.held_before_cache(file).is_some_and(|held| share(held) != share(instance.held_on_disk(file)))
+        });
+        let servers: Vec<ServerId> = unsynced.map(|(server, _)| server).collect();
+        if servers.is_empty() {
+            return (verdict, reason);
+        }
+        (
+            Verdict::AtRisk,
+            say![reason, " It is not synced on ", Claim::Unsynced(servers), ", where a power cut would erase it."],
+        )
+    }
+}

@@ -1,0 +1,221 @@
+//! Restores a backup. The first client writes each file back through its protocol, so no protocol knows of backups.
+
+use core::cmp::Reverse;
+
+use super::apply::CommandError;
+use crate::check::Oracle as _;
+use crate::client::ReadTarget;
+use crate::event::{EventKind, RestoreFailure};
+use crate::replication::{Change, Instance};
+use crate::sim::{EventId, FileId, GroupId, OperationId, ServerId, Span, Time};
+use crate::world::engine::{CLIENT, World};
+use crate::world::state::backup::{Entry, Recovery, Restore, RestorePlan};
+use crate::world::state::due::Due;
+
+/// The number of files that are written at once.
+const WINDOW: usize = 4;
+/// A restore fails after this many client timeouts and failovers without progress.
+const ATTEMPTS: u64 = 5;
+
+impl World {
+    /// Whether a restore is running. Clients' writes are refused meanwhile.
+    #[must_use]
+    pub fn is_restoring(&self) -> bool {
+        self.backups.restore.is_some()
+    }
+
+    /// Every restore so far, oldest first.
+    #[must_use]
+    pub fn recoveries(&self) -> &[Recovery] {
+        &self.backups.recoveries
+    }
+
+    pub(super) fn is_restore_write(&self, operation: OperationId) -> bool {
+        self.backups.restore.as_ref().is_some_and(|restore| restore.in_flight.contains(&operation))
+    }
+
+    pub(crate) fn plan_restore(&self, index: usize, to: Option<Time>) -> Result<RestorePlan, CommandError> {
+        let (backup, journal) = (&self.backups.all[index], &self.backups.journal);
+        let name = || backup.settings.name.clone();
+        let oldest = *backup.segments.front().ok_or_else(|| CommandError::BackupEmpty(name()))?;
+        if !self.is_place_readable(backup.settings.place) {
+            return Err(CommandError::BackupUnavailable(name()));
+        }
+        backup.plan(journal, self.now, to).ok_or_else(|| {
+            let oldest = backup.base(oldest, journal, self.now).at.since(self.backups.start);
+            CommandError::BackupTooRecent { backup: name(), oldest }
+        })
+    }
+
+    /// The first of the backups that get closest to `to`.
+    pub(crate) fn best_restore(&self, to: Option<Time>) -> Result<(usize, RestorePlan), CommandError> {
+        let plans = (0..self.backups.all.len()).map(|index| Ok((index, self.plan_restore(index, to)?)));
+        let best = plans.min_by_key(|plan: &Result<(usize, RestorePlan), _>| {
+            Reverse(plan.as_ref().ok().map(|(_, plan)| plan.point))
+        });
+        best.unwrap_or(Err(CommandError::NoBackups))
+    }
+
+    pub(super) fn start_restore(&mut self, name: Option<&str>, to: Option<Span>) -> Result<(), CommandError> {
+        let start = self.backups.start;
+        let to = to.map(|to| start + to);
+        if self.is_restoring() {
+            return Err(CommandError::Restoring);
+        }
+        if to.is_some_and(|to| to > self.now) {
+            return Err(CommandError::RestoreToFuture);
+        }
+        let (index, plan) = match name.map(|name| self.find_backup(name)).transpose()? {
+            Some(index) => (index, self.plan_restore(index, to)?),
+            None => self.best_restore(to)?,
+        };
+        let source = &self.backups.all[index];
+        let read_at = self.now + source.read_time(&self.backups.journal, plan);
+        let (backup, point) = (source.settings.name.clone(), plan.point.at.since(start));
+        let event = self.emit_as_cause(EventKind::RestoreStarted { backup: backup.clone(), point });
+        let restore = Restore {
+            backup: index,
+            point: plan.point,
+            to,
+            event,
+            queue: None,
+            in_flight: Vec::new(),
+            progress_at: read_at,
+            has_failed_write: false,
+            intervened_at: None,
+        };
+        let mut recovery = Recovery { backup, started: self.now.since(start), point, ..Recovery::default() };
+        recovery.count_losses(&self.backups.journal, &restore);
+        self.backups.recoveries.push(recovery);
+        self.backups.restore = Some(restore);
+        self.queue.push(read_at, Due::Restore { event, repeats: true });
+        Ok(())
+    }
+
+    /// Continues the restore that began with this event.
+    pub(crate) fn on_restore_due(&mut self, event: EventId, repeats: bool) {
+        // A link to the backup may have been cut while it was read.
+        if self.backups.restore.as_ref().is_some_and(|restore| restore.event == event) {
+            self.log.set_cause(Some(event));
+            self.check_restore_source();
+        }
+        // Earlier writes have to end first, or they could overwrite what is restored.
+        let has_writes = self.files_under_way().next().is_some();
+        let Some(restore) = self.backups.restore.as_mut().filter(|restore| restore.event == event) else { return };
+        if restore.queue.is_none() && !has_writes {
+            restore.queue = Some(self.history.files().collect());
+        }
+        let timing = self.settings.timing();
+        let attempt = timing.client_timeout + self.settings.patience();
+        if restore.in_flight.is_empty() {
+            if restore.queue.as_ref().is_some_and(std::collections::VecDeque::is_empty) {
+                return self.end_restore(None);
+            }
+            if self.now.since(restore.progress_at) > attempt.times(ATTEMPTS) {
+                return self.end_restore(Some(RestoreFailure::NotAccepted));
+            }
+        }
+        self.write_next_files(attempt);
+        if repeats {
+            self.queue.push(self.now + timing.units(1), Due::Restore { event, repeats });
+        }
+    }
+
+    fn write_next_files(&mut self, attempt: Span) {
+        while let Some(restore) = &self.backups.restore
+            && restore.in_flight.len() < if restore.has_failed_write { 1 } else { WINDOW }
+            && let Some(file) = restore.queue.as_ref().and_then(|queue| queue.front().copied())
+            && let Some(group) = self.catalogue.group(file)
+        {
+            self.log.set_cause(Some(restore.event));
+            if self.description(group).has_leader() && self.current_primary(group).is_none() {
+                return self.appoint_leader(group, attempt);
+            }
+            let content =
+                self.backups.journal.value(file, restore.point.length).and_then(|entry| entry.content.clone());
+            if let Some(Restore { queue: Some(queue), in_flight, intervened_at, .. }) = &mut self.backups.restore {
+                queue.pop_front();
+                in_flight.push(self.operations.peek_id());
+                *intervened_at = None;
+            }
+            self.contexts.learn_all(CLIENT, file, self.history.revisions(file));
+            let target = self.target(file, ReadTarget::Primary);
+            self.start_change(CLIENT.into(), file, content.map_or(Change::Delete, Change::Put), target, true);
+        }
+    }
+
+    /// Does what an operator has to do for a group that can't get a leader by itself.
+    fn appoint_leader(&mut self, group: GroupId, attempt: Span) {
+        let Some(restore) = &self.backups.restore else { return };
+        let is_overdue = |since| self.now.since(since) > attempt;
+        let (is_stuck, servers): (bool, Vec<ServerId>) = match self.votes(group) {
+            Some(votes) => (votes.left < votes.quorum, self.catalogue.members(group).to_vec()),
+            None => (self.waits_for_operator(group) || is_overdue(restore.progress_at), self.servers.ids().collect()),
+        };
+        if !is_stuck || !restore.intervened_at.is_none_or(is_overdue) {
+            return;
+        }
+        let rank = |server: &ServerId| {
+            let is_member = self.membership(group).is_some_and(|membership| membership.has(*server));
+            (self.servers.instance(*server, group).and_then(Instance::log_end), is_member, Reverse(*server))
+        };
+        let Some(server) = servers.into_iter().filter(|server| self.servers.is_up(*server)).max_by_key(rank) else {
+            return;
+        };
+        if let Some(restore) = &mut self.backups.restore {
+            restore.intervened_at = Some(self.now);
+        }
+        if self.elects_leader(group) {
+            self.force_groups(server, vec![group]);
+        } else {
+            self.emit_as_cause(EventKind::PromotionAsked { server });
+            self.with_coordinators(|node, now, out| node.promote(now, group, server, out));
+        }
+    }
+
+    /// An operation has ended. If it was a write of the restore that failed, the file is written again later.
+    pub(super) fn on_restore_write_ended(&mut self, operation: OperationId, file: FileId) {
+        let own = self.backups.restore.as_mut().filter(|restore| restore.in_flight.contains(&operation));
+        let Some(restore) = own else { return };
+        restore.in_flight.retain(|other| *other != operation);
+        let journal = &self.backups.journal;
+        if journal.value(file, journal.len()).is_some_and(|entry| entry.operation == operation) {
+            restore.progress_at = self.now;
+            self.queue.push(self.now, Due::Restore { event: restore.event, repeats: false });
+        } else {
+            restore.has_failed_write = true;
+            restore.queue.get_or_insert_default().push_back(file);
+        }
+    }
+
+    /// Tells the history which write is back and which one is discarded. Returns the origin of the restored content.
+    pub(super) fn on_file_restored(&mut self, file: FileId) -> Option<OperationId> {
+        let (restore, journal) = (self.backups.restore.as_ref()?, &self.backups.journal);
+        let origin = journal.value(file, restore.point.length).and_then(|entry| entry.origin);
+        let same = journal.values(file, journal.len()).filter(|entry| entry.origin == origin);
+        self.history.on_restored(file, &same.map(|entry| entry.operation).collect::<Vec<_>>());
+        let wanted = restore.to.map_or(journal.len(), |to| journal.point_at(to).length);
+        let since = journal.values(file, wanted).take_while(|entry| entry.origin != origin);
+        let mut writes = since.filter(|entry| entry.content.is_some());
+        if let Some(Entry { version, operation, .. }) = writes.find(|entry| entry.is_from_client()) {
+            self.history.on_discarded(file, *version, *operation);
+        }
+        origin
+    }
+
+    pub(super) fn end_restore(&mut self, failure: Option<RestoreFailure>) {
+        let Some((restore, recovery)) = self.backups.restore.take().zip(self.backups.recoveries.last_mut()) else {
+            return;
+        };
+        recovery.count_losses(&self.backups.journal, &restore);
+        recovery.failure = failure;
+        let (backup, lost_writes) = (recovery.backup.clone(), recovery.lost_writes);
+        if let Some(reason) = failure {
+            self.emit(EventKind::RestoreFailed { backup, reason });
+        } else {
+            recovery.finished = Some(self.now.since(self.backups.start));
+            self.emit_as_cause(EventKind::RestoreFinished { backup, lost_writes });
+            self.resume_logs();
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! Runs servers: starts, ticks, syncs, and the inputs and effects of their protocols.
+
+use crate::replication::mutation::{Mutation, broken};
+use std::collections::BTreeSet;
+
+use crate::event::EventKind;
+use crate::replication::{
+    ClientMessage, ControlMessage, Incarnation, Input, Instance, InstanceEffect, ProtocolKind, ProtocolTimer, Startup,
+    share_of_sum,
+};
+use crate::sim::{EventId, GroupId, NodeId, OperationId, Purpose, ServerId, ZoneId};
+use crate::world::engine::World;
+use crate::world::state::due::Due;
+use crate::world::state::server::Server;
+
+/// A heartbeat's summand for a group that the server has files of but has heard nothing about since it started. It
+/// matches no membership, so the coordinator sends an update.
+const UNKNOWN_MEMBERSHIP: u64 = 1;
+
+impl World {
+    /// Connects and starts a new server in `zone`; `id` is the next one.
+    pub(crate) fn place_server(&mut self, id: ServerId, zone: ZoneId) {
+        let stream = self.streams.stream(Purpose::DiskSync, (u64::from(id.0), 0));
+        let server = Server::new(zone, self.settings.disk, stream);
+        self.network.add(NodeId::Server(id), Some(zone));
+        self.servers.add(id, server);
+        self.start_server(id);
+    }
+
+    /// Starts a server from its disk.
+    pub(super) fn start_server(&mut self, id: ServerId) {
+        let Some(server) = self.servers.get_mut(id) else { return };
+        let incarnation = server.start();
+        let mut groups: Vec<GroupId> = server.instances().map(|(group, _)| group).collect();
+        // With an empty disk it has no instance yet, and nobody else would start its timers.
+        let starts_itself = |group: &GroupId| self.elects_leader(*group) || !self.catalogue.has_single_log(*group);
+        let all = self.catalogue.groups().map(|(group, _)| group);
+        groups.extend(all.filter(|group| self.catalogue.members(*group).contains(&id)).filter(starts_itself));
+        for group in groups {
+            self.start_instance(id, group);
+        }
+        self.send_heartbeat(id);
+        self.set_tick(id, incarnation.start);
+    }
+
+    /// Starts a group's protocol on a server that is up, unless it runs already.
+    pub(super) fn start_instance(&mut self, id: ServerId, group: GroupId) {
+        let effects = self.effects_of_start(id, group);
+        self.apply_effects(id, group, effects, None);
+    }
+
+    fn effects_of_start(&mut self, id: ServerId, group: GroupId) -> Vec<InstanceEffect> {
+        let Some(kind) = self.catalogue.protocol(group).filter(|_| self.servers.is_up(id)) else { return Vec::new() };
+        let timing = self.settings.timing();
+        let (now, streams, policy, catalogue) = (self.now, self.streams, &self.settings.policy, &self.catalogue);
+        self.servers.step(id, |server, effects| {
+            let (incarnation, local) = (server.incarnation(), server.clock.reading(now));
+            let instance = server.instance_or_new(group, kind);
+            if !instance.is_started() {
+                instance.start(id, incarnation, policy, catalogue.members(group), effects);
+                let owner = (u64::from(id.0), u64::from(group.0) << 32 | u64::from(incarnation.start));
+                let startup = Startup {
+                    random: streams.stream(Purpose::Protocol, owner),
+                    founders: catalogue.founders(group).to_vec(),
+                };
+                instance.handle(local, Input::Timing(timing), effects);
+                instance.handle(local, Input::Fallbacks(catalogue.fallbacks(group)), effects);
+                instance.handle(local, Input::Started(startup), effects);
+            }
+        })
+    }
+
+    fn set_tick(&mut self, id: ServerId, start: u32) {
+        let Some(server) = self.servers.get(id) else { return };
+        let after = server.clock.real(self.settings.policy.control.heartbeat_every);
+        self.queue.push(self.now + after, Due::ServerTick { server: id, start });
+    }
+
+    fn send_heartbeat(&mut self, id: ServerId) {
+        let Some(server) = self.servers.get(id).filter(|_| self.settings.coordinators > 0) else { return };
+        let number = |instance: &Instance| match instance.membership_number() {
+            0 if instance.has_managed_files() => UNKNOWN_MEMBERSHIP,
+            number => share_of_sum(number),
+        };
+        let memberships = server.instances().map(|(_, instance)| number(instance)).fold(0, u64::wrapping_add);
+        let clock = server.clock.reading(self.now);
+        let message = ControlMessage::Heartbeat { incarnation: server.incarnation(), memberships, clock };
+        self.report(NodeId::Server(id), None, &message);
+    }
+
+    /// The server, if it is still in this incarnation.
+    pub(super) fn current(&mut self, id: ServerId, incarnation: Incarnation) -> Option<&mut Server> {
+        self.servers.get_mut(id).filter(|server| server.incarnation() == incarnation)
+    }
+
+    pub(crate) fn on_server_tick(&mut self, id: ServerId, start: u32) {
+        let Some(server) = self.servers.get_mut(id).filter(|server| server.incarnation().start == start) else {
+            return;
+        };
+        if server.runs_or_defers(|| Due::ServerTick { server: id, start }) {
+            self.send_heartbeat(id);
+            self.with_all_instances(id, || Input::Tick);
+            self.set_tick(id, start);
+            self.finish_removals();
+        }
+    }
+
+    pub(crate) fn on_timer(&mut self, id: ServerId, incarnation: Incarnation, group: GroupId, timer: ProtocolTimer) {
+        let Some(server) = self.current(id, incarnation) else { return };
+        if server.runs_or_defers(|| Due::Timer { server: id, incarnation, group, timer })
+            && server.instance(group).is_some()
+        {
+            self.with_instance(id, group, Input::Timer(timer));
+        }
+    }
+
+    /// Applies a policy change that was deferred while the server was paused.
+    pub(crate) fn on_policy_changed(&mut self, id: ServerId, incarnation: Incarnation, group: GroupId) {
+        let Some(server) = self.current(id, incarnation) else { return };
+        if server.runs_or_defers(|| Due::PolicyChanged { server: id, incarnation, group })
+            && server.instance(group).is_some()
+        {
+            self.with_instance(id, group, Input::PolicyChanged);
+        }
+    }
+
+    /// A sync has ended: the records that it covered are on disk.
+    pub(crate) fn on_synced(&mut self, id: ServerId, incarnation: Incarnation, cause: Option<EventId>) {
+        let Some(server) = self.current(id, incarnation) else { return };
+        if !server.runs_or_defers(|| Due::Synced { server: id, incarnation, cause }) {
+            return;
+        }
+        let groups = server.end_sync();
+        self.log.set_cause(cause);
+        for group in groups {
+            if self.servers.instance(id, group).is_some() {
+                self.with_instance(id, group, Input::Synced);
+            }
+        }
+        self.begin_sync(id);
+    }
+
+    pub(crate) fn begin_sync(&mut self, id: ServerId) {
+        let (now, cause) = (self.now, self.log.cause());
+        let Some(server) = self.servers.get_mut(id) else { return };
+        if self.settings.policy.control.defers_syncs() {
+            self.queue.push(now, Due::Written { server: id, incarnation: server.incarnation(), cause });
+        } else if let Some(span) = server.begin_sync() {
+            let incarnation = server.incarnation();
+            self.queue.push(now + span, Due::Synced { server: id, incarnation, cause });
+        }
+    }
+
+    /// Gives every protocol instance of a server the same input.
+    pub(super) fn with_all_instances(&mut self, id: ServerId, input: impl Fn() -> Input<'static>) {
+        let after = |world: &Self, group: Option<GroupId>| world.servers.get(id)?.group_after(group);
+        let mut next = after(self, None);
+        while let Some(group) = next {
+            self.with_instance(id, group, input());
+            next = after(self, Some(group));
+        }
+    }
+
+    /// Gives an input to a group's instance on a running server, starting it if needed, and applies its effects.
+    pub(super) fn with_instance(&mut self, id: ServerId, group: GroupId, input: Input<'_>) {
+        let effects = self.effects_of(id, group, input);
+        self.apply_effects(id, group, effects, None);
+    }
+
+    /// Like `with_instance`, but returns the effects.
+    pub(super) fn effects_of(&mut self, id: ServerId, group: GroupId, input: Input<'_>) -> Vec<InstanceEffect> {
+        let now = self.now;
+        let is_started = self.servers.instance(id, group).is_some_and(Instance::is_started);
+        let mut started = if is_started { Vec::new() } else { self.effects_of_start(id, group) };
+        self.servers.step(id, |server, effects| {
+            effects.append(&mut started);
+            let (is_up, local) = (server.is_up(), server.clock.reading(now));
+            if let Some(instance) = server.instance_mut(group).filter(|_| is_up) {
+                instance.handle(local, input, effects);
+            }
+        })
+    }
+
+    /// Applies a protocol's effects, and recycles the buffer. `asked` is the operation and the attempt of the client
+    /// request being handled.
+    pub(super) fn apply_effects(
+        &mut self,
+        id: ServerId,
+        group: GroupId,
+        mut effects: Vec<InstanceEffect>,
+        asked: Option<(OperationId, u32)>,
+    ) {
+        let from = NodeId::Server(id);
+        let mut wrote = false;
+        for effect in effects.drain(..) {
+            match effect {
+                InstanceEffect::Send { to, message } => self.send(from, to.into(), Some(group), message.into()),
+                InstanceEffect::Answer { client, operation, answer } => {
+                    let sending = asked.filter(|(asked, _)| *asked == operation).map(|(_, sending)| sending);
+                    self.send(from, client, Some(group), ClientMessage::Answer { operation, sending, answer }.into());
+                }
+                InstanceEffect::Report { to: Some(node), report } => {
+                    self.send(from, node, Some(group), ControlMessage::Report(report).into());
+                }
+                InstanceEffect::Report { to: None, report } => {
+                    self.report(from, Some(group), &ControlMessage::Report(report));
+                }
+                InstanceEffect::SetTimer { after, timer } => {
+                    let Some(server) = self.servers.get(id) else { continue };
+                    let incarnation = server.incarnation();
+                    let at = self.now + server.clock.real(after);
+                    self.queue.push(at, Due::Timer { server: id, incarnation, group, timer });
+                }
+                InstanceEffect::Note(note) => self.emit_note(id, group, note),
+                InstanceEffect::Fact(fact) => self.emit_fact(id, group, fact),
+                InstanceEffect::Written { size_bytes } => {
+                    wrote = true;
+                    self.servers.on_written(id, group, size_bytes);
+                }
+            }
+        }
+        self.servers.recycle(effects);
+        if wrote {
+            self.begin_sync(id);
+        }
+    }
+
+    /// The coordinator has listed the server's groups, so it drops its data of all others.
+    pub(super) fn drop_other_groups(
+        &mut self,
+        id: ServerId,
+        groups: &[GroupId],
+        membership: u64,
+        incarnation: Incarnation,
+    ) {
+        let Some(server) = self.servers.get_mut(id).filter(|server| server.is_up()) else { return };
+        if server.incarnation() != incarnation {
+            return;
+        }
+        let stays: BTreeSet<GroupId> = groups.iter().copied().collect();
+        let catalogue = &self.catalogue;
+        let is_dropped = |group: GroupId, instance: &Instance| {
+            catalogue.protocol(group).is_none_or(ProtocolKind::is_managed)
+                && !stays.contains(&group)
+                && instance.heard_membership() <= membership
+        };
+        // The sync queue still refers to an instance with unsynced writes, so that one is dropped later.
+        let dropped: Vec<GroupId> = server
+            .instances()
+            .filter(|(group, instance)| is_dropped(*group, instance) && !instance.has_unsynced())
+            .filter(|_| !broken(Mutation::KeepForever))
+            .map(|(group, _)| group)
+            .collect();
+        for group in dropped {
+            if let Some(server) = self.servers.get_mut(id) {
+                server.leave(group);
+            }
+            self.emit(EventKind::GroupDropped { server: id, group });
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! Unmanaged groups: their placement alone determines their members, so they need no coordinator.
+
+use crate::replication::{GroupPlacement, Incarnation, Input, Ring};
+use crate::sim::{GroupId, ServerId};
+use crate::world::engine::World;
+use crate::world::state::due::Due;
+use crate::world::state::server::Server;
+use crate::world::status::ServerStatus;
+
+impl World {
+    /// Computes an unmanaged group's members, and tells the clients.
+    pub(crate) fn settle_members(&mut self, group: GroupId) {
+        let Some(spec) = self.catalogue.spec(group) else { return };
+        let members: Vec<ServerId> = match &spec.placement {
+            GroupPlacement::Everyone => self.servers.ids().filter(|id| !self.leaving.contains(id)).collect(),
+            GroupPlacement::Fixed(servers) => servers.clone(),
+            GroupPlacement::Ring { shard, factor } => {
+                let staying = self.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
+                let servers = staying.map(|(id, server)| (id, server.zone()));
+                let (ring, factor) = (Ring::new(self.settings.ring, servers), *factor);
+                if self.description(group).splits_files() {
+                    self.shard_holders(group, &ring.members(*shard, usize::MAX), factor)
+                } else if spec.protocol.uses_fallbacks(&self.settings.policy) {
+                    let mut members = ring.members(*shard, 2 * factor);
+                    self.catalogue.set_fallbacks(group, members.split_off(factor.min(members.len())));
+                    members
+                } else {
+                    ring.members(*shard, factor)
+                }
+            }
+        };
+        self.clients.set_members(group, &members);
+        self.catalogue.set_members(group, members);
+    }
+
+    /// The server of each shard, given all servers in the order of the ring. A shard moves only once its disk is gone, so
+    /// that a move is no worse for a quorum than the loss of that disk was.
+    fn shard_holders(&self, group: GroupId, ring: &[ServerId], shards: usize) -> Vec<ServerId> {
+        let mut holders = self.catalogue.members(group).to_vec();
+        if holders.is_empty() {
+            holders = ring.iter().copied().take(shards).collect();
+            holders.sort_unstable();
+        }
+        let zone = |server: ServerId| self.servers.get(server).map(Server::zone);
+        let has_disk =
+            |server: ServerId| self.servers.get(server).is_some_and(|found| found.status() != ServerStatus::Killed);
+        for place in 0..holders.len() {
+            let holder = holders[place];
+            if self.servers.get(holder).is_some_and(|server| !server.is_given_up()) {
+                continue;
+            }
+            let load = |spare: ServerId| {
+                holders.iter().filter(|other| **other != holder && zone(**other) == zone(spare)).count()
+            };
+            let spares = ring
+                .iter()
+                .copied()
+                .filter(|spare| !holders.contains(spare) && (has_disk(*spare) || zone(holder).is_none()));
+            holders[place] = spares.min_by_key(|spare| (!self.servers.is_up(*spare), load(*spare))).unwrap_or(holder);
+        }
+        holders
+    }
+
+    /// A server has lost its disk. Unless it is restarted in time, spare servers will take over its shards.
+    pub(super) fn plan_replacement(&mut self, id: ServerId) {
+        let policy = &self.settings.policy;
+        let mut protocols = self.settings.protocols.values().chain([&policy.files]);
+        if let Some(server) = self.servers.get(id)
+            && protocols.any(|protocol| protocol.description(policy).splits_files())
+        {
+            self.queue.push(
+                self.now + policy.control.repair_after,
+                Due::ReplaceKilled { server: id, incarnation: server.incarnation() },
+            );
+        }
+    }
+
+    pub(crate) fn replace_killed(&mut self, id: ServerId, incarnation: Incarnation) {
+        if let Some(server) = self.current(id, incarnation) {
+            server.give_up();
+            self.settle_all_members();
+        }
+    }
+
+    /// Recomputes the members of all unmanaged groups after servers were added or removed, and tells the members.
+    pub(super) fn settle_all_members(&mut self) {
+        let may_change = |placement: &GroupPlacement| !matches!(placement, GroupPlacement::Fixed(_));
+        let groups: Vec<GroupId> = self
+            .catalogue
+            .groups()
+            .filter(|(_, spec)| !spec.protocol.is_managed() && may_change(&spec.placement))
+            .map(|(group, _)| group)
+            .collect();
+        for group in groups {
+            self.settle_members(group);
+            let members = self.catalogue.members(group).to_vec();
+            let takes_part =
+                |world: &Self, id: ServerId| world.servers.is_up(id) && world.servers.instance(id, group).is_some();
+            if self.elects_leader(group) || !self.catalogue.has_single_log(group) {
+                self.announce_members(group);
+                continue;
+            }
+            for server in members.iter().copied().filter(|id| takes_part(self, *id)).collect::<Vec<_>>() {
+                self.with_instance(server, group, Input::Members(&members));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::Outcome;
+    use crate::replication::Version;
+    use crate::sim::{Content, Time};
+    use crate::world::{Command, Placement, ReadFrom, WorldSettings};
+
+    #[test]
+    fn unmanaged_files_are_written_and_read_without_a_coordinator() {
+        let mut world = World::new(WorldSettings { coordinators: 0, ..WorldSettings::default() }, 61);
+        assert_eq!(world.view().coordinator.nodes, []);
+        let (file, content) = ("notes.txt".to_owned(), Content::new(b"moss"));
+        let placement = Placement::OneServer(ServerId(2));
+        let written = world.apply(Command::Write { file: file.clone(), content: content.clone(), placement });
+        world.advance(Time::from_millis(100));
+        let outcome = |world: &World, operation: Option<_>| world.outcome_of(operation.unwrap()).cloned();
+        assert_eq!(outcome(&world, written.unwrap()), Some(Outcome::Done(Version(1))));
+        let read = world.apply(Command::Read { file, from: ReadFrom::Primary });
+        world.advance(Time::from_millis(200));
+        let Some(Outcome::Found(Some(copy))) = outcome(&world, read.unwrap()) else { panic!("the file is there") };
+        assert_eq!(copy.content, Some(content));
+    }
+}

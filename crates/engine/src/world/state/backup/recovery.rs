@@ -1,0 +1,90 @@
+//! A restore in progress, and its result.
+
+use std::collections::VecDeque;
+
+use super::journal::{Journal, Point};
+use crate::event::RestoreFailure;
+use crate::notation::shown;
+use crate::replication::counted;
+use crate::sim::{EventId, FileId, OperationId, Span, Time};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Restore {
+    pub backup: usize,
+    pub point: Point,
+    /// The time that the operator asked for.
+    pub to: Option<Time>,
+    pub event: EventId,
+    /// The files that are still to be written. None while the backup is being read.
+    pub queue: Option<VecDeque<FileId>>,
+    pub in_flight: Vec<OperationId>,
+    pub progress_at: Time,
+    pub has_failed_write: bool,
+    /// When it last promoted a server or forced a configuration.
+    pub intervened_at: Option<Time>,
+}
+
+/// A restore, with the data that it lost and the time that it took. Times are measured from the start of the run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Recovery {
+    /// The name of the backup.
+    pub backup: String,
+    /// When the restore began.
+    pub started: Span,
+    /// The moment whose state it restores.
+    pub point: Span,
+    /// When its last write was acknowledged.
+    pub finished: Option<Span>,
+    /// Why it stopped, if it failed.
+    pub failure: Option<RestoreFailure>,
+    /// The acknowledged writes that the restored state lacks, up to the time that the operator asked for.
+    pub lost_writes: u64,
+    /// The time from the restore point to the last lost write.
+    pub lost_span: Span,
+    /// The other acknowledged changes that it undoes: deletions, and everything after the time that was asked for.
+    pub rolled_back: u64,
+}
+
+impl Recovery {
+    /// The time from the command until every file was back, if the restore has finished.
+    #[must_use]
+    pub fn time_to_recover(&self) -> Option<Span> {
+        self.finished.map(|finished| (Time::ZERO + finished).since(Time::ZERO + self.started))
+    }
+
+    /// The result, in a few sentences.
+    #[must_use]
+    pub fn sentence(&self) -> String {
+        let restore = format!("The restore from {} to {}", self.backup, Time::ZERO + self.point);
+        let took = match (self.time_to_recover(), self.failure) {
+            (Some(took), _) => shown(took),
+            (None, Some(failure)) => return format!("{restore} failed because {failure}."),
+            (None, None) => return format!("{restore} has not finished."),
+        };
+        let lost = match self.lost_writes {
+            0 => "no acknowledged writes".to_owned(),
+            count => format!("{} ({} of data)", counted(count, "acknowledged write"), shown(self.lost_span)),
+        };
+        let rolled_back = match self.rolled_back {
+            0 => String::new(),
+            count => format!(" It rolled back {}.", counted(count, "later change")),
+        };
+        format!("{restore} took {took} and lost {lost}.{rolled_back}")
+    }
+
+    pub(crate) fn count_losses(&mut self, journal: &Journal, restore: &Restore) {
+        let Restore { point, to, .. } = *restore;
+        // A backup has one value of each file.
+        self.lost_writes = journal.files(point.length).map(|entry| entry.siblings).sum();
+        self.rolled_back = 0;
+        for entry in journal.entries(point.length..journal.len()).filter(|entry| entry.is_from_client()) {
+            if entry.content.is_some() && to.is_none_or(|to| entry.at <= to) {
+                self.lost_writes += 1;
+                self.lost_span = entry.at.since(point.at);
+            } else {
+                self.rolled_back += 1;
+            }
+        }
+    }
+}

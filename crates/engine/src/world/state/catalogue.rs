@@ -1,0 +1,170 @@
+//! The names of all files and services, and the groups that they belong to.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use rpds::VectorSync;
+
+use super::ledger_model::LedgerModel;
+use crate::replication::{GroupSpec, ProtocolKind, Voter};
+use crate::sim::{FileId, GroupId, ServerId, SharedMap};
+use crate::world::command::Placement;
+
+/// A file or a service.
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    pub name: Arc<str>,
+    pub group: GroupId,
+    /// The file's placement. `None` for a service.
+    pub placement: Option<Placement>,
+}
+
+/// All names and groups. The clones of a world share them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Catalogue {
+    entries: VectorSync<Entry>,
+    by_name: SharedMap<Arc<str>, FileId>,
+    groups: Arc<Groups>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Groups {
+    specs: Vec<GroupSpec>,
+    /// One for each specification.
+    ledger_models: Vec<LedgerModel>,
+    /// The groups that store files, by their specification.
+    of_files: BTreeMap<GroupSpec, GroupId>,
+    /// The members of each unmanaged group.
+    members: BTreeMap<GroupId, Vec<ServerId>>,
+    /// The fallback servers of each unmanaged group.
+    fallbacks: BTreeMap<GroupId, Vec<ServerId>>,
+    /// The groups that elect their own leader, with their first members.
+    founders: Vec<(GroupId, Vec<Voter>)>,
+}
+
+impl Catalogue {
+    pub fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    pub fn entry(&self, file: FileId) -> Option<&Entry> {
+        self.entries.get(file.0 as usize)
+    }
+
+    pub fn entries(&self) -> impl Iterator<Item = (FileId, &Entry)> {
+        (0..).map(FileId).zip(&self.entries)
+    }
+
+    pub fn name(&self, file: FileId) -> &str {
+        self.entry(file).map_or("?", |entry| &entry.name)
+    }
+
+    /// The name as a shared string.
+    pub fn name_shared(&self, file: FileId) -> Arc<str> {
+        self.entry(file).map_or_else(|| Arc::from("?"), |entry| Arc::clone(&entry.name))
+    }
+
+    pub fn group(&self, file: FileId) -> Option<GroupId> {
+        self.entry(file).map(|entry| entry.group)
+    }
+
+    /// The services, by their names, and the groups that run them.
+    pub fn services(&self) -> impl Iterator<Item = (&str, GroupId)> {
+        self.entries.iter().filter(|entry| entry.placement.is_none()).map(|entry| (&*entry.name, entry.group))
+    }
+
+    /// The file or service of this name.
+    pub fn find(&self, name: &str) -> Option<FileId> {
+        self.by_name.get(name).copied()
+    }
+
+    pub fn add_file(&mut self, name: &str, placement: Placement, group: GroupId) -> FileId {
+        self.add(name, group, Some(placement))
+    }
+
+    pub fn add_service(&mut self, name: &str, group: GroupId) -> FileId {
+        self.add(name, group, None)
+    }
+
+    pub fn add_group(&mut self, spec: GroupSpec, ledger_model: LedgerModel) -> GroupId {
+        let groups = Arc::make_mut(&mut self.groups);
+        let id = GroupId(u16::try_from(groups.specs.len()).unwrap_or(u16::MAX));
+        if spec.keeps_files() {
+            groups.of_files.insert(spec.clone(), id);
+        }
+        groups.specs.push(spec);
+        groups.ledger_models.push(ledger_model);
+        id
+    }
+
+    /// The group that stores files with this specification, if it exists.
+    pub fn group_of_files(&self, spec: &GroupSpec) -> Option<GroupId> {
+        self.groups.of_files.get(spec).copied()
+    }
+
+    /// The members of an unmanaged group.
+    pub fn members(&self, group: GroupId) -> &[ServerId] {
+        self.groups.members.get(&group).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn set_members(&mut self, group: GroupId, members: Vec<ServerId>) {
+        Arc::make_mut(&mut self.groups).members.insert(group, members);
+    }
+
+    pub fn fallbacks(&self, group: GroupId) -> &[ServerId] {
+        self.groups.fallbacks.get(&group).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn set_fallbacks(&mut self, group: GroupId, fallbacks: Vec<ServerId>) {
+        Arc::make_mut(&mut self.groups).fallbacks.insert(group, fallbacks);
+    }
+
+    /// The groups that elect their own leader.
+    pub fn electing_groups(&self) -> Vec<GroupId> {
+        self.groups.founders.iter().map(|(group, _)| *group).collect()
+    }
+
+    pub fn founders(&self, group: GroupId) -> &[Voter] {
+        self.groups.founders.iter().find(|(known, _)| *known == group).map_or(&[], |(_, founders)| founders)
+    }
+
+    pub fn set_founders(&mut self, group: GroupId, founders: Vec<Voter>) {
+        Arc::make_mut(&mut self.groups).founders.push((group, founders));
+    }
+
+    /// All groups, in the order of their ids.
+    pub fn groups(&self) -> impl Iterator<Item = (GroupId, &GroupSpec)> {
+        (0..).map(GroupId).zip(&self.groups.specs)
+    }
+
+    /// Which protocol a group runs.
+    pub fn protocol(&self, group: GroupId) -> Option<ProtocolKind> {
+        self.spec(group).map(|spec| spec.protocol)
+    }
+
+    pub fn ledger_model(&self, group: GroupId) -> LedgerModel {
+        self.groups.ledger_models.get(usize::from(group.0)).copied().unwrap_or(LedgerModel::SingleLog)
+    }
+
+    /// Whether the files of a group are judged by quorums.
+    pub fn has_quorums(&self, group: GroupId) -> bool {
+        self.ledger_model(group) == LedgerModel::Quorums
+    }
+
+    /// Whether one log orders a group's writes. If not, every member takes them, and only the disks count.
+    pub fn has_single_log(&self, group: GroupId) -> bool {
+        self.ledger_model(group) == LedgerModel::SingleLog
+    }
+
+    pub fn spec(&self, group: GroupId) -> Option<&GroupSpec> {
+        self.groups.specs.get(usize::from(group.0))
+    }
+
+    fn add(&mut self, name: &str, group: GroupId, placement: Option<Placement>) -> FileId {
+        let file = FileId(u32::try_from(self.entries.len()).unwrap_or(u32::MAX));
+        let name: Arc<str> = Arc::from(name);
+        self.entries.push_back_mut(Entry { name: Arc::clone(&name), group, placement });
+        self.by_name.insert(name, file);
+        file
+    }
+}

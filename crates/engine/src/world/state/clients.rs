@@ -1,0 +1,112 @@
+//! The clients of a world, each with its background workload.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::client::{Client, ClientEffect, Generator, Planned, Workload};
+use crate::sim::{ClientId, GroupId, ServerId, Streams, Time, ZoneId};
+
+/// A client and its workload, once started.
+#[derive(Clone, Debug)]
+struct Entry {
+    client: Client,
+    workload: Option<Generator>,
+}
+
+/// All clients, in the order of their ids.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Clients {
+    all: BTreeMap<ClientId, Entry>,
+    /// A reusable buffer, empty between inputs.
+    effects: Vec<ClientEffect>,
+}
+
+impl Clients {
+    pub fn add(&mut self, client: Client) {
+        self.all.insert(client.id(), Entry { client, workload: None });
+    }
+
+    pub fn get(&self, id: ClientId) -> Option<&Client> {
+        self.all.get(&id).map(|entry| &entry.client)
+    }
+
+    pub fn iter(&self) -> impl Iterator<Item = &Client> {
+        self.all.values().map(|entry| &entry.client)
+    }
+
+    /// Gives a client an input, if the client exists. Returns its effects, in a buffer to pass to `recycle`.
+    pub fn step(
+        &mut self,
+        id: ClientId,
+        input: impl FnOnce(&mut Client, &mut Vec<ClientEffect>),
+    ) -> Option<Vec<ClientEffect>> {
+        let entry = self.all.get_mut(&id)?;
+        let mut effects = core::mem::take(&mut self.effects);
+        input(&mut entry.client, &mut effects);
+        Some(effects)
+    }
+
+    /// Takes back the emptied buffer.
+    pub fn recycle(&mut self, effects: Vec<ClientEffect>) {
+        self.effects = effects;
+    }
+
+    /// Tells each client which servers are in its own zone, if it is in one.
+    pub fn set_neighbours(&mut self, servers: &[(ServerId, ZoneId)]) {
+        for Entry { client, .. } in self.all.values_mut() {
+            let zone = client.settings().zone;
+            let near = servers.iter().filter(|(_, other)| zone == Some(*other));
+            client.set_neighbours(near.map(|(server, _)| *server).collect::<BTreeSet<ServerId>>());
+        }
+    }
+
+    /// Gives all clients the members of an unmanaged group.
+    pub fn set_members(&mut self, group: GroupId, members: &[ServerId]) {
+        for Entry { client, .. } in self.all.values_mut() {
+            client.set_members(group, members.to_vec());
+        }
+    }
+
+    /// Stops all workloads, and drops all pending operations.
+    pub fn silence(&mut self) {
+        for Entry { client, workload } in self.all.values_mut() {
+            *workload = None;
+            client.forget_operations();
+        }
+    }
+
+    /// Starts the configured workloads. Returns the time of each one's first operation.
+    pub fn begin_workloads(&mut self, streams: Streams, now: Time) -> Vec<(ClientId, Time)> {
+        let mut due = Vec::new();
+        for (id, Entry { client, workload }) in &mut self.all {
+            let Some(settings) = client.settings().workload else { continue };
+            let generator = Generator::new(settings, streams, *id, now);
+            due.extend(generator.next_at().map(|at| (*id, at)));
+            *workload = Some(generator);
+        }
+        due
+    }
+
+    /// A client's workload, or an idle one if none has started.
+    pub fn workload(&self, id: ClientId) -> Option<Workload> {
+        let idle = Workload { rate_per_second_hundredths: 0, ..Workload::default() };
+        self.all.get(&id).map(|entry| entry.workload.as_ref().map_or(idle, Generator::workload))
+    }
+
+    /// Changes or starts a client's workload. Returns the time of its next operation.
+    pub fn set_workload(&mut self, id: ClientId, workload: Workload, streams: Streams, now: Time) -> Option<Time> {
+        let entry = self.all.get_mut(&id)?;
+        match &mut entry.workload {
+            Some(generator) => generator.change(workload, now),
+            none => *none = Some(Generator::new(workload, streams, id, now)),
+        }
+        entry.workload.as_ref().and_then(Generator::next_at)
+    }
+
+    /// The workload's operation that is due now, and the time of the next one. `None` if the workload has changed since
+    /// this wake-up was scheduled.
+    pub fn next_operation(&mut self, id: ClientId, now: Time) -> Option<(Planned, Option<Time>)> {
+        let generator = self.all.get_mut(&id)?.workload.as_mut().filter(|one| one.next_at() == Some(now))?;
+        let planned = generator.take()?;
+        Some((planned, generator.next_at()))
+    }
+}

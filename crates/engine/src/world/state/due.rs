@@ -1,0 +1,77 @@
+//! The items in a world's event queue.
+
+use super::backup::Job;
+use super::envelope::Delivery;
+use crate::replication::{Incarnation, ProtocolTimer};
+use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, MessageId, ServerId};
+
+/// Something scheduled to happen.
+#[derive(Clone, Debug)]
+pub(crate) enum Due {
+    Arrival(MessageId),
+    Served {
+        server: ServerId,
+        incarnation: Incarnation,
+        delivery: Box<Delivery>,
+    },
+    ServerTick {
+        server: ServerId,
+        start: u32,
+    },
+    Timer {
+        server: ServerId,
+        incarnation: Incarnation,
+        group: GroupId,
+        timer: ProtocolTimer,
+    },
+    PolicyChanged {
+        server: ServerId,
+        incarnation: Incarnation,
+        group: GroupId,
+    },
+    Synced {
+        server: ServerId,
+        incarnation: Incarnation,
+        cause: Option<EventId>,
+    },
+    /// Records count as on disk without a sync.
+    Written {
+        server: ServerId,
+        incarnation: Incarnation,
+        cause: Option<EventId>,
+    },
+    Flush {
+        server: ServerId,
+        generation: u64,
+        has_begun: bool,
+    },
+    /// A server's connection to a crashed process closes.
+    Disconnected {
+        server: ServerId,
+        peer: ServerId,
+    },
+    CoordinatorTimer {
+        node: CoordinatorId,
+        start: u32,
+    },
+    MembersChanged {
+        server: ServerId,
+        group: GroupId,
+    },
+    /// A server has been without a disk long enough that its shards move to spare servers.
+    ReplaceKilled {
+        server: ServerId,
+        incarnation: Incarnation,
+    },
+    ClientTimer(ClientId),
+    Workload(ClientId),
+    BackupJob {
+        backup: usize,
+        job: Job,
+    },
+    /// The restore that began with this event continues.
+    Restore {
+        event: EventId,
+        repeats: bool,
+    },
+}

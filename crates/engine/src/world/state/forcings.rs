@@ -1,0 +1,21 @@
+//! The state that outlives the clusters of a group.
+
+use crate::replication::Epoch;
+
+/// What a forced configuration has to know of the past, which may be on no disk any more.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Forcings {
+    pub last_cluster_id: u32,
+    /// The highest epoch that has had a leader. A new cluster starts above it, so that no term is reported twice.
+    pub highest_epoch: Epoch,
+}
+
+impl Forcings {
+    pub fn on_leader(&mut self, epoch: Epoch) {
+        self.highest_epoch = self.highest_epoch.max(epoch);
+    }
+
+    pub fn any(self) -> bool {
+        self.last_cluster_id > 0
+    }
+}

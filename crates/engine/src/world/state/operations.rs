@@ -1,0 +1,203 @@
+//! Records of client operations: all pending ones, and the most recently finished.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use crate::check::Statement;
+use crate::client::Outcome;
+use crate::event::OperationKind;
+use crate::replication::{Answer, ClientMessage, Copy, Incarnation, OperationOptions, Wait, WriteContext};
+use crate::sim::{ClientId, Content, EventId, FileId, NodeId, OperationId, ServerId, Time};
+
+/// How many finished operations are kept for the view. The events cover all of them.
+const OPERATIONS_SHOWN: usize = 200;
+
+/// The client that starts an operation, and the options that it gives that one operation.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Requester {
+    pub client: ClientId,
+    pub options: OperationOptions,
+}
+
+impl From<ClientId> for Requester {
+    fn from(client: ClientId) -> Self {
+        Self { client, options: OperationOptions::default() }
+    }
+}
+
+/// One operation of a client.
+#[derive(Clone, Debug)]
+pub(crate) struct Operation {
+    pub client: ClientId,
+    pub kind: OperationKind,
+    pub file: FileId,
+    /// Whether it is a read that only a primary may answer.
+    pub asks_primary: bool,
+    pub started: Time,
+    pub ended: Option<(Time, Outcome)>,
+    pub started_event: EventId,
+    /// Whether a command asked for it, so that its client remembers the value for a merge.
+    pub is_commanded: bool,
+    /// What it writes.
+    pub content: Option<Content>,
+    /// The causal context that its client sends, if writes can be concurrent.
+    pub context: Option<WriteContext>,
+    pub options: OperationOptions,
+    /// The values that it has read, if there were several.
+    pub siblings: Vec<Copy>,
+    /// The tombstones that it has read beside them.
+    pub tombstones: Vec<Copy>,
+    /// Whether its client asks one particular server, and no other.
+    pub is_directed: bool,
+    pub trail: Trail,
+    /// Why it failed, once it has.
+    pub failure: Option<Arc<Statement>>,
+}
+
+/// How far an operation got.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Trail {
+    /// The server to which its client sent it last.
+    pub asked: Option<ServerId>,
+    /// The server that received it last.
+    pub received: Option<(ServerId, Incarnation)>,
+    /// The last answer that a server sent, or the first one with a result.
+    pub reply: Option<(ServerId, Reply)>,
+    /// What the last server that gave up on it was waiting for.
+    pub wait: Option<Arc<(ServerId, Wait)>>,
+}
+
+/// The kind of an answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reply {
+    Result,
+    NotLeader { redirects: bool },
+    SteppedDown,
+    Failure,
+}
+
+impl From<&Answer> for Reply {
+    fn from(answer: &Answer) -> Self {
+        match answer {
+            Answer::Done { .. } | Answer::Found(_) | Answer::Siblings(_) | Answer::Served => Self::Result,
+            Answer::NotPrimary => Self::NotLeader { redirects: false },
+            Answer::Redirect { .. } => Self::NotLeader { redirects: true },
+            Answer::SteppedDown => Self::SteppedDown,
+            Answer::TooFewInSync | Answer::DiskFull | Answer::Corrupt | Answer::NotConfirmed => Self::Failure,
+        }
+    }
+}
+
+/// The operations of all clients.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct OperationRecords {
+    count: u64,
+    all: BTreeMap<OperationId, Box<Operation>>,
+    /// The finished ones among them, in the order in which they ended.
+    ended: VecDeque<OperationId>,
+}
+
+impl OperationRecords {
+    /// Allocates the ID of a new operation.
+    pub fn next_id(&mut self) -> OperationId {
+        self.count += 1;
+        OperationId(self.count)
+    }
+
+    /// The id that [`Self::next_id`] will give.
+    pub fn peek_id(&self) -> OperationId {
+        OperationId(self.count + 1)
+    }
+
+    pub fn begin(&mut self, id: OperationId, operation: Operation) {
+        self.all.insert(id, Box::new(operation));
+    }
+
+    /// Records an operation's outcome, and evicts the oldest finished one if there are too many. Returns its kind, file
+    /// and start event, if it is known.
+    pub fn end(&mut self, id: OperationId, now: Time, outcome: Outcome) -> Option<(OperationKind, FileId, EventId)> {
+        let found = self.all.get_mut(&id)?;
+        found.ended = Some((now, outcome));
+        let ended = (found.kind, found.file, found.started_event);
+        self.ended.push_back(id);
+        if self.ended.len() > OPERATIONS_SHOWN
+            && let Some(oldest) = self.ended.pop_front()
+        {
+            self.all.remove(&oldest);
+        }
+        Some(ended)
+    }
+
+    /// Drops all pending operations.
+    pub fn forget_open(&mut self) {
+        self.all.retain(|_, operation| operation.ended.is_some());
+    }
+
+    /// A client or a server has sent a message.
+    pub fn on_sent(&mut self, from: NodeId, to: NodeId, message: &ClientMessage) {
+        if let (ClientMessage::Answer { operation, answer, .. }, NodeId::Server(server)) = (message, from) {
+            let trail = self.trail(*operation).filter(|trail| !matches!(trail.reply, Some((_, Reply::Result))));
+            if let Some(trail) = trail {
+                trail.reply = Some((server, answer.into()));
+            }
+        } else if let (Some((operation, ..)), NodeId::Server(server)) = (message.request(), to) {
+            self.trail(operation).into_iter().for_each(|trail| trail.asked = Some(server));
+        }
+    }
+
+    pub fn on_received(&mut self, id: OperationId, server: ServerId, incarnation: Incarnation) {
+        if let Some(trail) = self.trail(id) {
+            trail.received = Some((server, incarnation));
+        }
+    }
+
+    pub fn on_given_up(&mut self, id: OperationId, server: ServerId, wait: Wait) {
+        if let Some(trail) = self.trail(id) {
+            trail.wait = Some(Arc::new((server, wait)));
+        }
+    }
+
+    fn trail(&mut self, id: OperationId) -> Option<&mut Trail> {
+        self.all.get_mut(&id).map(|operation| &mut operation.trail)
+    }
+
+    pub fn set_failure(&mut self, id: OperationId, failure: Statement) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.failure = Some(Arc::new(failure));
+        }
+    }
+
+    /// A site has worked out what a write leaves in its file.
+    pub fn set_content(&mut self, id: OperationId, content: Option<Content>) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.content = content;
+        }
+    }
+
+    pub fn mark_commanded(&mut self, id: OperationId) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.is_commanded = true;
+        }
+    }
+
+    pub fn set_siblings(&mut self, id: OperationId, siblings: Vec<Copy>) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.siblings = siblings;
+        }
+    }
+
+    pub fn set_tombstones(&mut self, id: OperationId, tombstones: Vec<Copy>) {
+        if let Some(operation) = self.all.get_mut(&id) {
+            operation.tombstones = tombstones;
+        }
+    }
+
+    pub fn get(&self, id: OperationId) -> Option<&Operation> {
+        self.all.get(&id).map(Box::as_ref)
+    }
+
+    /// All remembered operations, in the order in which they started.
+    pub fn iter(&self) -> impl Iterator<Item = (OperationId, &Operation)> {
+        self.all.iter().map(|(id, operation)| (*id, &**operation))
+    }
+}

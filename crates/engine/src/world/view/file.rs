@@ -1,0 +1,123 @@
+//! A protocol-independent description of a file: its holders, its leader and its last quorums.
+
+use crate::check::{CopyHealth, LostWrite, Oracle as _};
+use crate::replication::{Copy, Description, GroupPlacement, Redundancy};
+use crate::sim::{FileId, ServerId};
+use crate::world::engine::World;
+use crate::world::ledger::Holding;
+use crate::world::state::last_quorums::{Last, QuorumView};
+
+/// One file, in terms that fit every protocol.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FileDescription {
+    /// The file.
+    pub file: FileId,
+    /// How its protocol stores it.
+    pub protocol: Description,
+    /// How its servers are chosen.
+    pub placement: GroupPlacement,
+    /// The server that takes its writes now, if one leads.
+    pub leader: Option<ServerId>,
+    /// Its members, and the other servers that have something of it, in the order of their ids.
+    pub holders: Vec<HolderView>,
+    /// The servers that acknowledged the last write before its client was answered, if writes wait for a quorum.
+    pub last_write: Option<QuorumView>,
+    /// The servers whose replies made the answer to the last read, if reads wait for a quorum.
+    pub last_read: Option<QuorumView>,
+    /// The size of the last acknowledged version.
+    pub size_bytes: u64,
+    /// Its total size on all disks.
+    pub stored_bytes: u64,
+    /// The acknowledged write that the ledger calls lost, if there is one.
+    pub lost: Option<LostWrite>,
+}
+
+/// How a file without a leader is spread over the servers: a part of its [`FileDescription`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SpreadView {
+    /// The file.
+    pub file: FileId,
+    /// How it is meant to be spread.
+    pub redundancy: Redundancy,
+    /// Its members, and the other servers that have something of it, in the order of their ids.
+    pub holders: Vec<HolderView>,
+    /// The servers that acknowledged the last write before its client was answered.
+    pub last_write: Option<QuorumView>,
+    /// The servers whose replies made the answer to the last read.
+    pub last_read: Option<QuorumView>,
+    /// The size of the last acknowledged version.
+    pub size_bytes: u64,
+    /// Its total size on all disks.
+    pub stored_bytes: u64,
+}
+
+/// What one server has of a file on its disk.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HolderView {
+    /// The server.
+    pub server: ServerId,
+    /// Whether the file belongs here; if not, the server keeps it for others.
+    pub is_member: bool,
+    /// Which shard belongs here, from 0. The data shards come first.
+    pub shard: Option<u8>,
+    /// How it compares with what was acknowledged.
+    pub health: CopyHealth,
+    /// Its copy, its siblings from the oldest on, or its newest shard. One without content is a tombstone.
+    pub copies: Vec<Copy>,
+    /// The members to which it will hand the file once they answer.
+    pub hints: Vec<ServerId>,
+}
+
+impl World {
+    /// Describes a file; none if there is no such file.
+    #[must_use]
+    pub fn describe(&self, file: FileId) -> Option<FileDescription> {
+        let group = self.catalogue.group(file)?;
+        let (protocol, members) = (self.description(group), self.catalogue.members(group));
+        let status = self.group_status(group);
+        let has_shards = protocol.splits_files();
+        let held = |server: ServerId| self.held_on_disk(server, group, file).all();
+        let holder = |Holding { server, health, .. }: Holding| {
+            let place = members.iter().position(|member| *member == server);
+            let shown = if has_shards { held(server).len().saturating_sub(1) } else { 0 };
+            let instance = self.servers.instance(server, group);
+            HolderView {
+                server,
+                is_member: status.as_ref().map_or(place.is_some(), |status| status.servers().any(|one| one == server)),
+                shard: place.filter(|_| has_shards).and_then(|place| u8::try_from(place).ok()),
+                health,
+                copies: held(server)[shown..].to_vec(),
+                hints: instance.map(|instance| instance.hints(file).to_vec()).unwrap_or_default(),
+            }
+        };
+        let holders: Vec<HolderView> = self.holdings(file, group).into_iter().map(holder).collect();
+        let Last { write, read, size_bytes } = self.quorums.get(file);
+        let fresh = holders.iter().filter(|holder| holder.health == CopyHealth::Fresh);
+        let size_of_copy = fresh.filter_map(|holder| holder.copies.last()).map(Copy::size_bytes).next().unwrap_or(0);
+        Some(FileDescription {
+            file,
+            protocol,
+            placement: self.catalogue.spec(group)?.placement.clone(),
+            leader: self.current_primary(group).map(|(leader, _)| leader),
+            last_write: write,
+            last_read: read,
+            size_bytes: if protocol.waits_for_quorums() { size_bytes } else { size_of_copy },
+            stored_bytes: holders.iter().flat_map(|holder| held(holder.server)).map(Copy::size_bytes).sum(),
+            holders,
+            lost: self.lost_write(file),
+        })
+    }
+
+    /// How a file is spread over the servers; none if its protocol has a leader.
+    #[must_use]
+    pub fn spread(&self, file: FileId) -> Option<SpreadView> {
+        self.catalogue.group(file).filter(|group| self.catalogue.has_quorums(*group))?;
+        let FileDescription { protocol, holders, last_write, last_read, size_bytes, stored_bytes, .. } =
+            self.describe(file)?;
+        let redundancy = protocol.redundancy();
+        Some(SpreadView { file, redundancy, holders, last_write, last_read, size_bytes, stored_bytes })
+    }
+}

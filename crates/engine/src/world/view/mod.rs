@@ -1,0 +1,14 @@
+//! What can be seen of a world, and asked of it. Nothing here changes what happens.
+
+pub(crate) mod backups;
+pub(crate) mod consensus;
+mod divergence;
+pub(crate) mod file;
+mod inspection;
+mod oracle;
+mod reader;
+pub(crate) mod ripple;
+mod sentences;
+pub(crate) mod server_state;
+mod snapshot;
+pub(crate) mod types;

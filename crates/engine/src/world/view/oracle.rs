@@ -1,0 +1,207 @@
+//! The world's implementation of [`Oracle`].
+
+use crate::check::{ByteCounts, Oracle};
+use crate::client::Outcome;
+use crate::replication::{
+    ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
+    Incarnation, Instance, Membership, OperationOptions, Revision, Version, intact_shards,
+};
+use crate::sim::{Content, FileId, GroupId, OperationId, ServerId};
+use crate::world::engine::World;
+
+impl World {
+    /// The distinct contracts of the groups that store files.
+    pub(super) fn contracts_of_files(&self) -> Vec<Contract> {
+        let mut found = Vec::new();
+        for (group, _) in self.catalogue.groups().filter(|(_, spec)| spec.keeps_files()) {
+            let contract = self.contract(group);
+            if !found.contains(&contract) {
+                found.push(contract);
+            }
+        }
+        found
+    }
+}
+
+impl Oracle for World {
+    fn policy(&self) -> &ControlPolicy {
+        &self.settings.policy.control
+    }
+
+    fn contract(&self, group: GroupId) -> Contract {
+        let protocol = self.catalogue.protocol(group);
+        protocol.map_or(Contract::NONE, |protocol| protocol.contract(&self.settings.policy))
+    }
+
+    fn contract_while_synced(&self, group: GroupId) -> Contract {
+        let protocol = self.catalogue.protocol(group);
+        protocol.map_or(Contract::NONE, |protocol| protocol.contract_while_synced(&self.settings.policy))
+    }
+
+    fn description(&self, group: GroupId) -> Description {
+        World::description(self, group)
+    }
+
+    fn groups(&self) -> Vec<GroupId> {
+        self.catalogue.groups().map(|(group, _)| group).collect()
+    }
+
+    fn group_spec(&self, group: GroupId) -> Option<&GroupSpec> {
+        self.catalogue.spec(group)
+    }
+
+    fn group_of(&self, file: FileId) -> Option<GroupId> {
+        self.catalogue.group(file)
+    }
+
+    fn file_name(&self, file: FileId) -> &str {
+        self.catalogue.name(file)
+    }
+
+    fn membership(&self, group: GroupId) -> Option<&Membership> {
+        self.coordinators.best_informed()?.membership(group).map(AsRef::as_ref)
+    }
+
+    fn group_status(&self, group: GroupId) -> Option<GroupStatus> {
+        if self.elects_leader(group) {
+            Some(self.elected_status(group))
+        } else {
+            self.membership(group).map(GroupStatus::from)
+        }
+    }
+
+    fn consensus_state(&self, server: ServerId, group: GroupId) -> Option<ConsensusState> {
+        self.servers.instance(server, group)?.consensus_state()
+    }
+
+    fn consensus_log(&self, server: ServerId, group: GroupId) -> Option<&dyn ConsensusLog> {
+        self.servers.instance(server, group)?.consensus_log()
+    }
+
+    fn is_split(&self, group: GroupId) -> bool {
+        self.has_older_cluster(group)
+    }
+
+    fn fixed_members(&self, group: GroupId) -> Vec<ServerId> {
+        let exists = |server: &ServerId| self.servers.get(*server).is_some();
+        self.catalogue.members(group).iter().copied().filter(exists).collect()
+    }
+
+    fn is_up(&self, server: ServerId) -> bool {
+        self.servers.is_up(server)
+    }
+
+    fn copy_on_disk(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
+        self.servers.instance(server, group)?.copy_on_disk(file)
+    }
+
+    fn held_on_disk(&self, server: ServerId, group: GroupId, file: FileId) -> Held<'_> {
+        self.servers.instance(server, group).map_or(Held::Copy(None), |instance| instance.held_on_disk(file))
+    }
+
+    fn have_together(
+        &self,
+        servers: impl Iterator<Item = ServerId>,
+        group: GroupId,
+        file: FileId,
+        revision: Revision,
+    ) -> bool {
+        let held: Vec<Held<'_>> = servers.map(|server| self.held_on_disk(server, group, file)).collect();
+        let comes_after = |copy: &&Copy| self.history.descends_from(file, copy.revision(), revision);
+        let is_whole = |one: &Held<'_>, copy: &Copy| match one.shard() {
+            Some((_, needed)) => intact_shards(held.iter().copied(), copy.revision()) >= usize::from(needed),
+            None => !copy.is_corrupt(),
+        };
+        held.iter().any(|one| one.committed().iter().filter(comes_after).any(|copy| is_whole(one, copy)))
+    }
+
+    fn copy_in_memory(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
+        self.servers.instance(server, group).filter(|instance| instance.is_started())?.copies()?.get(file)
+    }
+
+    fn has_known_disk(&self, server: ServerId, group: GroupId) -> bool {
+        let named = Oracle::membership(self, group);
+        let named = named.map_or(Incarnation::FIRST, |membership| membership.incarnation_of(server));
+        self.servers.get(server).is_some_and(|server| server.incarnation().disk == named.disk)
+    }
+
+    fn copy_shown(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
+        self.servers.instance(server, group)?.copy_shown(file)
+    }
+
+    fn copies_in_memory(&self, server: ServerId, group: GroupId) -> Vec<(FileId, &Copy)> {
+        let instance = self.servers.instance(server, group).filter(|instance| instance.is_started());
+        let files = instance.and_then(Instance::files).into_iter().flatten();
+        files.map(|(file, copy)| (*file, copy)).collect()
+    }
+
+    fn answers_reads_in(&self, server: ServerId, group: GroupId) -> Option<Epoch> {
+        let clock = self.servers.get(server)?.clock.reading(self.now);
+        let instance = self.servers.instance(server, group).filter(|instance| instance.answers_reads(clock))?;
+        Some(instance.rank()?.epoch)
+    }
+
+    fn was_refused(&self, operation: OperationId) -> bool {
+        let found = self.operations.get(operation);
+        found.is_some_and(|found| matches!(found.ended, Some((_, Outcome::Refused(_)))))
+    }
+
+    fn frontier(&self, file: FileId) -> &[Revision] {
+        self.history.frontier(file)
+    }
+
+    fn overwritten_by_loss(&self, file: FileId) -> usize {
+        self.history.overwritten_by_loss(file).len()
+    }
+
+    fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool {
+        self.history.descends_from(file, revision, ancestor)
+    }
+
+    fn asks_primary(&self, operation: OperationId) -> bool {
+        self.operations.get(operation).is_some_and(|found| found.asks_primary)
+    }
+
+    fn options(&self, operation: OperationId) -> OperationOptions {
+        self.operations.get(operation).map(|found| found.options).unwrap_or_default()
+    }
+
+    fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64 {
+        self.servers.instance(server, group).and_then(Instance::log_end_on_disk).map_or(0, |end| end.index)
+    }
+
+    fn first_files(&self, count: usize) -> Vec<FileId> {
+        self.history.files().take(count).collect()
+    }
+
+    fn fresh_copies(&self, file: FileId) -> usize {
+        World::fresh_copies(self, file)
+    }
+
+    fn coordinated_bytes(&self, operation: OperationId) -> Option<u64> {
+        let found = self.operations.get(operation)?;
+        self.catalogue
+            .has_quorums(self.catalogue.group(found.file)?)
+            .then(|| found.content.as_ref().map_or(0, Content::size_bytes))
+    }
+
+    fn bytes(&self) -> ByteCounts {
+        ByteCounts {
+            sent: self.network.sent_bytes(),
+            written: self.servers.written_bytes(),
+            stored: self.servers.used_bytes(),
+        }
+    }
+
+    fn may_be_absent(&self, file: FileId) -> bool {
+        self.history.last_acknowledged(file).is_some_and(|last| last.deletes)
+            || self.history.frontier(file).iter().all(|write| self.history.has_forgotten_deletion(file, *write))
+    }
+
+    fn version_found(&self, operation: OperationId) -> Option<Version> {
+        match &self.operations.get(operation)?.ended {
+            Some((_, Outcome::Found(copy))) => Some(copy.as_ref().map_or(Version(0), |copy| copy.version)),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,344 @@
+//! Builds a world's [`View`].
+
+use std::collections::BTreeSet;
+
+use super::types::{
+    ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
+    MessageView, OperationView, OutcomeView, Role, ServerView, ServiceView, View, WaitingView,
+};
+use crate::check::{CopyHealth, Oracle as _};
+use crate::client::Outcome;
+use crate::event::{MAIN_GROUP, MessageKind};
+use crate::replication::{
+    ConsensusRole, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _, Property,
+    ProtocolKind, Revision,
+};
+use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
+use crate::sort;
+use crate::sort::InsertAll as _;
+use crate::world::engine::{CLIENT, World};
+use crate::world::settings::ServiceSettings;
+use crate::world::state::envelope::Envelope;
+use crate::world::state::operations::Operation;
+use crate::world::state::server::Server;
+use crate::world::status::ServerStatus;
+
+impl World {
+    /// A snapshot of the world.
+    #[must_use]
+    pub fn view(&self) -> View {
+        View {
+            now: self.now,
+            servers: self.servers.iter().map(|(id, server)| self.server_view(id, server)).collect(),
+            coordinator: self.coordinator_view(),
+            clients: self
+                .clients
+                .iter()
+                .map(|client| ClientView { id: client.id(), zone: client.settings().zone })
+                .collect(),
+            links: self.link_views(),
+            client_cuts: self.client_cuts(),
+            messages: self.messages(),
+            operations: self.operations.iter().map(|(id, operation)| self.operation_view(id, operation)).collect(),
+            services: self.service_views(),
+            ledger: self.ledger(),
+            policy: self.settings.policy,
+            contracts: self.contracts_of_files(),
+        }
+    }
+
+    /// The messages in flight, in the order in which they were sent. This part of the view changes all the time.
+    #[must_use]
+    pub fn messages(&self) -> Vec<MessageView> {
+        self.network.flights().map(|flight| self.message_view(flight)).collect()
+    }
+
+    fn server_view(&self, id: ServerId, server: &Server) -> ServerView {
+        let groups: Vec<GroupRoleView> =
+            server.instances().filter_map(|(group, instance)| self.group_role(id, group, instance)).collect();
+        let main = server.instance(MAIN_GROUP);
+        let shown = self.shown_instance(server);
+        let main_role = groups.iter().find(|role| role.group == MAIN_GROUP);
+        let role = match main_role {
+            _ if !server.receives() => Role::Down,
+            Some(main) => main.role,
+            None if self.description(MAIN_GROUP).has(Property::AnyMemberServes) => Role::Replica,
+            None => Role::Joining,
+        };
+        let epoch_on_disk = main.map_or(Epoch(0), Instance::epoch_on_disk);
+        ServerView {
+            id,
+            zone: server.zone(),
+            status: server.status(),
+            role,
+            station: shown.and_then(Instance::station),
+            epoch: main_role.map_or(epoch_on_disk, |main| main.epoch),
+            suspected: self
+                .coordinators
+                .best_informed()
+                .is_some_and(|node| node.suspects().any(|suspect| suspect == id)),
+            last_index: main.and_then(Instance::log_end).map_or(0, |end| end.index),
+            copies: self.copy_views(server),
+            waiting: server.instances().find_map(|(_, instance)| self.waiting_view(instance)),
+            groups,
+            disk: server.disk_condition(),
+            clock_drift_ppm: server.clock.drift_ppm(),
+            used_bytes: server.used_bytes(),
+        }
+    }
+
+    /// The protocol's details about a server, as labels and values. Empty if the server stores files of several groups.
+    #[must_use]
+    pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
+        let shown = self.servers.get(server).and_then(|server| self.shown_instance(server));
+        shown.map(Instance::lines).unwrap_or_default()
+    }
+
+    /// The role that a server believes it has in a group. `None` while it is down.
+    fn group_role(&self, id: ServerId, group: GroupId, instance: &Instance) -> Option<GroupRoleView> {
+        let in_sync = match self.membership(group) {
+            Some(membership) if self.settings.policy.control.is_in_sync_set_full(membership.in_sync.len()) => {
+                membership.has(id)
+            }
+            Some(membership) => membership.in_sync.contains(&id),
+            // Without a coordinator, the members' own state decides.
+            None => instance.consensus_state().map_or_else(
+                || self.catalogue.members(group).contains(&id),
+                |state| state.role != ConsensusRole::Learner,
+            ),
+        };
+        let rank = instance.rank()?;
+        let role = match (rank.is_primary, in_sync) {
+            (true, _) => Role::Primary,
+            (false, true) => Role::Replica,
+            (false, false) => Role::Joining,
+        };
+        Some(GroupRoleView { group, role, station: instance.station(), epoch: rank.epoch })
+    }
+
+    /// The instance of the only group whose files the server stores. If it stores none, and no other managed group has
+    /// files, the instance of the group of all servers.
+    fn shown_instance<'a>(&self, server: &'a Server) -> Option<&'a Instance> {
+        let keeps_files = |instance: &Instance| instance.copies().is_some_and(|files| !files.is_empty());
+        let mut keeping = server.instances().filter(|(_, instance)| instance.rank().is_some() && keeps_files(instance));
+        let is_elsewhere = |(group, spec): (GroupId, &GroupSpec)| {
+            group != MAIN_GROUP && spec.protocol.keeps_files() && spec.protocol.is_managed()
+        };
+        match (keeping.next(), keeping.next()) {
+            (Some((_, only)), None) => Some(only),
+            (None, _) if !self.catalogue.groups().any(is_elsewhere) => server.instance(MAIN_GROUP),
+            (None | Some(_), _) => None,
+        }
+    }
+
+    fn copy_views(&self, server: &Server) -> Vec<CopyView> {
+        let mut views = Vec::new();
+        for (group, instance) in server.instances() {
+            let is_primary = instance.rank().is_some_and(|rank| rank.is_primary);
+            let is_in_chain = instance.station().is_some();
+            for (file, copy) in instance.copies().into_iter().flat_map(FilesRef::iter) {
+                let Some(content) = copy.content.clone() else { continue };
+                let on_disk = instance.copy_on_disk(*file);
+                views.push(CopyView {
+                    file: *file,
+                    name: self.file_name(*file).to_owned(),
+                    version: copy.version,
+                    health: match instance.held_on_disk(*file) {
+                        held @ Held::Siblings([_, _, ..]) if !self.description(group).has(Property::Opaque) => {
+                            self.share(*file, held).0
+                        }
+                        _ => self.health(*file, Some(copy)),
+                    },
+                    on_disk: on_disk.is_some_and(|on_disk| on_disk.write == copy.write),
+                    is_dirty: is_in_chain && instance.copy_shown(*file).is_none_or(|shown| shown.write != copy.write),
+                    content,
+                    group,
+                    is_primary,
+                });
+            }
+        }
+        sort::by_key(&mut views, |view| view.file);
+        views
+    }
+
+    /// How a copy compares with what was acknowledged; before the first acknowledgement every copy is fresh.
+    pub(crate) fn health(&self, file: FileId, copy: Option<&Copy>) -> CopyHealth {
+        let Some(copy) = copy else { return CopyHealth::Missing };
+        if copy.content.as_ref().is_some_and(crate::sim::Content::is_corrupt) {
+            return CopyHealth::Corrupt;
+        }
+        let has = |write: &Revision| self.history.descends_from(file, copy.revision(), *write);
+        if self.history.frontier(file).iter().all(has) { CopyHealth::Fresh } else { CopyHealth::Stale }
+    }
+
+    fn waiting_view(&self, instance: &Instance) -> Option<WaitingView> {
+        let waiting = instance.waiting()?;
+        Some(WaitingView {
+            queued: waiting.queued.len(),
+            next_file: waiting.queued.first().map(|file| self.file_name(*file).to_owned()),
+            acks: waiting.acks,
+            acks_needed: waiting.acks_needed,
+            missing: waiting.missing,
+            window: waiting.window,
+        })
+    }
+
+    fn coordinator_view(&self) -> CoordinatorView {
+        let groups: Vec<GroupView> = self.catalogue.groups().filter_map(|(id, _)| self.group_view(id)).collect();
+        let main = groups.iter().find(|group| group.id == MAIN_GROUP);
+        CoordinatorView {
+            epoch: main.map_or(Epoch(0), |main| main.epoch),
+            primary: main.and_then(|main| main.primary),
+            in_sync: main.map(|main| main.in_sync.clone()).unwrap_or_default(),
+            suspects: self.coordinators.best_informed().into_iter().flat_map(Coordinator::suspects).collect(),
+            electing: main.is_some_and(|main| main.electing),
+            waits_for_operator: main.is_some_and(|main| main.waits_for_operator),
+            nodes: self
+                .coordinators
+                .statuses()
+                .map(|(id, is_up, leads)| CoordinatorNodeView { id, is_up, leads })
+                .collect(),
+            groups,
+        }
+    }
+
+    fn group_view(&self, id: GroupId) -> Option<GroupView> {
+        let (status, electing) = (self.group_status(id)?, self.is_electing(id));
+        Some(GroupView {
+            id,
+            epoch: status.epoch,
+            primary: status.leader.filter(|_| !electing),
+            in_sync: status.members,
+            joining: status.joining,
+            electing,
+            waits_for_operator: self.waits_for_operator(id),
+        })
+    }
+
+    fn service_views(&self) -> Vec<ServiceView> {
+        let view = |service: &ServiceSettings| {
+            let group = self.catalogue.find(&service.name).and_then(|file| self.catalogue.group(file));
+            let servers = self.servers.iter();
+            ServiceView {
+                name: service.name.clone(),
+                mode: service.protocol.title(),
+                instances: servers.filter_map(|(id, server)| self.instance_view(group?, id, server)).collect(),
+            }
+        };
+        self.settings.services.iter().map(view).collect()
+    }
+
+    fn instance_view(&self, group: GroupId, id: ServerId, server: &Server) -> Option<InstanceView> {
+        let all_answer = self.catalogue.protocol(group).is_some_and(ProtocolKind::all_answer);
+        let role = self.group_role(id, group, server.instance(group)?);
+        let duty = match (server.status(), role.map(|role| role.role)) {
+            (ServerStatus::Paused | ServerStatus::Crashed | ServerStatus::Killed, _) => Duty::Down,
+            (ServerStatus::Up, Some(Role::Primary)) => Duty::Serves,
+            (ServerStatus::Up, Some(Role::Replica)) if all_answer => Duty::Serves,
+            (ServerStatus::Up, Some(Role::Replica)) => Duty::StandsBy,
+            (ServerStatus::Up, Some(Role::Joining | Role::Down) | None) => Duty::Joins,
+        };
+        Some(InstanceView { server: id, duty, epoch: role.map_or(Epoch(0), |role| role.epoch) })
+    }
+
+    /// The links between servers and to the coordinator; those to clients are not shown.
+    fn link_views(&self) -> Vec<LinkView> {
+        let nodes: Vec<NodeId> = self.network.nodes().filter(|node| !matches!(node, NodeId::Client(_))).collect();
+        let mut views = Vec::with_capacity(nodes.len() * nodes.len() / 2);
+        for (index, first) in nodes.iter().enumerate() {
+            for second in &nodes[index + 1..] {
+                views.push(self.link_view(*first, *second));
+            }
+        }
+        views
+    }
+
+    fn client_cuts(&self) -> Vec<LinkView> {
+        let is_client = |node: &NodeId| matches!(node, NodeId::Client(_));
+        let with_client = self.network.cuts().filter(|(from, to)| is_client(from) || is_client(to));
+        let pairs: BTreeSet<(NodeId, NodeId)> = with_client.map(|(from, to)| (from.min(to), from.max(to))).insert_all();
+        pairs.into_iter().map(|(first, second)| self.link_view(first, second)).collect()
+    }
+
+    fn link_view(&self, first: NodeId, second: NodeId) -> LinkView {
+        let cuts = (self.network.is_cut(first, second), self.network.is_cut(second, first));
+        let cut_from = match cuts {
+            (true, false) => Some(first),
+            (false, true) => Some(second),
+            _ => None,
+        };
+        let (there, back) = (self.network.quality(first, second), self.network.quality(second, first));
+        let quality = LinkQuality {
+            loss_per_mille: there.loss_per_mille.max(back.loss_per_mille),
+            duplicate_per_mille: there.duplicate_per_mille.max(back.duplicate_per_mille),
+            reorder_per_mille: there.reorder_per_mille.max(back.reorder_per_mille),
+            slow_factor: there.slow_factor.max(back.slow_factor),
+        };
+        let since = [self.network.cut_since(first, second), self.network.cut_since(second, first)];
+        let cut_since = since.into_iter().flatten().min();
+        LinkView { first, second, cut: cuts.0 || cuts.1, cut_from, cut_since, quality }
+    }
+
+    fn message_view(&self, flight: &Flight<Box<Envelope>>) -> MessageView {
+        let cargo = flight.message.cargo;
+        let receiver_is_down = !self.can_receive(flight.to);
+        let own_label = if let Packet::Peer(message) = &flight.message.packet { message.label() } else { None };
+        let label = match (cargo.kind, cargo.version) {
+            (MessageKind::Update, Some(version)) if cargo.count > 1 => format!("{} up to {version}", cargo.count),
+            (_, Some(version)) => version.to_string(),
+            (_, None) => own_label.unwrap_or_default().to_owned(),
+        };
+        MessageView {
+            id: flight.id,
+            from: flight.from,
+            to: flight.to,
+            kind: cargo.kind,
+            file: cargo.file,
+            label,
+            sent: flight.sent,
+            arrives: flight.arrives,
+            lost: flight.lost,
+            doomed: flight.lost.is_some() || receiver_is_down,
+        }
+    }
+
+    fn operation_view(&self, id: OperationId, operation: &Operation) -> OperationView {
+        let (ended, outcome) = match &operation.ended {
+            None => (None, OutcomeView::Pending),
+            Some((at, outcome)) => (Some(*at), outcome_view(outcome)),
+        };
+        OperationView {
+            id,
+            client: operation.client,
+            kind: operation.kind,
+            file: operation.file,
+            name: self.catalogue.name_shared(operation.file),
+            started: operation.started,
+            ended,
+            outcome,
+            siblings: operation.siblings.clone(),
+        }
+    }
+
+    /// The client that sends the requests of commands.
+    #[must_use]
+    pub fn client(&self) -> NodeId {
+        NodeId::Client(CLIENT)
+    }
+}
+
+fn outcome_view(outcome: &Outcome) -> OutcomeView {
+    match outcome {
+        Outcome::Done(version) => OutcomeView::Ok { version: Some(*version), content: None },
+        Outcome::Served => OutcomeView::Ok { version: None, content: None },
+        Outcome::Found(copy) => {
+            let found = copy.as_ref().filter(|copy| copy.content.is_some());
+            OutcomeView::Ok {
+                version: found.map(|copy| copy.version),
+                content: found.and_then(|copy| copy.content.clone()),
+            }
+        }
+        Outcome::Refused(refusal) => OutcomeView::Refused(*refusal),
+        Outcome::Unknown => OutcomeView::Unknown,
+    }
+}
