@@ -72,6 +72,6 @@ impl<'a> Held<'a> {
 
 /// How many different intact shards of one revision there are.
 pub fn intact_shards<'a>(held: impl Iterator<Item = Held<'a>>, revision: Revision) -> usize {
-    let index = |held: Held<'_>| held.shard().filter(|_| held.has_intact(revision)).map(|(index, _)| index);
-    held.filter_map(index).insert_all::<BTreeSet<u8>>().len()
+    let intact = held.filter(|held| held.has_intact(revision));
+    intact.filter_map(|held| Some(held.shard()?.0)).insert_all::<BTreeSet<u8>>().len()
 }

@@ -125,8 +125,13 @@ impl Membership {
     /// How many servers can have an acknowledged update, or had it before they lost their disk.
     #[must_use]
     pub fn holders(&self) -> usize {
-        let forgetful = self.forgetful.iter().filter(|_| !broken(Mutation::ForgetForgetful));
-        let departed = self.departed.iter().filter(|_| !broken(Mutation::ForgetDeparted));
-        self.in_sync.iter().chain(forgetful).chain(departed).insert_all::<BTreeSet<ServerId>>().len()
+        let mut holders = self.in_sync.iter().insert_all::<BTreeSet<ServerId>>();
+        if !broken(Mutation::ForgetForgetful) {
+            holders.extend(&self.forgetful);
+        }
+        if !broken(Mutation::ForgetDeparted) {
+            holders.extend(&self.departed);
+        }
+        holders.len()
     }
 }

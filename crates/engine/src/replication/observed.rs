@@ -113,7 +113,7 @@ pub trait Observed: Protocol {
 
     /// Why it can't finish a request that it has received, if it knows.
     fn wait(&self, _now: Time, inquiry: Inquiry) -> Option<Wait> {
-        self.waiting().filter(|_| inquiry.is_write).map(Wait::from)
+        if inquiry.is_write { self.waiting().map(Wait::from) } else { None }
     }
 
     /// Whether it would answer a client's read now, as the primary or as the tail of a chain.

@@ -18,7 +18,7 @@ impl Scrubber {
     /// Applies the current policy. Returns the delay until the next check, unless scrubbing is off or a timer is
     /// already running.
     pub fn begin(&mut self, control: &ControlPolicy) -> Option<Span> {
-        control.scrub_every.filter(|_| !core::mem::replace(&mut self.is_due, true))
+        if self.is_due { None } else { self.go_on(control) }
     }
 
     /// The timer fired. Returns the delay until the next check, or `None` if scrubbing was turned off.

@@ -158,7 +158,10 @@ impl Coordinator {
     /// The server that clients should read from: the primary, or the tail of a chain.
     #[must_use]
     pub fn reader(&self, group: GroupId) -> Option<ServerId> {
-        let membership = self.membership(group).filter(|_| !self.is_electing(group))?;
+        if self.is_electing(group) {
+            return None;
+        }
+        let membership = self.membership(group)?;
         if self.configuration.reads_at_tail(group) { membership.tail() } else { membership.primary }
     }
 
@@ -456,15 +459,18 @@ impl Coordinator {
             .filter(|group| decided.memberships.contains_key(group));
         let keeps: BTreeSet<GroupId> = self.reported.groups_of(server).chain(electing).collect();
         for group in &keeps {
-            if let Some(membership) = decided.memberships.get(group).filter(|_| !self.is_electing(*group)) {
+            if !self.is_electing(*group)
+                && let Some(membership) = decided.memberships.get(group)
+            {
                 out.send(server, Some(*group), new_membership(membership));
             }
         }
         // Dropping data is irreversible, so only an up-to-date leader may say which groups are not needed. A server
         // also keeps the data of groups that it is about to rejoin.
-        let Some(controller) = self.controller.as_ref().filter(|_| self.consensus.is_up_to_date_leader(now)) else {
+        let Some(controller) = &self.controller else { return };
+        if !self.consensus.is_up_to_date_leader(now) {
             return;
-        };
+        }
         let wanted = controller.wanted_of(&self.configuration, server);
         let others =
             wanted.into_iter().filter(|group| decided.memberships.contains_key(group) && !keeps.contains(group));
@@ -475,7 +481,7 @@ impl Coordinator {
 
     fn notify_client(&self, client: NodeId, group: GroupId, out: &mut CoordinatorOut) {
         let membership = self.membership(group);
-        let primary = membership.and_then(|membership| membership.primary).filter(|_| !self.is_electing(group));
+        let primary = if self.is_electing(group) { None } else { membership.and_then(|membership| membership.primary) };
         let members = membership.map(|membership| membership.in_sync.iter().copied().collect()).unwrap_or_default();
         let message = ClientMessage::PrimaryIs { group, primary, reader: self.reader(group), members };
         out.effects.push(CoordinatorEffect::Answer { client, message });

@@ -174,9 +174,11 @@ macro_rules! kinds {
                 let description = match self {
                     $($(#[$on])* Self::$name(_) => $name::description(&policy.$field)),+
                 };
-                match description.roles().zip(policy.role_words).filter(|_| self == policy.files) {
-                    Some((roles, (leader, follower))) => description.with_roles(Roles { leader, follower, ..roles }),
-                    None => description,
+                match description.roles().zip(policy.role_words) {
+                    Some((roles, (leader, follower))) if self == policy.files => {
+                        description.with_roles(Roles { leader, follower, ..roles })
+                    }
+                    _ => description,
                 }
             }
 

@@ -173,7 +173,7 @@ impl<P: Registered> Member<P> {
         if let Some(device) = self.volume.before_cache_mut() {
             device.rot(file, bit);
         }
-        if let Some(state) = self.state.as_mut().filter(|_| happened) {
+        if happened && let Some(state) = self.state.as_mut() {
             state.on_rot(file, bit);
         }
         happened

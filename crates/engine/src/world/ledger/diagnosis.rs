@@ -2,6 +2,7 @@
 //!
 //! This describes only the mechanism. Finding the faults that caused it takes an experiment.
 
+use super::evidence::Votes;
 use crate::check::{Claim, Obstacle, Oracle as _, Statement};
 use crate::client::{Outcome, Refusal};
 use crate::event::{MAIN_GROUP, OperationKind};
@@ -87,11 +88,18 @@ impl World {
         let inquiry = Inquiry { operation: Some(id), file: operation.file, is_write };
         let waits = self.handler(operation).and_then(|server| self.wait_of(server, group, inquiry));
         let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
-        self.votes(group)
-            .and_then(|votes| votes.shortage().filter(|_| needs_leader))
-            .or_else(|| Some(self.with_circumstances(group, waits.or(reported)?)))
-            .or_else(|| self.missing_leader(group).filter(|_| needs_leader && !operation.is_directed))
-            .unwrap_or_else(|| self.last_attempt(group, operation))
+        if needs_leader && let Some(shortage) = self.votes(group).and_then(Votes::shortage) {
+            shortage
+        } else if let Some(wait) = waits.or(reported) {
+            self.with_circumstances(group, wait)
+        } else if needs_leader
+            && !operation.is_directed
+            && let Some(missing) = self.missing_leader(group)
+        {
+            missing
+        } else {
+            self.last_attempt(group, operation)
+        }
     }
 
     /// The server that last received the request, unless it has stopped or restarted since.
@@ -112,7 +120,7 @@ impl World {
         let is_for_acks = matches!(wait, Claim::Waited { wait: Wait::Replies { noun: "ack", .. }, .. });
         let is_full =
             |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.is_up() && server.disk_condition().full);
-        let full = self.servers.instances_of(group).map(|(id, _)| id).find(is_full).filter(|_| is_for_acks);
+        let full = if is_for_acks { self.servers.instances_of(group).map(|(id, _)| id).find(is_full) } else { None };
         say![
             wait,
             full.map(|server| say![", while ", Claim::DiskFull(server)]),
@@ -140,7 +148,10 @@ impl World {
         let asked_leader = trail
             .asked
             .is_some_and(|asked| self.answering(group, false).contains(&asked) || self.reader(group) == Some(asked));
-        if let Some(lookup) = self.failed_lookup(group, operation).filter(|_| !asked_leader && !operation.is_directed) {
+        if !asked_leader
+            && !operation.is_directed
+            && let Some(lookup) = self.failed_lookup(group, operation)
+        {
             return lookup;
         }
         let Some(server) = trail.asked else { return say![Claim::NothingSent(client), " in time"] };
@@ -185,7 +196,7 @@ impl World {
     /// Why a group that needs a leader has no working one.
     fn missing_leader(&self, group: GroupId) -> Option<Statement> {
         let (roles, status) = self.description(group).roles().zip(self.group_status(group))?;
-        if let Some(shortage) = self.votes(group).and_then(super::evidence::Votes::shortage) {
+        if let Some(shortage) = self.votes(group).and_then(Votes::shortage) {
             return Some(shortage);
         }
         if let Some((leader, _)) = self.current_primary(group) {

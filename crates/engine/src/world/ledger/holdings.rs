@@ -55,7 +55,9 @@ impl World {
             if let (Packet::Peer(message), NodeId::Server(to)) = (packet, to) {
                 let is_fenced = self.promises(group).acks.is_fenced
                     && message.cargo().epoch.is_some_and(|epoch| epoch < self.epoch_of(to, group));
-                moving.extend(message.carried(file).into_iter().filter(|_| !is_fenced).map(|piece| (to, piece)));
+                if !is_fenced {
+                    moving.extend(message.carried(file).into_iter().map(|piece| (to, piece)));
+                }
             }
         }
         let mut stored = Vec::new();

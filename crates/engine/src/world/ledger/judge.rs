@@ -175,7 +175,10 @@ impl World {
 
     /// The primary that the coordinator named or the members elected, if it is up and knows it.
     pub(crate) fn current_primary(&self, group: GroupId) -> Option<(ServerId, &Instance)> {
-        let status = self.group_status(group).filter(|_| !self.is_electing(group))?;
+        if self.is_electing(group) {
+            return None;
+        }
+        let status = self.group_status(group)?;
         let id = status.leader?;
         let server = self.servers.get(id).filter(|server| server.is_up())?;
         let instance = server.instance(group)?;

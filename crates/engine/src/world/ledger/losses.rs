@@ -38,7 +38,10 @@ impl World {
 
     /// The lost writes that no other acknowledged write has replaced.
     fn missing_writes(&self, file: FileId) -> Vec<LostWrite> {
-        let Some(group) = self.catalogue.group(file).filter(|_| self.is_data_lost(file)) else { return Vec::new() };
+        let Some(group) = self.catalogue.group(file) else { return Vec::new() };
+        if !self.is_data_lost(file) {
+            return Vec::new();
+        }
         let frontier = self.history.frontier(file);
         let is_missing = |write: &&Revision| {
             frontier.len() == 1

@@ -29,8 +29,10 @@ impl World {
     /// A file is available if some client can read it, so the smallest R of any client counts.
     fn description_for_reads(&self, file: FileId, group: GroupId) -> Description {
         let description = self.description(group);
-        let has_options = self.settings.policy.clients.iter().next().is_some();
-        let Some((copies, usual)) = description.servers().zip(description.quorums()).filter(|_| has_options) else {
+        if self.settings.policy.clients.iter().next().is_none() {
+            return description;
+        }
+        let Some((copies, usual)) = description.servers().zip(description.quorums()) else {
             return description;
         };
         let own = |client| self.options_for(Requester::from(ClientId(client)), OperationKind::Read, file).read_quorum;
@@ -198,7 +200,10 @@ impl QuorumEvidence {
         if let Some(LostWrite { version, outranked_by, .. }) = self.first_loss {
             return outranked_by.map(|winner| say![Claim::Outranked { version, winner }, "."]);
         }
-        let (left, needed) = self.shards(file).filter(|_| file.deletion.is_none())?;
+        if file.deletion.is_some() {
+            return None;
+        }
+        let (left, needed) = self.shards(file)?;
         let (only, are) = match file.holders().len() {
             0 => ("", " are"),
             1 => ("only ", " is"),

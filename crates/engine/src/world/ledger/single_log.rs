@@ -145,7 +145,7 @@ impl World {
         }
         for holding in holdings.iter_mut().filter(|holding| holding.share == Share::Nothing) {
             let server = holding.server;
-            let shown = self.copy_shown(server, group, file).filter(|_| primary == Some(server));
+            let shown = if primary == Some(server) { self.copy_shown(server, group, file) } else { None };
             let copies = [self.copy_in_memory(server, group, file), shown];
             if copies.into_iter().any(|copy| self.health(file, copy) == CopyHealth::Fresh) {
                 holding.share = Share::All;
@@ -201,7 +201,11 @@ impl World {
             None if on_disks().any(|(_, copy)| self.has_acknowledged(file, copy)) => None,
             None => on_disks().find_map(|(server, copy)| undone(server, copy)),
         };
-        undone.filter(|_| !broken(Mutation::LedgerIgnoresUndoneDeletions)).or(Some(Deletion::Acknowledged))
+        if undone.is_some() && !broken(Mutation::LedgerIgnoresUndoneDeletions) {
+            undone
+        } else {
+            Some(Deletion::Acknowledged)
+        }
     }
 
     /// The servers that should have a copy of the files of this group, and those with an instance of it.

@@ -59,7 +59,7 @@ impl<K: Ord> Experiment<K> {
             let was_up = |server: &ServerId| self.start.world.is_up(*server);
             let stopped: Vec<ServerId> =
                 trial.world.servers().filter(was_up).filter(|id| !trial.world.is_up(*id)).collect();
-            let pause = pause.filter(|_| trial.variant.is_at_ack);
+            let pause = if trial.variant.is_at_ack { pause } else { None };
             let orders = recovery::orders(&trial.world, &stopped, pause);
             let copies: Vec<Trial> = orders.into_iter().rev().map(|order| trial.with_next(order)).collect();
             self.trials.pop();

@@ -85,9 +85,15 @@ fn lagging(
     let (mut replicas, others): (Vec<ServerId>, Vec<ServerId>) =
         holders.iter().copied().filter(is_replica).partition(|replica| hit.contains(replica));
     replicas.extend(others);
-    let spared = replicas.iter().copied().filter(|_| replicas.len() > 1).map(Some);
-    let spared =
-        replicas.first().map(|_| None).into_iter().chain(spared).take(if is_steady { usize::MAX } else { LAGS_LIMIT });
+    // All replicas lag, and then all but one.
+    let mut spared: Vec<Option<ServerId>> = match replicas.len() {
+        0 => Vec::new(),
+        1 => vec![None],
+        _ => [None].into_iter().chain(replicas.iter().copied().map(Some)).collect(),
+    };
+    if !is_steady {
+        spared.truncate(LAGS_LIMIT);
+    }
     let own_levels = world.settings().policy.clients.iter().map(|(client, _)| client);
     let clients = [request.client].into_iter().chain(own_levels.filter(|client| *client != request.client));
     // A lag for much longer than a write takes would be a fault of its own. A site waits for no other, but may be far away.
@@ -99,5 +105,5 @@ fn lagging(
         let write = Action::Write(Request { client, via: (!has_leader).then_some(sender), ..request.clone() });
         Onset { actions: [lag, write].into_iter().chain(wait.clone()).collect(), is_lagging: true, is_at_ack: true }
     };
-    Some(clients.flat_map(|client| spared.clone().map(move |spared| (client, spared))).map(onset).collect())
+    Some(clients.flat_map(|client| spared.iter().map(move |spared| (client, *spared))).map(onset).collect())
 }

@@ -15,9 +15,10 @@ const EVERY_ORDER_LIMIT: usize = 5;
 pub(super) fn orders(world: &World, stopped: &[ServerId], pause: Option<Span>) -> Vec<Vec<Action>> {
     let mut orders = vec![vec![Action::Restart(stopped.to_vec())]];
     let mut groups = world.files().filter_map(|file| world.group_of(file));
-    let Some(pause) = pause.filter(|_| groups.any(|group| world.description(group).has_leader())) else {
+    let Some(pause) = pause else { return orders };
+    if !groups.any(|group| world.description(group).has_leader()) {
         return orders;
-    };
+    }
     let mut add = |is_first: &dyn Fn(usize) -> bool| {
         let part = |wanted| {
             (0..stopped.len()).filter(|index| is_first(*index) == wanted).map(|index| stopped[index]).collect()
@@ -65,7 +66,10 @@ pub(crate) fn restored(trial: &Trial, name: &str) -> Option<String> {
     let Some(recovery) = started.and(world.recoveries().last()) else {
         return Some("no backup can be restored".to_owned());
     };
-    let file = world.files().find(|file| world.file_name(*file) == name).filter(|_| !world.is_restoring())?;
+    if world.is_restoring() {
+        return None;
+    }
+    let file = world.files().find(|file| world.file_name(*file) == name)?;
     let result = match world.ledger_reason(file).0 {
         _ if recovery.failure.is_some() => "fails",
         Verdict::LostAcknowledged => "does not bring back the last write",

@@ -162,7 +162,10 @@ impl Trial {
 
     /// Does one small unit of work, and returns whether the trial has ended.
     pub(crate) fn step(&mut self) -> bool {
-        let is_done = match self.actions.get(self.next).filter(|_| !self.is_abandoned) {
+        if self.is_abandoned {
+            return true;
+        }
+        let is_done = match self.actions.get(self.next) {
             None => return true,
             Some(&Action::Wait(span)) => self.wait(None, span),
             Some(&Action::Await(awaited, limit)) => self.wait(Some(awaited), limit),
@@ -275,7 +278,7 @@ impl Trial {
 
     /// Reads the new events, and returns whether what is awaited has come.
     fn observe(&mut self, awaited: Option<Awaited>) -> bool {
-        let last = self.writes.last().and_then(|write| write.sent).filter(|_| awaited.is_some());
+        let last = if awaited.is_some() { self.writes.last().and_then(|write| write.sent) } else { None };
         let group = last.and_then(|(_, file)| self.world.group_of(file));
         let mut is_moment = false;
         for event in self.world.fresh_events() {

@@ -42,7 +42,10 @@ impl Manager {
                 membership.departed.insert(server);
             }
             membership.leaving.remove(&server);
-            if let Some(election) = state.election.as_mut().filter(|_| was_in_sync && membership.in_sync.is_empty()) {
+            if was_in_sync
+                && membership.in_sync.is_empty()
+                && let Some(election) = state.election.as_mut()
+            {
                 election.widen(cluster.now);
             }
             if membership.primary != Some(server) {

@@ -95,7 +95,7 @@ impl Manager {
     /// Takes over the groups from their decided memberships.
     pub fn new(cluster: Cluster<'_>, decided: &BTreeMap<GroupId, Arc<Membership>>) -> Self {
         // A leader before this one may have granted leases until just now.
-        let lease = cluster.policy().read_lease.filter(|_| !broken(Mutation::ForgetLeases));
+        let lease = if broken(Mutation::ForgetLeases) { None } else { cluster.policy().read_lease };
         let group = |membership: &Arc<Membership>| ManagedGroup::new((**membership).clone());
         let mut manager = Self {
             groups: decided.iter().map(|(id, membership)| (*id, group(membership))).insert_all(),

@@ -324,10 +324,12 @@ impl Manager {
             Successor::FirstInSync => first(&promised, &wanted, election.old_primary(), has_restarted),
             Successor::BestInSync | Successor::BestReachable => best(&promised, &wanted, all_have_all),
         };
-        let best = best.filter(|_| may_end);
+        let best = if may_end { best } else { None };
         let may_miss_updates = only.is_none() && cluster.configuration.acknowledges_early(group);
         let gives_up = if may_miss_updates { election.has_waited_long(cluster.now, timing) } else { waited };
-        if let Some((server, last)) = best.filter(|_| all_promised || gives_up) {
+        if (all_promised || gives_up)
+            && let Some((server, last)) = best
+        {
             return self.finish_election(cluster, group, server, last, out);
         }
         let Some(election) = self.groups.get_mut(&group).and_then(|state| state.election.as_mut()) else { return };

@@ -136,7 +136,7 @@ impl Chain {
         let place = head.others.iter().position(is_entering).unwrap_or(head.others.len());
         head.others.splice(place..place, new);
         let learner = head.learner.filter(|learner| membership.joining.contains(learner));
-        let learner = learner.or_else(|| membership.joining.first().copied()).filter(|_| entering.is_none());
+        let learner = if entering.is_some() { None } else { learner.or_else(|| membership.joining.first().copied()) };
         if learner != head.learner {
             (head.learner, head.learner_heard) = (learner, now);
         }
@@ -334,7 +334,8 @@ impl Chain {
         head.hand_over.on_tick();
         let has_pending = self.settled_index < self.synced_index || head.learner.is_some() || head.entering.is_some();
         let is_due = now.since(head.asked) >= self.timing.units(RESEND_UNITS);
-        let learner = head.learner.filter(|_| now.since(head.learner_heard) >= self.timing.units(2 * DROP_UNITS));
+        let is_learner_silent = now.since(head.learner_heard) >= self.timing.units(2 * DROP_UNITS);
+        let learner = if is_learner_silent { head.learner } else { None };
         let has_leavers = !self.membership.leaving.is_empty() || !self.membership.departed.is_empty();
         self.report_entering(out);
         self.offer_hand_over(now, out);

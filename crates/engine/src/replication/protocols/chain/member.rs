@@ -99,7 +99,10 @@ impl Chain {
                 self.log(now, update, out);
             }
             // The tail, not the learner, answers the clients of updates from before the learner joined.
-            if let Some(client) = client.filter(|_| index > self.settled_index && !is_learner) {
+            if index > self.settled_index
+                && !is_learner
+                && let Some(client) = client
+            {
                 self.clients.insert(index, client);
             }
         }
@@ -373,9 +376,9 @@ impl Chain {
             self.answer_read(query, out);
             return;
         }
-        let Some(reader) = self.route.reader.filter(|_| self.route.has_all(me)) else {
-            out.answer(query.client, query.operation, Answer::NotPrimary);
-            return;
+        let reader = match self.route.reader {
+            Some(reader) if self.route.has_all(me) => reader,
+            _ => return out.answer(query.client, query.operation, Answer::NotPrimary),
         };
         if self.last_index_of(query.file) <= self.settled_index {
             self.answer_read(query, out);
@@ -416,7 +419,9 @@ impl Chain {
             }
         }
         // Start early enough for several pings, since one may be lost.
-        if let Some(next) = self.route.after(me).filter(|_| silence >= self.timing.units(DROP_UNITS / 2)) {
+        if silence >= self.timing.units(DROP_UNITS / 2)
+            && let Some(next) = self.route.after(me)
+        {
             out.send(next, Message::Ping { epoch });
         }
     }

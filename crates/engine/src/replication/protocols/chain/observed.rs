@@ -58,7 +58,10 @@ impl Observed for Chain {
     }
 
     fn lease(&self) -> Option<Range<Time>> {
-        let length = self.identity.control.read_lease.filter(|_| self.route.reader == Some(self.identity.server))?;
+        if self.route.reader != Some(self.identity.server) {
+            return None;
+        }
+        let length = self.identity.control.read_lease?;
         Some(self.lease_until - length..self.lease_until)
     }
 

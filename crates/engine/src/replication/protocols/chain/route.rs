@@ -66,7 +66,8 @@ impl Route {
     pub fn before(&self, server: ServerId) -> Option<ServerId> {
         match self.place(server) {
             Some(place) => place.checked_sub(1).map(|before| self.links[before].server),
-            None => self.last().filter(|_| self.learner == Some(server)),
+            None if self.learner == Some(server) => self.last(),
+            None => None,
         }
     }
 }

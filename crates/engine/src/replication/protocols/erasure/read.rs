@@ -50,7 +50,7 @@ impl Erasure {
         let request = self.last_request.advance();
         self.reads
             .insert(request, Read { reader, file, asked: BTreeSet::new(), replies: BTreeMap::new(), write_back: None });
-        let own = self.index().filter(|_| reader == Reader::Repair);
+        let own = if reader == Reader::Repair { self.index() } else { None };
         let first = self.indices().filter(|index| Some(*index) != own).take(self.settings.data_shards);
         self.fetch(request, first, out);
         out.set_timer(self.settings.straggler_wait, Timer::Stragglers(request));
@@ -144,8 +144,10 @@ impl Erasure {
     fn usable<'a>(&self, read: &'a Read, round: u64) -> impl Iterator<Item = (u8, ServerId, &'a Copy)> + use<'a> {
         let checksums = self.control.checksums;
         read.replies.iter().filter_map(move |(index, (server, shards))| {
-            let (shard, _) =
-                shards.get(round).or_else(|| shards.committed().filter(|_| broken(Mutation::MixVersions)))?;
+            let (shard, _) = match shards.get(round) {
+                None if broken(Mutation::MixVersions) => shards.committed()?,
+                of_round => of_round?,
+            };
             (!(checksums && shard.is_corrupt()) || broken(Mutation::ServeCorrupt)).then_some((*index, *server, shard))
         })
     }

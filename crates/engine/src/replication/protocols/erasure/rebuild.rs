@@ -18,7 +18,10 @@ impl Erasure {
 
     /// Asks the next server, or at first all of them, whether it has committed the same rounds.
     pub(super) fn compare_manifests(&mut self, out: &mut Out<Self>) {
-        let Some(own) = self.index().map(usize::from).filter(|_| self.members.len() > 1) else { return };
+        if self.members.len() < 2 {
+            return;
+        }
+        let Some(own) = self.index().map(usize::from) else { return };
         let others = self.members.iter().cycle().skip(own + 1).filter(|other| **other != self.server);
         let (turn, count) = self.comparisons.map_or((0, self.members.len() - 1), |turn| (turn, 1));
         let digest = self.digest();

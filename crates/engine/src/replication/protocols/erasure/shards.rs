@@ -57,7 +57,7 @@ impl Shards {
     }
 
     pub(super) fn committed(&self) -> Option<(&Copy, &Arc<Stripe>)> {
-        self.iter().next().filter(|_| self.is_committed)
+        if self.is_committed { self.iter().next() } else { None }
     }
 
     /// The round of the committed shard; 0 without one.
@@ -96,7 +96,7 @@ impl Shards {
 
     /// One bit of the committed shard flips. Returns whether there was a bit to flip.
     pub(super) fn rot(&mut self, bit: u64) -> bool {
-        let committed = self.copies.first_mut().filter(|_| self.is_committed);
+        let committed = if self.is_committed { self.copies.first_mut() } else { None };
         let Some(content) = committed.and_then(|copy| copy.content.as_mut()) else { return false };
         *content = content.with_flipped_bit(bit);
         true

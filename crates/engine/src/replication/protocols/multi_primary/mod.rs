@@ -243,7 +243,10 @@ impl Observed for MultiPrimary {
     }
 
     fn timestamp(&self, file: FileId, version: Version) -> Option<Time> {
-        let state = self.replica.files.get(&file).filter(|_| self.settings.resolution == Resolution::LastWriterWins)?;
+        if self.settings.resolution != Resolution::LastWriterWins {
+            return None;
+        }
+        let state = self.replica.files.get(&file)?;
         state.heads.iter().find(|head| head.version == version).map(|head| head.timestamp)
     }
 

@@ -92,7 +92,8 @@ impl Replica {
 
     fn apply(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
         // A client that retries through another site makes a second update. Every site lets the same one count.
-        let (counted, repeated) = match self.writes.get(&update.write).filter(|_| settings.duplicate_detection) {
+        let known = if settings.duplicate_detection { self.writes.get(&update.write) } else { None };
+        let (counted, repeated) = match known {
             Some(known) if known.dot < update.dot => (Arc::clone(known), Some(Arc::clone(update))),
             known => (Arc::clone(update), known.cloned()),
         };

@@ -6,6 +6,7 @@ use super::file::Conflict;
 use super::message::ClientWrite;
 use super::replica::{Record, Report};
 use super::update::SiteUpdate;
+use super::vector::Dot;
 use super::{Deferred, Fact, Message, MultiPrimary, Resolution};
 use crate::replication::{Answer, Change, Note, Out, Sibling, SiteTopology, Version, VersionVector};
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId, Time};
@@ -14,8 +15,10 @@ impl MultiPrimary {
     /// Applies a client's write, and acknowledges it as soon as the local disk has it.
     pub(super) fn accept(&mut self, now: Time, write: ClientWrite, through: Option<ServerId>, out: &mut Out<Self>) {
         let (client, file, operation) = (write.client, write.file, write.id.operation);
-        let known = self.replica.writes.get(&write.id).filter(|_| self.settings.duplicate_detection);
-        if let Some(version) = known.map(|update| update.version) {
+        if self.settings.duplicate_detection
+            && let Some(known) = self.replica.writes.get(&write.id)
+        {
+            let version = known.version;
             out.note(Note::Repeated { file, operation });
             return self.after_disk(Deferred::Answer { client, operation, version, through }, out);
         }
@@ -37,29 +40,49 @@ impl MultiPrimary {
         let (past, state) = (self.replica.vector.clone(), self.replica.files.get(&file));
         let dot = past.next(self.origin);
         let heads = state.map_or(&[][..], |state| &state.heads);
-        let newest = self.replica.newest.get(&file);
-        let before = newest.and_then(|copy| copy.content.as_ref()).map_or(&[][..], Content::bytes);
-        let (delta, content) = match (self.settings.resolution.data_type(), &change) {
-            (Some(data_type), _) => {
-                let mut crdt = state.map(|state| state.crdt.clone()).unwrap_or_default();
-                let delta = crdt.prepare(data_type, &change, past.total(), dot);
-                crdt.apply(&delta);
-                (Some(delta), (change != Change::Delete).then(|| crdt.value()))
-            }
-            (None, Change::Put(content)) => (None, Some(content.clone())),
-            (None, Change::Edit(edit)) => (None, Some(Content::new(&edit.apply(before)))),
-            (None, Change::Delete) => (None, None),
+
+        let (delta, content) = if let Some(data_type) = self.settings.resolution.data_type() {
+            let mut crdt = state.map(|state| state.crdt.clone()).unwrap_or_default();
+            let delta = crdt.prepare(data_type, &change, past.total(), dot);
+            crdt.apply(&delta);
+            (Some(delta), (change != Change::Delete).then(|| crdt.value()))
+        } else {
+            (None, self.content_after(file, &change))
         };
-        // Of several siblings, a write replaces those that its client has read, and an edit the one that it changes.
-        let is_kept = |head: &&Arc<SiteUpdate>| match &change {
-            _ if heads.len() == 1 || self.settings.resolution.data_type().is_some() => false,
-            Change::Edit(_) => newest.is_some_and(|newest| newest.revision() != head.revision()),
-            Change::Put(_) | Change::Delete => !context.vector.has_seen(&client_vector(head)),
-        };
-        let keeps = heads.iter().filter(is_kept).map(|head| head.dot).collect();
+        let keeps = self.kept_siblings(file, heads, &change, &context.vector);
         // A write that a later one has overtaken gets a new label, because versions grow along a file's history.
         let version = heads.iter().map(|head| Version(head.version.0 + 1)).fold(context.version, Version::max);
         SiteUpdate { dot, past, keeps, timestamp: now, file, version, client, write: id, content, delta }
+    }
+
+    fn content_after(&self, file: FileId, change: &Change) -> Option<Content> {
+        match change {
+            Change::Put(content) => Some(content.clone()),
+            Change::Edit(edit) => {
+                let before = self.replica.newest.get(&file).and_then(|copy| copy.content.as_ref());
+                Some(Content::new(&edit.apply(before.map_or(&[], Content::bytes))))
+            }
+            Change::Delete => None,
+        }
+    }
+
+    /// Of several siblings, a write replaces those that its client has read, and an edit the one that it changes.
+    fn kept_siblings(
+        &self,
+        file: FileId,
+        heads: &[Arc<SiteUpdate>],
+        change: &Change,
+        read: &VersionVector,
+    ) -> Vec<Dot> {
+        if heads.len() == 1 || self.settings.resolution.data_type().is_some() {
+            return Vec::new();
+        }
+        let newest = self.replica.newest.get(&file);
+        let is_kept = |head: &&Arc<SiteUpdate>| match change {
+            Change::Edit(_) => newest.is_some_and(|newest| newest.revision() != head.revision()),
+            Change::Put(_) | Change::Delete => !read.has_seen(&client_vector(head)),
+        };
+        heads.iter().filter(is_kept).map(|head| head.dot).collect()
     }
 
     /// Takes an update from a site, which may be this one.

@@ -190,7 +190,9 @@ impl Protocol for OneCopy {
         let Some(every) = self.scrubber.go_on(&self.control) else { return };
         out.set_timer(every, Scrub);
         // There is no other copy to repair it from, so the scrub can only report it.
-        if let Some(file) = self.scrubber.check_next_in(&self.files).filter(|_| self.control.checksums) {
+        if let Some(file) = self.scrubber.check_next_in(&self.files)
+            && self.control.checksums
+        {
             out.note(Note::RotFound { file });
         }
     }

@@ -55,8 +55,11 @@ impl PrimaryReplica {
         // Queued requests were never logged, so they can be refused. Logged ones may still survive, so their clients
         // get no answer.
         let queued = core::iter::from_fn(|| leadership.queue.pop()).map(|asked| (asked.client, asked.write));
+        if !broken(Mutation::DenyUnderWay) {
+            leadership.in_flight.clear();
+        }
         let in_flight = leadership.in_flight.into_iter().map(|in_flight| (in_flight.client, in_flight.update.write));
-        for (client, write) in queued.chain(in_flight.filter(|_| broken(Mutation::DenyUnderWay))) {
+        for (client, write) in queued.chain(in_flight) {
             let answer = Answer::SteppedDown;
             out.answer(client, write.operation, answer);
         }

@@ -69,8 +69,10 @@ impl PrimaryReplica {
 
     /// Whether this primary may delay writing the update at this index, since nothing waits for it.
     pub(super) fn may_delay(&self, index: u64) -> bool {
-        let leadership = self.leadership.as_ref().filter(|_| self.identity.control.write_delay > Span::ZERO);
-        let terms = leadership.map(|leadership| self.ack_terms(leadership.options_at(index)));
+        if self.identity.control.write_delay == Span::ZERO {
+            return false;
+        }
+        let terms = self.leadership.as_ref().map(|leadership| self.ack_terms(leadership.options_at(index)));
         terms.is_some_and(|terms| terms.by == Acks::None && terms.when < AckWhen::OnDisk)
     }
 
@@ -91,9 +93,13 @@ impl PrimaryReplica {
     pub(super) fn expect_options(&mut self, options: OperationOptions) {
         let Some(leadership) = &mut self.leadership else { return };
         leadership.has_options |= !options.is_empty();
-        let is_new = |when: &AckWhen| *when != AckWhen::OnDisk && !leadership.stages.contains(when);
-        let stage = options.ack_when.filter(|_| options.acks != Some(Acks::None)).filter(is_new);
-        leadership.stages.extend(stage);
+        if let Some(stage) = options.ack_when
+            && stage != AckWhen::OnDisk
+            && options.acks != Some(Acks::None)
+            && !leadership.stages.contains(&stage)
+        {
+            leadership.stages.push(stage);
+        }
     }
 
     /// Answers the writes that have their acks while an earlier one still waits.
@@ -105,12 +111,12 @@ impl PrimaryReplica {
                 !self.identity.control.visible_before_ack
                     && leadership.in_flight.iter().take(place).any(|one| one.update.file == update.file)
             };
-            match self.acks_if_enough(leadership, update.position.index, *options).filter(|_| !is_blocked()) {
-                Some(acks) => {
+            match self.acks_if_enough(leadership, update.position.index, *options) {
+                Some(acks) if !is_blocked() => {
                     out.note(Note::Answered { update: (**update).clone(), acks });
                     self.finish(place, Answer::Done { version: update.version }, out);
                 }
-                None => place += 1,
+                _ => place += 1,
             }
         }
     }

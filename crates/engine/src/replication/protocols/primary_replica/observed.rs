@@ -33,7 +33,7 @@ impl Observed for PrimaryReplica {
     }
 
     fn wait(&self, now: Time, inquiry: Inquiry) -> Option<Wait> {
-        let waiting = self.waiting().filter(|_| inquiry.is_write);
+        let waiting = if inquiry.is_write { self.waiting() } else { None };
         if waiting.is_none() && self.has_stepped_down() {
             return Some(Wait::Rule("serve clients after it lost the coordinator and stepped down"));
         }
@@ -64,7 +64,10 @@ impl Observed for PrimaryReplica {
     }
 
     fn lease(&self) -> Option<Range<Time>> {
-        let length = self.identity.control.read_lease.filter(|_| self.is_primary())?;
+        if !self.is_primary() {
+            return None;
+        }
+        let length = self.identity.control.read_lease?;
         Some(self.lease_until - length..self.lease_until)
     }
 

@@ -114,7 +114,9 @@ impl PrimaryReplica {
             out.note(Note::Repeated { file, operation });
             return;
         }
-        if let Some(update) = self.store.find(write).filter(|_| !broken(Mutation::RepeatTwice)) {
+        if let Some(update) = self.store.find(write)
+            && !broken(Mutation::RepeatTwice)
+        {
             out.note(Note::Repeated { file, operation });
             if broken(Mutation::AnswerRepeatedEarly) {
                 let answer = Answer::Done { version: update.version };

@@ -140,7 +140,9 @@ impl PrimaryReplica {
         if self.identity.settings.apply_time > Span::ZERO {
             out.note(Note::Applied((*update).clone()));
         }
-        if let Some((primary, epoch)) = sender.filter(|_| self.reports(AckWhen::Applied)) {
+        if self.reports(AckWhen::Applied)
+            && let Some((primary, epoch)) = sender
+        {
             let index = update.position.index;
             out.send(primary, self.notice(epoch, index, AckWhen::Applied));
         }

@@ -134,7 +134,10 @@ impl PrimaryReplica {
         let joins = peer.standing == Standing::Joining;
         let behind = last_index.saturating_sub(peer.matched_index);
         let counts = self.awaits(standing) && self.stage_at(index) == AckWhen::OnDisk;
-        if let Some(leadership) = self.leadership.as_ref().filter(|_| is_new && counts) {
+        if is_new
+            && counts
+            && let Some(leadership) = self.leadership.as_ref()
+        {
             let (acks, acks_needed) = self.acks(leadership, index);
             out.note(Note::Acknowledged { by: from, index, acks, acks_needed });
         }
@@ -173,7 +176,10 @@ impl PrimaryReplica {
         }
         let standing = peer.standing;
         let counts = self.awaits(standing) && self.stage_at(index) == when;
-        if let Some(leadership) = self.leadership.as_ref().filter(|_| is_new && counts) {
+        if is_new
+            && counts
+            && let Some(leadership) = self.leadership.as_ref()
+        {
             let (acks, acks_needed) = self.acks(leadership, index);
             out.note(Note::Acknowledged { by: from, index, acks, acks_needed });
         }

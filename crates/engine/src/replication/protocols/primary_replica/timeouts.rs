@@ -45,7 +45,10 @@ impl PrimaryReplica {
     }
 
     pub(super) fn set_timeout_timer(&mut self, now: Time, out: &mut RecordOut) {
-        let Some(leadership) = self.leadership.as_ref().filter(|_| !self.has_timeout_timer) else { return };
+        if self.has_timeout_timer {
+            return;
+        }
+        let Some(leadership) = self.leadership.as_ref() else { return };
         let Some(interval) = self.timeout_interval() else { return };
         let settings = &self.identity.settings;
         // A replica that stays silent after that is only probed with the heartbeats.

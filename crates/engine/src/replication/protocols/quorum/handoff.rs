@@ -62,7 +62,9 @@ impl Quorum {
             return;
         }
         entry.hints.retain(|other| *other != owner);
-        entry.expiry = entry.expiry.filter(|_| !entry.hints.is_empty());
+        if entry.hints.is_empty() {
+            entry.expiry = None;
+        }
         let is_needed = !entry.hints.is_empty() || self.members.contains(&self.server);
         self.save(file, if is_needed { entry } else { Entry::default() }, 0, out);
         out.fact(Fact::HintDelivered { file, owner });

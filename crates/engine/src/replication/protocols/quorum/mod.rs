@@ -349,7 +349,10 @@ impl Observed for Quorum {
     }
 
     fn timestamp(&self, file: FileId, version: Version) -> Option<Time> {
-        let entry = self.entries.all.get(&file).filter(|_| self.settings.conflicts == Conflicts::LastWriterWins)?;
+        if self.settings.conflicts != Conflicts::LastWriterWins {
+            return None;
+        }
+        let entry = self.entries.all.get(&file)?;
         entry.siblings.iter().find(|(copy, _)| copy.version == version).map(|(_, clock)| clock.timestamp)
     }
 

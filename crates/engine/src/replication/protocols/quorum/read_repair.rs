@@ -12,7 +12,10 @@ impl Quorum {
     pub(super) fn repair_replicas(&mut self, coordination: &mut Coordination, out: &mut Out<Self>) {
         let Coordination { file, value, replies, is_answered: true, .. } = coordination else { return };
         for (replica, values) in replies {
-            let Some(values) = values.as_mut().filter(|_| self.members.contains(replica)) else { continue };
+            if !self.members.contains(replica) {
+                continue;
+            }
+            let Some(values) = values.as_mut() else { continue };
             let is_stale = self.settings.read_repair && values.digest() != value.digest();
             if is_stale || (self.is_corrupt(values) && !value.is_corrupt()) {
                 *values = Arc::clone(value);

@@ -56,7 +56,7 @@ impl Siblings {
     /// When the file was last deleted, if there are only tombstones.
     pub(super) fn deleted_at(&self) -> Option<Time> {
         let is_deleted = self.copies.iter().all(|copy| copy.content.is_none());
-        self.written_at().filter(|_| is_deleted)
+        if is_deleted { self.written_at() } else { None }
     }
 
     /// The latest timestamp.

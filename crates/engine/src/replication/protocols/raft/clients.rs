@@ -168,9 +168,10 @@ impl Raft {
 
     /// The leader's lease. Thesis §6.4.1: a majority that answered a round votes for nobody else for an election timeout.
     pub(super) fn read_lease(&self) -> Option<Range<Time>> {
-        let leadership = self
-            .leadership()
-            .filter(|_| self.settings().read_mode == ReadMode::Lease && self.has_committed_in_term())?;
+        if self.settings().read_mode != ReadMode::Lease || !self.has_committed_in_term() {
+            return None;
+        }
+        let leadership = self.leadership()?;
         let length = Span::from_micros(self.settings().election_timeout_min.as_micros() * LEASE_PERCENT / 100);
         let Round { number, began } = self.confirmed_round();
         (number > 0 && !leadership.has_sent_timeout_now).then(|| began..began + length)

@@ -26,10 +26,10 @@ impl Raft {
 
     /// Raises the commit index, and applies the entries up to it in order.
     pub(super) fn commit(&mut self, index: u64, out: &mut RaftOut) {
-        let Some(position) = self.log.get(index).map(|entry| entry.position).filter(|_| index > self.commit_index)
-        else {
+        if index <= self.commit_index {
             return;
-        };
+        }
+        let Some(position) = self.log.get(index).map(|entry| entry.position) else { return };
         out.note(Note::Committed(position));
         for index in self.commit_index + 1..=index {
             self.apply(index, out);

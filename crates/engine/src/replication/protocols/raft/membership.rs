@@ -40,8 +40,10 @@ impl Raft {
 
     /// Takes the next step from the current configuration to the wanted one.
     pub(super) fn change_membership(&mut self, out: &mut RaftOut) {
-        let is_transferring = self.leadership().is_some_and(|leadership| leadership.transfer.is_some());
-        let Some(step) = self.next_step().filter(|_| !is_transferring) else { return };
+        if self.leadership().is_some_and(|leadership| leadership.transfer.is_some()) {
+            return;
+        }
+        let Some(step) = self.next_step() else { return };
         // Majorities of two configurations overlap only if they differ by one server. So the previous change must be
         // committed, and so must an entry of this term, which rules out an earlier leader's competing change.
         // The thesis lacked the second condition until 2015.

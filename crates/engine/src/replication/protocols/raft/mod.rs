@@ -138,7 +138,7 @@ impl Raft {
     }
 
     fn persist_term_and_vote(&mut self, out: &mut RaftOut) {
-        let vote = self.voted_for.filter(|_| self.settings().persist_votes);
+        let vote = if self.settings().persist_votes { self.voted_for } else { None };
         self.persist(Record::Term(self.term, vote), out);
     }
 

@@ -49,7 +49,7 @@ impl Observed for Raft {
             voted_for: self.voted_for,
             votes: self.votes.iter().map(|voter| voter.server).collect(),
             leader: self.leader,
-            timer: self.timer.filter(|_| self.may_campaign()),
+            timer: if self.may_campaign() { self.timer } else { None },
             commit_index: self.commit_index,
         })
     }
