@@ -120,3 +120,11 @@ fn a_setting_is_detected_as_a_key_but_not_as_an_ordinary_word() {
     assert!(names_setting("set window = 8", "window") && !names_setting("windows = 8", "window"));
     assert!(names_setting("see min_in_sync", "min_in_sync") && !names_setting("too few acks", "acks"));
 }
+
+/// The trait's default asserts nothing, so the random runs would check nothing.
+#[test]
+fn every_protocol_states_its_invariants() {
+    let sources = project();
+    let silent = listed(&sources).into_iter().filter(|one| !sources[&one.folder].mentions("assert_sound"));
+    assert_eq!(silent.map(|one| one.name).collect::<Vec<_>>(), [""; 0]);
+}

@@ -119,31 +119,36 @@ struct CaughtUp {
 pub struct Chain {
     identity: Identity<Settings>,
     timing: Timing,
+    /// The highest that it has seen, so at least that of `membership`.
     epoch: Epoch,
     membership: Arc<Membership>,
     /// The highest membership number seen in a message from a predecessor.
     route_membership: u64,
     store: Store,
+    /// The last index on disk, at most the last of the log.
     synced_index: u64,
-    /// The last index of the most recently installed full copy.
+    /// The last index of the most recently installed full copy. The log is never truncated below it.
     copied_index: u64,
     route: Arc<Route>,
-    /// The highest index that this server knows every member to have.
+    /// The highest index that this server knows every member to have, at most `synced_index`.
     settled_index: u64,
     /// What reads return: the settled state or, until that is known, the contents of the disk.
     visible: FileMap,
     shows_settled: bool,
     /// The clients of the updates that are not settled yet, by index: the paper's *Sent*.
     clients: BTreeMap<u64, NodeId>,
+    /// The reads that wait, each for an update that is not settled.
     queries: Vec<WaitingQuery>,
     /// When the successor was last heard from.
     next_heard: Time,
     caught_up: Option<CaughtUp>,
     /// How many times a full copy has been postponed because a local copy is corrupt.
     postponed_copies: u8,
+    /// Only while the membership of the current epoch names this server, which is then first in the route.
     head: Option<Head>,
     lease_until: Time,
     scrubber: Scrubber,
+    /// None of them is due: each waits for a record that is not on disk yet.
     after_sync: AfterSync<Deferred>,
 }
 

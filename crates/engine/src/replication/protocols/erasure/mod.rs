@@ -23,6 +23,7 @@ mod rebuild;
 mod remedy;
 mod settings;
 mod shards;
+mod sound;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -81,15 +82,19 @@ pub struct Erasure {
     settings: Settings,
     /// The server of each shard.
     members: Vec<ServerId>,
+    /// The disk with all unsynced records applied.
     store: ShardStore,
-    /// The number of unsynced records of each file.
+    /// The number of unsynced records of each file. It is empty exactly when the disk is synced.
     unsynced: BTreeMap<FileId, usize>,
+    /// None of them is due: each waits for a record that is not on disk yet.
     after_sync: AfterSync<Deferred>,
-    /// What it has sent to itself, to be handled before the next input.
+    /// What it has sent to itself. It is empty between inputs.
     local: VecDeque<Message>,
+    /// No write or read has a later one.
     last_request: RequestId,
-    /// The writes that it coordinates, in the order in which they arrived.
+    /// The writes that it coordinates, as they arrived. One starts only once its file's earlier ones are committing.
     writes: Vec<Write>,
+    /// The reads that it coordinates, for clients and for its own repairs.
     reads: BTreeMap<RequestId, Read>,
     /// The bytes of each file that it decoded last, so that many reads of one version share them.
     decoded: SharedMap<FileId, Content>,
@@ -311,6 +316,10 @@ impl Protocol for Erasure {
         if !self.unsynced.contains_key(&file) {
             self.store.rot(file, bit);
         }
+    }
+
+    fn assert_sound(&self) {
+        self.assert_invariants();
     }
 }
 

@@ -52,6 +52,24 @@ impl Write {
 }
 
 impl Erasure {
+    pub(super) fn assert_writes_in_order(&self) {
+        for (place, write) in self.writes.iter().enumerate() {
+            assert!(
+                (write.first_request..=self.last_request).contains(&write.request),
+                "each phase has a later request id"
+            );
+            let has_promises = matches!(write.phase, Phase::Storing { .. } | Phase::Committing(_));
+            assert!(!has_promises || write.update.is_some(), "shards are stored only after a quorum of promises");
+            if !matches!(write.phase, Phase::Queued | Phase::Committing(_)) {
+                let mut earlier = self.writes[..place].iter().filter(|earlier| earlier.file == write.file);
+                assert!(
+                    earlier.all(|earlier| matches!(earlier.phase, Phase::Committing(_))),
+                    "a write never preempts an earlier one of its own coordinator"
+                );
+            }
+        }
+    }
+
     pub(super) fn wait_of_write(&self, write: &Write) -> Wait {
         let (has, needed) = (write.replies.len(), self.settings.write_quorum());
         match write.phase {

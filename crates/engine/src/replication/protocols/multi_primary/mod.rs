@@ -17,6 +17,7 @@ mod remedy;
 mod replica;
 mod settings;
 mod site;
+mod sound;
 mod update;
 mod vector;
 
@@ -65,15 +66,18 @@ enum Deferred {
 /// One site.
 #[derive(Clone, Debug)]
 pub struct MultiPrimary {
+    /// No other start of any site has the same, so no two updates share a dot.
     origin: Origin,
     control: ControlPolicy,
     settings: Settings,
     members: Vec<ServerId>,
+    /// The disk with all unsynced records applied.
     replica: Replica,
+    /// None of them is due: each waits for a record that is not on disk yet.
     after_sync: AfterSync<Deferred>,
     /// How often it has asked for missing updates.
     rounds: usize,
-    /// The length of the log at the last two rounds, the earlier one first.
+    /// The length of the log at the last two rounds. Neither exceeds the next, or the length now.
     log_lengths: [usize; 2],
     scrubber: Scrubber,
 }
@@ -221,6 +225,10 @@ impl Protocol for MultiPrimary {
 
     fn on_rot(&mut self, file: FileId, bit: u64) {
         self.replica.rot(file, bit);
+    }
+
+    fn assert_sound(&self) {
+        self.assert_invariants();
     }
 }
 

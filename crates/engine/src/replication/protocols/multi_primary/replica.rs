@@ -16,13 +16,15 @@ use crate::sim::{Durable, FileId, SharedMap};
 pub struct Replica {
     /// Every update comes after those in its past.
     pub(super) log: VectorSync<Arc<SiteUpdate>>,
-    /// The updates in the log.
+    /// Exactly the updates in the log.
     pub(super) vector: Vector,
+    /// The index in the log of each update in it.
     places: SharedMap<Dot, usize>,
-    /// The updates that have arrived before a part of their past.
+    /// The updates that lack a part of their past in the log. None is from this start of this site.
     pub(super) early: SharedMap<Dot, Arc<SiteUpdate>>,
     /// The update that each client's request made, by which a retry is recognized.
     pub(super) writes: SharedMap<WriteId, Arc<SiteUpdate>>,
+    /// The result of the updates in the log, and without causal delivery of the early ones too.
     pub(super) files: SharedMap<FileId, FileState>,
     /// For observers, the copy that stands for each file.
     pub(super) newest: FileMap,

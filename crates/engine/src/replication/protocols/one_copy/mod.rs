@@ -78,8 +78,11 @@ struct Unsynced {
 pub struct OneCopy {
     control: ControlPolicy,
     scrubber: Scrubber,
+    /// The disk with all unsynced writes applied.
     files: FileMap,
+    /// At most the last `REMEMBERED` writes, synced or not.
     recent: VecDeque<(WriteId, Version)>,
+    /// The writes after the first `synced_count`, in order. None of them is answered.
     unsynced: VecDeque<Unsynced>,
     synced_count: u64,
 }
@@ -215,6 +218,19 @@ impl Protocol for OneCopy {
                 out.note(Note::Answered { update, acks: 0 });
                 out.answer(client, operation, answer);
             }
+        }
+    }
+
+    fn assert_sound(&self) {
+        assert!(self.recent.len() <= REMEMBERED, "only the last writes are remembered");
+        if let Some(Unsynced { update, .. }) = self.unsynced.back() {
+            let version = self.files.get(&update.file).map(|copy| copy.version);
+            assert_eq!(version, Some(update.version), "a file in memory has its latest write");
+            assert_eq!(
+                self.recent.back(),
+                Some(&(update.write, update.version)),
+                "a retry of the latest write is recognized"
+            );
         }
     }
 }

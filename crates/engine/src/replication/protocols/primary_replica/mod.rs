@@ -101,17 +101,21 @@ struct Unapplied {
 pub struct PrimaryReplica {
     identity: Identity<Settings>,
     timing: Timing,
+    /// At most one such timer runs.
     has_timeout_timer: bool,
+    /// The highest that it has seen, so at least that of `membership`.
     epoch: Epoch,
     membership: Arc<Membership>,
     store: Store,
     /// What reads return: the applied state at a replica, the acknowledged state at the primary.
     visible: FileMap,
+    /// The last index on disk, at most the last of the log.
     synced_index: u64,
     /// The last index of the most recently installed full copy. Pending syncs of updates up to here are ignored.
     copied_index: u64,
     received_index: u64,
     unapplied: VecDeque<Unapplied>,
+    /// Only while the membership of the current epoch names this server as the primary.
     leadership: Option<Leadership>,
     lease_until: Time,
     /// The highest membership number seen in a message from a primary.
@@ -127,6 +131,7 @@ pub struct PrimaryReplica {
     /// When the coordinator last confirmed this server.
     confirmed_at: Time,
     scrubber: Scrubber,
+    /// None of them is due: each waits for a record that is not on disk yet.
     after_sync: AfterSync<Deferred>,
 }
 

@@ -53,6 +53,26 @@ impl BlockingRepair {
 }
 
 impl Coordination {
+    pub(super) fn assert_invariants(&self) {
+        let is_waiting = !self.silent.is_empty() || self.repair.is_some();
+        assert!(is_waiting || self.replies.is_empty(), "an operation is forgotten once it waits for nothing");
+        let is_write = self.update.is_some();
+        assert!(
+            self.replies.iter().all(|(_, values)| values.is_none() == is_write),
+            "only a read's replies have values"
+        );
+        assert!(
+            !(is_write && self.is_answered && self.replies.is_empty()),
+            "no write is acknowledged before it is stored"
+        );
+        let versions = self.value.copies().iter().map(|copy| copy.version);
+        assert!(versions.is_sorted_by(|one, next| one < next), "siblings are distinct, and oldest first");
+        if let Some(repair) = &self.repair {
+            assert!(!is_write, "only a read waits for a repair");
+            assert!(repair.compared <= self.replies.len(), "only replies that have come are compared");
+        }
+    }
+
     fn message(&self, request: RequestId, owner: ServerId) -> Message {
         let file = self.file;
         match self.update {

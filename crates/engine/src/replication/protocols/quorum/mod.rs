@@ -20,6 +20,7 @@ mod remedy;
 mod replica;
 mod settings;
 mod siblings;
+mod sound;
 
 use std::collections::BTreeMap;
 
@@ -73,13 +74,17 @@ pub struct Quorum {
     settings: Settings,
     /// The first N servers of the preference list.
     members: Vec<ServerId>,
-    /// The next ones.
+    /// The next servers of that list, which stand in for silent members.
     fallbacks: Vec<ServerId>,
+    /// The disk with all unsynced records applied.
     entries: Entries,
-    /// The number of unsynced records of each file.
+    /// The number of unsynced records of each file. It is empty exactly when the disk is synced.
     unsynced: BTreeMap<FileId, usize>,
+    /// None of them is due: each waits for a record that is not on disk yet.
     after_sync: AfterSync<Deferred>,
+    /// The operations that still wait for a reply or a repair, answered or not.
     coordinations: BTreeMap<RequestId, Coordination>,
+    /// No coordination has a later one.
     last_request: RequestId,
     /// How many rounds of anti-entropy it has begun.
     rounds: usize,
@@ -329,6 +334,10 @@ impl Protocol for Quorum {
         if !self.unsynced.contains_key(&file) {
             self.entries.rot(file, bit);
         }
+    }
+
+    fn assert_sound(&self) {
+        self.assert_invariants();
     }
 }
 

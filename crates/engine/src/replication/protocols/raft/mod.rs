@@ -76,18 +76,25 @@ enum Deferred {
 #[derive(Clone, Debug)]
 pub struct Raft {
     identity: Identity<Settings>,
+    /// It never decreases, and it is on disk before any message of that term is sent.
     term: Epoch,
+    /// At most one server in each term.
     voted_for: Option<ServerId>,
     log: Log,
+    /// It never decreases, and lies between the end of the snapshot and the end of the log.
     commit_index: u64,
     /// The state machine. Entries are applied as soon as they are committed, so `lastApplied` is `commit_index`.
     applied: FileMap,
     role: Role,
+    /// The leader of `term`, if it is known.
     leader: Option<ServerId>,
     /// When the server last heard from a leader, or may have before a restart.
     heard_leader_at: Option<Time>,
+    /// The voters that have granted the current campaign, each once.
     votes: Vec<Voter>,
+    /// A leader has none.
     timer: Option<ElectionTimer>,
+    /// An election timer with an earlier number is ignored.
     timer_number: u64,
     random: Option<Stream>,
     /// The servers that the operator wants in the group. The leader changes the configuration to match.

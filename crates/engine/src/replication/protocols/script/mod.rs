@@ -10,6 +10,7 @@ mod fact;
 mod json;
 mod message;
 mod settings;
+mod sound;
 
 use std::sync::Arc;
 
@@ -36,6 +37,7 @@ pub struct Script {
     source: Source,
     members: Vec<ServerId>,
     random: Option<Stream>,
+    /// What the last handler that succeeded left in `state`.
     state: Json,
     /// The disk as it was at the start, until `onStart` has had it.
     disk: Option<Disk>,
@@ -44,13 +46,15 @@ pub struct Script {
     /// The newest value of each file in its state, for observers.
     files: FileMap,
     names: SharedMap<FileId, Arc<str>>,
+    /// The timers that have not fired, by their numbers.
     timers: SharedMap<u64, Json>,
     /// Its messages to itself, which never enter the network, by the timer that delivers each.
     own_messages: SharedMap<u64, Message>,
+    /// No timer and no message to itself has a higher number.
     last_timer: u64,
     /// What `onSynced` gets, and the copies that were stored with it.
     after_sync: AfterSync<(Json, Vec<(FileId, Copy)>)>,
-    /// The current second of its clock, and its actions in that second.
+    /// The current second of its clock, and its actions in that second. Past their limit it has failed.
     actions: (u64, usize),
     /// A message with a value is worth telling, even if its handler ignores it.
     is_handling_data: bool,
@@ -247,6 +251,10 @@ impl Protocol for Script {
             }
             self.call(now, "onSynced", tag.text(), tag.excerpt(), out);
         }
+    }
+
+    fn assert_sound(&self) {
+        self.assert_invariants();
     }
 }
 

@@ -51,6 +51,7 @@ impl Durable for NoDisk {
 pub struct Service {
     identity: Identity<()>,
     mode: ServiceMode,
+    /// The coordinator's latest decision that has arrived. Its number and its epoch never decrease.
     membership: Arc<Membership>,
 }
 
@@ -163,6 +164,12 @@ impl Protocol for Service {
 
     fn membership_number(&self) -> u64 {
         self.membership.number
+    }
+
+    fn assert_sound(&self) {
+        let Membership { number, epoch, primary, .. } = *self.membership;
+        assert!(primary.is_none() || number > 0, "no instance is the primary before the coordinator says so");
+        assert!(primary.is_none() || epoch.0 > 0, "a primary is named for an epoch");
     }
 }
 
