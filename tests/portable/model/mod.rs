@@ -5,7 +5,7 @@ mod clients;
 mod coordinator;
 mod disks;
 mod lab;
+mod messages;
 mod network;
 mod ring;
 mod rot;
-mod talk;

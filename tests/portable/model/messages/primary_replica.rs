@@ -1,118 +1,13 @@
-//! A primary and its replicas.
+//! What only a primary and its replicas do.
 
 use replicarium::replication::primary_replica::{SettingChange, WhenShort};
 use replicarium::replication::{AckWhen, Acks, PolicyChange};
 use replicarium::sim::Span;
-use replicarium::world::{Command, Placement, ReadFrom};
+use replicarium::world::{Command, Placement};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{COORDINATOR, S1, S2, S3};
 use super::{deterministic_lab, messages_during};
-
-#[wasm_bindgen_test(unsupported = test)]
-fn an_update_is_sent_once_and_acknowledged_once() {
-    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
-    lab.write("a", "text", Placement::EveryServer);
-    assert_eq!(
-        messages_during(&mut lab, 100),
-        [
-            "S1 → S2: Update 1",
-            "S1 → S3: Update 1",
-            "S2 → S1: Ack 1",
-            "S3 → S1: Ack 1",
-            "S1 has 1 of 2 acks of update 1, the last by S2",
-            "S1 has 2 of 2 acks of update 1, the last by S3",
-            "S1 answers the client of v1 with 2 acks",
-        ]
-    );
-    lab.write("a", "text", Placement::EveryServer);
-    lab.write("a", "text", Placement::EveryServer);
-    assert_eq!(
-        messages_during(&mut lab, 100),
-        [
-            "S1 → S2: Update 1",
-            "S1 → S3: Update 1",
-            "S2 → S1: Ack 2",
-            "S3 → S1: Ack 2",
-            "S1 has 1 of 2 acks of update 2, the last by S2",
-            "S1 has 2 of 2 acks of update 2, the last by S3",
-            "S1 answers the client of v2 with 2 acks",
-            "S1 → S2: Update 1",
-            "S1 → S3: Update 1",
-            "S2 → S1: Ack 3",
-            "S3 → S1: Ack 3",
-            "S1 has 1 of 2 acks of update 3, the last by S2",
-            "S1 has 2 of 2 acks of update 3, the last by S3",
-            "S1 answers the client of v3 with 2 acks",
-        ]
-    );
-    // Other traffic replaces heartbeats, and an idle group sends no more of them than it needs.
-    assert_eq!(
-        messages_during(&mut lab, 600),
-        [
-            "S1 → S2: Heartbeat",
-            "S1 → S3: Heartbeat",
-            "S2 → S1: Heartbeat",
-            "S3 → S1: Heartbeat",
-            "S1 → S2: Heartbeat",
-            "S1 → S3: Heartbeat",
-            "S2 → S1: Heartbeat",
-            "S3 → S1: Heartbeat",
-        ]
-    );
-}
-
-#[wasm_bindgen_test(unsupported = test)]
-fn a_returning_replica_gets_the_updates_that_it_missed() {
-    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
-    lab.write("a", "text", Placement::EveryServer);
-    lab.run(100);
-    lab.give(Command::Crash { server: S3 });
-    lab.run(400);
-    lab.write("a", "text", Placement::EveryServer);
-    assert_eq!(
-        messages_during(&mut lab, 100),
-        [
-            "S2 → S1: Heartbeat",
-            "S1 → S2: Update 1",
-            "S2 → S1: Ack 2",
-            "S1 has 1 of 1 acks of update 2, the last by S2",
-            "S1 answers the client of v2 with 1 acks",
-        ]
-    );
-    lab.give(Command::Restart { server: S3 });
-    assert_eq!(
-        messages_during(&mut lab, 300),
-        [
-            "S1 → S3: Control",
-            "S3 → S1: Control",
-            "S1 → S3: Update 1",
-            "S3 → S1: Ack 2",
-            "S1 → the coordinator: Control",
-            "S1 → S2: Heartbeat",
-            "S2 → S1: Heartbeat",
-            "S1 → S3: Heartbeat",
-            "S3 → S1: Heartbeat",
-        ]
-    );
-    lab.give(Command::Kill { server: S3 });
-    lab.run(400);
-    lab.give(Command::Restart { server: S3 });
-    assert_eq!(
-        messages_during(&mut lab, 300),
-        [
-            "S1 → S3: Control",
-            "S3 → S1: Control",
-            "S1 → S3: Update 2",
-            "S3 → S1: Ack 2",
-            "S1 → the coordinator: Control",
-            "S1 → S2: Heartbeat",
-            "S2 → S1: Heartbeat",
-            "S1 → S3: Heartbeat",
-            "S3 → S1: Heartbeat",
-        ]
-    );
-}
 
 #[wasm_bindgen_test(unsupported = test)]
 fn an_unreachable_replica_is_retried_until_it_answers() {
@@ -163,65 +58,6 @@ fn an_unreachable_replica_is_retried_until_it_answers() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn a_replica_that_lags_beyond_the_log_gets_one_full_copy() {
-    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
-    lab.give(Command::Crash { server: S3 });
-    lab.run(400);
-    for _ in 0..70 {
-        lab.write("a", "text", Placement::EveryServer);
-        lab.run(20);
-    }
-    lab.give(Command::Restart { server: S3 });
-    assert_eq!(
-        messages_during(&mut lab, 90),
-        [
-            "S1 → S3: Control",
-            "S3 → S1: Control",
-            "S1 → S3: FullCopy 1",
-            "S3 → S1: Ack 70",
-            "S1 → the coordinator: Control",
-        ]
-    );
-}
-
-#[wasm_bindgen_test(unsupported = test)]
-fn members_are_added_and_removed() {
-    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
-    lab.write("a", "text", Placement::EveryServer);
-    lab.run(100);
-    lab.give(Command::AddServer { zone: None });
-    assert_eq!(
-        messages_during(&mut lab, 60),
-        [
-            "S1 → S4: Control",
-            "S4 → S1: Control",
-            "S1 → S4: Update 1",
-            "S4 → S1: Ack 1",
-            "S1 → the coordinator: Control",
-        ]
-    );
-    lab.give(Command::RemoveServer { server: S3 });
-    assert_eq!(
-        messages_during(&mut lab, 120),
-        ["S1 → the coordinator: Control", "S1 → S2: Heartbeat", "S2 → S1: Heartbeat",]
-    );
-    lab.give(Command::RemoveServer { server: S1 });
-    assert_eq!(
-        messages_during(&mut lab, 120),
-        [
-            "S1 → the coordinator: Control",
-            "S2 → S1: Control",
-            "S2 → S4: Control",
-            "S1 → S2: Ack 1",
-            "S4 → S2: Ack 1",
-            "S2 has 1 of 2 acks of update 1, the last by S1",
-            "S2 has 2 of 2 acks of update 1, the last by S4",
-            "S2 → the coordinator: Control",
-        ]
-    );
-}
-
-#[wasm_bindgen_test(unsupported = test)]
 fn a_replica_removed_while_down_is_forgotten_once_the_data_is_safe() {
     let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.acks = Acks::Count(1));
     lab.write("a", "text", Placement::EveryServer);
@@ -240,78 +76,6 @@ fn a_replica_removed_while_down_is_forgotten_once_the_data_is_safe() {
             "S1 answers the client of v2 with 1 acks",
         ]
     );
-}
-
-#[wasm_bindgen_test(unsupported = test)]
-fn a_new_primary_asks_for_the_others_log_positions() {
-    let mut lab = deterministic_lab(|settings| settings.policy.primary_replica.log_limit = 2);
-    lab.write("a", "text", Placement::EveryServer);
-    lab.run(100);
-    lab.give(Command::Crash { server: S1 });
-    assert_eq!(
-        messages_during(&mut lab, 250),
-        ["S2 → S3: Control", "S3 → S2: Ack 1", "S2 has 1 of 1 acks of update 1, the last by S3",]
-    );
-    lab.give(Command::Restart { server: S1 });
-    assert_eq!(
-        messages_during(&mut lab, 100),
-        ["S2 → S1: Control", "S1 → S2: Ack 1", "S2 → the coordinator: Control",]
-    );
-}
-
-#[wasm_bindgen_test(unsupported = test)]
-fn a_repair_asks_all_other_servers_for_a_copy() {
-    let mut lab = deterministic_lab(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
-    lab.written("a", "text");
-    lab.give(Command::Rot { server: S1, file: "a".to_owned(), bit: 3 });
-    assert_eq!(
-        messages_during(&mut lab, 60),
-        [
-            "S1 finds damage",
-            "S1 → S2: Control",
-            "S1 → S3: Control",
-            "S2 → S1: FullCopy 1",
-            "S3 → S1: FullCopy 1",
-            "S1 has a good copy again, of S2",
-            "S1 → S3: FullCopy 1",
-        ]
-    );
-    let mut lab = deterministic_lab(|settings| settings.policy.control.scrub_every = Some(Span::from_millis(50)));
-    lab.written("a", "text");
-    lab.give(Command::Rot { server: S3, file: "a".to_owned(), bit: 3 });
-    assert_eq!(
-        messages_during(&mut lab, 60),
-        [
-            "S3 finds damage",
-            "S3 → S1: Control",
-            "S3 → S2: Control",
-            "S1 → S3: FullCopy 1",
-            "S2 → S3: FullCopy 1",
-            "S3 has a good copy again, of S1",
-        ]
-    );
-}
-
-#[wasm_bindgen_test(unsupported = test)]
-fn a_read_that_finds_corruption_starts_a_repair() {
-    let mut lab = deterministic_lab(|_| {});
-    lab.write("a", "text", Placement::EveryServer);
-    lab.run(100);
-    lab.give(Command::Rot { server: S2, file: "a".to_owned(), bit: 3 });
-    lab.give(Command::Read { file: "a".to_owned(), from: ReadFrom::Server(S2) });
-    assert_eq!(
-        messages_during(&mut lab, 50),
-        [
-            "S2 finds damage",
-            "S2 → S1: Control",
-            "S2 → S3: Control",
-            "S1 → S2: FullCopy 1",
-            "S3 → S2: FullCopy 1",
-            "S2 has a good copy again, of S1",
-        ]
-    );
-    lab.give(Command::Read { file: "a".to_owned(), from: ReadFrom::Server(S2) });
-    assert!(messages_during(&mut lab, 50).is_empty());
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -1,6 +1,7 @@
 //! The exact messages between servers, with none duplicated and none missing. A message takes one millisecond and a
 //! sync takes two. Each expected sequence follows from the protocol's description.
 
+mod both;
 mod chain;
 mod primary_replica;
 
