@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::path::Path;
 
 use anyhow::Result;
-use replicarium_engine::text::{SHOWN_LIMIT_CHARACTERS, quoted, visible};
+use replicarium_engine::text::{SHOWN_LIMIT_CHARACTERS, counted, quoted, visible};
 use serde::Serialize;
 
 /// The most items that a message lists.
@@ -31,7 +31,7 @@ pub fn json(value: &impl Serialize) -> Result<String> {
 
 /// A number with its noun, such as `1 file` or `2 files`.
 pub fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+    counted(number as u64, noun)
 }
 
 /// The first few items, and how many more there are.

@@ -1,7 +1,7 @@
 //! The settings and commands that an exercise allows, and its limits.
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::text::quoted;
+use replicarium_engine::text::{counted, quoted};
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, modern_key};
 
@@ -97,8 +97,8 @@ impl Allowed {
             ("server", servers, limits.servers),
         ] {
             if let Some(most) = most.filter(|most| used > *most as usize) {
-                let plural = if most == 1 { "" } else { "s" };
-                return Err(NotAllowed(format!("at most {most} {what}{plural} may be used here, not {used}")));
+                let most = counted(most.into(), what);
+                return Err(NotAllowed(format!("at most {most} may be used here, not {used}")));
             }
         }
         Ok(())

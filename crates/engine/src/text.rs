@@ -83,6 +83,12 @@ fn beginning(text: &str) -> Option<(&str, usize)> {
     Some((&text[..end], text.chars().count()))
 }
 
+/// A number with its noun, as in "1 update" and "2 updates".
+#[must_use]
+pub fn counted(number: u64, noun: &str) -> String {
+    if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
+}
+
 /// Joins items as in a sentence: "S1, S2 and S3".
 #[must_use]
 pub fn listed<T: std::fmt::Display>(items: &[T]) -> String {

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, Span};
-use replicarium_engine::text::visible;
+use replicarium_engine::text::{listed, visible};
 use replicarium_engine::world::View;
 
 const NAME_LIMIT_CHARACTERS: usize = 22;
@@ -37,14 +37,7 @@ pub fn shortened(text: &str, most: usize) -> String {
 
 /// "S1", "S1 and S2", "S1, S2 and S3"; more than `most` are counted as `plural`.
 pub fn list<T: Display>(items: &[T], most: usize, plural: &str) -> String {
-    match items {
-        [] => String::new(),
-        [only] => only.to_string(),
-        _ if items.len() > most => format!("{} {plural}", items.len()),
-        [first @ .., last] => {
-            format!("{} and {last}", first.iter().map(T::to_string).collect::<Vec<_>>().join(", "))
-        }
-    }
+    if items.len() > most.max(1) { format!("{} {plural}", items.len()) } else { listed(items) }
 }
 
 /// "5.80 s". The width stays the same while the time runs.

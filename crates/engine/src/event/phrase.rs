@@ -165,6 +165,5 @@ pub fn capital(text: &str) -> String {
 }
 
 fn and_list(nodes: &[NodeId]) -> String {
-    let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
-    if names.is_empty() { "nobody".to_owned() } else { listed(&names) }
+    if nodes.is_empty() { "nobody".to_owned() } else { listed(nodes) }
 }

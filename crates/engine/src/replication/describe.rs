@@ -140,9 +140,3 @@ pub fn of_group(group: GroupId) -> String {
 pub fn in_group(group: GroupId) -> String {
     if group == MAIN_GROUP { String::new() } else { format!(" in {group}") }
 }
-
-/// A number with its noun, as in "1 update" and "2 updates".
-#[must_use]
-pub fn counted(number: u64, noun: &str) -> String {
-    if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
-}

@@ -63,7 +63,7 @@ pub use consensus::{
 pub use control::{ControlMessage, Directive, MemberReport};
 pub use coordinator::{Coordinator, CoordinatorNote, FailoverReason};
 pub use decisions::{ConsensusMessage, Decisions};
-pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, counted, in_group, of_group};
+pub use describe::{Describe, FileNames, Importance, MAIN_GROUP, NoFact, Topic, in_group, of_group};
 pub use description::{Description, Inquiry, Layout, Quorums, Roles, Wait};
 pub use detector::{Detector, HeartbeatHistory};
 pub use edit::Edit;
@@ -106,3 +106,5 @@ pub use store::{Snapshot, Store};
 pub use stored::Stored;
 pub use timing::Timing;
 pub use update::{Change, Copy, Epoch, Files, Position, Revision, Revisions, Update, Version, WriteId};
+
+pub use crate::text::counted;

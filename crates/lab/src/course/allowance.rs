@@ -1,6 +1,7 @@
 //! Lists what a challenge allows: commands by name, and settings as links into the policy editor.
 
 use replicarium_course::{Allowed, Exercise, Kind};
+use replicarium_engine::text::counted;
 use yew::prelude::*;
 
 use crate::act::{Act, PolicyAct};
@@ -63,9 +64,7 @@ fn most(exercise: &Exercise) -> Vec<String> {
         ("setting", limits.settings),
         ("server", limits.servers),
     ];
-    let describe = |(what, most): (&str, Option<u32>)| {
-        most.map(|most| format!("{most} {what}{}", if most == 1 { "" } else { "s" }))
-    };
+    let describe = |(what, most): (&str, Option<u32>)| most.map(|most| counted(most.into(), what));
     most.into_iter().filter_map(describe).collect()
 }
 

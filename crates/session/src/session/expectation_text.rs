@@ -4,7 +4,7 @@ use core::fmt::Display;
 
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::{ServerId, Span};
-use replicarium_engine::text::quoted;
+use replicarium_engine::text::{listed, quoted};
 use replicarium_engine::world::OperationKind;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::embedding::{describe, percent};
@@ -80,7 +80,7 @@ fn goal(condition: &Condition) -> String {
         | Condition::Committed { .. } => format!("The check expects that {}", describe(condition)),
         Condition::Epoch(epoch) | Condition::ServerEpoch { epoch, .. } => format!("It should be {epoch}"),
         Condition::InSync(servers) if servers.is_empty() => "No server should be in sync".to_owned(),
-        Condition::InSync(servers) => format!("The in-sync set should be {}", list(servers)),
+        Condition::InSync(servers) => format!("The in-sync set should be {}", listed(servers)),
         Condition::Status { status, .. } => format!("It should be {}", StatusLabel::from(status).as_str()),
         Condition::Availability { least_hundredths } => {
             format!("The goal is at least {} %", percent(*least_hundredths))
@@ -153,7 +153,7 @@ pub(super) fn primaries(servers: &[ServerId]) -> Fact {
         [] => "no server acts as primary".to_owned(),
         [one] => format!("only {one} acts as primary"),
         [one, other] => format!("both {one} and {other} act as primary"),
-        several => format!("{} all act as primary", list(several)),
+        several => format!("{} all act as primary", listed(several)),
     })
 }
 
@@ -161,7 +161,7 @@ pub(super) fn in_sync(servers: &[ServerId]) -> Fact {
     Fact::Plain(match servers {
         [] => "no server is in sync".to_owned(),
         [one] => format!("only {one} is in sync"),
-        several => format!("{} are in sync", list(several)),
+        several => format!("{} are in sync", listed(several)),
     })
 }
 
@@ -237,14 +237,6 @@ fn number(value: u64) -> String {
     const WORDS: [&str; 10] = ["zero", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
     let word = usize::try_from(value).ok().and_then(|index| WORDS.get(index));
     word.map_or_else(|| value.to_string(), |word| (*word).to_owned())
-}
-
-fn list(servers: &[ServerId]) -> String {
-    let names: Vec<String> = servers.iter().map(ToString::to_string).collect();
-    match names.as_slice() {
-        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
-        _ => names.concat(),
-    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! An audit's findings, as text and as data.
 
 use replicarium_engine::sim::{ClientId, Time};
+use replicarium_engine::text::listed;
 use serde::Serialize;
 
 use super::fault::Fault;
@@ -177,13 +178,14 @@ fn clauses(harms: &[HarmDone]) -> Vec<String> {
     clauses
 }
 
-fn list<T: ToString>(items: &[T]) -> String {
-    let names: Vec<String> = items.iter().map(ToString::to_string).collect();
-    match names.as_slice() {
-        [] => "nothing".to_owned(),
-        [one] => one.clone(),
-        [first @ .., last] if names.len() <= 6 => format!("{} and {last}", first.join(", ")),
-        names => format!("{} and {} more", names[..5].join(", "), names.len() - 5),
+fn list<T: std::fmt::Display>(items: &[T]) -> String {
+    match items.len() {
+        0 => "nothing".to_owned(),
+        1..=6 => listed(items),
+        count => {
+            let first: Vec<String> = items[..5].iter().map(ToString::to_string).collect();
+            format!("{} and {} more", first.join(", "), count - 5)
+        }
     }
 }
 

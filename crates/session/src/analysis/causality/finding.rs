@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
+use replicarium_engine::text::listed;
 use replicarium_engine::world::{Event, EventKind, MessageKind, OperationKind};
 
 use super::Causality;
@@ -267,12 +268,7 @@ impl Search<'_> {
 fn list<'n>(nodes: impl Iterator<Item = &'n NodeId>) -> String {
     let mut nodes: Vec<&NodeId> = nodes.collect();
     nodes.sort_by_key(|node| lane_order(**node));
-    let names: Vec<String> = nodes.iter().map(ToString::to_string).collect();
-    match names.as_slice() {
-        [] => "no node".to_owned(),
-        [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
-    }
+    if nodes.is_empty() { "no node".to_owned() } else { listed(&nodes) }
 }
 
 /// A duration in milliseconds, or in seconds if it is at least one second.

@@ -3,6 +3,7 @@
 use replicarium_engine::check::{Operations, Times};
 use replicarium_engine::replication::{Description, Roles};
 use replicarium_engine::sim::Span;
+use replicarium_engine::text::counted;
 
 use super::measure::{Favours, Judgement, Measure};
 use super::outcome::{Recovery, RunOutcome};
@@ -179,18 +180,18 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
         if a == b && *a == 0 {
             sentences.push("Neither run loses an acknowledged file.".to_owned());
         } else if a == b {
-            sentences.push(format!("Both runs lose {}.", plural(*a, "acknowledged file")));
+            sentences.push(format!("Both runs lose {}.", counted(*a, "acknowledged file")));
         } else if *a > *b {
-            sentences.push(format!("A loses {}, and B loses {}.", plural(*a, "acknowledged file"), files(*b)));
+            sentences.push(format!("A loses {}, and B loses {}.", counted(*a, "acknowledged file"), files(*b)));
         } else {
-            sentences.push(format!("B loses {}, and A loses {}.", plural(*b, "acknowledged file"), files(*a)));
+            sentences.push(format!("B loses {}, and A loses {}.", counted(*b, "acknowledged file"), files(*a)));
         }
     }
     let differences: [(&str, Describe); 10] = [
-        ("deleted", |row| counted(row, "deleted file")),
-        ("restoresFinished", |row| counted(row, "finished restore")),
-        ("staleReads", |row| counted(row, "stale read")),
-        ("corruptReads", |row| counted(row, "corrupt read")),
+        ("deleted", |row| count_in(row, "deleted file")),
+        ("restoresFinished", |row| count_in(row, "finished restore")),
+        ("staleReads", |row| count_in(row, "stale read")),
+        ("corruptReads", |row| count_in(row, "corrupt read")),
         ("writesOk", |row| answered(row, "writes are acknowledged")),
         ("readsOk", |row| answered(row, "reads are answered")),
         ("callsOk", |row| answered(row, "calls are answered")),
@@ -211,9 +212,9 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
 }
 
 /// Describes a difference in the count of something bad.
-fn counted(row: &OutcomeRow, noun: &str) -> Option<String> {
+fn count_in(row: &OutcomeRow, noun: &str) -> Option<String> {
     let (Measure::Count(a), Measure::Count(b)) = (row.a, row.b) else { return None };
-    (a != b).then(|| format!("A has {}, and B has {b}.", plural(a, noun)))
+    (a != b).then(|| format!("A has {}, and B has {b}.", counted(a, noun)))
 }
 
 /// Describes the answered operations, if one run leaves far more unanswered. A few that are still pending at the end
@@ -247,10 +248,6 @@ fn sooner(row: &OutcomeRow, what: &str) -> Option<String> {
     let delta = row.a.delta(row.b).filter(|_| row.judgement != Judgement::Same)?;
     let than = if delta > 0 { "later" } else { "sooner" };
     Some(format!("{what} {} {than}.", shown_span(Span::from_micros(delta.unsigned_abs()))))
-}
-
-fn plural(count: u64, noun: &str) -> String {
-    if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
 }
 
 /// Milliseconds with one decimal below a second, else seconds with three.
