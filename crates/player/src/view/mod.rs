@@ -12,6 +12,7 @@ pub(crate) mod front;
 mod history;
 mod lab_link;
 mod loading;
+pub mod modal;
 mod pictures;
 pub(crate) mod player;
 pub(crate) mod save;

@@ -1,0 +1,71 @@
+//! The browser's modal dialog, which traps the focus and closes on Escape. The lab's dialogs use it too.
+
+use web_sys::HtmlDialogElement;
+use yew::prelude::*;
+
+/// What a [`Modal`] shows, and whom it tells.
+#[derive(Debug, PartialEq, Properties)]
+pub struct Props {
+    /// Its name for a screen reader.
+    pub label: AttrValue,
+    /// The classes of its element.
+    pub class: Classes,
+    /// Asks the owner to remove it.
+    pub closed: Callback<()>,
+    /// Whether a click beside it closes it.
+    #[prop_or_default]
+    pub has_closing_backdrop: bool,
+    /// Told once it is gone, and the focus is back where it was.
+    #[prop_or_default]
+    pub removed: Callback<()>,
+    /// Its content.
+    pub children: Html,
+}
+
+/// A dialog that is open for as long as it is drawn.
+#[derive(Debug, Default)]
+pub struct Modal {
+    node: NodeRef,
+}
+
+impl Component for Modal {
+    type Message = ();
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self::default()
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, first_render: bool) {
+        if first_render && let Some(dialog) = self.node.cast::<HtmlDialogElement>() {
+            dialog.show_modal().ok();
+        }
+    }
+
+    fn destroy(&mut self, ctx: &Context<Self>) {
+        // Native tests render dialogs too, and have no browser to call.
+        if cfg!(not(target_arch = "wasm32")) {
+            return;
+        }
+        if let Some(dialog) = self.node.cast::<HtmlDialogElement>() {
+            // Only `close` returns the focus to the element that had it before.
+            dialog.close();
+        }
+        ctx.props().removed.emit(());
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let Props { label, class, closed, has_closing_backdrop, children, .. } = ctx.props();
+        let (node, close) = (self.node.clone(), closed.clone());
+        let onclick = has_closing_backdrop.then_some(move |event: MouseEvent| {
+            if event.target().is_some_and(|target| node.get().is_some_and(|dialog| *dialog == target)) {
+                close.emit(());
+            }
+        });
+        html! {
+            <dialog class={class.clone()} aria-label={label} ref={self.node.clone()} onclose={closed.reform(drop)} {onclick}>
+                { children.clone() }
+            </dialog>
+        }
+    }
+}
