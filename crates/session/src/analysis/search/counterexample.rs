@@ -130,27 +130,16 @@ fn headline(origin: &Origin, target: &Target, goal: SearchGoal, invariant: Optio
     let noun = if has_earlier { "further fault" } else { "fault" };
     let cause =
         if faults == 0 { format!("Without any {noun}") } else { format!("With {}", counted(faults as u64, noun)) };
-    let name = shortened(&target.name);
-    match (goal, invariant) {
-        (SearchGoal::LostWrite, _) => format!("{cause}, an acknowledged write to {name} is lost."),
-        (SearchGoal::Linearizability, _) => format!("{cause}, the history of {name} is not linearizable."),
-        (SearchGoal::Outage, _) if faults == 0 && !has_earlier => format!("{cause}, requests to {name} keep failing."),
-        (SearchGoal::Outage, _) => format!("{cause}, requests to {name} keep failing after all faults have ended."),
-        (SearchGoal::Divergence, _) => format!("{cause}, the sites end up with different contents of {name}."),
-        (SearchGoal::Invariant, Some(invariant)) => format!("{cause}, the invariant {invariant} is violated."),
-        (SearchGoal::Invariant, None) => format!("{cause}, an invariant is violated."),
-    }
+    let outcome = match invariant {
+        Some(invariant) => format!("the invariant {invariant} is violated"),
+        None => goal.sought().outcome.replace("{file}", &shortened(&target.name)),
+    };
+    let is_lasting = goal == SearchGoal::Outage && (faults > 0 || has_earlier);
+    format!("{cause}, {outcome}{}.", if is_lasting { " after all faults have ended" } else { "" })
 }
 
 /// An `[[expect]]` table that holds as long as the run shows the failure.
 fn expectation(goal: SearchGoal, file: &str) -> String {
-    let file = toml_string(file);
-    let condition = match goal {
-        SearchGoal::LostWrite => format!("file = {file}\nverdict = \"lost\""),
-        SearchGoal::Invariant => "count = \"broken invariants\"\nat_least = 1".to_owned(),
-        SearchGoal::Linearizability => format!("file = {file}\nconsistency = \"linearizable\"\nholds = false"),
-        SearchGoal::Divergence => "count = \"files that differ between sites\"\nat_least = 1".to_owned(),
-        SearchGoal::Outage => return String::new(),
-    };
-    format!("\n[[expect]]\n{condition}\n")
+    let keys = goal.sought().expectation.map(|keys| keys.replace("{file}", &toml_string(file)));
+    keys.map(|keys| format!("\n[[expect]]\n{keys}\n")).unwrap_or_default()
 }

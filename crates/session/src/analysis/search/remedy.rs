@@ -20,8 +20,8 @@ use super::settings::{SearchGoal, SearchSettings};
 use super::shrink::Shrinker;
 use super::space::Counts;
 use super::trial::Trial;
+use crate::analysis::Progress;
 use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
-use crate::analysis::{Progress, Trouble};
 use crate::session::{Opening, Session};
 
 /// The fewest and the most schedules that confirm a change, unless the search itself had fewer.
@@ -80,12 +80,7 @@ impl RemedySearch {
         let (origin, found) = (&explorer.origin, &shrinker.best);
         let goal = found.failure?.goal;
         let file = &origin.targets[found.schedule.target].name;
-        let trouble = match goal {
-            SearchGoal::LostWrite => Trouble::Lost,
-            SearchGoal::Outage => Trouble::Failed,
-            SearchGoal::Invariant | SearchGoal::Linearizability => Trouble::Inconsistent,
-            SearchGoal::Divergence => Trouble::Diverged,
-        };
+        let trouble = goal.sought().trouble;
         let mut settings = settings.clone();
         (settings.goals, settings.kinds, settings.file) = (vec![goal], Some(origin.kinds.clone()), Some(file.clone()));
         settings.schedules =

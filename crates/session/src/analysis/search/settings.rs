@@ -6,6 +6,8 @@ use replicarium_engine::text::quoted;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use crate::analysis::why::troubles::{Sought, anomaly, divergence, failure, invariant, loss};
+
 /// A failure to search for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -30,13 +32,7 @@ impl SearchGoal {
     /// Its name on the command line and in JSON.
     #[must_use]
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::LostWrite => "lost-write",
-            Self::Invariant => "invariant",
-            Self::Linearizability => "linearizability",
-            Self::Outage => "outage",
-            Self::Divergence => "divergence",
-        }
+        self.sought().name
     }
 
     /// The goal with this name.
@@ -48,12 +44,16 @@ impl SearchGoal {
     /// What a sentence calls the failure, without an article.
     #[must_use]
     pub const fn noun(self) -> &'static str {
+        self.sought().noun
+    }
+
+    pub(super) const fn sought(self) -> &'static Sought {
         match self {
-            Self::LostWrite => "loss of an acknowledged write",
-            Self::Invariant => "violation of an invariant",
-            Self::Linearizability => "violation of linearizability",
-            Self::Outage => "lasting outage",
-            Self::Divergence => "lasting divergence",
+            Self::LostWrite => &loss::SOUGHT,
+            Self::Invariant => &invariant::SOUGHT,
+            Self::Linearizability => &anomaly::SOUGHT,
+            Self::Outage => &failure::SOUGHT,
+            Self::Divergence => &divergence::SOUGHT,
         }
     }
 }

@@ -1,6 +1,5 @@
 //! One run of a schedule.
 
-use replicarium_consistency::Verdict as Linearizable;
 use replicarium_engine::client::{Outcome, ReadTarget};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{Content, OperationId, Span, Time};
@@ -16,6 +15,7 @@ use super::settings::SearchGoal;
 use crate::analysis::experiment::NOTES;
 use crate::analysis::experiment::moment::Moment;
 use crate::analysis::experiment::repair::repair_of;
+use crate::analysis::why::troubles::anomaly::Anomaly;
 use crate::session::{JudgedHistory, Session};
 
 /// The number of world steps between chances to yield.
@@ -369,8 +369,8 @@ impl Trial {
             SearchGoal::Linearizability => {
                 let mut recorder = origin.history.clone();
                 recorder.read(session, usize::MAX);
-                let keys = JudgedHistory::new(recorder.finish(session, &|client| client.to_string())).report.keys;
-                keys.iter().any(|key| key.key == target.name && matches!(key.verdict, Linearizable::No(_)))
+                let judged = JudgedHistory::new(recorder.finish(session, &|client| client.to_string()));
+                Anomaly::is_proved(&judged.report, &target.name)
             }
             SearchGoal::Outage => failed_probe.is_some(),
             SearchGoal::Divergence => {

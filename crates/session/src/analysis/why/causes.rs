@@ -47,7 +47,7 @@ impl CauseSearch {
     /// If there is no such operation, or it succeeded or is still pending.
     pub fn of_operation(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
         let symptom = Symptom::of_operation(session, operation)?;
-        let Symptom::Operation(ending) = &symptom else { return Err(WhyError::NoSuchOperation(operation)) };
+        let Some(ending) = symptom.ending() else { return Err(WhyError::NoSuchOperation(operation)) };
         let EventKind::OperationStarted { file, .. } = ending.started.kind else {
             return Err(WhyError::NoSuchOperation(operation));
         };
@@ -150,9 +150,9 @@ struct Search {
 impl Search {
     fn new(session: &Session, symptom: Symptom, explanation: &Explanation) -> Self {
         let now = session.now();
-        let (horizon, end) = match (&symptom, explanation.steps.last()) {
-            (Symptom::Operation(ending), _) => (ending.ended.at, ending.ended.at),
-            (Symptom::Lost(_) | Symptom::LostUnacknowledged, Some(last)) => {
+        let (horizon, end) = match (symptom.ending(), explanation.steps.last()) {
+            (Some(ending), _) => (ending.ended.at, ending.ended.at),
+            (None, Some(last)) if symptom.trouble().is_loss() => {
                 (last.at, session.events().after(last.event).get(EVENTS_AFTER_LOSS).map_or(now, |event| event.at))
             }
             _ => (now, now),
@@ -297,7 +297,7 @@ impl Search {
             attribution.irrelevant = &events(&(0..self.faults.len()).insert_all()) - &attribution.sufficient;
         }
         let mut account = mechanism::explain(&self.session, &self.file, &self.symptom, &attribution);
-        let mut causes = attribution.causes(self.symptom.noun());
+        let mut causes = attribution.causes(self.symptom.kind().noun());
         self.session.names().apply_to(&mut causes.sentence);
         account.explanation.causes = Some(causes);
         account

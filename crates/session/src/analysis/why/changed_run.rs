@@ -4,7 +4,7 @@ use replicarium_engine::world::ledger::Verdict;
 
 use super::Trouble;
 use super::evidence::Goal;
-use super::symptom::row_of;
+use super::troubles::row_of;
 use crate::analysis::experiment::recovery::repair_all;
 use crate::analysis::experiment::{Action, Trial};
 use crate::session::{Opening, Session};

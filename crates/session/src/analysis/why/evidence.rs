@@ -6,7 +6,8 @@ use replicarium_engine::world::{Event, EventKind, OperationKind};
 use serde::Serialize;
 
 use super::Trouble;
-use super::symptom::{Symptom, has_anomaly, has_diverged, has_no_leader, last_ending, row_of, trouble_of};
+use super::symptom::Symptom;
+use super::troubles::row_of;
 use crate::session::{Session, Subject};
 
 /// What the same run looks like with a change.
@@ -113,39 +114,8 @@ impl Goal {
 
     /// Whether the file is free of the trouble at this moment.
     pub(super) fn is_met(&self, session: &Session, row: &LedgerRow) -> bool {
-        let is_readable = matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Deleted);
-        let mut troubles =
-            session.events().about(Subject::File(row.file)).filter_map(|event| trouble_of(session, &event.kind));
-        match &self.symptom {
-            Symptom::Lost(Some(lost)) if lost.deletes && ends_with_deletion(session, row) => {
-                matches!(row.verdict, Verdict::Deleted | Verdict::Pending)
-            }
-            Symptom::Lost(_) | Symptom::LostUnacknowledged => {
-                row.acknowledged.is_some()
-                    && row.verdict.is_intact()
-                    && troubles.all(|trouble| trouble != Trouble::Corrupt)
-            }
-            _ if !is_readable => false,
-            Symptom::Unavailable => true,
-            Symptom::NoLeader => !has_no_leader(&session.world, row.file),
-            Symptom::Copy(_, health) => row.copies.iter().all(|(_, found)| found != health),
-            Symptom::Operation(ending) if ending.trouble != Trouble::Failed => {
-                troubles.all(|trouble| trouble == Trouble::Failed)
-            }
-            Symptom::Operation(_) | Symptom::Overdue => {
-                let last = last_ending(session, row.file).map(|last| Symptom::of_operation(session, last));
-                last.is_some_and(|last| last.is_err()) && session.world.overdue(row.file).is_none()
-            }
-            Symptom::Divergence => !has_diverged(&session.world, row.file),
-            Symptom::Anomaly => !has_anomaly(session, &self.file),
-        }
+        self.symptom.kind().is_cured(session, row)
     }
-}
-
-/// Whether the last acknowledged change deleted the file.
-fn ends_with_deletion(session: &Session, row: &LedgerRow) -> bool {
-    let last = session.events().about(Subject::Acknowledged(row.file)).next_back();
-    last.is_some_and(|event| matches!(event.kind, EventKind::OperationDone { kind: OperationKind::Delete, .. }))
 }
 
 fn state(row: &LedgerRow) -> &'static str {

@@ -1,17 +1,14 @@
 //! Why something went wrong, by one method for every trouble and every protocol.
 //!
-//! The `symptom` says what is wrong, in a form that can be looked for in another run. The `mechanism` is what the
+//! The `symptom` says which of the `troubles` it is, in a form that can be looked for in another run. The `mechanism` is what the
 //! events and the servers' own accounts show. The `causes` are a minimal set of faults that produces the symptom in a
 //! rerun, and the `remedies` are changes of settings that prevent it, also when the failure is varied.
 
-mod anomaly;
 mod attribution;
 mod builder;
 mod causes;
 mod changed_run;
-mod copies;
 mod evidence;
-mod loss;
 mod marks;
 mod mechanism;
 mod minimal;
@@ -22,6 +19,7 @@ mod targets;
 #[cfg(test)]
 mod tests;
 mod trace;
+pub(super) mod troubles;
 mod variation;
 
 use replicarium_engine::sim::{EventId, OperationId, Time};

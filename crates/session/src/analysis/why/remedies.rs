@@ -322,7 +322,7 @@ impl Remedies {
         let has_ended = self.selection.current().is_none();
         let remedy = best.as_ref().or(fallback.as_ref().filter(|_| has_ended || self.events_left == 0));
         let is_complete = remedy.is_some() || has_ended;
-        let prevents = format!("prevents the {}", self.goal.symptom.noun());
+        let prevents = format!("prevents the {}", self.goal.symptom.kind().noun());
         let sentence = match (remedy, is_complete, self.lucky) {
             (Some(remedy), ..) => remedy.sentence.clone(),
             (None, true, 0) => format!("None of the tested changes {prevents}."),

@@ -66,7 +66,7 @@ impl Rerun {
             let world = &mut self.session.world;
             let has_ended = settling.step(world);
             return if has_ended {
-                Advance::Ended { has_symptom: symptom.is_lost_in(world, file) }
+                Advance::Ended { has_symptom: matches!(symptom, Symptom::Lost(lost) if lost.is_in_world(world, file)) }
             } else {
                 Advance::TimePassed
             };
@@ -82,7 +82,7 @@ impl Rerun {
             return self.advance_towards(until);
         }
         self.session.finish_moment();
-        match symptom.is_in(&self.session, file) {
+        match symptom.kind().is_in(&self.session, file) {
             // The operation takes longer in this run.
             None => self.end = self.end + self.session.settings().timing().units(1),
             // A loss that is only delayed is not prevented.

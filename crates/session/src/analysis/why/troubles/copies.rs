@@ -1,17 +1,78 @@
-//! How a copy, or the answer to a read, came to be stale or corrupt.
+//! A copy that is stale or corrupt, and a read that returns one.
 
 use replicarium_engine::check::{Claim, CopyHealth, Oracle as _, Statement};
 use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, FileId, NodeId, OperationId, ServerId};
+use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Event, EventKind};
 
-use super::Trouble;
-use super::builder::Steps;
-use super::symptom::Ending;
-use super::trace::{Trace, quorum_of};
+use super::ending::{Ending, troubles};
+use super::{Kind, is_readable, row_of};
+use crate::analysis::Trouble;
+use crate::analysis::why::attribution::Attribution;
+use crate::analysis::why::builder::Steps;
+use crate::analysis::why::trace::{Trace, quorum_of};
 use crate::session::{EventList, Session, Subject};
 
-pub(super) fn explain(
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BadCopy(ServerId, CopyHealth);
+
+impl BadCopy {
+    /// The first corrupt copy, or else the first stale one.
+    pub fn of(row: &LedgerRow) -> Option<Self> {
+        let first = |health| row.copies.iter().find(|(_, found)| *found == health);
+        first(CopyHealth::Corrupt).or_else(|| first(CopyHealth::Stale)).map(|(server, health)| Self(*server, *health))
+    }
+}
+
+impl Kind for BadCopy {
+    fn trouble(&self) -> Trouble {
+        if self.1 == CopyHealth::Corrupt { Trouble::Corrupt } else { Trouble::Stale }
+    }
+
+    fn noun(&self) -> &'static str {
+        if self.1 == CopyHealth::Corrupt { "corruption" } else { "stale copy" }
+    }
+
+    fn is_in(&self, run: &Session, name: &str) -> Option<bool> {
+        Some(row_of(&run.world, name).is_some_and(|row| row.copies.contains(&(self.0, self.1))))
+    }
+
+    fn is_cured(&self, _: &Session, row: &LedgerRow) -> bool {
+        is_readable(row) && row.copies.iter().all(|(_, health)| *health != self.1)
+    }
+
+    fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {
+        explain(steps, session, row_of(&session.world, name)?.file, self.0, self.1)
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct BadRead(pub Box<Ending>);
+
+impl Kind for BadRead {
+    fn trouble(&self) -> Trouble {
+        self.0.trouble
+    }
+
+    fn noun(&self) -> &'static str {
+        if self.0.trouble == Trouble::Corrupt { "corruption" } else { "stale read" }
+    }
+
+    fn is_in(&self, run: &Session, _: &str) -> Option<bool> {
+        self.0.recurs_in(run)
+    }
+
+    fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
+        is_readable(row) && troubles(run, row.file).all(|trouble| trouble == Trouble::Failed)
+    }
+
+    fn explain(&self, steps: &mut Steps<'_>, session: &Session, _: &str, _: &Attribution) -> Option<Statement> {
+        explain_read(steps, session, &self.0)
+    }
+}
+
+fn explain(
     steps: &mut Steps<'_>,
     session: &Session,
     file: FileId,
@@ -39,7 +100,7 @@ pub(super) fn explain(
     Some(say![copy, " is stale", lag(steps, events, &trace, &[server]).map(|lag| say![" because ", lag]), "."])
 }
 
-pub(super) fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Option<Statement> {
+fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Option<Statement> {
     let EventKind::OperationFound { file, .. } = read.ended.kind else { return None };
     let (name, piece) =
         (Statement::quote(session.file_name(file)), session.world.description(session.world.group_of(file)?).piece());

@@ -1,30 +1,117 @@
-//! Explains a lost write: which servers had it, and how each of them lost it.
+//! A lost write, acknowledged or not.
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::check::{Claim, Statement};
+use replicarium_engine::check::{Claim, LostWrite, Statement};
 use replicarium_engine::replication::{Describe as _, Roles};
-use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, FileId, ServerId};
-use replicarium_engine::sort;
-use replicarium_engine::world::{Event, EventKind};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Event, EventKind, OperationKind, World};
+use replicarium_engine::{say, sort};
 
-use super::attribution::Attribution;
-use super::builder::Steps;
-use super::trace::{Medium, Trace, quorum_of};
+use super::ending::troubles;
+use super::{Kind, Sought, row_of};
+use crate::analysis::Trouble;
 use crate::analysis::remedy::policy::policy_at;
+use crate::analysis::why::attribution::Attribution;
+use crate::analysis::why::builder::Steps;
+use crate::analysis::why::trace::{Medium, Trace, quorum_of};
 use crate::session::{Session, Subject};
 
 /// The maximum number of events of one kind that are listed.
 const LISTED: usize = 3;
 
+pub(in crate::analysis) const SOUGHT: Sought = Sought {
+    name: "lost-write",
+    noun: "loss of an acknowledged write",
+    trouble: Trouble::Lost,
+    outcome: "an acknowledged write to {file} is lost",
+    expectation: Some("file = {file}\nverdict = \"lost\""),
+};
+
+#[derive(Clone, Debug)]
+pub(crate) enum Lost {
+    Acknowledged(Option<LostWrite>),
+    Unacknowledged,
+}
+
+impl Lost {
+    pub fn acknowledged(session: &Session, row: &LedgerRow) -> Option<Self> {
+        (row.verdict == Verdict::LostAcknowledged).then(|| Self::Acknowledged(session.loss_to_explain(row.file)))
+    }
+
+    /// A write that no server ever logged has failed, and is not lost.
+    pub fn unacknowledged(session: &Session, row: &LedgerRow) -> Option<Self> {
+        (row.verdict == Verdict::LostUnacknowledged && was_logged(session, row.file)).then_some(Self::Unacknowledged)
+    }
+
+    pub fn is_in_world(&self, world: &World, name: &str) -> bool {
+        row_of(world, name).is_some_and(|row| match (row.verdict, self) {
+            // Losing to a later timestamp or to a restore is a different problem from losing all copies.
+            (Verdict::LostAcknowledged, Self::Acknowledged(Some(original))) => {
+                world.lost_writes(row.file).iter().any(|lost| {
+                    (lost.deletes, lost.outranked_by.is_some()) == (original.deletes, original.outranked_by.is_some())
+                        && lost.by_restore == original.by_restore
+                })
+            }
+            (Verdict::LostAcknowledged, _) | (Verdict::LostUnacknowledged, Self::Unacknowledged) => true,
+            _ => false,
+        })
+    }
+}
+
+impl Kind for Lost {
+    fn trouble(&self) -> Trouble {
+        match self {
+            Self::Acknowledged(_) => Trouble::Lost,
+            Self::Unacknowledged => Trouble::LostUnacknowledged,
+        }
+    }
+
+    fn noun(&self) -> &'static str {
+        "loss"
+    }
+
+    fn is_in(&self, run: &Session, name: &str) -> Option<bool> {
+        Some(self.is_in_world(&run.world, name))
+    }
+
+    fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
+        if matches!(self, Self::Acknowledged(Some(lost)) if lost.deletes) && ends_with_deletion(run, row) {
+            return matches!(row.verdict, Verdict::Deleted | Verdict::Pending);
+        }
+        row.acknowledged.is_some()
+            && row.verdict.is_intact()
+            && troubles(run, row.file).all(|trouble| trouble != Trouble::Corrupt)
+    }
+
+    fn explain(
+        &self,
+        steps: &mut Steps<'_>,
+        session: &Session,
+        name: &str,
+        attribution: &Attribution,
+    ) -> Option<Statement> {
+        let file = row_of(&session.world, name)?.file;
+        match self {
+            Self::Acknowledged(_) => explain(steps, session, file, attribution),
+            Self::Unacknowledged => explain_unacknowledged(steps, session, file, attribution),
+        }
+    }
+}
+
+fn was_logged(session: &Session, file: FileId) -> bool {
+    session.events().about(Subject::File(file)).any(|event| matches!(event.kind, EventKind::UpdateLogged { .. }))
+}
+
+/// Whether the last acknowledged change deleted the file.
+fn ends_with_deletion(session: &Session, row: &LedgerRow) -> bool {
+    let last = session.events().about(Subject::Acknowledged(row.file)).next_back();
+    last.is_some_and(|event| matches!(event.kind, EventKind::OperationDone { kind: OperationKind::Delete, .. }))
+}
+
 /// How an acknowledged write was lost.
-pub(super) fn explain(
-    steps: &mut Steps<'_>,
-    session: &Session,
-    file: FileId,
-    attribution: &Attribution,
-) -> Option<Statement> {
+fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: &Attribution) -> Option<Statement> {
     let (lost, name) = (session.loss_to_explain(file)?, Statement::quote(session.file_name(file)));
     let trace = Trace::of(session, session.events(), file, lost.operation)?;
     let headline = if lost.deletes {
@@ -65,7 +152,7 @@ pub(super) fn explain(
 }
 
 /// How an unacknowledged write was lost.
-pub(super) fn explain_unacknowledged(
+fn explain_unacknowledged(
     steps: &mut Steps<'_>,
     session: &Session,
     file: FileId,

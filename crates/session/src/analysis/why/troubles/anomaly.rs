@@ -1,23 +1,66 @@
-//! Explains why a file's history is not linearizable, although the file is healthy now.
+//! A history that is not linearizable, although the file is healthy now.
 
 use std::collections::BTreeSet;
 
-use replicarium_consistency::{Call, Operation, Outcome, Verdict};
+use replicarium_consistency::{Call, Operation, Outcome, Report, Verdict};
 use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::replication::{Describe as _, Importance};
 use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, NodeId};
+use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Event, EventKind};
 
-use super::builder::Steps;
-use super::symptom::ended;
+use super::ending::ended;
+use super::{Kind, Sought, is_readable};
+use crate::analysis::Trouble;
+use crate::analysis::why::attribution::Attribution;
+use crate::analysis::why::builder::Steps;
 use crate::session::{Session, Subject};
 
 /// The maximum number of protocol reports that are listed for one write.
 const REPORTS_LIMIT: usize = 2;
 
+pub(in crate::analysis) const SOUGHT: Sought = Sought {
+    name: "linearizability",
+    noun: "violation of linearizability",
+    trouble: Trouble::Inconsistent,
+    outcome: "the history of {file} is not linearizable",
+    expectation: Some("file = {file}\nconsistency = \"linearizable\"\nholds = false"),
+};
+
+pub(crate) struct Anomaly;
+
+impl Anomaly {
+    /// Whether the judge proves that the file's history is not linearizable.
+    pub fn is_proved(report: &Report, name: &str) -> bool {
+        report.keys.iter().any(|key| key.key == name && matches!(key.verdict, Verdict::No(_)))
+    }
+}
+
+impl Kind for Anomaly {
+    fn trouble(&self) -> Trouble {
+        Trouble::Inconsistent
+    }
+
+    fn noun(&self) -> &'static str {
+        "anomaly"
+    }
+
+    fn is_in(&self, run: &Session, name: &str) -> Option<bool> {
+        Some(Self::is_proved(&run.consistency().report, name))
+    }
+
+    fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
+        is_readable(row) && !Self::is_proved(&run.consistency().report, &row.name)
+    }
+
+    fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {
+        explain(steps, session, name)
+    }
+}
+
 /// Lists the operations that the judge blames.
-pub(super) fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> Option<Statement> {
+fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> Option<Statement> {
     let judged = session.consistency();
     let key = judged.report.keys.iter().find(|key| key.key == file)?;
     let Verdict::No(blame) = &key.verdict else { return None };

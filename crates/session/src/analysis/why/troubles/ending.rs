@@ -1,0 +1,81 @@
+//! How an operation ended, and the same operation in another run.
+
+use replicarium_engine::sim::{FileId, OperationId, Time};
+use replicarium_engine::world::{Event, EventKind};
+
+use crate::analysis::{Trouble, WhyError};
+use crate::session::{Session, Subject};
+
+/// An operation that failed, or returned stale or corrupt data.
+#[derive(Clone, Debug)]
+pub(crate) struct Ending {
+    pub operation: OperationId,
+    pub started: Event,
+    pub ended: Event,
+    pub trouble: Trouble,
+    /// How many operations began at the same time before it. With that time, this identifies it in a rerun.
+    rank: usize,
+}
+
+impl Ending {
+    pub fn of(session: &Session, operation: OperationId) -> Result<Self, WhyError> {
+        let of_it = || session.events().about(Subject::Operation(operation));
+        let started = of_it().next().ok_or(WhyError::NoSuchOperation(operation))?;
+        let EventKind::OperationStarted { file, .. } = started.kind else {
+            return Err(WhyError::NoSuchOperation(operation));
+        };
+        let ending = of_it().find(|event| ended(&event.kind).is_some()).and_then(|ended| {
+            let trouble = trouble_of(session, &ended.kind)?;
+            let rank = starts_at(session, started.at).position(|other| other == operation)?;
+            Some(Ending { operation, started, ended, trouble, rank })
+        });
+        ending.ok_or_else(|| WhyError::NothingWrong(session.file_name(file).to_owned()))
+    }
+
+    /// Whether the operation ends as badly in another run; none while it is pending there.
+    pub fn recurs_in(&self, run: &Session) -> Option<bool> {
+        let Some(operation) = starts_at(run, self.started.at).nth(self.rank) else { return Some(false) };
+        let end = run.events().about(Subject::Operation(operation)).find(|event| ended(&event.kind).is_some())?;
+        Some(trouble_of(run, &end.kind) == Some(self.trouble))
+    }
+}
+
+/// What was wrong with each operation on a file that ended badly.
+pub(super) fn troubles(session: &Session, file: FileId) -> impl Iterator<Item = Trouble> {
+    session.events().about(Subject::File(file)).filter_map(|event| trouble_of(session, &event.kind))
+}
+
+/// The operation that an event ends, and its file.
+pub(crate) fn ended(kind: &EventKind) -> Option<(OperationId, FileId)> {
+    match kind {
+        EventKind::OperationDone { operation, file, .. }
+        | EventKind::OperationFound { operation, file, .. }
+        | EventKind::OperationServed { operation, file, .. }
+        | EventKind::OperationRefused { operation, file, .. }
+        | EventKind::OperationUnknown { operation, file, .. } => Some((*operation, *file)),
+        _ => None,
+    }
+}
+
+/// What is wrong with the way in which an operation ended.
+pub(crate) fn trouble_of(session: &Session, end: &EventKind) -> Option<Trouble> {
+    match end {
+        EventKind::OperationFound { corrupt: true, .. } => Some(Trouble::Corrupt),
+        EventKind::OperationFound { operation, .. } => session.missed_by(*operation).map(|_| Trouble::Stale),
+        EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. } => Some(Trouble::Failed),
+        _ => None,
+    }
+}
+
+/// The operation on a file that ended last.
+pub(crate) fn last_ending(session: &Session, file: FileId) -> Option<OperationId> {
+    session.events().about(Subject::File(file)).rev().find_map(|event| Some(ended(&event.kind)?.0))
+}
+
+fn starts_at(session: &Session, at: Time) -> impl Iterator<Item = OperationId> {
+    let events = session.events().skip(session.events().before_time(at).len()).iter();
+    events.take_while(move |event| event.at == at).filter_map(|event| match event.kind {
+        EventKind::OperationStarted { operation, .. } => Some(operation),
+        _ => None,
+    })
+}
