@@ -25,7 +25,7 @@ pub(crate) struct Props {
 }
 
 /// Where the run comes from.
-enum Source {
+enum RunSource {
     /// The run that this tab saved under this id.
     Kept(String, StoredBranches),
     Link,
@@ -42,7 +42,7 @@ pub(crate) enum Message {
 
 pub(crate) struct Entrance {
     pending: Option<Pending>,
-    source: Source,
+    source: RunSource,
     /// The time to advance the run to, which is how far it had played before a reload.
     watched: Option<Span>,
     /// The run of this tab, if it can't be opened.
@@ -57,7 +57,7 @@ impl Component for Entrance {
     fn create(ctx: &Context<Self>) -> Self {
         let mut entrance = Self {
             pending: None,
-            source: Source::Scenario(None),
+            source: RunSource::Scenario(None),
             watched: tab::watched(),
             unreadable: None,
             entered: None,
@@ -66,7 +66,7 @@ impl Component for Entrance {
             Some((_, Err(error))) => entrance.skip_unreadable(ctx, error.to_string()),
             Some((id, Ok(stored))) => {
                 entrance.pending = Some(Pending::new("your run".to_owned(), stored.opening()));
-                entrance.source = Source::Kept(id, stored);
+                entrance.source = RunSource::Kept(id, stored);
             }
             None => entrance.open_default(),
         }
@@ -79,18 +79,18 @@ impl Component for Entrance {
             Message::Slice => self.slice(ctx),
             Message::Cancel => {
                 let (notice, is_error) = match &self.source {
-                    Source::Kept(..) => (
+                    RunSource::Kept(..) => (
                         "This is the opening scenario. Your previous run is still listed under Your runs.".to_owned(),
                         false,
                     ),
-                    Source::Link => {
+                    RunSource::Link => {
                         ("The link was not opened. Here is the opening scenario instead.".to_owned(), false)
                     }
-                    Source::SizeObserver => {
+                    RunSource::SizeObserver => {
                         self.open_default();
                         return self.slice(ctx);
                     }
-                    Source::Scenario(_) => return false,
+                    RunSource::Scenario(_) => return false,
                 };
                 self.open_scenario(Some((notice, is_error)));
                 self.slice(ctx)
@@ -141,7 +141,7 @@ impl Entrance {
         match Opening::of_link(&fragment) {
             Ok(opening) => {
                 self.pending = Some(Pending::new("the linked run".to_owned(), opening));
-                self.source = Source::Link;
+                self.source = RunSource::Link;
             }
             Err(error) => self.open_scenario(Some((with_fallback_note(&complaint(&error.into())), true))),
         }
@@ -155,7 +155,7 @@ impl Entrance {
 
     fn open_scenario(&mut self, notice: Option<(String, bool)>) {
         self.pending = Some(Pending::new("the lab".to_owned(), default_run()));
-        self.source = Source::Scenario(notice);
+        self.source = RunSource::Scenario(notice);
     }
 
     /// Works for one time slice. Returns whether to render again.
@@ -167,31 +167,34 @@ impl Entrance {
             Slice::Said => true,
             Slice::Opened(opened) => {
                 self.pending = None;
-                if let (Source::Link | Source::Scenario(None), Some(clock)) = (&self.source, self.watched.take()) {
+                if let (RunSource::Link | RunSource::Scenario(None), Some(clock)) = (&self.source, self.watched.take())
+                {
                     let further = Opening::further(opened.session, clock);
                     self.pending = Some(Pending::new("the run that you were watching".to_owned(), further));
-                    self.source = Source::SizeObserver;
+                    self.source = RunSource::SizeObserver;
                     return self.slice(ctx);
                 }
-                let (id, runs, notice, is_restored) = match std::mem::replace(&mut self.source, Source::Scenario(None))
-                {
-                    Source::Kept(id, stored) => (id, stored.with(opened.session), None, !ctx.props().is_handed_over),
-                    Source::Link | Source::SizeObserver => {
-                        (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), None, false)
-                    }
-                    Source::Scenario(notice) => {
-                        (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), notice, false)
-                    }
-                };
+                let (id, runs, notice, is_restored) =
+                    match std::mem::replace(&mut self.source, RunSource::Scenario(None)) {
+                        RunSource::Kept(id, stored) => {
+                            (id, stored.with(opened.session), None, !ctx.props().is_handed_over)
+                        }
+                        RunSource::Link | RunSource::SizeObserver => {
+                            (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), None, false)
+                        }
+                        RunSource::Scenario(notice) => {
+                            (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), notice, false)
+                        }
+                    };
                 let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
                 self.entered = Some(InitialRuns { id, runs, told: notice, is_restored, unreadable });
                 true
             }
             Slice::Failed(error) => {
                 match self.source {
-                    Source::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
-                    Source::SizeObserver => self.open_default(),
-                    Source::Link | Source::Scenario(_) => {
+                    RunSource::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
+                    RunSource::SizeObserver => self.open_default(),
+                    RunSource::Link | RunSource::Scenario(_) => {
                         self.open_scenario(Some((with_fallback_note(&complaint(&error)), true)));
                     }
                 }

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::glossary::{Term, entries};
 
 /// The kinds of element that course texts need.
-enum Kind {
+enum ElementKind {
     Paragraph,
     Heading,
     Quote,
@@ -26,7 +26,7 @@ enum Kind {
 
 /// An element whose end tag has not been reached, with its children and its plain text so far.
 struct OpenElement {
-    kind: Kind,
+    kind: ElementKind,
     children: Vec<Html>,
     plain_text: String,
     /// Whether the last child is a glossary term. Punctuation after it must not wrap to the next line on its own.
@@ -34,10 +34,10 @@ struct OpenElement {
 }
 
 pub(crate) fn markdown(text: &str) -> Html {
-    let mut open = vec![OpenElement::new(Kind::Plain)];
+    let mut open = vec![OpenElement::new(ElementKind::Plain)];
     for event in Parser::new_ext(text, Options::empty()) {
         match event {
-            Event::Start(tag) => open.push(OpenElement::new(Kind::of(&tag))),
+            Event::Start(tag) => open.push(OpenElement::new(ElementKind::of(&tag))),
             Event::End(_) => close(&mut open),
             Event::Text(text) => add_text(&mut open, &text),
             Event::Code(text) => {
@@ -63,34 +63,34 @@ pub(crate) fn markdown(text: &str) -> Html {
 }
 
 impl OpenElement {
-    fn new(kind: Kind) -> Self {
+    fn new(kind: ElementKind) -> Self {
         Self { kind, children: Vec::new(), plain_text: String::new(), ends_in_term: false }
     }
 
     fn element(self) -> Html {
         let children = self.children;
         match self.kind {
-            Kind::Paragraph => html! { <p>{ for children }</p> },
-            Kind::Heading => html! { <h3>{ for children }</h3> },
-            Kind::Quote => html! { <blockquote>{ for children }</blockquote> },
-            Kind::Block => html! { <pre>{ for children }</pre> },
-            Kind::List => html! { <ul>{ for children }</ul> },
-            Kind::Numbered => html! { <ol>{ for children }</ol> },
-            Kind::Item => html! { <li>{ for children }</li> },
-            Kind::Emphasis => html! { <em>{ for children }</em> },
-            Kind::Strong => html! { <strong>{ for children }</strong> },
-            Kind::Term(word) => html! { <Term {word} shown={Some(AttrValue::from(self.plain_text))} /> },
-            Kind::InternalLink(href) => html! { <a {href}>{ for children }</a> },
-            Kind::ExternalLink(href) => {
+            ElementKind::Paragraph => html! { <p>{ for children }</p> },
+            ElementKind::Heading => html! { <h3>{ for children }</h3> },
+            ElementKind::Quote => html! { <blockquote>{ for children }</blockquote> },
+            ElementKind::Block => html! { <pre>{ for children }</pre> },
+            ElementKind::List => html! { <ul>{ for children }</ul> },
+            ElementKind::Numbered => html! { <ol>{ for children }</ol> },
+            ElementKind::Item => html! { <li>{ for children }</li> },
+            ElementKind::Emphasis => html! { <em>{ for children }</em> },
+            ElementKind::Strong => html! { <strong>{ for children }</strong> },
+            ElementKind::Term(word) => html! { <Term {word} shown={Some(AttrValue::from(self.plain_text))} /> },
+            ElementKind::InternalLink(href) => html! { <a {href}>{ for children }</a> },
+            ElementKind::ExternalLink(href) => {
                 html! { <a {href} rel="noopener noreferrer" target="_blank">{ for children }</a> }
             }
-            Kind::Plain => html! { <span>{ for children }</span> },
-            Kind::Hidden => html! { <span></span> },
+            ElementKind::Plain => html! { <span>{ for children }</span> },
+            ElementKind::Hidden => html! { <span></span> },
         }
     }
 }
 
-impl Kind {
+impl ElementKind {
     fn of(tag: &Tag<'_>) -> Self {
         match tag {
             Tag::Paragraph => Self::Paragraph,
@@ -165,8 +165,8 @@ fn add(open: &mut [OpenElement], node: Html, plain_text: &str) {
 
 fn close(open: &mut Vec<OpenElement>) {
     let Some(closed) = open.pop() else { return };
-    let plain_text = if matches!(closed.kind, Kind::Hidden) { String::new() } else { closed.plain_text.clone() };
-    let is_term = matches!(closed.kind, Kind::Term(_));
+    let plain_text = if matches!(closed.kind, ElementKind::Hidden) { String::new() } else { closed.plain_text.clone() };
+    let is_term = matches!(closed.kind, ElementKind::Term(_));
     add(open, closed.element(), &plain_text);
     if let Some(last) = open.last_mut() {
         last.ends_in_term = is_term;

@@ -10,7 +10,7 @@ pub(crate) struct Gallery {
     #[cfg_attr(not(test), expect(dead_code, reason = "a test checks that no scenario is forgotten"))]
     unlisted: Vec<String>,
     #[serde(rename = "topic")]
-    pub(crate) topics: Vec<Topic>,
+    pub(crate) topics: Vec<GalleryTopic>,
     #[serde(rename = "incident")]
     incidents: Vec<Incident>,
     keywords: Vec<Keywords>,
@@ -26,7 +26,7 @@ struct Keywords {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Topic {
+pub(crate) struct GalleryTopic {
     pub(crate) title: String,
     pub(crate) scenarios: Vec<String>,
 }

@@ -23,7 +23,7 @@ const TIMEOUT_MS: f64 = 2_500.0;
 
 /// What the pace depends on.
 #[derive(Clone, Copy)]
-pub(crate) struct Moment<'a> {
+pub(crate) struct PaceInput<'a> {
     pub(crate) now: Time,
     /// The messages that are drawn.
     pub(crate) messages: &'a [MessageView],
@@ -60,7 +60,7 @@ impl Pace {
     }
 
     /// The virtual time for a frame of so many milliseconds.
-    pub(crate) fn step(&mut self, frame_ms: f64, moment: Moment<'_>) -> Span {
+    pub(crate) fn step(&mut self, frame_ms: f64, moment: PaceInput<'_>) -> Span {
         let is_background = -moment.unread_ms > if moment.is_following { 2.0 * PATIENCE_MS } else { PATIENCE_MS };
         let of_timers = moment.timeout.map(|timeout| milliseconds(timeout) / TIMEOUT_MS);
         let (limit, doubling_ms) = match limit(moment) {
@@ -79,7 +79,7 @@ impl Pace {
 }
 
 /// The rate at which the quickest message can be followed, and arrives when the caption has been read.
-fn limit(Moment { now, messages, unread_ms, is_following, shows_heartbeats, .. }: Moment<'_>) -> Option<f64> {
+fn limit(PaceInput { now, messages, unread_ms, is_following, shows_heartbeats, .. }: PaceInput<'_>) -> Option<f64> {
     let bored_ms = if is_following { 0.0 } else { (-unread_ms).max(0.0) };
     let flight_ms = (FLIGHT_MS / (bored_ms / 1_500.0).exp2()).max(FASTEST_FLIGHT_MS);
     let rates = messages.iter().filter(|message| message.kind != MessageKind::Heartbeat).map(|message| {

@@ -15,7 +15,7 @@ pub(crate) const OPENING: &str = "first-look";
 
 /// What to press.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Step {
+pub(crate) enum NextPress {
     Act(Action),
     Press(Button),
     /// Two writes at once, by the button *Write*.
@@ -25,7 +25,7 @@ pub(crate) enum Step {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Suggestion {
     pub(crate) text: String,
-    pub(crate) step: Step,
+    pub(crate) step: NextPress,
 }
 
 /// The next step; none while the visitor should just watch.
@@ -78,12 +78,12 @@ struct Guide<'a> {
 }
 
 impl Guide<'_> {
-    fn offer(&self, button: Button, step: Step, text: &str) -> Option<Suggestion> {
+    fn offer(&self, button: Button, step: NextPress, text: &str) -> Option<Suggestion> {
         self.buttons.contains(&button).then(|| Suggestion { text: self.run.session().named(text.to_owned()), step })
     }
 
     fn press(&self, button: Button, text: &str) -> Option<Suggestion> {
-        self.offer(button, Step::Press(button), text)
+        self.offer(button, NextPress::Press(button), text)
     }
 
     fn running(&self) -> impl Iterator<Item = &ServerView> {
@@ -105,9 +105,9 @@ impl Guide<'_> {
 
     fn fail(&self, question: &str) -> Option<Suggestion> {
         let server = self.victim()?;
-        self.offer(Button::Kill, Step::Act(Action::Kill(server)), &format!("Kill {server}: {question}")).or_else(|| {
-            self.offer(Button::Crash, Step::Act(Action::Crash(server)), &format!("Crash {server}: {question}"))
-        })
+        self.offer(Button::Kill, NextPress::Act(Action::Kill(server)), &format!("Kill {server}: {question}")).or_else(
+            || self.offer(Button::Crash, NextPress::Act(Action::Crash(server)), &format!("Crash {server}: {question}")),
+        )
     }
 
     fn first_failure(&self) -> Option<Suggestion> {
@@ -124,7 +124,7 @@ impl Guide<'_> {
 
     fn write(&self, text: &str) -> Option<Suggestion> {
         let text = if is_service(self.run.view()) { "Call the service: who answers?" } else { text };
-        self.offer(Button::Write, Step::Act(Action::Write), text)
+        self.offer(Button::Write, NextPress::Act(Action::Write), text)
     }
 
     fn variation(&self) -> Option<Suggestion> {
@@ -149,10 +149,12 @@ impl Guide<'_> {
         match view.servers.iter().find(|server| server.status == ServerStatus::Killed) {
             Some(ServerView { id, .. }) => self.offer(
                 Button::Kill,
-                Step::Act(Action::Restart(*id)),
+                NextPress::Act(Action::Restart(*id)),
                 &format!("Restart {id}, so that you can restore the backup."),
             ),
-            None => self.offer(Button::Restore, Step::Act(Action::Restore), "Restore the backup: what comes back?"),
+            None => {
+                self.offer(Button::Restore, NextPress::Act(Action::Restore), "Restore the backup: what comes back?")
+            }
         }
     }
 
@@ -164,7 +166,7 @@ impl Guide<'_> {
             ServerStatus::Up | ServerStatus::Killed => None,
         });
         let on_card = stopped.and_then(|(action, text)| {
-            let offer = |button| self.offer(button, Step::Act(action.clone()), &text);
+            let offer = |button| self.offer(button, NextPress::Act(action.clone()), &text);
             offer(Button::Kill).or_else(|| offer(Button::Crash))
         });
         on_card.or_else(|| self.press(Button::Replay, "Start over to try again."))
@@ -184,7 +186,7 @@ impl Guide<'_> {
             Some(_) => own_file.or_else(|| self.revive()),
             None if self.running().next().is_none() => self.revive(),
             None => Action::merge(session, run.view())
-                .and_then(|merge| self.offer(Button::Read, Step::Act(merge), "Merge the siblings."))
+                .and_then(|merge| self.offer(Button::Read, NextPress::Act(merge), "Merge the siblings."))
                 .or_else(|| self.after_quorum()),
         }
     }
@@ -194,11 +196,11 @@ impl Guide<'_> {
         let site = self.running().next().map(|server| server.id).filter(|_| !self.run.narrator().is_following())?;
         let differ = view.ledger.rows.iter().any(|row| live_copies(row, view).len() < self.running().count());
         let is_cut = view.links.iter().any(|link| link.cut);
-        let offer = |action, text: &str| self.offer(Button::Offline, Step::Act(action), text);
+        let offer = |action, text: &str| self.offer(Button::Offline, NextPress::Act(action), text);
         match Action::merge(session, view) {
-            Some(merge) => self.offer(Button::Read, Step::Act(merge), "Merge the siblings."),
+            Some(merge) => self.offer(Button::Read, NextPress::Act(merge), "Merge the siblings."),
             None if self.run.is_over() && !is_cut && has_siblings(session, view) => {
-                self.offer(Button::Read, Step::Act(Action::Read), "Read the file to merge its siblings.")
+                self.offer(Button::Read, NextPress::Act(Action::Read), "Read the file to merge its siblings.")
             }
             None if !is_cut => {
                 offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides."))
@@ -213,7 +215,7 @@ impl Guide<'_> {
         let session = self.run.session();
         let last = session.commands()[..session.given()].last();
         let is_unread = last.is_some_and(|timed| !matches!(timed.command, Command::Read { .. }));
-        self.offer(Button::Read, Step::Act(Action::Read), "Read the file: what does the client get?")
+        self.offer(Button::Read, NextPress::Act(Action::Read), "Read the file: what does the client get?")
             .filter(|_| is_unread)
             .or_else(|| self.variation().filter(|_| last.is_none()))
             .or_else(|| self.press(Button::Settings, "Change N, W or R."))
@@ -224,10 +226,14 @@ impl Guide<'_> {
         if self.run.session().scenario().slug != OPENING || self.run.narrator().has_shown_awaited_ack() {
             None
         } else if self.running().count() > 1 {
-            self.offer(Button::Write, Step::WriteTwice, "Write twice: the second update waits for an ack.")
+            self.offer(Button::Write, NextPress::WriteTwice, "Write twice: the second update waits for an ack.")
         } else {
-            self.offer(Button::Add, Step::Act(Action::AddServer), "Add a server, so that the primary has a replica.")
-                .filter(|_| self.run.view().servers.len() < MOST_SERVERS)
+            self.offer(
+                Button::Add,
+                NextPress::Act(Action::AddServer),
+                "Add a server, so that the primary has a replica.",
+            )
+            .filter(|_| self.run.view().servers.len() < MOST_SERVERS)
         }
     }
 
@@ -249,7 +255,8 @@ impl Guide<'_> {
         let can_add = view.servers.len() < MOST_SERVERS && self.run.scene().topology != Topology::Pair;
         let is_short = self.running().count() < session.scenario().settings.servers.len();
         let write = self.write("Write a file: does the cluster still work?");
-        let add = self.offer(Button::Add, Step::Act(Action::AddServer), "Add a server to replace the one that failed.");
+        let add =
+            self.offer(Button::Add, NextPress::Act(Action::AddServer), "Add a server to replace the one that failed.");
         let picture = self.press(Button::Picture, "Drop a picture of your own on the page.");
         let has_forced = given.iter().any(|timed| matches!(timed.command, Command::ForceTimeout { .. }));
         let timeout = self.press(Button::Timeout, "Click a follower to make its timer expire.").filter(|_| !has_forced);

@@ -26,7 +26,7 @@ use replicarium_stage::logs::Cell;
 use crate::action::{Action, Button, MOST_SERVERS};
 use crate::run::Run;
 use crate::story::{Tone, Topic};
-use crate::suggestion::{OPENING, Step, suggest};
+use crate::suggestion::{NextPress, OPENING, suggest};
 use crate::view::front::BUTTONS;
 
 const FRAME_MS: f64 = 1_000.0 / 60.0;
@@ -73,11 +73,11 @@ impl Visit {
         self.note();
     }
 
-    fn follow(&mut self, step: Step) {
+    fn follow(&mut self, step: NextPress) {
         match step {
-            Step::Act(action) => self.act(action),
-            Step::WriteTwice => (0..2).for_each(|_| self.act(Action::Write)),
-            Step::Press(button) => panic!("{button:?} is no action:\n{}", self.transcript()),
+            NextPress::Act(action) => self.act(action),
+            NextPress::WriteTwice => (0..2).for_each(|_| self.act(Action::Write)),
+            NextPress::Press(button) => panic!("{button:?} is no action:\n{}", self.transcript()),
         }
     }
 
@@ -99,7 +99,7 @@ fn following_the_caption_shows_the_whole_subject_within_a_minute() {
         while visit.seconds < 60.0 {
             visit.frame();
             match suggest(&visit.run, &BUTTONS).map(|suggestion| suggestion.step) {
-                Some(step @ (Step::Act(_) | Step::WriteTwice)) if visit.seconds >= due => {
+                Some(step @ (NextPress::Act(_) | NextPress::WriteTwice)) if visit.seconds >= due => {
                     visit.follow(step);
                     due = visit.seconds + 2.0;
                 }
@@ -142,7 +142,7 @@ fn killing_everything_ends_with_the_loss_and_a_way_to_start_over() {
     assert_eq!(visit.run.caption().text(), "S3 is gone. notes.txt and draft.txt are lost: no copy is left.");
     visit.watch_to_the_end();
     assert_eq!(visit.run.caption().text(), "notes.txt and draft.txt are lost. No server is running.");
-    assert_eq!(suggest(&visit.run, &BUTTONS).map(|suggestion| suggestion.step), Some(Step::Press(Button::Replay)));
+    assert_eq!(suggest(&visit.run, &BUTTONS).map(|suggestion| suggestion.step), Some(NextPress::Press(Button::Replay)));
     visit.run.undo();
     assert!(
         visit.run.caption().text().starts_with("S2 is gone. notes.txt survives on S3."),
@@ -229,16 +229,18 @@ fn check_claims(run: &Run, view: &View) -> Result<(), String> {
     Ok(())
 }
 
-fn is_possible(step: &Step, view: &View) -> bool {
+fn is_possible(step: &NextPress, view: &View) -> bool {
     let status = |id: &ServerId| view.servers.iter().find(|server| server.id == *id).map(|server| server.status);
     match step {
-        Step::Act(Action::Kill(id) | Action::Crash(id)) => status(id) == Some(ServerStatus::Up),
-        Step::Act(Action::Restart(id) | Action::Resume(id)) => {
+        NextPress::Act(Action::Kill(id) | Action::Crash(id)) => status(id) == Some(ServerStatus::Up),
+        NextPress::Act(Action::Restart(id) | Action::Resume(id)) => {
             status(id).is_some_and(|status| status != ServerStatus::Up)
         }
-        Step::Act(Action::AddServer) => view.servers.len() < MOST_SERVERS,
-        Step::Act(_) | Step::WriteTwice => view.servers.iter().any(|server| server.status == ServerStatus::Up),
-        Step::Press(_) => true,
+        NextPress::Act(Action::AddServer) => view.servers.len() < MOST_SERVERS,
+        NextPress::Act(_) | NextPress::WriteTwice => {
+            view.servers.iter().any(|server| server.status == ServerStatus::Up)
+        }
+        NextPress::Press(_) => true,
     }
 }
 

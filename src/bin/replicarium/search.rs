@@ -76,7 +76,7 @@ pub struct Arguments {
 
 /// The payload of a part. Parts store the fields by position.
 #[derive(Serialize, Deserialize)]
-struct Outcome {
+struct SearchOutcome {
     heading: String,
     /// A [`SearchReport`], as JSON.
     report: String,
@@ -149,7 +149,7 @@ pub fn search(arguments: &Arguments) -> Result<ExitStatus> {
     match arguments.shard {
         Some(shard) if interruption.is_requested() => Ok(part::interrupted(shard)),
         Some(shard) => {
-            let outcome = Outcome { heading, report: serde_json::to_string(&report)? };
+            let outcome = SearchOutcome { heading, report: serde_json::to_string(&report)? };
             part::write(Job::new(TASK, &input, options)?, shard, &outcome)
         }
         None => {
@@ -168,7 +168,7 @@ pub fn merge(parts: &[Part], json: bool, save: Option<&Path>) -> Result<ExitStat
     };
     let mut best: Option<(String, SearchReport)> = None;
     for part in parts {
-        let Outcome { heading, report } = part.payload()?;
+        let SearchOutcome { heading, report } = part.payload()?;
         let report = serde_json::from_str(&report).context("a part has no report; run all shards with one program")?;
         if best.as_ref().is_none_or(|(_, best)| rank(&report) < rank(best)) {
             best = Some((heading, report));

@@ -55,7 +55,7 @@ pub struct Arguments {
 
 /// All that a report is made from, and the payload of a part. Parts store the fields by position.
 #[derive(Serialize, Deserialize)]
-struct Outcome {
+struct SweepOutcome {
     scenario: String,
     title: String,
     /// The command that repeats a run, without `--seed`.
@@ -98,7 +98,7 @@ pub fn sweep(arguments: &Arguments) -> Result<ExitStatus> {
     })?;
     bar.finish_and_clear();
 
-    let outcome = Outcome {
+    let outcome = SweepOutcome {
         scenario: input.scenario.slug().to_owned(),
         title: input.scenario.title().to_owned(),
         repeat: arguments.choice.repeat(arguments.length),
@@ -119,16 +119,16 @@ pub fn sweep(arguments: &Arguments) -> Result<ExitStatus> {
 /// Reports a sweep from all of its parts.
 pub fn merge(parts: &[Part], json: bool) -> Result<ExitStatus> {
     let (first, others) = parts.split_first().context("there are no parts")?;
-    let mut outcome: Outcome = first.payload()?;
+    let mut outcome: SweepOutcome = first.payload()?;
     for part in others {
-        outcome.totals = outcome.totals.merged(part.payload::<Outcome>()?.totals);
+        outcome.totals = outcome.totals.merged(part.payload::<SweepOutcome>()?.totals);
     }
     let (found, asked) = (outcome.totals.seeds, outcome.seeds_asked);
     ensure!(found == asked, "the parts hold {found} seeds instead of {asked}; run all shards again with one program");
     report(&outcome, json)
 }
 
-fn report(outcome: &Outcome, json: bool) -> Result<ExitStatus> {
+fn report(outcome: &SweepOutcome, json: bool) -> Result<ExitStatus> {
     let skipping = &outcome.totals.skipping_commands;
     if let Some(first) = skipping.first() {
         output::note(&format!(

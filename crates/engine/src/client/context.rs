@@ -7,7 +7,7 @@ use crate::sim::{ClientId, Content, FileId, SharedMap};
 
 /// What one client knows of one file.
 #[derive(Clone, Debug, Default)]
-struct Seen {
+struct SeenFile {
     vector: VersionVector,
     /// Its last write, and what it has read since.
     revisions: BTreeSet<Revision>,
@@ -20,7 +20,7 @@ struct Seen {
 struct FileContexts {
     /// How many writes were issued.
     writes: u64,
-    clients: BTreeMap<ClientId, Seen>,
+    clients: BTreeMap<ClientId, SeenFile>,
 }
 
 /// The contexts of all clients for all files. Clones share them until they change.

@@ -6,7 +6,7 @@ use super::ReadTarget;
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time};
 
 #[derive(Clone, Debug, Default)]
-struct Entry {
+struct DirectoryEntry {
     /// The server that takes requests. In an unmanaged group, the presumed leader or the member to try next.
     primary: Option<ServerId>,
     /// The server that answers reads: the primary, or the tail of a chain.
@@ -22,7 +22,7 @@ struct Entry {
 /// A client's cache of primaries and members, and the coordinator node that it asks next.
 #[derive(Clone, Debug)]
 pub(super) struct Directory {
-    groups: BTreeMap<GroupId, Entry>,
+    groups: BTreeMap<GroupId, DirectoryEntry>,
     neighbours: BTreeSet<ServerId>,
     coordinators: u8,
     next_coordinator: u8,
@@ -77,7 +77,7 @@ impl Directory {
 
     /// Sets the members of an unmanaged group, which needs no lookups.
     pub(super) fn set_fixed_members(&mut self, group: GroupId, members: Vec<ServerId>) {
-        self.groups.insert(group, Entry { members, is_fixed: true, ..Entry::default() });
+        self.groups.insert(group, DirectoryEntry { members, is_fixed: true, ..DirectoryEntry::default() });
     }
 
     pub(super) fn forget(&mut self, group: GroupId) {

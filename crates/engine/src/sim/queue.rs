@@ -8,12 +8,12 @@ use super::Time;
 /// A queue ordered by time. Items due at the same time come out in insertion order.
 #[derive(Clone, Debug)]
 pub struct Queue<T> {
-    heap: BinaryHeap<Entry<T>>,
+    heap: BinaryHeap<QueueEntry<T>>,
     sequence: u64,
 }
 
 #[derive(Clone, Debug)]
-struct Entry<T> {
+struct QueueEntry<T> {
     at: Time,
     sequence: u64,
     item: T,
@@ -22,7 +22,7 @@ struct Entry<T> {
 impl<T> Queue<T> {
     /// Schedules `item` for `at`.
     pub fn push(&mut self, at: Time, item: T) {
-        self.heap.push(Entry { at, sequence: self.sequence, item });
+        self.heap.push(QueueEntry { at, sequence: self.sequence, item });
         self.sequence += 1;
     }
 
@@ -44,28 +44,28 @@ impl<T> Default for Queue<T> {
     }
 }
 
-impl<T> Entry<T> {
+impl<T> QueueEntry<T> {
     /// The time and then the sequence, as one number that is compared without a branch.
     fn key(&self) -> u128 {
         u128::from(self.at.as_micros()) << 64 | u128::from(self.sequence)
     }
 }
 
-impl<T> PartialEq for Entry<T> {
+impl<T> PartialEq for QueueEntry<T> {
     fn eq(&self, other: &Self) -> bool {
         self.cmp(other) == Ordering::Equal
     }
 }
 
-impl<T> Eq for Entry<T> {}
+impl<T> Eq for QueueEntry<T> {}
 
-impl<T> PartialOrd for Entry<T> {
+impl<T> PartialOrd for QueueEntry<T> {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl<T> Ord for Entry<T> {
+impl<T> Ord for QueueEntry<T> {
     fn cmp(&self, other: &Self) -> Ordering {
         // `BinaryHeap` is a max-heap, so reverse the order.
         other.key().cmp(&self.key())

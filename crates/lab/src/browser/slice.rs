@@ -19,11 +19,11 @@ pub(crate) fn begin() -> impl FnMut() -> bool {
 }
 
 /// A slice's callback, until it runs or is cancelled.
-type Work = Rc<RefCell<Option<Box<dyn FnOnce()>>>>;
+type PendingSlice = Rc<RefCell<Option<Box<dyn FnOnce()>>>>;
 
 /// A handle to a scheduled slice. Dropping it cancels the slice.
 #[must_use]
-pub(crate) struct Next(Option<Work>);
+pub(crate) struct Next(Option<PendingSlice>);
 
 impl Next {
     /// Drops the handle without cancelling the slice.
@@ -42,7 +42,7 @@ impl Drop for Next {
 
 thread_local! {
     /// The scheduled slices, in order.
-    static WAITING: RefCell<VecDeque<Work>> = const { RefCell::new(VecDeque::new()) };
+    static WAITING: RefCell<VecDeque<PendingSlice>> = const { RefCell::new(VecDeque::new()) };
     /// A message that the page posts to itself yields to the browser without a timer's 4 ms minimum delay.
     static CHANNEL: Option<MessageChannel> = channel();
 }
@@ -63,7 +63,7 @@ fn channel() -> Option<MessageChannel> {
 
 /// Schedules a slice to run after yielding to the browser.
 pub(crate) fn next(slice: impl FnOnce() + 'static) -> Next {
-    let work: Work = Rc::new(RefCell::new(Some(Box::new(slice))));
+    let work: PendingSlice = Rc::new(RefCell::new(Some(Box::new(slice))));
     WAITING.with_borrow_mut(|waiting| waiting.push_back(Rc::clone(&work)));
     CHANNEL.with(|channel| {
         // Posting `null` to the page's own port can't fail.

@@ -45,7 +45,7 @@ fn mark_style(landmark: Landmark) -> (&'static str, &'static str) {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-struct Mark {
+struct ClockMark {
     /// Its index among the run's notable events.
     place: usize,
     at: Span,
@@ -59,7 +59,7 @@ struct Mark {
 /// One run's track.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Lane {
-    marks: Vec<Mark>,
+    marks: Vec<ClockMark>,
     epochs: Vec<(Span, u64)>,
     roles: Option<Roles>,
 }
@@ -105,7 +105,7 @@ fn lane(comparison: &Comparison, side: Side) -> Lane {
         let Some(landmark) = happening.landmark else { continue };
         seen += usize::from(landmark == Landmark::ToldOk);
         if is_marked(landmark) || seen.is_multiple_of(every) {
-            marks.push(Mark {
+            marks.push(ClockMark {
                 place,
                 at: happening.at,
                 landmark,

@@ -124,7 +124,7 @@ fn help_topic(line: &str) -> Option<String> {
 
 /// A parsed line.
 #[derive(Debug)]
-enum Entry {
+enum ParsedLine {
     Command(Command),
     /// The scenario with another value for one field.
     Setting(Arc<Scenario>),
@@ -146,7 +146,7 @@ fn restart_override(line: &str) -> Option<Override> {
 }
 
 /// Parses a line as a setting that restarts the scenario, or else as a command.
-fn read(line: &str, scenario: &Scenario, number: u64) -> Result<Entry, String> {
+fn read(line: &str, scenario: &Scenario, number: u64) -> Result<ParsedLine, String> {
     match restart_override(line) {
         Some(Override { key, value }) => {
             let changed = protocol::set(scenario, &key, &value).map_err(|error| {
@@ -156,9 +156,9 @@ fn read(line: &str, scenario: &Scenario, number: u64) -> Result<Entry, String> {
                     Some(Err(_)) | None => format!("{error}."),
                 }
             })?;
-            Ok(Entry::Setting(Arc::new(changed)))
+            Ok(ParsedLine::Setting(Arc::new(changed)))
         }
-        None => command_from_line(line, number, default_client(scenario)).map(Entry::Command).map_err(|error| {
+        None => command_from_line(line, number, default_client(scenario)).map(ParsedLine::Command).map_err(|error| {
             let is_field = error.split_once(": ").is_some_and(|(field, _)| !field.contains(' '));
             // Don't capitalise a field name.
             if is_field { format!("{error}.") } else { labels::sentence(&error) }
@@ -272,8 +272,8 @@ impl CommandDialog {
         let act = match all::expand(&line, &props.view, parse) {
             Some(commands) => commands.map(|commands| Act::ApplyAll(commands, line)),
             None => read(&line, &props.scenario, props.given).map(|entry| match entry {
-                Entry::Command(command) => Act::Apply(command),
-                Entry::Setting(scenario) => Act::RestartWith(scenario, line),
+                ParsedLine::Command(command) => Act::Apply(command),
+                ParsedLine::Setting(scenario) => Act::RestartWith(scenario, line),
             }),
         };
         match act.and_then(|act| props.locks.on(&act).map_or(Ok(act), Err)) {
@@ -357,10 +357,18 @@ mod tests {
     fn every_example_parses() {
         let scenario = &Scenario::all()[0];
         for (line, _) in COMMANDS {
-            assert!(matches!(read(line, scenario, 1), Ok(Entry::Command(_))), "{line}: {:?}", read(line, scenario, 1));
+            assert!(
+                matches!(read(line, scenario, 1), Ok(ParsedLine::Command(_))),
+                "{line}: {:?}",
+                read(line, scenario, 1)
+            );
         }
         for (line, _) in SETTINGS {
-            assert!(matches!(read(line, scenario, 1), Ok(Entry::Setting(_))), "{line}: {:?}", read(line, scenario, 1));
+            assert!(
+                matches!(read(line, scenario, 1), Ok(ParsedLine::Setting(_))),
+                "{line}: {:?}",
+                read(line, scenario, 1)
+            );
         }
     }
 
@@ -371,7 +379,7 @@ mod tests {
             let examples = own_settings(scenario);
             assert_eq!(examples.len(), scenario.settings.policy.files.names().len(), "{slug}");
             for (line, _) in examples {
-                let Ok(Entry::Setting(changed)) = read(&line, scenario, 1) else { panic!("{slug}: {line}") };
+                let Ok(ParsedLine::Setting(changed)) = read(&line, scenario, 1) else { panic!("{slug}: {line}") };
                 assert_ne!(changed.settings, scenario.settings, "{slug}: {line}");
             }
         }
@@ -380,11 +388,13 @@ mod tests {
     #[test]
     fn a_setting_changes_the_scenario() {
         let scenario = &Scenario::all()[0];
-        let Ok(Entry::Setting(changed)) = read("protocol.window = 8", scenario, 1) else { panic!("it is a setting") };
+        let Ok(ParsedLine::Setting(changed)) = read("protocol.window = 8", scenario, 1) else {
+            panic!("it is a setting")
+        };
         assert_eq!(changed.settings.policy.primary_replica.window, 8);
-        let Ok(Entry::Setting(changed)) = read("lease = 150 ms", scenario, 1) else { panic!("it is a setting") };
+        let Ok(ParsedLine::Setting(changed)) = read("lease = 150 ms", scenario, 1) else { panic!("it is a setting") };
         assert_eq!(changed.settings.policy.control.read_lease, Some(Span::from_millis(150)));
-        assert!(matches!(read("write a.txt = hello", scenario, 1), Ok(Entry::Command(_))));
+        assert!(matches!(read("write a.txt = hello", scenario, 1), Ok(ParsedLine::Command(_))));
     }
 
     #[test]

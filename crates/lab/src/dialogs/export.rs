@@ -7,9 +7,9 @@ use crate::act::spacetime::View;
 use crate::act::{Act, Export};
 
 /// An export's title, description and file formats.
-type Row = (&'static str, &'static str, &'static [(Export, &'static str, &'static str)]);
+type ExportRow = (&'static str, &'static str, &'static [(Export, &'static str, &'static str)]);
 
-const ROWS: [Row; 5] = [
+const ROWS: [ExportRow; 5] = [
     (
         "The run",
         "Every event so far, one object per line, with its time, cause and description.",

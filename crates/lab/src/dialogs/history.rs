@@ -42,7 +42,7 @@ pub(crate) enum Msg {
     CheckAgain,
 }
 
-enum Work {
+enum CheckWork {
     Recording(HistoryRecorder),
     Judging(Box<Judge<Rc<History>>>),
     Done(Report),
@@ -51,7 +51,7 @@ enum Work {
 
 /// The user's options for checking a history file.
 #[derive(Default)]
-struct Options {
+struct CheckOptions {
     initial: String,
     initial_field: NodeRef,
     /// Why the initial value was refused.
@@ -60,13 +60,13 @@ struct Options {
 }
 
 pub(crate) struct HistoryDialog {
-    options: Options,
+    options: CheckOptions,
     /// The file with the options applied, until it has been judged.
     file: Option<HistoryFile>,
     search: Option<InitialSearch>,
     history: Rc<History>,
     notes: Vec<String>,
-    work: Work,
+    work: CheckWork,
     next: Option<Next>,
     key: usize,
     view: View,
@@ -88,12 +88,12 @@ impl Component for HistoryDialog {
 
     fn create(ctx: &Context<Self>) -> Self {
         let mut dialog = Self {
-            options: Options::default(),
+            options: CheckOptions::default(),
             file: None,
             search: None,
             history: Rc::default(),
             notes: Vec::new(),
-            work: Work::Recording(HistoryRecorder::default()),
+            work: CheckWork::Recording(HistoryRecorder::default()),
             next: None,
             key: 0,
             view: default_view(),
@@ -102,7 +102,7 @@ impl Component for HistoryDialog {
             HistorySource::Run(_) => dialog.slice(ctx),
             HistorySource::File(_, file) => match &**file {
                 Ok(_) => dialog.judge_file(ctx),
-                Err(error) => dialog.work = Work::Failed(error.clone()),
+                Err(error) => dialog.work = CheckWork::Failed(error.clone()),
             },
         }
         dialog
@@ -163,18 +163,18 @@ impl Component for HistoryDialog {
             HistorySource::File(name, _) => format!("The history in {name}"),
         };
         let body = match (&self.work, self.shown()) {
-            (Work::Failed(error), _) => {
+            (CheckWork::Failed(error), _) => {
                 html! { <p class="alarm" role="alert" data-testid="history-error">{ error }</p> }
             }
-            (Work::Done(report), Some(key)) => self.result(ctx, report, key),
-            (Work::Done(_), None) => {
+            (CheckWork::Done(report), Some(key)) => self.result(ctx, report, key),
+            (CheckWork::Done(_), None) => {
                 html! { <p data-testid="history-empty">{ "No client has read or written a file yet." }</p> }
             }
-            (Work::Judging(judge), _) => {
+            (CheckWork::Judging(judge), _) => {
                 let progress = judge.progress();
                 html! { <label>{ "Looking for a valid order… " }<progress max={progress.total.to_string()} value={progress.done.to_string()} /></label> }
             }
-            (Work::Recording(_), _) => html! { <label>{ "Collecting the operations… " }<progress /></label> },
+            (CheckWork::Recording(_), _) => html! { <label>{ "Collecting the operations… " }<progress /></label> },
         };
         html! {
             <Modal {title} wide=true is_foreign=true act={act.clone()}>
@@ -214,29 +214,29 @@ impl HistoryDialog {
 
     fn judge(&mut self, history: History) {
         self.history = Rc::new(history);
-        self.work = Work::Judging(Box::new(Judge::new(Rc::clone(&self.history), Budget::default())));
+        self.work = CheckWork::Judging(Box::new(Judge::new(Rc::clone(&self.history), Budget::default())));
     }
 
     fn slice(&mut self, ctx: &Context<Self>) {
         let mut has_time = slice::begin();
         loop {
             match (&mut self.work, &ctx.props().source) {
-                (Work::Recording(recorder), HistorySource::Run(session)) => {
+                (CheckWork::Recording(recorder), HistorySource::Run(session)) => {
                     if recorder.read(session, EVENTS_AT_ONCE) {
                         let history = recorder.finish(session, &|client| session.names().label(client));
                         self.judge(history);
                     }
                 }
-                (Work::Judging(judge), _) => {
+                (CheckWork::Judging(judge), _) => {
                     if let Some(report) = judge.step(STEPS_AT_ONCE).cloned() {
                         let worst = report.worst_key().map(|worst| &worst.key);
                         self.key = report.keys.iter().position(|key| Some(&key.key) == worst).unwrap_or(0);
                         self.search =
                             self.file.take().map(|file| InitialSearch::new(&file, &report, Budget::default()));
-                        self.work = Work::Done(report);
+                        self.work = CheckWork::Done(report);
                     }
                 }
-                (Work::Done(_), _) => {
+                (CheckWork::Done(_), _) => {
                     if self.search.as_mut().is_none_or(|search| search.step(STEPS_AT_ONCE)) {
                         return;
                     }
@@ -252,7 +252,7 @@ impl HistoryDialog {
     }
 
     fn shown(&self) -> Option<&KeyReport> {
-        if let Work::Done(report) = &self.work { report.keys.get(self.key) } else { None }
+        if let CheckWork::Done(report) = &self.work { report.keys.get(self.key) } else { None }
     }
 
     fn options_form(&self, ctx: &Context<Self>, file: &HistoryFile) -> Html {

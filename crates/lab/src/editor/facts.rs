@@ -8,9 +8,9 @@ use yew::prelude::*;
 use super::fields::{Form, change, id_of};
 
 /// A heading, and the filter for its facts.
-type Group = (&'static str, fn(&Fact) -> bool);
+type FactGroup = (&'static str, fn(&Fact) -> bool);
 
-const GROUPS: [Group; 3] = [
+const GROUPS: [FactGroup; 3] = [
     ("True only because of your actions", |fact| fact.is_so && !fact.is_so_anyway),
     ("Always true", |fact| fact.is_so && fact.is_so_anyway),
     ("False in your run", |fact| !fact.is_so),

@@ -10,12 +10,12 @@ use crate::locks::Locks;
 
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Backups {
-    rows: Vec<Row>,
+    rows: Vec<BackupRow>,
     last_restore: Option<String>,
 }
 
 #[derive(Clone, PartialEq)]
-struct Row {
+struct BackupRow {
     name: String,
     state: String,
     actions: Vec<(&'static str, Command)>,
@@ -34,7 +34,7 @@ impl Backups {
             if status != BackupStatus::Empty {
                 actions.extend([("Restore", restore), ("Destroy", command(BackupAction::Destroy))]);
             }
-            Row { state: format!("{}, {}", settings.place, status.as_str()), name, actions }
+            BackupRow { state: format!("{}, {}", settings.place, status.as_str()), name, actions }
         };
         Self {
             rows: session.backups().into_iter().map(row).collect(),
@@ -47,7 +47,7 @@ impl Backups {
     }
 
     pub(super) fn draw(&self, locks: &Locks, act: &Callback<Act>) -> Html {
-        let row = |Row { name, state, actions }: &Row| {
+        let row = |BackupRow { name, state, actions }: &BackupRow| {
             let buttons = actions.iter().cloned().map(|(label, command)| {
                 let (title, locked) = (labels::sentence(&command_label(&command)), locks.mark(&command));
                 let onclick = act.reform(move |_: MouseEvent| Act::Apply(command.clone()));

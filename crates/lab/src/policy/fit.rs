@@ -12,7 +12,7 @@ use super::rows::{self, ZONES};
 use super::{protocol, reading, relevance};
 use crate::labels;
 
-type Change = (String, String);
+type FitChange = (String, String);
 
 const SERVERS: &str = "cluster.servers";
 const COORDINATORS: &str = "cluster.coordinators";
@@ -30,7 +30,11 @@ pub(crate) struct Fitted {
 }
 
 /// Applies changes. If they concern the protocol, it also adjusts conflicting settings, as far as `may_set` allows.
-pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str) -> bool) -> Result<Fitted, String> {
+pub(crate) fn fit(
+    scenario: &Scenario,
+    changes: &[FitChange],
+    may_set: &dyn Fn(&str) -> bool,
+) -> Result<Fitted, String> {
     let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
     let may_adjust = |key: &str| is_about_protocol && may_set(key) && changes.iter().all(|(chosen, _)| chosen != key);
     let mut adjustments = Adjustments { base: scenario.clone(), settings: Vec::new(), servers: 0, skipped: Vec::new() };
@@ -56,7 +60,7 @@ pub(crate) fn fit(scenario: &Scenario, changes: &[Change], may_set: &dyn Fn(&str
 
 /// The original number of servers, if the changes restore the original zones. The editor has no row for that number,
 /// and zones repeat until every server has one.
-fn restored_servers(scenario: &Scenario, changes: &[Change]) -> Option<Change> {
+fn restored_servers(scenario: &Scenario, changes: &[FitChange]) -> Option<FitChange> {
     let (_, zones) = changes.iter().find(|(key, _)| key == ZONES)?;
     scenario.overrides.iter().find(|one| one.key == SERVERS)?;
     let original = scenario.as_written().ok()?.settings;
@@ -73,7 +77,7 @@ fn skippable(field: &str) -> Option<(&str, &'static str)> {
 struct Adjustments {
     /// The scenario without the planned commands that were skipped.
     base: Scenario,
-    settings: Vec<Change>,
+    settings: Vec<FitChange>,
     servers: usize,
     /// What each of those commands is called.
     skipped: Vec<&'static str>,
@@ -110,7 +114,7 @@ impl Adjustments {
 
     /// The settings that add the servers. Each gets its own zone if all the others have one, and otherwise joins the
     /// emptiest zone.
-    fn cluster(&self) -> Vec<Change> {
+    fn cluster(&self) -> Vec<FitChange> {
         if self.servers == 0 {
             return Vec::new();
         }

@@ -53,7 +53,7 @@ pub(crate) struct Props {
 }
 
 /// The pointer's last position during a drag, and the total distance that it has moved.
-struct Drag {
+struct Pan {
     last: f64,
     moved: f64,
 }
@@ -64,7 +64,7 @@ pub(crate) struct SpaceTime {
     room: NodeRef,
     /// Whether the selection has changed and has to be scrolled into view.
     needs_scroll: bool,
-    drag: Option<Drag>,
+    drag: Option<Pan>,
     hovered: Option<EventId>,
 }
 
@@ -93,7 +93,7 @@ impl Component for SpaceTime {
         match pointer {
             Pointer::Down(event) => {
                 let (x, y) = self.place(&event);
-                self.drag = (event.button() == 0).then(|| Drag { last: picture.frame.along(x, y), moved: 0.0 });
+                self.drag = (event.button() == 0).then(|| Pan { last: picture.frame.along(x, y), moved: 0.0 });
             }
             Pointer::Move(event) => {
                 let (x, y) = self.place(&event);

@@ -54,7 +54,7 @@ struct RunProgress {
 
 /// The playback state when the diagram was last drawn.
 #[derive(Clone, Copy, Default)]
-struct Playback {
+struct DrawnPlayback {
     now: Time,
     playing: bool,
 }
@@ -78,7 +78,7 @@ pub(crate) struct DiagramState {
     /// The event from which the user started following causes. Following effects leads back to it.
     tip: Option<EventId>,
     inputs: Option<PictureInputs>,
-    last_playback: Playback,
+    last_playback: DrawnPlayback,
     pub(crate) built_at_ms: f64,
     pub(crate) picture: Option<Shared<Picture>>,
     pub(crate) pinned_trace: Option<Shared<Trace>>,
@@ -319,7 +319,7 @@ impl DiagramState {
             Some((from, span)) if has_moved && (now < from || now > from + span) => (back(span, 60), span),
             Some(window) => window,
         };
-        (self.window, self.last_playback) = (Some(window), Playback { now, playing });
+        (self.window, self.last_playback) = (Some(window), DrawnPlayback { now, playing });
         window
     }
 }

@@ -10,21 +10,21 @@ use crate::glossary::explained;
 use crate::labels;
 
 /// A shape, and what it means.
-struct Entry {
+struct LegendEntry {
     class: &'static str,
     path: &'static str,
     meaning: &'static str,
 }
 
-const fn entry(class: &'static str, path: &'static str, meaning: &'static str) -> Entry {
-    Entry { class, path, meaning }
+const fn entry(class: &'static str, path: &'static str, meaning: &'static str) -> LegendEntry {
+    LegendEntry { class, path, meaning }
 }
 
 const BRACKET: &str = "M-4 -9 h8 v18 h-8";
 const LINE: &str = "M-12 0 H12";
 const CARD: &str = "M-11 -6 h22 v12 h-22 Z";
 
-const MESSAGES: [Entry; 10] = [
+const MESSAGES: [LegendEntry; 10] = [
     entry("l-update", path(MessageKind::Update), "update"),
     entry("l-ack", path(MessageKind::Ack), "ack"),
     entry("l-refused", path(MessageKind::VoteRefused), "refused vote"),
@@ -37,7 +37,7 @@ const MESSAGES: [Entry; 10] = [
     entry("l-lost", LOST_PATH, "lost, or about to be (red)"),
 ];
 
-const SERVERS: [Entry; 5] = [
+const SERVERS: [LegendEntry; 5] = [
     entry("l-server", CARD, "running server"),
     entry("l-leader", CARD, "the one that takes writes"),
     entry("l-down", CARD, "paused, crashed or killed"),
@@ -45,7 +45,7 @@ const SERVERS: [Entry; 5] = [
     entry("l-bar", "M-11 -2 h14 v4 h-14 Z", "bar: its last 64 updates"),
 ];
 
-const COPIES: [Entry; 9] = [
+const COPIES: [LegendEntry; 9] = [
     entry("l-data", CARD, "data shard"),
     entry("l-parity", CARD, "parity shard"),
     entry("l-written", BRACKET, "quorum of the last write"),
@@ -57,7 +57,7 @@ const COPIES: [Entry; 9] = [
     entry("l-leading", CARD, "takes this file's writes"),
 ];
 
-const LINKS: [Entry; 5] = [
+const LINKS: [LegendEntry; 5] = [
     entry("l-main", LINE, "carries data"),
     entry("l-thread", LINE, "carries no data"),
     entry("l-bad", LINE, "lossy or slow link"),
@@ -65,7 +65,7 @@ const LINKS: [Entry; 5] = [
     entry("l-wall", "M-12 -5 H12 M-12 5 H12 M-10 5 L-4 -5 M-3 5 L3 -5 M4 5 L10 -5", "partition"),
 ];
 
-const TRACK: [Entry; 7] = [
+const TRACK: [LegendEntry; 7] = [
     entry("l-certain", "M-4.5 -4 a4.5 4.5 0 1 0 9 0 a4.5 4.5 0 1 0 -9 0 M0 .5 V9", "loss became unavoidable"),
     entry("l-carried", "M-4.5 -4 a4.5 4.5 0 1 0 9 0 a4.5 4.5 0 1 0 -9 0 M0 .5 V9", "data was lost"),
     entry("l-promise", "M-5 -9h10v9h-10z M0 0 V9", "guarantee violated"),
@@ -78,7 +78,7 @@ const TRACK: [Entry; 7] = [
 const SQUARE: &str = "M-6 -6h12v12h-12z";
 
 /// The cells of the heat map.
-const CELLS: [Entry; 5] = [
+const CELLS: [LegendEntry; 5] = [
     entry("l-cell-fresh", SQUARE, "up to date"),
     entry("l-cell-behind", SQUARE, "behind or faulty"),
     entry("l-cell-leader", SQUARE, "takes writes"),
@@ -87,7 +87,7 @@ const CELLS: [Entry; 5] = [
 ];
 
 /// Whether the stage can draw an entry under this protocol and topology.
-fn applies(entry: &Entry, protocol: Description, topology: Topology) -> bool {
+fn applies(entry: &LegendEntry, protocol: Description, topology: Topology) -> bool {
     let has_shards = protocol.splits_files();
     match entry.class {
         "l-vote" | "l-beat" | "l-copy" | "l-leader" | "l-track-failover" | "l-arriving" => protocol.has_leader(),
@@ -104,7 +104,7 @@ fn applies(entry: &Entry, protocol: Description, topology: Topology) -> bool {
 
 /// The symbols that apply, in groups.
 pub(crate) fn draw(protocol: Description, topology: Topology) -> Html {
-    let groups: [(&str, &[Entry]); 6] = [
+    let groups: [(&str, &[LegendEntry]); 6] = [
         ("Messages", &MESSAGES),
         ("Servers", &SERVERS),
         ("Copies", &COPIES),
@@ -152,7 +152,7 @@ mod tests {
 
     #[test]
     fn no_mark_means_two_things() {
-        let groups: [&[Entry]; 6] = [&MESSAGES, &SERVERS, &COPIES, &LINKS, &TRACK, &CELLS];
+        let groups: [&[LegendEntry]; 6] = [&MESSAGES, &SERVERS, &COPIES, &LINKS, &TRACK, &CELLS];
         for entries in groups {
             for (place, entry) in entries.iter().enumerate() {
                 let earlier = &entries[..place];

@@ -4,7 +4,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
 
 use super::Run;
-use crate::pace::Moment;
+use crate::pace::PaceInput;
 use crate::story::{QUIET, Topic};
 
 /// A run moves to a step this much faster than it is narrated, at first.
@@ -31,7 +31,7 @@ impl Run {
             let (now, is_following) = (self.session.now(), self.narrator.is_following());
             let timeout = self.scene().timers.iter().map(|(_, timer)| timer.expires.since(timer.set)).max();
             let (messages, unread_ms, shows_heartbeats) = (&self.messages, self.unread_ms, self.shows_heartbeats());
-            let moment = Moment { now, messages, unread_ms, is_following, shows_heartbeats, timeout };
+            let moment = PaceInput { now, messages, unread_ms, is_following, shows_heartbeats, timeout };
             let step = self.pace.step(frame_ms, moment);
             self.advance((now + step).min(self.horizon).min(limit));
         }

@@ -80,7 +80,7 @@ pub(super) enum PackedScenario {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Packed {
+struct PackedLink {
     scenario: PackedScenario,
     seed: u64,
     now: Time,
@@ -131,7 +131,7 @@ impl Session {
 
     fn packed_bytes(&self) -> Vec<u8> {
         let before_now = &self.commands[..self.given];
-        let packed = Packed {
+        let packed = PackedLink {
             scenario: PackedScenario::of(&self.scenario),
             seed: self.seed,
             now: self.now(),
@@ -183,7 +183,7 @@ impl UnpackedLink {
         if u32::from_le_bytes(*checksum) != crc32fast::hash(&bytes) {
             return Err(LinkError::Packing);
         }
-        let (packed, rest): (Packed, &[u8]) = postcard::take_from_bytes(&bytes).map_err(|_| LinkError::Packing)?;
+        let (packed, rest): (PackedLink, &[u8]) = postcard::take_from_bytes(&bytes).map_err(|_| LinkError::Packing)?;
         let (engine, rest) = if link.starts_with(PREFIX_2) {
             (None, rest)
         } else {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Serialize, Serializer};
 
-use super::Outcome;
+use super::SweepOutcome;
 use super::totals::{Histogram, MEASURED, SeedsByReasons};
 use crate::interval::Share;
 use crate::lines::Lines;
@@ -110,7 +110,7 @@ impl Serialize for NotableSeeds<'_> {
 }
 
 impl<'a> SweepReport<'a> {
-    pub(super) fn new(outcome: &'a Outcome) -> Self {
+    pub(super) fn new(outcome: &'a SweepOutcome) -> Self {
         let totals = &outcome.totals;
         let share = |count| Share::new(count, totals.complete);
         let metrics = MEASURED.into_iter().zip(&totals.measured);

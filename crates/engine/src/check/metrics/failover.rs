@@ -54,7 +54,7 @@ impl FailoverTimes {
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Election {
+struct TimedElection {
     began: Time,
     fault: Option<Time>,
     suspected: Option<Time>,
@@ -69,7 +69,7 @@ pub(super) struct Failovers {
     cut_off: BTreeMap<ServerId, Time>,
     suspected: BTreeMap<ServerId, Time>,
     primaries: BTreeMap<GroupId, (Epoch, ServerId)>,
-    elections: BTreeMap<GroupId, Election>,
+    elections: BTreeMap<GroupId, TimedElection>,
     pub count: u64,
     last: VecDeque<FailoverTimes>,
 }
@@ -119,7 +119,7 @@ impl Failovers {
         let faults = old.map(|old| [self.stopped.get(&old).copied(), self.cut_off.get(&old).copied()]);
         let fault = faults.into_iter().flatten().flatten().min();
         let suspected = old.and_then(|old| self.suspected.get(&old).copied());
-        self.elections.entry(group).or_insert(Election { began: now, fault, suspected });
+        self.elections.entry(group).or_insert(TimedElection { began: now, fault, suspected });
     }
 
     /// A member has become a candidate. A group's first election is not a failover.
@@ -141,7 +141,7 @@ impl Failovers {
         if self.last.len() >= FAILOVERS_LIMIT {
             self.last.pop_front();
         }
-        let Election { began, fault, suspected } = election;
+        let TimedElection { began, fault, suspected } = election;
         self.last.push_back(FailoverTimes {
             group,
             epoch,

@@ -28,7 +28,7 @@ pub struct ReplicaLag {
 }
 
 #[derive(Clone, Debug, Default)]
-struct Replica {
+struct LaggingReplica {
     most_updates_behind: u64,
     time: TimeRecorder,
 }
@@ -39,7 +39,7 @@ pub(super) struct GroupLag {
     logged: BTreeMap<u64, (Epoch, Time)>,
     last_logged: u64,
     primary: Option<ServerId>,
-    replicas: BTreeMap<ServerId, Replica>,
+    replicas: BTreeMap<ServerId, LaggingReplica>,
 }
 
 impl GroupLag {

@@ -7,7 +7,7 @@ use crate::sim::{ServerId, Span, Time};
 use crate::sort::InsertAll as _;
 
 #[derive(Clone, Debug)]
-struct ServerStatus {
+struct DetectedStatus {
     history: HeartbeatHistory,
     incarnation: Option<Incarnation>,
     suspected_since: Option<Time>,
@@ -27,7 +27,7 @@ pub(super) struct Heard {
 /// The leader's view of the servers' liveness.
 #[derive(Clone, Debug)]
 pub(super) struct FailureDetection {
-    servers: BTreeMap<ServerId, ServerStatus>,
+    servers: BTreeMap<ServerId, DetectedStatus>,
 }
 
 impl FailureDetection {
@@ -37,7 +37,7 @@ impl FailureDetection {
         heartbeat_every: Span,
         servers: impl Iterator<Item = (ServerId, Option<Incarnation>)>,
     ) -> Self {
-        let seen = |incarnation| ServerStatus {
+        let seen = |incarnation| DetectedStatus {
             history: HeartbeatHistory::new(now, heartbeat_every),
             incarnation,
             suspected_since: None,
@@ -48,7 +48,7 @@ impl FailureDetection {
 
     pub fn add(&mut self, now: Time, heartbeat_every: Span, server: ServerId) {
         let history = HeartbeatHistory::new(now, heartbeat_every);
-        let seen = ServerStatus { history, incarnation: None, suspected_since: None };
+        let seen = DetectedStatus { history, incarnation: None, suspected_since: None };
         self.servers.insert(server, seen);
     }
 
@@ -107,7 +107,7 @@ impl FailureDetection {
 
     /// The servers that have been suspected for at least `span`.
     pub fn suspected_for(&self, now: Time, span: Span) -> impl Iterator<Item = ServerId> + '_ {
-        let is_late = move |seen: &ServerStatus| seen.suspected_since.is_some_and(|since| now.since(since) >= span);
+        let is_late = move |seen: &DetectedStatus| seen.suspected_since.is_some_and(|since| now.since(since) >= span);
         self.servers.iter().filter(move |(_, seen)| is_late(seen)).map(|(server, _)| *server)
     }
 }

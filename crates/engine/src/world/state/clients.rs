@@ -7,7 +7,7 @@ use crate::sim::{ClientId, GroupId, ServerId, Streams, Time, ZoneId};
 
 /// A client and its workload, once started.
 #[derive(Clone, Debug)]
-struct Entry {
+struct ClientEntry {
     client: Client,
     workload: Option<Generator>,
 }
@@ -15,14 +15,14 @@ struct Entry {
 /// All clients, in the order of their ids.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Clients {
-    all: BTreeMap<ClientId, Entry>,
+    all: BTreeMap<ClientId, ClientEntry>,
     /// A reusable buffer, empty between inputs.
     effects: Vec<ClientEffect>,
 }
 
 impl Clients {
     pub fn add(&mut self, client: Client) {
-        self.all.insert(client.id(), Entry { client, workload: None });
+        self.all.insert(client.id(), ClientEntry { client, workload: None });
     }
 
     pub fn get(&self, id: ClientId) -> Option<&Client> {
@@ -52,7 +52,7 @@ impl Clients {
 
     /// Tells each client which servers are in its own zone, if it is in one.
     pub fn set_neighbours(&mut self, servers: &[(ServerId, ZoneId)]) {
-        for Entry { client, .. } in self.all.values_mut() {
+        for ClientEntry { client, .. } in self.all.values_mut() {
             let zone = client.settings().zone;
             let near = servers.iter().filter(|(_, other)| zone == Some(*other));
             client.set_neighbours(near.map(|(server, _)| *server).collect::<BTreeSet<ServerId>>());
@@ -61,14 +61,14 @@ impl Clients {
 
     /// Gives all clients the members of an unmanaged group.
     pub fn set_members(&mut self, group: GroupId, members: &[ServerId]) {
-        for Entry { client, .. } in self.all.values_mut() {
+        for ClientEntry { client, .. } in self.all.values_mut() {
             client.set_members(group, members.to_vec());
         }
     }
 
     /// Stops all workloads, and drops all pending operations.
     pub fn silence(&mut self) {
-        for Entry { client, workload } in self.all.values_mut() {
+        for ClientEntry { client, workload } in self.all.values_mut() {
             *workload = None;
             client.forget_operations();
         }
@@ -77,7 +77,7 @@ impl Clients {
     /// Starts the configured workloads. Returns the time of each one's first operation.
     pub fn begin_workloads(&mut self, streams: Streams, now: Time) -> Vec<(ClientId, Time)> {
         let mut due = Vec::new();
-        for (id, Entry { client, workload }) in &mut self.all {
+        for (id, ClientEntry { client, workload }) in &mut self.all {
             let Some(settings) = client.settings().workload else { continue };
             let generator = Generator::new(settings, streams, *id, now);
             due.extend(generator.next_at().map(|at| (*id, at)));

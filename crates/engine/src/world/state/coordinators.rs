@@ -7,7 +7,7 @@ use crate::replication::coordinator::CoordinatorOut;
 use crate::sim::CoordinatorId;
 
 #[derive(Clone, Debug)]
-struct Node {
+struct CoordinatorNode {
     state: Coordinator,
     is_up: bool,
     start: u32,
@@ -16,7 +16,7 @@ struct Node {
 /// All nodes of the coordinator. There may be none if no group is managed.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Coordinators {
-    nodes: BTreeMap<CoordinatorId, Node>,
+    nodes: BTreeMap<CoordinatorId, CoordinatorNode>,
     /// A reusable buffer, empty between inputs.
     out: CoordinatorOut,
 }
@@ -24,7 +24,7 @@ pub(crate) struct Coordinators {
 impl Coordinators {
     /// Adds a running node.
     pub fn add(&mut self, id: CoordinatorId, state: Coordinator) {
-        self.nodes.insert(id, Node { state, is_up: true, start: 1 });
+        self.nodes.insert(id, CoordinatorNode { state, is_up: true, start: 1 });
     }
 
     pub fn ids(&self) -> impl Iterator<Item = CoordinatorId> + '_ {
@@ -96,7 +96,7 @@ impl Coordinators {
     /// The node with the latest decision, even if it is down. Ties go to one that is up and leads. Leadership alone is
     /// not enough, because a partitioned leader may not know that it was replaced.
     pub fn best_informed(&self) -> Option<&Coordinator> {
-        let rank = |(id, node): &(&CoordinatorId, &Node)| {
+        let rank = |(id, node): &(&CoordinatorId, &CoordinatorNode)| {
             let leads = node.is_up && node.state.leads();
             (node.state.decision_number(), leads, node.is_up, core::cmp::Reverse(**id))
         };

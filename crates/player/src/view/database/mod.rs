@@ -32,9 +32,9 @@ use crate::parts::part;
 pub(super) const TITLE: &str = "What would my database lose?";
 
 /// Draws the page with the configuration in the fragment of an address.
-type Page = fn(&str, SharedRun) -> Result<Html, String>;
+type DatabasePage = fn(&str, SharedRun) -> Result<Html, String>;
 
-part!(pub(super) PAGE: Page in databases = crate::parts::with_protocols::<Page>(|fragment, run| {
+part!(pub(super) PAGE: DatabasePage in databases = crate::parts::with_protocols::<DatabasePage>(|fragment, run| {
     address::read(fragment).map(|initial| html! { <><style>{ include_str!("database.css") }</style><Database {initial} {run} /></> })
 }));
 

@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::thumbnail::Thumbnail;
 use super::{search, source};
-use crate::gallery::{GALLERY, Topic};
+use crate::gallery::{GALLERY, GalleryTopic};
 
 pub(super) fn draw(fragment: &str) -> Html {
     html! { <><style>{ include_str!("examples.css") }</style><Page query={search::read(fragment)} /></> }
@@ -86,7 +86,7 @@ impl Component for Page {
 
 impl Page {
     /// The number of matches, the topic's button, and its section. The rest is hidden, so it keeps its thumbnails.
-    fn topic(&self, topic: &'static Topic) -> (u64, Html, Html) {
+    fn topic(&self, topic: &'static GalleryTopic) -> (u64, Html, Html) {
         let (mut found, mut items) = (0, Vec::new());
         for scenario in topic.scenarios.iter().filter_map(|slug| Scenario::by_slug(slug)) {
             let is_found = search::matches(&self.query, &topic.title, scenario);

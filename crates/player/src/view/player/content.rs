@@ -19,7 +19,7 @@ use crate::options::{Captions, STORIES};
 use crate::parts::part;
 use crate::run::Run;
 use crate::story::Tone;
-use crate::suggestion::{OPENING, Step, Suggestion};
+use crate::suggestion::{NextPress, OPENING, Suggestion};
 use crate::view::dialog::Dialog;
 use crate::view::{caption, file, history, loading};
 use crate::walkthrough::Walkthrough;
@@ -54,7 +54,7 @@ impl Player {
         };
         let controls = stage::Controls {
             button: Some(&button),
-            next: if let Some(Step::Act(action)) = next { action.server() } else { None },
+            next: if let Some(NextPress::Act(action)) = next { action.server() } else { None },
             time_out: buttons.contains(&Button::Timeout).then(|| act.reform(Action::TimeOut)),
             click: buttons.contains(&Button::Drop).then(|| ctx.link().callback(|click| Message::Drop(Some(click)))),
             open_copy: (props.is_front && run.scene().topology != Topology::Row || buttons.contains(&Button::Offline))
@@ -159,11 +159,11 @@ impl Player {
             let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
             html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
         });
-        let is_last = matches!(next, Some(Step::Press(Button::Picture | Button::Replay)));
+        let is_last = matches!(next, Some(NextPress::Press(Button::Picture | Button::Replay)));
         let way_on = match next {
             _ if !props.is_front => "",
             _ if is_last => " Or open Examples, under Learn.",
-            Some(Step::Act(Action::Kill(_))) if run.session().given() > 0 && run.faults().is_empty() => {
+            Some(NextPress::Act(Action::Kill(_))) if run.session().given() > 0 && run.faults().is_empty() => {
                 " Or open a copy."
             }
             _ => "",

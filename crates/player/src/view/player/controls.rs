@@ -10,7 +10,7 @@ use super::{FileDialog, Message, Move, Props};
 use crate::action::{Action, Button, MOST_SERVERS, is_service};
 use crate::run::Run;
 use crate::settings::Selector;
-use crate::suggestion::Step;
+use crate::suggestion::NextPress;
 use crate::tally::Tally;
 use crate::view::lab_link::LabLink;
 use crate::view::save::Save;
@@ -26,7 +26,7 @@ pub(super) struct Controls<'a> {
     pub(super) selectors: &'a [Selector],
     pub(super) run: &'a Run,
     pub(super) send: Callback<Message>,
-    pub(super) next: Option<&'a Step>,
+    pub(super) next: Option<&'a NextPress>,
     pub(super) is_playing: bool,
     pub(super) speed: usize,
     pub(super) timeline: &'a NodeRef,
@@ -38,7 +38,7 @@ impl Controls<'_> {
     pub(super) fn draw(&self) -> Html {
         let (view, has) = (self.run.view(), |button| self.buttons.contains(&button));
         let act = |label, action: Action| {
-            let is_next = self.next == Some(&Step::Act(action.clone()));
+            let is_next = self.next == Some(&NextPress::Act(action.clone()));
             let asks = self.props.is_front && action == Action::Write && !is_service(view);
             let message = action.clone();
             let message =
@@ -46,7 +46,7 @@ impl Controls<'_> {
             self.button(action.name(), label, is_next, message)
         };
         let is_playing = self.is_playing;
-        let is_next = |button| self.next == Some(&Step::Press(button));
+        let is_next = |button| self.next == Some(&NextPress::Press(button));
         let site = self.props.options.site.clone().filter(|_| has(Button::Open));
         let (write, read) = match self.run.scene().topology {
             _ if is_service(view) => ("Call the service", ""),
@@ -64,7 +64,7 @@ impl Controls<'_> {
                         { self.button("to-story", label, false, || Message::Story(Move::Return)) }
                     }
                     if has(Button::Settings) { { self.settings() } }
-                    if let Some((label, action)) = write { { if self.next == Some(&Step::WriteTwice) { self.write_twice() } else { act(label, action) } } }
+                    if let Some((label, action)) = write { { if self.next == Some(&NextPress::WriteTwice) { self.write_twice() } else { act(label, action) } } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }
                     if has(Button::Add) && self.run.scene().topology != Topology::Pair {
                         // The gap keeps the next button from sliding under the pointer.

@@ -1,6 +1,7 @@
 //! Chooses the clients that probe the cluster after a fault: one representative, plus each that differs from the rest.
 
 use replicarium_engine::client::ClientSettings;
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ClientId, NodeId};
 use replicarium_engine::world::World;
 

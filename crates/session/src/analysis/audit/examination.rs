@@ -10,7 +10,7 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
 use super::asker::ProbeClient;
-use super::probe::{Aftermath, Subject, Subjects, losses};
+use super::probe::{Aftermath, ProbedFile, Subjects, losses};
 use super::reason;
 use crate::analysis::experiment::settling::STEPS_PER_SLICE;
 use crate::session::patience::{client_timeout, client_timeout_limit};
@@ -30,7 +30,7 @@ const SITES_LACK_A_WRITE: &str = "an acknowledged write is on no site that clien
 
 /// The next batch of requests.
 #[derive(Clone, Copy, Debug)]
-enum Next {
+enum NextRequests {
     /// The reads, starting at this index in `readable`.
     Read(usize),
     Write,
@@ -44,12 +44,12 @@ pub(crate) struct Examination {
     asker: ProbeClient,
     subjects: Arc<Subjects>,
     /// The files that are not lost.
-    readable: Vec<Subject>,
-    /// The files of each [`Subject::write_path`], of which one is written.
-    groups: BTreeMap<(GroupId, Option<FileId>), Vec<Subject>>,
-    next: Next,
+    readable: Vec<ProbedFile>,
+    /// The files of each [`ProbedFile::write_path`], of which one is written.
+    groups: BTreeMap<(GroupId, Option<FileId>), Vec<ProbedFile>>,
+    next: NextRequests,
     /// The batch in progress, and its kind.
-    batch: Option<(Next, Batch)>,
+    batch: Option<(NextRequests, Batch)>,
     outcome: Aftermath,
 }
 
@@ -57,17 +57,17 @@ impl Examination {
     pub(crate) fn new(world: &World, subjects: &Arc<Subjects>, asker: ProbeClient) -> Self {
         let mut outcome = Aftermath { lost: losses(world), ..Aftermath::default() };
         // A site answers with what it has, so no read would fail. One that does fail replaces this reason.
-        let is_out_of_reach = |subject: &&Subject| {
+        let is_out_of_reach = |subject: &&ProbedFile| {
             world.group_of(subject.file).is_some_and(|group| world.description(group).has(Property::AnswersLocally))
                 && world.ledger_reason(subject.file).0 == Verdict::Unavailable
         };
         for subject in subjects.files.iter().filter(is_out_of_reach) {
             outcome.unreadable.insert(subject.name.clone(), SITES_LACK_A_WRITE.to_owned());
         }
-        let is_left = |subject: &&Subject| !outcome.lost.contains_key(&subject.name);
+        let is_left = |subject: &&ProbedFile| !outcome.lost.contains_key(&subject.name);
         let readable = subjects.files.iter().filter(is_left).cloned().collect();
         let subjects = Arc::clone(subjects);
-        Self { asker, subjects, readable, groups: BTreeMap::new(), next: Next::Read(0), batch: None, outcome }
+        Self { asker, subjects, readable, groups: BTreeMap::new(), next: NextRequests::Read(0), batch: None, outcome }
     }
 
     /// Does one small unit of work. Returns the result once everything has been tried.
@@ -80,25 +80,25 @@ impl Examination {
         }
         let what = self.next;
         let (requests, attempts) = match what {
-            Next::Read(from) if from < self.readable.len() => {
+            NextRequests::Read(from) if from < self.readable.len() => {
                 let until = self.readable.len().min(from + BATCH_SIZE);
-                self.next = Next::Read(until);
+                self.next = NextRequests::Read(until);
                 (self.reads(world, from..until), self.attempts_to_read(world))
             }
-            Next::Read(_) => {
-                self.next = Next::Write;
+            NextRequests::Read(_) => {
+                self.next = NextRequests::Write;
                 return None;
             }
-            Next::Write => {
-                self.next = Next::Call;
+            NextRequests::Write => {
+                self.next = NextRequests::Call;
                 (self.writes(world), ATTEMPTS)
             }
-            Next::Call => {
-                self.next = Next::Nothing;
+            NextRequests::Call => {
+                self.next = NextRequests::Nothing;
                 let call = |name: &String| (name.clone(), Command::Call { service: name.clone() });
                 (self.subjects.services.iter().map(call).collect(), self.attempts_to_read(world))
             }
-            Next::Nothing => return Some(std::mem::take(&mut self.outcome)),
+            NextRequests::Nothing => return Some(std::mem::take(&mut self.outcome)),
         };
         self.batch = Some((what, Batch { requests, attempts, round: None, failed: Vec::new() }));
         None
@@ -110,7 +110,7 @@ impl Examination {
             Some(ReadTarget::Nearest) => ReadFrom::Nearest,
             Some(ReadTarget::Primary) | None => ReadFrom::Primary,
         };
-        let command = |subject: &Subject| (subject.name.clone(), Command::Read { file: subject.name.clone(), from });
+        let command = |subject: &ProbedFile| (subject.name.clone(), Command::Read { file: subject.name.clone(), from });
         self.readable[range].iter().map(command).collect()
     }
 
@@ -138,16 +138,16 @@ impl Examination {
     }
 
     /// Records the failures of a batch.
-    fn take(&mut self, world: &World, what: Next, failed: Vec<(String, String)>) {
+    fn take(&mut self, world: &World, what: NextRequests, failed: Vec<(String, String)>) {
         match what {
-            Next::Read(_) => {
+            NextRequests::Read(_) => {
                 for (name, reason) in failed {
                     let file = self.readable.iter().find(|subject| subject.name == name);
                     let offline = file.and_then(|subject| reason::of_offline_file(world, subject.file));
                     self.outcome.unreadable.insert(name, offline.unwrap_or(reason));
                 }
             }
-            Next::Write => {
+            NextRequests::Write => {
                 let failed: BTreeMap<String, String> = failed.into_iter().collect();
                 for files in self.groups.values() {
                     let Some(reason) = failed.get(first(files)) else { continue };
@@ -159,19 +159,19 @@ impl Examination {
                     self.outcome.unwritable.extend(files.is_empty().then(|| (NEW_FILE.to_owned(), reason.clone())));
                 }
             }
-            Next::Call => {
+            NextRequests::Call => {
                 for (name, reason) in failed {
                     let reason = reason::of_stopped_service(world, &name).unwrap_or(reason);
                     self.outcome.unserved.insert(name, reason);
                 }
             }
-            Next::Nothing => {}
+            NextRequests::Nothing => {}
         }
     }
 }
 
 /// The name of the file that represents its group.
-fn first(files: &[Subject]) -> &str {
+fn first(files: &[ProbedFile]) -> &str {
     files.first().map_or(NEW_FILE, |subject| &subject.name)
 }
 

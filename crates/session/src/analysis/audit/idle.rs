@@ -31,11 +31,11 @@ pub(super) struct InitialState {
 pub(super) struct IdleCase {
     trial: Trial,
     faults: Vec<Fault>,
-    stage: Stage,
+    stage: IdleStage,
 }
 
 #[derive(Clone, Debug)]
-enum Stage {
+enum IdleStage {
     Injecting,
     Settling,
     /// A backup is restored, to see whether these lost files come back.
@@ -55,7 +55,7 @@ impl IdleCase {
         Self {
             trial: Trial::new(world, injection(&faults, &initial.topology, interval)),
             faults,
-            stage: Stage::Injecting,
+            stage: IdleStage::Injecting,
         }
     }
 
@@ -65,19 +65,19 @@ impl IdleCase {
             return ControlFlow::Continue(());
         }
         match &mut self.stage {
-            Stage::Injecting if self.trial.applied.len() < self.faults.len() => return ControlFlow::Break(None),
-            Stage::Injecting => {
+            IdleStage::Injecting if self.trial.applied.len() < self.faults.len() => return ControlFlow::Break(None),
+            IdleStage::Injecting => {
                 self.trial.then([Action::Settle]);
-                self.stage = Stage::Settling;
+                self.stage = IdleStage::Settling;
             }
-            Stage::Settling => {
+            IdleStage::Settling => {
                 let (harms, destroyed) = losses(&self.trial.world, &self.faults, initial);
                 self.stage = match destroyed.first().and_then(|_| restoration(&self.trial.world)) {
-                    Some(restoration) => Stage::Restoring(Box::new(restoration), destroyed, harms),
+                    Some(restoration) => IdleStage::Restoring(Box::new(restoration), destroyed, harms),
                     None => self.probing(harms),
                 };
             }
-            Stage::Restoring(restoration, files, harms) => {
+            IdleStage::Restoring(restoration, files, harms) => {
                 if restoration.step() {
                     for file in files.iter() {
                         let reason = harms.get_mut(&Harmed::new(Harm::LosesData, None, file));
@@ -89,7 +89,7 @@ impl IdleCase {
                     self.stage = self.probing(harms);
                 }
             }
-            Stage::Probing(probe_clients, current, harms) => {
+            IdleStage::Probing(probe_clients, current, harms) => {
                 let Some(asker) = probe_clients.front() else { return ControlFlow::Break(Some(std::mem::take(harms))) };
                 let settled = &self.trial.world;
                 let begin = || Box::new((settled.clone(), Examination::new(settled, &initial.subjects, asker.clone())));
@@ -106,9 +106,9 @@ impl IdleCase {
         ControlFlow::Continue(())
     }
 
-    fn probing(&self, harms: Harms) -> Stage {
+    fn probing(&self, harms: Harms) -> IdleStage {
         let hit: Vec<ClientId> = self.faults.iter().flat_map(|fault| fault.clients()).collect();
-        Stage::Probing(probe_clients(&self.trial.world, &hit).into(), None, harms)
+        IdleStage::Probing(probe_clients(&self.trial.world, &hit).into(), None, harms)
     }
 }
 

@@ -85,7 +85,7 @@ type Case = (usize, Option<usize>);
 
 /// The part of a case that is in progress. The later parts carry the harms of the first.
 #[derive(Clone, Debug)]
-enum Work {
+enum CaseWork {
     Idle(Box<IdleCase>),
     /// The second part of the baseline.
     Rehearsal(Harms),
@@ -103,7 +103,7 @@ pub struct Audit {
     /// The remaining cases. The next one is last.
     waiting: Vec<Case>,
     /// The case in progress: the last of `waiting`, or the baseline without any fault.
-    work: Option<Work>,
+    work: Option<CaseWork>,
     total: usize,
     /// The harms of the baseline; known after the first step.
     already: Option<Harms>,
@@ -188,7 +188,7 @@ impl Audit {
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         if self.work.is_none() {
             let faults = if self.already.is_none() { Vec::new() } else { self.faults_of(*self.waiting.last()?) };
-            self.work = Some(Work::Idle(Box::new(IdleCase::new(
+            self.work = Some(CaseWork::Idle(Box::new(IdleCase::new(
                 &self.world,
                 &self.initial,
                 faults,
@@ -205,22 +205,22 @@ impl Audit {
     }
 
     /// Does one small unit of work. Returns what is left of the case.
-    fn continued(&mut self, mut work: Work) -> Option<Work> {
+    fn continued(&mut self, mut work: CaseWork) -> Option<CaseWork> {
         let harms = match &mut work {
-            Work::Idle(case) => {
+            CaseWork::Idle(case) => {
                 let ControlFlow::Break(harms) = case.step(&self.initial) else { return Some(work) };
                 if let Some(next) = harms.as_ref().and_then(|harms| self.second_part(harms)) {
                     return Some(next);
                 }
                 harms
             }
-            Work::Rehearsal(harms) => {
+            CaseWork::Rehearsal(harms) => {
                 if !self.rehearsal.as_mut()?.step() {
                     return Some(work);
                 }
                 Some(std::mem::take(harms))
             }
-            Work::InFlight(in_flight) => {
+            CaseWork::InFlight(in_flight) => {
                 let rehearsal = self.rehearsal.as_ref()?;
                 if !in_flight.step(rehearsal) {
                     return Some(work);
@@ -236,10 +236,10 @@ impl Audit {
     }
 
     /// The part of the current case with writes in flight, unless it can't find anything new.
-    fn second_part(&self, idle: &Harms) -> Option<Work> {
+    fn second_part(&self, idle: &Harms) -> Option<CaseWork> {
         let rehearsal = self.rehearsal.as_ref()?;
         if self.already.is_none() {
-            return Some(Work::Rehearsal(idle.clone()));
+            return Some(CaseWork::Rehearsal(idle.clone()));
         }
         let case = *self.waiting.last()?;
         let faults = self.faults_of(case);
@@ -248,7 +248,7 @@ impl Audit {
             return None;
         }
         InFlightCase::new(rehearsal, &self.initial.topology, &faults, self.settings.second_after, idle)
-            .map(|case| Work::InFlight(Box::new(case)))
+            .map(|case| CaseWork::InFlight(Box::new(case)))
     }
 
     /// Records the harms of the current case, which are none if it could not be tried.

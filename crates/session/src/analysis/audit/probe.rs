@@ -9,12 +9,12 @@ use replicarium_engine::world::{MAIN_GROUP, World};
 
 /// A file that is examined.
 #[derive(Clone, Debug)]
-pub(crate) struct Subject {
+pub(crate) struct ProbedFile {
     pub(crate) file: FileId,
     pub(crate) name: String,
 }
 
-impl Subject {
+impl ProbedFile {
     /// Writes to files with the same key take the same path. A group's files share a primary, but each file of sites
     /// may have its own home.
     pub(super) fn write_path(&self, world: &World) -> (GroupId, Option<FileId>) {
@@ -27,7 +27,7 @@ impl Subject {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Subjects {
     /// The acknowledged files that have not been deleted.
-    pub(crate) files: Vec<Subject>,
+    pub(crate) files: Vec<ProbedFile>,
     /// The number of files that are skipped because of the limit.
     pub(crate) left_out: usize,
     pub(crate) services: Vec<String>,
@@ -46,9 +46,9 @@ impl Subjects {
     /// Up to `limit` acknowledged files of a world, and its services.
     pub(crate) fn of(world: &World, limit: usize) -> Self {
         let rows = world.ledger().rows.into_iter();
-        let mut files: Vec<Subject> = rows
+        let mut files: Vec<ProbedFile> = rows
             .filter(|row| row.acknowledged.is_some() && row.verdict != Verdict::Deleted)
-            .map(|row| Subject { file: row.file, name: row.name })
+            .map(|row| ProbedFile { file: row.file, name: row.name })
             .collect();
         let left_out = files.len().saturating_sub(limit);
         files.truncate(limit);

@@ -28,7 +28,7 @@ pub struct Conclusion {
 }
 
 pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> Conclusion {
-    let search = Search { causality, session, known: causality.known(session) };
+    let search = FindingSearch { causality, session, known: causality.known(session) };
     let Some(event) = search.known.find(id) else { return Conclusion::default() };
     let root = search.root(&event);
     let mut details = Vec::new();
@@ -47,13 +47,13 @@ pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> 
     Conclusion { headline: session.named(search.headline(&event, root)), details }
 }
 
-struct Search<'a> {
+struct FindingSearch<'a> {
     causality: &'a Causality,
     session: &'a Session,
     known: Known<'a>,
 }
 
-impl Search<'_> {
+impl FindingSearch<'_> {
     /// The first event in the chain of causes.
     fn root(&self, event: &Event) -> EventId {
         causes(self.known, event.id).first().copied().unwrap_or(event.id)

@@ -14,7 +14,7 @@ use super::script;
 use super::settings::{SearchError, SearchGoal};
 use super::shrink::Shrinker;
 use super::story::{self, CounterexampleStep};
-use super::trial::Failure;
+use super::trial::ReachedGoal;
 use crate::analysis::Step;
 use crate::analysis::experiment::recovery::{restoration, restored};
 use crate::session::Session;
@@ -108,7 +108,7 @@ impl Counterexample {
     }
 }
 
-fn explain(session: &Session, target: &Target, failure: Failure) -> (String, Vec<Step>) {
+fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> (String, Vec<Step>) {
     let explanation = match (failure.goal, failure.probe) {
         (SearchGoal::Outage, Some(probe)) => session.explain_operation_from_events(&target.name, probe).ok(),
         (SearchGoal::Divergence, _) => Some(session.explain_divergence_from_events(&target.name)),

@@ -4,9 +4,9 @@ use std::ops::ControlFlow;
 
 use replicarium_engine::sim::Span;
 
-use super::fault::{Cluster, Fault, destroys_data, is_counted};
+use super::fault::{Cluster, InjectedFault, destroys_data, is_counted};
 use super::origin::Origin;
-use super::schedule::{Decision, Ending, Schedule, Wait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::{SearchFault, SearchGoal};
 use super::space::single_faults;
 use crate::analysis::experiment::{Failure, LossSearch, Onsets, Trial};
@@ -51,9 +51,9 @@ impl Experiments {
             return None;
         };
         let commands = trial.commands(0..usize::MAX);
-        let decisions =
-            commands.flat_map(|timed| [Decision::Wait(Wait::Until(timed.at)), Decision::Repeat(timed.command)]);
-        Some(Schedule { target, decisions: decisions.collect(), ending: Ending::Watch(trial.world.now()) })
+        let decisions = commands
+            .flat_map(|timed| [Decision::Wait(ScheduledWait::Until(timed.at)), Decision::Repeat(timed.command)]);
+        Some(Schedule { target, decisions: decisions.collect(), ending: ScheduleEnd::Watch(trial.world.now()) })
     }
 }
 
@@ -67,11 +67,11 @@ impl Origin {
 fn begin(origin: &Origin, index: usize) -> LossSearch {
     let (world, target) = (&origin.session.world, &origin.targets[index]);
     let cluster = Cluster { world, roles: &target.roles, zones: &origin.zones, file: &target.name };
-    let failure = |fault: Fault| {
+    let failure = |fault: InjectedFault| {
         let commands = fault.commands(&cluster)?.into_iter().map(|command| (Span::ZERO, command)).collect();
         Some(Failure::of_commands(world, commands, if origin.may_lag() { Onsets::Lagging } else { Onsets::Ack }))
     };
-    let faults = single_faults(origin, target).into_iter().chain([Fault::PowerCutEverywhere]);
+    let faults = single_faults(origin, target).into_iter().chain([InjectedFault::PowerCutEverywhere]);
     let faults = faults.filter(|fault| KINDS.contains(&fault.kind()) && origin.kinds.contains(&fault.kind()));
     LossSearch::new(world, &target.name, faults.filter_map(failure).collect())
 }

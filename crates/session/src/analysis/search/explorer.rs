@@ -3,7 +3,7 @@
 use super::experiments::Experiments;
 use super::origin::Origin;
 use super::space::Space;
-use super::trial::Trial;
+use super::trial::ScheduleRun;
 
 pub(super) struct Explorer {
     pub origin: Origin,
@@ -15,16 +15,16 @@ pub(super) struct Explorer {
     pub events: u64,
     /// The distance between the numbers that it tries.
     stride: u64,
-    trial: Option<Box<Trial>>,
+    trial: Option<Box<ScheduleRun>>,
     /// They follow the last schedule.
     pub experiments: Experiments,
     /// The first anomaly that the policy allows, and its number. It would hide worse failures, so the search goes on.
-    pub fallback: Option<(u64, Box<Trial>)>,
+    pub fallback: Option<(u64, Box<ScheduleRun>)>,
 }
 
 pub(super) enum Explored {
     Open,
-    Failed(Box<Trial>),
+    Failed(Box<ScheduleRun>),
     Exhausted,
 }
 
@@ -48,7 +48,7 @@ impl Explorer {
         let Some(mut trial) = self.trial.take() else {
             let numbered = (self.number < self.schedules).then(|| self.space.schedule(&self.origin, self.number));
             let schedule = numbered.or_else(|| self.experiments.step(&self.origin));
-            self.trial = schedule.map(|schedule| Box::new(Trial::new(&self.origin, schedule, None)));
+            self.trial = schedule.map(|schedule| Box::new(ScheduleRun::new(&self.origin, schedule, None)));
             return Explored::Open;
         };
         if !trial.step(&self.origin) {

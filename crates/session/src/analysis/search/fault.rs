@@ -13,7 +13,7 @@ const CLOCK_JUMP: Span = Span::from_millis(2_000);
 const ROTTED_BIT: u64 = 3;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Fault {
+pub(super) enum InjectedFault {
     Kill(Role),
     Wipe(Role),
     Crash(Role),
@@ -78,7 +78,7 @@ pub(super) struct Cluster<'a> {
     pub file: &'a str,
 }
 
-impl Fault {
+impl InjectedFault {
     pub(super) fn kind(self) -> SearchFault {
         match self {
             Self::Kill(_) | Self::Wipe(_) => SearchFault::DiskLoss,

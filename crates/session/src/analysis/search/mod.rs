@@ -53,7 +53,7 @@ pub struct SearchResult {
     pub sentence: String,
 }
 
-enum Stage {
+enum SearchStage {
     Opening(Box<Opening>, Vec<(String, Placement)>),
     Exploring(Box<Explorer>),
     Shrinking(Box<Explorer>, Box<Shrinker>),
@@ -66,7 +66,7 @@ pub struct Search {
     settings: SearchSettings,
     /// The number of the first schedule, and the distance to the next.
     shard: (u64, u64),
-    stage: Stage,
+    stage: SearchStage,
     is_stopped: bool,
 }
 
@@ -79,7 +79,7 @@ impl Search {
         settings.validate()?;
         let past = script::of_past(session)?;
         let opening = Opening::like_until(&past, session.seed(), Vec::new(), session.now().since(session.start()));
-        let stage = Stage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
+        let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
         Ok(Self { settings, shard: (0, 1), stage, is_stopped: false })
     }
 
@@ -90,7 +90,7 @@ impl Search {
     pub fn from_start(session: &Session, settings: SearchSettings) -> Result<Self, SearchError> {
         settings.validate()?;
         let opening = Opening::new(&script::of_design(session)?, session.seed());
-        let stage = Stage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
+        let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
         Ok(Self { settings, shard: (0, 1), stage, is_stopped: false })
     }
 
@@ -105,9 +105,9 @@ impl Search {
     /// Works while `has_time` returns true, and always makes some progress. Returns none once the search has ended.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         loop {
-            let stage = core::mem::replace(&mut self.stage, Stage::Refused(SearchError::NoGoal));
-            self.stage = self.step(stage).unwrap_or_else(Stage::Refused);
-            if matches!(self.stage, Stage::Ended(..) | Stage::Refused(_)) {
+            let stage = core::mem::replace(&mut self.stage, SearchStage::Refused(SearchError::NoGoal));
+            self.stage = self.step(stage).unwrap_or_else(SearchStage::Refused);
+            if matches!(self.stage, SearchStage::Ended(..) | SearchStage::Refused(_)) {
                 return None;
             }
             if !has_time() {
@@ -120,7 +120,7 @@ impl Search {
 
     /// Tries no further schedule. [`Self::go_on`] then only shrinks what has been found.
     pub fn stop(&mut self) {
-        self.is_stopped |= matches!(self.stage, Stage::Opening(..) | Stage::Exploring(_));
+        self.is_stopped |= matches!(self.stage, SearchStage::Opening(..) | SearchStage::Exploring(_));
     }
 
     /// Whether it has found a failure. It may still be shrinking it.
@@ -140,11 +140,11 @@ impl Search {
     /// # Errors
     /// If the settings don't fit the run.
     pub fn result(&self) -> Result<Option<SearchResult>, SearchError> {
-        if let Stage::Refused(error) = &self.stage {
+        if let SearchStage::Refused(error) = &self.stage {
             return Err(error.clone());
         }
         let Some((explorer, shrinker)) = self.parts() else { return Ok(None) };
-        let has_ended = matches!(self.stage, Stage::Ended(..));
+        let has_ended = matches!(self.stage, SearchStage::Ended(..));
         let is_early = shrinker.is_some_and(|shrinker| !shrinker.is_fallback);
         let coverage = Coverage::of(explorer, explorer.schedules.min(explorer.number + u64::from(is_early)));
         let is_complete = is_early || explorer.is_exhausted();
@@ -184,39 +184,42 @@ impl Search {
 
     fn parts(&self) -> Option<(&Explorer, Option<&Shrinker>)> {
         match &self.stage {
-            Stage::Opening(..) | Stage::Refused(_) => None,
-            Stage::Exploring(explorer) => Some((explorer, None)),
-            Stage::Shrinking(explorer, shrinker) => Some((explorer, Some(shrinker))),
-            Stage::Ended(explorer, shrinker) => Some((explorer, shrinker.as_deref())),
+            SearchStage::Opening(..) | SearchStage::Refused(_) => None,
+            SearchStage::Exploring(explorer) => Some((explorer, None)),
+            SearchStage::Shrinking(explorer, shrinker) => Some((explorer, Some(shrinker))),
+            SearchStage::Ended(explorer, shrinker) => Some((explorer, shrinker.as_deref())),
         }
     }
 
-    fn step(&self, stage: Stage) -> Result<Stage, SearchError> {
+    fn step(&self, stage: SearchStage) -> Result<SearchStage, SearchError> {
         Ok(match stage {
-            Stage::Opening(mut opening, planned) => {
+            SearchStage::Opening(mut opening, planned) => {
                 let opened = opening.go_on(|| false).map_err(|error| SearchError::NotAScenario(error.to_string()))?;
-                let Some(opened) = opened else { return Ok(Stage::Opening(opening, planned)) };
+                let Some(opened) = opened else { return Ok(SearchStage::Opening(opening, planned)) };
                 let origin = Origin::new(opened.session, &self.settings, &planned)?;
                 let SearchSettings { schedules, seed, .. } = self.settings;
-                Stage::Exploring(Box::new(Explorer::new(origin, schedules, seed, self.shard)))
+                SearchStage::Exploring(Box::new(Explorer::new(origin, schedules, seed, self.shard)))
             }
-            Stage::Exploring(mut explorer) => match if self.is_stopped { Explored::Exhausted } else { explorer.step() }
-            {
-                Explored::Open => Stage::Exploring(explorer),
-                Explored::Exhausted => match explorer.fallback.take() {
-                    Some((number, trial)) => Stage::Shrinking(explorer, Box::new(Shrinker::new(trial, number, true))),
-                    None => Stage::Ended(explorer, None),
-                },
-                Explored::Failed(trial) => {
-                    let shrinker = Box::new(Shrinker::new(trial, explorer.number, false));
-                    Stage::Shrinking(explorer, shrinker)
+            SearchStage::Exploring(mut explorer) => {
+                match if self.is_stopped { Explored::Exhausted } else { explorer.step() } {
+                    Explored::Open => SearchStage::Exploring(explorer),
+                    Explored::Exhausted => match explorer.fallback.take() {
+                        Some((number, trial)) => {
+                            SearchStage::Shrinking(explorer, Box::new(Shrinker::new(trial, number, true)))
+                        }
+                        None => SearchStage::Ended(explorer, None),
+                    },
+                    Explored::Failed(trial) => {
+                        let shrinker = Box::new(Shrinker::new(trial, explorer.number, false));
+                        SearchStage::Shrinking(explorer, shrinker)
+                    }
                 }
-            },
-            Stage::Shrinking(explorer, mut shrinker) => {
+            }
+            SearchStage::Shrinking(explorer, mut shrinker) => {
                 if shrinker.step(&explorer.origin) {
-                    Stage::Ended(explorer, Some(shrinker))
+                    SearchStage::Ended(explorer, Some(shrinker))
                 } else {
-                    Stage::Shrinking(explorer, shrinker)
+                    SearchStage::Shrinking(explorer, shrinker)
                 }
             }
             ended => ended,

@@ -15,11 +15,11 @@ use replicarium_scenario::{Override, Scenario};
 use super::coverage::{Coverage, with_faults};
 use super::explorer::{Explored, Explorer};
 use super::origin::Origin;
-use super::schedule::{Decision, Ending, Schedule};
-use super::settings::{SearchGoal, SearchSettings};
+use super::schedule::{Decision, Schedule, ScheduleEnd};
+use super::settings::SearchSettings;
 use super::shrink::Shrinker;
 use super::space::Counts;
-use super::trial::Trial;
+use super::trial::ScheduleRun;
 use crate::analysis::Progress;
 use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
 use crate::session::{Opening, Session};
@@ -45,11 +45,11 @@ pub struct SearchRemedy {
     pub coverage: Coverage,
 }
 
-enum Stage {
+enum RemedyStage {
     Next,
     Opening(Box<Opening>),
     /// Checks that the design still serves, and then tries the schedule that failed without the change.
-    Repeating(Box<Explorer>, Box<Trial>, bool),
+    Repeating(Box<Explorer>, Box<ScheduleRun>, bool),
     Exploring(Box<Explorer>),
 }
 
@@ -67,7 +67,7 @@ pub struct RemedySearch {
     selection: Selection<SearchRemedy>,
     /// Whether the current candidate has failed with more faults.
     has_fewer_faults: bool,
-    stage: Stage,
+    stage: RemedyStage,
 }
 
 impl RemedySearch {
@@ -103,7 +103,7 @@ impl RemedySearch {
             settings,
             selection,
             has_fewer_faults: false,
-            stage: Stage::Next,
+            stage: RemedyStage::Next,
         })
     }
 
@@ -123,7 +123,7 @@ impl RemedySearch {
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         loop {
             let changes = self.selection.current()?.to_vec();
-            let stage = core::mem::replace(&mut self.stage, Stage::Next);
+            let stage = core::mem::replace(&mut self.stage, RemedyStage::Next);
             match self.step(&changes, stage).unwrap_or(ControlFlow::Break(Verdict::Fails)) {
                 ControlFlow::Continue(stage) => self.stage = stage,
                 ControlFlow::Break(verdict) => {
@@ -166,30 +166,34 @@ impl RemedySearch {
     }
 
     /// The next stage, or the verdict. None if the changed design can't be searched.
-    fn step(&mut self, changes: &[RemedyChange], stage: Stage) -> Option<ControlFlow<Verdict<SearchRemedy>, Stage>> {
+    fn step(
+        &mut self,
+        changes: &[RemedyChange],
+        stage: RemedyStage,
+    ) -> Option<ControlFlow<Verdict<SearchRemedy>, RemedyStage>> {
         Some(ControlFlow::Continue(match stage {
-            Stage::Next => {
+            RemedyStage::Next => {
                 let changed = Arc::new(self.design.changed(changes));
-                Stage::Opening(Box::new(Opening::like_until(&changed, changed.seed, Vec::new(), self.until)))
+                RemedyStage::Opening(Box::new(Opening::like_until(&changed, changed.seed, Vec::new(), self.until)))
             }
-            Stage::Opening(mut opening) => match opening.go_on(|| false).ok()? {
+            RemedyStage::Opening(mut opening) => match opening.go_on(|| false).ok()? {
                 Some(opened) => self.begin(opened.session)?,
-                None => Stage::Opening(opening),
+                None => RemedyStage::Opening(opening),
             },
-            Stage::Repeating(explorer, mut trial, has_served) => {
+            RemedyStage::Repeating(explorer, mut trial, has_served) => {
                 if !trial.step(&explorer.origin) {
-                    Stage::Repeating(explorer, trial, has_served)
+                    RemedyStage::Repeating(explorer, trial, has_served)
                 } else if trial.failure.is_some() || !has_served && !trial.has_served(&explorer.origin) {
                     self.after_failure(&trial)?
                 } else if has_served {
-                    Stage::Exploring(explorer)
+                    RemedyStage::Exploring(explorer)
                 } else {
-                    let trial = Box::new(Trial::new(&explorer.origin, self.failed.clone(), None));
-                    Stage::Repeating(explorer, trial, true)
+                    let trial = Box::new(ScheduleRun::new(&explorer.origin, self.failed.clone(), None));
+                    RemedyStage::Repeating(explorer, trial, true)
                 }
             }
-            Stage::Exploring(mut explorer) => match explorer.step() {
-                Explored::Open => Stage::Exploring(explorer),
+            RemedyStage::Exploring(mut explorer) => match explorer.step() {
+                Explored::Open => RemedyStage::Exploring(explorer),
                 Explored::Failed(trial) => self.after_failure(&trial)?,
                 Explored::Exhausted => {
                     let session = &explorer.origin.session;
@@ -212,18 +216,18 @@ impl RemedySearch {
     }
 
     /// A change that doesn't withstand all the faults may still withstand as many as the failure took.
-    fn after_failure(&mut self, trial: &Trial) -> Option<Stage> {
+    fn after_failure(&mut self, trial: &ScheduleRun) -> Option<RemedyStage> {
         let is_open = !self.has_fewer_faults && self.selection.fallback.is_none() && trial.faults > self.needed_faults;
         self.has_fewer_faults = true;
-        is_open.then_some(Stage::Next)
+        is_open.then_some(RemedyStage::Next)
     }
 
-    fn begin(&self, session: Session) -> Option<Stage> {
+    fn begin(&self, session: Session) -> Option<RemedyStage> {
         let faults = if self.has_fewer_faults { self.needed_faults } else { self.settings.faults };
         let settings = SearchSettings { faults, ..self.settings.clone() };
         let origin = Origin::new(session, &settings, &[]).ok().filter(|origin| !origin.goals.is_empty())?;
-        let healthy = Schedule { target: 0, decisions: vec![Decision::RepairAll], ending: Ending::Probe };
-        let trial = Box::new(Trial::new(&origin, healthy, None));
+        let healthy = Schedule { target: 0, decisions: vec![Decision::RepairAll], ending: ScheduleEnd::Probe };
+        let trial = Box::new(ScheduleRun::new(&origin, healthy, None));
         let mut explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, (0, 1));
         // Schedules with one fault come first. They must not use up the budget if the failure took more.
         let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
@@ -231,6 +235,6 @@ impl RemedySearch {
             let schedules = self.settings.schedules + faultless + singles;
             explorer = Explorer::new(explorer.origin, schedules, self.settings.seed, (0, 1));
         }
-        Some(Stage::Repeating(Box::new(explorer), trial, false))
+        Some(RemedyStage::Repeating(Box::new(explorer), trial, false))
     }
 }

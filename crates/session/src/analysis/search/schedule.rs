@@ -4,14 +4,14 @@
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::Command;
 
-use super::fault::Fault;
+use super::fault::InjectedFault;
 use super::role::Role;
 use crate::analysis::experiment::moment::Moment;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Decision {
-    Wait(Wait),
-    Inject(Fault),
+    Wait(ScheduledWait),
+    Inject(InjectedFault),
     /// A client, counted from 0, writes the file or calls the service. With a role, it asks only that server.
     Write(usize, Option<Role>),
     Read(usize, Option<Role>),
@@ -26,7 +26,7 @@ pub(super) enum Decision {
 
 /// Each wait has a time limit, so it ends even if its event never comes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wait {
+pub(super) enum ScheduledWait {
     /// For the next moment of any kind.
     AnyMoment,
     For(Moment),
@@ -38,7 +38,7 @@ pub(super) enum Wait {
 
 /// What follows the last decision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Ending {
+pub(super) enum ScheduleEnd {
     /// End all faults, and check that the file can be written and read.
     Probe,
     /// Only let time pass, until the failure shows or this time is reached.
@@ -50,5 +50,5 @@ pub(super) struct Schedule {
     /// The index of the origin's target.
     pub target: usize,
     pub decisions: Vec<Decision>,
-    pub ending: Ending,
+    pub ending: ScheduleEnd,
 }

@@ -1,16 +1,16 @@
 //! Shrinks a failing schedule: first its decisions, which follow the events, and then the commands that they became.
 
 use super::origin::Origin;
-use super::schedule::{Decision, Ending, Schedule, Wait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchGoal;
-use super::trial::Trial;
+use super::trial::ScheduleRun;
 
 /// The lengths of the runs of decisions that it tries to remove.
 const CHUNKS: [usize; 7] = [32, 16, 8, 4, 3, 2, 1];
 
 pub(super) struct Shrinker {
     /// The smallest failing trial so far.
-    pub best: Box<Trial>,
+    pub best: Box<ScheduleRun>,
     /// The schedule that it began with, and its number.
     pub original: Schedule,
     pub number: u64,
@@ -23,11 +23,11 @@ pub(super) struct Shrinker {
     /// The index in `CHUNKS`, and the position of the next removal.
     cursor: (usize, usize),
     has_shrunk: bool,
-    trial: Option<Box<Trial>>,
+    trial: Option<Box<ScheduleRun>>,
 }
 
 impl Shrinker {
-    pub(super) fn new(failed: Box<Trial>, number: u64, is_fallback: bool) -> Self {
+    pub(super) fn new(failed: Box<ScheduleRun>, number: u64, is_fallback: bool) -> Self {
         let goal = failed.failure.map(|failure| failure.goal);
         Self {
             original: failed.schedule.clone(),
@@ -47,7 +47,7 @@ impl Shrinker {
     pub(super) fn step(&mut self, origin: &Origin) -> bool {
         let Some(mut trial) = self.trial.take() else {
             let candidate = self.next_candidate(origin);
-            self.trial = candidate.map(|schedule| Box::new(Trial::new(origin, schedule, self.goal)));
+            self.trial = candidate.map(|schedule| Box::new(ScheduleRun::new(origin, schedule, self.goal)));
             return self.trial.is_none();
         };
         if !trial.step(origin) {
@@ -98,16 +98,16 @@ impl Shrinker {
     fn concrete(&self, origin: &Origin) -> Schedule {
         let (all, now) = (self.best.commands(origin), self.best.session.now());
         let (commands, ending) = match self.goal {
-            Some(SearchGoal::Outage | SearchGoal::Divergence) => (&all[..self.best.decided], Ending::Probe),
-            _ => (all, Ending::Watch(now)),
+            Some(SearchGoal::Outage | SearchGoal::Divergence) => (&all[..self.best.decided], ScheduleEnd::Probe),
+            _ => (all, ScheduleEnd::Watch(now)),
         };
         let mut decisions = Vec::new();
         for timed in commands {
-            decisions.extend([Decision::Wait(Wait::Until(timed.at)), Decision::Repeat(timed.command.clone())]);
+            decisions.extend([Decision::Wait(ScheduledWait::Until(timed.at)), Decision::Repeat(timed.command.clone())]);
         }
         // The ending begins where it did, whichever commands are removed.
-        let began = all.get(self.best.decided).filter(|_| ending == Ending::Probe).map(|timed| timed.at);
-        decisions.extend(began.map(|at| Decision::Wait(Wait::Until(at))));
+        let began = all.get(self.best.decided).filter(|_| ending == ScheduleEnd::Probe).map(|timed| timed.at);
+        decisions.extend(began.map(|at| Decision::Wait(ScheduledWait::Until(at))));
         Schedule { target: self.best.schedule.target, decisions, ending }
     }
 }

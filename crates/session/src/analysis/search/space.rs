@@ -2,12 +2,12 @@
 
 use replicarium_engine::world::Direction;
 
-use super::fault::{ClientSide, Fault, Peer};
+use super::fault::{ClientSide, InjectedFault, Peer};
 use super::origin::{Origin, Target};
 use super::role::Role;
-use super::schedule::{Decision, Ending, Schedule, Wait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
-use super::trial::Trial;
+use super::trial::ScheduleRun;
 use super::walk;
 use crate::analysis::experiment::moment::Moment;
 
@@ -18,11 +18,12 @@ const PAIRS_SHARE: u64 = 10;
 /// A prime.
 const STRIDE: u128 = 1_000_000_007;
 /// What the second fault of a pair waits for.
-const TRIGGERS: [&[Wait]; 4] = [&[], &[Wait::AnyMoment], &[Wait::For(Moment::Commit)], &[Wait::For(Moment::NewLeader)]];
+const TRIGGERS: [&[ScheduledWait]; 4] =
+    [&[], &[ScheduledWait::AnyMoment], &[ScheduledWait::For(Moment::Commit)], &[ScheduledWait::For(Moment::NewLeader)]];
 
 /// The schedules with one fault for one target.
 struct Singles {
-    faults: Vec<Fault>,
+    faults: Vec<InjectedFault>,
     /// The number of moments, including the one at which the writes start.
     moments: u64,
 }
@@ -36,13 +37,13 @@ impl Singles {
         self.count() * (self.faults.len() * TRIGGERS.len()) as u64
     }
 
-    fn fault(&self, number: u64) -> Fault {
+    fn fault(&self, number: u64) -> InjectedFault {
         self.faults[usize::try_from(number % self.faults.len() as u64).unwrap_or(0)]
     }
 
     /// The decisions up to the fault. All moments are tried for one fault before the next.
     fn first(&self, number: u64) -> Vec<Decision> {
-        let waits = (0..number % self.moments).map(|_| Decision::Wait(Wait::AnyMoment));
+        let waits = (0..number % self.moments).map(|_| Decision::Wait(ScheduledWait::AnyMoment));
         two_writes().into_iter().chain(waits).chain([Decision::Inject(self.fault(number / self.moments))]).collect()
     }
 
@@ -109,7 +110,7 @@ impl Space {
             (usize::try_from(number).unwrap_or(0), two_writes().to_vec())
         };
         decisions.extend(aftermath());
-        Schedule { target, decisions, ending: Ending::Probe }
+        Schedule { target, decisions, ending: ScheduleEnd::Probe }
     }
 
     /// The target that has the schedule with this number, and its number there.
@@ -134,21 +135,21 @@ fn two_writes() -> [Decision; 2] {
 
 /// Requests that expose what the faults did, to the old leader and the new one, before and after the repair.
 fn aftermath() -> [Decision; 14] {
-    let response = || Decision::Wait(Wait::For(Moment::Response));
+    let response = || Decision::Wait(ScheduledWait::For(Moment::Response));
     let former = Some(Role::FormerLeader);
     [
-        Decision::Wait(Wait::For(Moment::NewLeader)),
-        Decision::Wait(Wait::Units(2)),
+        Decision::Wait(ScheduledWait::For(Moment::NewLeader)),
+        Decision::Wait(ScheduledWait::Units(2)),
         Decision::Write(0, former),
         Decision::Write(1, None),
-        Decision::Wait(Wait::Units(3)),
+        Decision::Wait(ScheduledWait::Units(3)),
         Decision::Read(0, former),
         Decision::Read(1, None),
         response(),
         Decision::RepairAll,
         Decision::Read(0, former),
         Decision::Write(0, former),
-        Decision::Wait(Wait::Recovery),
+        Decision::Wait(ScheduledWait::Recovery),
         Decision::Read(0, None),
         response(),
     ]
@@ -157,9 +158,9 @@ fn aftermath() -> [Decision; 14] {
 /// The number of moments in the run of the two writes, including their start.
 fn count_moments(origin: &Origin, target: usize) -> u64 {
     let mut decisions = two_writes().to_vec();
-    decisions.extend((1..MOMENTS_LIMIT).map(|_| Decision::Wait(Wait::AnyMoment)));
-    let ending = Ending::Watch(origin.session.now());
-    let mut trial = Trial::new(origin, Schedule { target, decisions, ending }, None);
+    decisions.extend((1..MOMENTS_LIMIT).map(|_| Decision::Wait(ScheduledWait::AnyMoment)));
+    let ending = ScheduleEnd::Watch(origin.session.now());
+    let mut trial = ScheduleRun::new(origin, Schedule { target, decisions, ending }, None);
     let (mut moments, mut last) = (1, origin.session.now());
     while !trial.step(origin) && (trial.was_on_time || trial.is_waiting()) {
         if trial.was_on_time && core::mem::replace(&mut last, trial.session.now()) < trial.session.now() {
@@ -170,38 +171,38 @@ fn count_moments(origin: &Origin, target: usize) -> u64 {
 }
 
 /// Every single fault of the chosen kinds, the most destructive first.
-pub(super) fn single_faults(origin: &Origin, target: &Target) -> Vec<Fault> {
+pub(super) fn single_faults(origin: &Origin, target: &Target) -> Vec<InjectedFault> {
     let followers = 0..target.roles.members.len().saturating_sub(1);
     let roles: Vec<Role> = core::iter::once(Role::Leader).chain(followers.clone().map(Role::Follower)).collect();
-    let alone = |server, client| Fault::Partition { server, peers: 0, client };
-    let of_server: [&dyn Fn(Role) -> Fault; 14] = [
-        &Fault::Kill,
-        &Fault::Crash,
+    let alone = |server, client| InjectedFault::Partition { server, peers: 0, client };
+    let of_server: [&dyn Fn(Role) -> InjectedFault; 14] = [
+        &InjectedFault::Kill,
+        &InjectedFault::Crash,
         &|server| alone(server, ClientSide::Outside),
         &|server| alone(server, ClientSide::Both),
-        &Fault::Pause,
-        &Fault::PowerCut,
-        &Fault::Wipe,
-        &Fault::Reboot,
-        &Fault::Timeout,
-        &Fault::Remove,
-        &Fault::SlowDisk,
-        &Fault::Rot,
-        &|server| Fault::Clock { server, is_ahead: true },
-        &|server| Fault::Clock { server, is_ahead: false },
+        &InjectedFault::Pause,
+        &InjectedFault::PowerCut,
+        &InjectedFault::Wipe,
+        &InjectedFault::Reboot,
+        &InjectedFault::Timeout,
+        &InjectedFault::Remove,
+        &InjectedFault::SlowDisk,
+        &InjectedFault::Rot,
+        &|server| InjectedFault::Clock { server, is_ahead: true },
+        &|server| InjectedFault::Clock { server, is_ahead: false },
     ];
-    let mut faults: Vec<Fault> = of_server.iter().flat_map(|fault| roles.iter().copied().map(fault)).collect();
-    faults.extend(followers.map(|other| Fault::Cut(Role::Leader, Peer::Member(other), Direction::Both)));
-    faults.push(Fault::Cut(Role::Leader, Peer::Client, Direction::OutOf));
+    let mut faults: Vec<InjectedFault> = of_server.iter().flat_map(|fault| roles.iter().copied().map(fault)).collect();
+    faults.extend(followers.map(|other| InjectedFault::Cut(Role::Leader, Peer::Member(other), Direction::Both)));
+    faults.push(InjectedFault::Cut(Role::Leader, Peer::Client, Direction::OutOf));
     let coordinators = origin.session.settings().coordinators;
-    faults.extend((coordinators == 1).then_some(Fault::Cut(Role::Leader, Peer::Coordinator, Direction::Both)));
-    faults.extend((1..=coordinators).map(Fault::CrashCoordinator));
+    faults.extend((coordinators == 1).then_some(InjectedFault::Cut(Role::Leader, Peer::Coordinator, Direction::Both)));
+    faults.extend((1..=coordinators).map(InjectedFault::CrashCoordinator));
     let zones = || origin.zones.iter().map(|(_, zone)| zone);
     let has_shared_zone = zones().enumerate().any(|(index, zone)| zones().take(index).any(|other| other == zone));
-    let is_repetition = |fault: &Fault| match fault {
-        Fault::PowerCut(_) => !has_shared_zone && origin.kinds.contains(&SearchFault::Crash),
+    let is_repetition = |fault: &InjectedFault| match fault {
+        InjectedFault::PowerCut(_) => !has_shared_zone && origin.kinds.contains(&SearchFault::Crash),
         // A leader has no election timer.
-        Fault::Timeout(role) => *role == Role::Leader,
+        InjectedFault::Timeout(role) => *role == Role::Leader,
         _ => false,
     };
     faults.retain(|fault| origin.kinds.contains(&fault.kind()) && !is_repetition(fault));

@@ -7,10 +7,10 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, EventKind, FileRequest, Placement, ReadFrom};
 use replicarium_scenario::TimedCommand;
 
-use super::fault::{Cluster, Fault, destroys_data, is_counted};
+use super::fault::{Cluster, InjectedFault, destroys_data, is_counted};
 use super::origin::{Origin, Target};
 use super::role::{Role, Roles};
-use super::schedule::{Decision, Ending, Schedule, Wait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchGoal;
 use crate::analysis::experiment::NOTES;
 use crate::analysis::experiment::moment::Moment;
@@ -31,7 +31,7 @@ const FEWEST_MEMBERS: usize = 2;
 
 /// What a trial found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Failure {
+pub(super) struct ReachedGoal {
     pub goal: SearchGoal,
     /// The last request, which failed if the goal is an outage.
     pub probe: Option<OperationId>,
@@ -61,10 +61,10 @@ struct Probe {
 }
 
 #[derive(Clone)]
-pub(super) struct Trial {
+pub(super) struct ScheduleRun {
     pub session: Session,
     pub schedule: Schedule,
-    pub failure: Option<Failure>,
+    pub failure: Option<ReachedGoal>,
     /// The number of faults that took effect.
     pub faults: usize,
     /// The number of the session's commands that came before the schedule's ending.
@@ -75,7 +75,7 @@ pub(super) struct Trial {
     goal: Option<SearchGoal>,
     phase: Phase,
     /// The wait in progress, and its time limit.
-    waiting: Option<(Wait, Time)>,
+    waiting: Option<(ScheduledWait, Time)>,
     roles: Roles,
     repairs: Vec<Command>,
     lost_disks: usize,
@@ -83,7 +83,7 @@ pub(super) struct Trial {
     writes: usize,
 }
 
-impl Trial {
+impl ScheduleRun {
     pub(super) fn new(origin: &Origin, schedule: Schedule, goal: Option<SearchGoal>) -> Self {
         Self {
             session: origin.session.clone(),
@@ -143,7 +143,7 @@ impl Trial {
                 if self.failure.is_some() || self.session.now() >= until {
                     self.phase = Phase::Ended;
                 } else {
-                    self.begin_wait(origin, target, Wait::Until(until.min(self.session.now() + origin.unit)));
+                    self.begin_wait(origin, target, ScheduledWait::Until(until.min(self.session.now() + origin.unit)));
                 }
             }
             Phase::Probing(probe) => self.probe(origin, target, probe),
@@ -166,17 +166,17 @@ impl Trial {
         }
     }
 
-    fn begin_wait(&mut self, origin: &Origin, target: &Target, wait: Wait) {
+    fn begin_wait(&mut self, origin: &Origin, target: &Target, wait: ScheduledWait) {
         let now = self.session.now();
         let units = |count| Span::from_micros(origin.unit.as_micros() * count);
         let limit = match wait {
-            Wait::For(moment) if moment.follows_timeout() && target.has_leader => {
+            ScheduledWait::For(moment) if moment.follows_timeout() && target.has_leader => {
                 now + origin.failover + units(SHORT_WAIT_UNITS)
             }
-            Wait::AnyMoment | Wait::For(_) => now + units(SHORT_WAIT_UNITS),
-            Wait::Units(count) => now + units(count),
-            Wait::Recovery => now + origin.settling,
-            Wait::Until(at) => at.max(now),
+            ScheduledWait::AnyMoment | ScheduledWait::For(_) => now + units(SHORT_WAIT_UNITS),
+            ScheduledWait::Units(count) => now + units(count),
+            ScheduledWait::Recovery => now + origin.settling,
+            ScheduledWait::Until(at) => at.max(now),
         };
         self.waiting = Some((wait, limit));
     }
@@ -184,7 +184,7 @@ impl Trial {
     fn wait(&mut self, origin: &Origin, target: &Target) {
         let Some((wait, limit)) = self.waiting else { return };
         let mut until = limit;
-        if wait == Wait::Recovery {
+        if wait == ScheduledWait::Recovery {
             if target.file.is_none_or(|file| self.session.world.outage(file).is_none()) {
                 self.waiting = None;
                 return;
@@ -202,7 +202,7 @@ impl Trial {
             if moment == Moment::NewLeader {
                 roles.on_new_leader(server);
             }
-            let is_awaited = wait == Wait::AnyMoment || wait == Wait::For(moment);
+            let is_awaited = wait == ScheduledWait::AnyMoment || wait == ScheduledWait::For(moment);
             if is_awaited {
                 roles.subject = server.or(roles.subject);
             }
@@ -214,18 +214,18 @@ impl Trial {
         }
     }
 
-    fn inject(&mut self, origin: &Origin, target: &Target, fault: Fault) {
+    fn inject(&mut self, origin: &Origin, target: &Target, fault: InjectedFault) {
         let cluster =
             Cluster { world: &self.session.world, roles: &self.roles, zones: &origin.zones, file: &target.name };
         let Some(commands) = fault.commands(&cluster) else { return };
         let count = |is_it: fn(&Command) -> bool| commands.iter().filter(|command| is_it(command)).count();
-        let is_membership = matches!(fault, Fault::Add | Fault::Remove(_));
+        let is_membership = matches!(fault, InjectedFault::Add | InjectedFault::Remove(_));
         let lost_disks = self.lost_disks + count(destroys_data);
         // A removal lowers the number of disks that the group can lose, so a schedule has only one of the two.
         let is_allowed = self.faults + count(is_counted) <= origin.faults
             && lost_disks <= origin.lost_disks
             && (lost_disks == 0 || !is_membership && self.membership_changes == 0)
-            && (!matches!(fault, Fault::Remove(_))
+            && (!matches!(fault, InjectedFault::Remove(_))
                 || target.roles.members.len() > FEWEST_MEMBERS + self.membership_changes);
         if !is_allowed {
             return;
@@ -235,12 +235,12 @@ impl Trial {
         for command in commands {
             self.apply(command);
             // The rest only completes the fault.
-            if self.faults == before && fault != Fault::PowerCutEverywhere {
+            if self.faults == before && fault != InjectedFault::PowerCutEverywhere {
                 return;
             }
         }
         self.membership_changes += usize::from(is_membership);
-        if fault == Fault::Add {
+        if fault == InjectedFault::Add {
             self.roles.members.splice(..0, self.session.world.servers().last());
         }
     }
@@ -297,10 +297,10 @@ impl Trial {
     fn begin_ending(&mut self, origin: &Origin, target: &Target) {
         self.decided = self.commands(origin).len();
         self.phase = match self.schedule.ending {
-            Ending::Watch(until) => Phase::Watching(until),
-            Ending::Probe => {
+            ScheduleEnd::Watch(until) => Phase::Watching(until),
+            ScheduleEnd::Probe => {
                 self.repair_all();
-                self.begin_wait(origin, target, Wait::Recovery);
+                self.begin_wait(origin, target, ScheduledWait::Recovery);
                 let deadline = self.session.now() + origin.settling;
                 Phase::Probing(Probe {
                     deadline,
@@ -316,19 +316,19 @@ impl Trial {
     fn probe(&mut self, origin: &Origin, target: &Target, mut probe: Probe) {
         let (now, world) = (self.session.now(), &self.session.world);
         match probe.pending.map(|(operation, is_late)| (operation, is_late, world.outcome_of(operation))) {
-            Some((.., None)) => self.begin_wait(origin, target, Wait::For(Moment::Response)),
+            Some((.., None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
             Some((operation, is_late, Some(Outcome::Refused(_) | Outcome::Unknown))) => {
                 probe.pending = None;
                 probe.failures += usize::from(is_late);
                 if probe.failures == FAILED_PROBES {
                     return self.end(origin, target, Some(operation));
                 }
-                self.begin_wait(origin, target, Wait::Until(probe.deadline));
+                self.begin_wait(origin, target, ScheduledWait::Until(probe.deadline));
             }
             Some(_)
                 if probe.has_written && now < probe.deadline + origin.settling && self.sites_differ(origin, target) =>
             {
-                self.begin_wait(origin, target, Wait::Units(SHORT_WAIT_UNITS));
+                self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
             }
             Some(_) if probe.has_written => return self.end(origin, target, None),
             Some(_) => (probe.pending, probe.has_written) = (None, true),
@@ -337,7 +337,7 @@ impl Trial {
                 && (world.is_failover_deferred() || world.is_repairing()) =>
             {
                 probe.extensions -= 1;
-                self.begin_wait(origin, target, Wait::Units(SHORT_WAIT_UNITS));
+                self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
             }
             None => {
                 let Some(operation) = self.request(target, 0, None, !probe.has_written) else {
@@ -359,7 +359,7 @@ impl Trial {
         self.phase = Phase::Ended;
     }
 
-    fn judge(&self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) -> Option<Failure> {
+    fn judge(&self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) -> Option<ReachedGoal> {
         let session = &self.session;
         let is_reached = |goal: &SearchGoal| match goal {
             SearchGoal::LostWrite => {
@@ -383,6 +383,6 @@ impl Trial {
         let is_allowed = goal == SearchGoal::Linearizability
             && !session.world.description(target.group).has(Property::Opaque)
             && !session.consistency_promise(&target.name).is_linearizable;
-        Some(Failure { goal, probe: failed_probe, is_allowed })
+        Some(ReachedGoal { goal, probe: failed_probe, is_allowed })
     }
 }

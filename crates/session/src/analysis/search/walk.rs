@@ -4,10 +4,10 @@
 use replicarium_engine::sim::{Purpose, Stream, Streams};
 use replicarium_engine::world::Direction;
 
-use super::fault::{ClientSide, Fault, Peer};
+use super::fault::{ClientSide, InjectedFault, Peer};
 use super::origin::{Origin, Target};
 use super::role::Role;
-use super::schedule::{Decision, Ending, Schedule, Wait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
 use crate::analysis::experiment::moment::Moment;
 
@@ -15,34 +15,34 @@ use crate::analysis::experiment::moment::Moment;
 const STREAM_OWNER: u64 = u64::MAX;
 const FEWEST_ROUNDS: usize = 3;
 
-const COMMIT: Wait = Wait::For(Moment::Commit);
-const NEW_LEADER: Wait = Wait::For(Moment::NewLeader);
-const RESPONSE: Wait = Wait::For(Moment::Response);
-const ANY: Wait = Wait::AnyMoment;
+const COMMIT: ScheduledWait = ScheduledWait::For(Moment::Commit);
+const NEW_LEADER: ScheduledWait = ScheduledWait::For(Moment::NewLeader);
+const RESPONSE: ScheduledWait = ScheduledWait::For(Moment::Response);
+const ANY: ScheduledWait = ScheduledWait::AnyMoment;
 
 /// What a fault or a request waits for in any group.
-const OF_REQUESTS: [&[Wait]; 10] = [
+const OF_REQUESTS: [&[ScheduledWait]; 10] = [
     &[],
     &[ANY],
     &[ANY, ANY, ANY],
-    &[Wait::For(Moment::Update)],
-    &[Wait::For(Moment::Sync)],
-    &[Wait::For(Moment::Ack)],
+    &[ScheduledWait::For(Moment::Update)],
+    &[ScheduledWait::For(Moment::Sync)],
+    &[ScheduledWait::For(Moment::Ack)],
     &[COMMIT],
     &[RESPONSE],
-    &[Wait::Units(1)],
-    &[Wait::Units(4)],
+    &[ScheduledWait::Units(1)],
+    &[ScheduledWait::Units(4)],
 ];
 /// What a fault also waits for in a group with a leader.
-const OF_FAILOVERS: [&[Wait]; 8] = [
+const OF_FAILOVERS: [&[ScheduledWait]; 8] = [
     &[NEW_LEADER],
     &[NEW_LEADER],
     &[NEW_LEADER, COMMIT],
     &[NEW_LEADER, COMMIT],
     &[NEW_LEADER, ANY],
-    &[Wait::For(Moment::Election)],
-    &[Wait::For(Moment::Vote)],
-    &[Wait::For(Moment::Suspicion)],
+    &[ScheduledWait::For(Moment::Election)],
+    &[ScheduledWait::For(Moment::Vote)],
+    &[ScheduledWait::For(Moment::Suspicion)],
 ];
 
 /// One of the things that a walk does in its rounds.
@@ -51,7 +51,7 @@ struct Move {
     /// The seed from which its fault is drawn, if that is the same each time.
     seed: Option<u64>,
     kind: Option<SearchFault>,
-    trigger: Option<&'static [Wait]>,
+    trigger: Option<&'static [ScheduledWait]>,
 }
 
 struct Walk<'a> {
@@ -67,9 +67,14 @@ pub(super) fn schedule(origin: &Origin, seed: u64, number: u64) -> Schedule {
     let mut walk = Walk { origin, target: &origin.targets[target], random, decisions: Vec::new() };
     walk.rounds();
     let mut decisions = walk.decisions;
-    let read = [Decision::RepairAll, Decision::Wait(Wait::Recovery), Decision::Read(0, None), Decision::Wait(RESPONSE)];
+    let read = [
+        Decision::RepairAll,
+        Decision::Wait(ScheduledWait::Recovery),
+        Decision::Read(0, None),
+        Decision::Wait(RESPONSE),
+    ];
     decisions.extend(read);
-    Schedule { target, decisions, ending: Ending::Probe }
+    Schedule { target, decisions, ending: ScheduleEnd::Probe }
 }
 
 impl Walk<'_> {
@@ -96,7 +101,7 @@ impl Walk<'_> {
             let fault = kind.map(|kind| draw_fault(&mut own, kind, self.origin, self.target));
             self.decisions.extend(fault.map(Decision::Inject));
             if kind == Some(SearchFault::Membership) && self.origin.kinds.contains(&SearchFault::Partition) {
-                self.interrupt_change(fault == Some(Fault::Add));
+                self.interrupt_change(fault == Some(InjectedFault::Add));
             }
             requests.add_to(self);
         }
@@ -107,7 +112,7 @@ impl Walk<'_> {
     /// A membership change is a risk only while some servers don't know of it. A new server stays with the leader.
     fn interrupt_change(&mut self, has_new_server: bool) {
         let peers = draw_peers(&mut self.random) | u32::from(has_new_server);
-        let partition = Fault::Partition { server: Role::Leader, peers, client: ClientSide::Inside };
+        let partition = InjectedFault::Partition { server: Role::Leader, peers, client: ClientSide::Inside };
         self.decisions.extend([Decision::Heal, Decision::Inject(partition)]);
     }
 
@@ -124,12 +129,12 @@ impl Walk<'_> {
         Move { seed, kind, trigger: self.random.percent(75).then(|| self.draw_trigger()) }
     }
 
-    fn draw_trigger(&mut self) -> &'static [Wait] {
+    fn draw_trigger(&mut self) -> &'static [ScheduledWait] {
         let is_failover = self.target.has_leader && self.random.percent(55);
         self.random.pick(if is_failover { &OF_FAILOVERS } else { &OF_REQUESTS })
     }
 
-    fn wait(&mut self, trigger: &[Wait]) {
+    fn wait(&mut self, trigger: &[ScheduledWait]) {
         self.decisions.extend(trigger.iter().copied().map(Decision::Wait));
     }
 }
@@ -140,7 +145,7 @@ struct Requests {
     write_percent: usize,
     /// The servers that they ask. None lets the client choose.
     routes: [Option<Role>; 2],
-    pauses: [&'static [Wait]; 2],
+    pauses: [&'static [ScheduledWait]; 2],
 }
 
 impl Requests {
@@ -182,7 +187,7 @@ fn draw_member(random: &mut Random, target: &Target) -> Role {
     random.below(target.roles.members.len()).checked_sub(1).map_or(Role::Leader, Role::Follower)
 }
 
-fn draw_fault(random: &mut Random, kind: SearchFault, origin: &Origin, target: &Target) -> Fault {
+fn draw_fault(random: &mut Random, kind: SearchFault, origin: &Origin, target: &Target) -> InjectedFault {
     let members = target.roles.members.len();
     let other = random.below(members.saturating_sub(1));
     let server = match random.below(10) {
@@ -192,39 +197,39 @@ fn draw_fault(random: &mut Random, kind: SearchFault, origin: &Origin, target: &
     };
     let coordinators = origin.session.settings().coordinators;
     match (kind, random.below(10)) {
-        (SearchFault::DiskLoss, 0..=4) => Fault::Kill(server),
-        (SearchFault::DiskLoss, _) => Fault::Wipe(server),
+        (SearchFault::DiskLoss, 0..=4) => InjectedFault::Kill(server),
+        (SearchFault::DiskLoss, _) => InjectedFault::Wipe(server),
         (SearchFault::Crash, 0) if coordinators > 0 => {
-            Fault::CrashCoordinator(random.pick(&(1..=coordinators).collect::<Vec<_>>()))
+            InjectedFault::CrashCoordinator(random.pick(&(1..=coordinators).collect::<Vec<_>>()))
         }
-        (SearchFault::Crash, 0..=4) => Fault::Crash(server),
-        (SearchFault::Crash, _) => Fault::Reboot(server),
-        (SearchFault::PowerCut, 0..=4) => Fault::PowerCut(server),
-        (SearchFault::PowerCut, _) => Fault::PowerCutEverywhere,
-        (SearchFault::Pause, _) => Fault::Pause(server),
+        (SearchFault::Crash, 0..=4) => InjectedFault::Crash(server),
+        (SearchFault::Crash, _) => InjectedFault::Reboot(server),
+        (SearchFault::PowerCut, 0..=4) => InjectedFault::PowerCut(server),
+        (SearchFault::PowerCut, _) => InjectedFault::PowerCutEverywhere,
+        (SearchFault::Pause, _) => InjectedFault::Pause(server),
         (SearchFault::Partition, 0..=6) => {
             let peers = if random.percent(60) { 0 } else { draw_peers(random) };
             let client = random.pick(&[ClientSide::Outside, ClientSide::Inside, ClientSide::Both, ClientSide::Both]);
-            Fault::Partition { server, peers, client }
+            InjectedFault::Partition { server, peers, client }
         }
         (SearchFault::Partition, _) => {
             let last = if coordinators > 0 { Peer::Coordinator } else { Peer::Member(other) };
             let direction = random.pick(&[Direction::Both, Direction::OutOf, Direction::Into]);
-            Fault::Cut(server, random.pick(&[Peer::Member(other), Peer::Client, last]), direction)
+            InjectedFault::Cut(server, random.pick(&[Peer::Member(other), Peer::Client, last]), direction)
         }
-        (SearchFault::Delay, 0 | 1) => Fault::SlowDisk(server),
-        (SearchFault::Delay, _) => Fault::SlowLink {
+        (SearchFault::Delay, 0 | 1) => InjectedFault::SlowDisk(server),
+        (SearchFault::Delay, _) => InjectedFault::SlowLink {
             from: server,
             to: other,
             factor: random.pick(&[3, 6, 15, 30]),
             duplicates: random.percent(50),
         },
-        (SearchFault::Timeout, _) if server == Role::Leader => Fault::Timeout(Role::Follower(other)),
-        (SearchFault::Timeout, _) => Fault::Timeout(server),
-        (SearchFault::Membership, 0..=6) => Fault::Add,
-        (SearchFault::Membership, _) => Fault::Remove(Role::Follower(other)),
-        (SearchFault::Clock, _) => Fault::Clock { server, is_ahead: random.percent(50) },
-        (SearchFault::Rot, _) => Fault::Rot(server),
+        (SearchFault::Timeout, _) if server == Role::Leader => InjectedFault::Timeout(Role::Follower(other)),
+        (SearchFault::Timeout, _) => InjectedFault::Timeout(server),
+        (SearchFault::Membership, 0..=6) => InjectedFault::Add,
+        (SearchFault::Membership, _) => InjectedFault::Remove(Role::Follower(other)),
+        (SearchFault::Clock, _) => InjectedFault::Clock { server, is_ahead: random.percent(50) },
+        (SearchFault::Rot, _) => InjectedFault::Rot(server),
     }
 }
 

@@ -28,7 +28,7 @@ const CHECKPOINTS: usize = 16;
 #[derive(Clone, Debug)]
 pub struct CauseSearch {
     account: Account,
-    search: Option<Box<Search>>,
+    search: Option<Box<Reruns>>,
 }
 
 impl CauseSearch {
@@ -56,7 +56,7 @@ impl CauseSearch {
 
     fn of(session: &Session, file: &str, symptom: Symptom) -> Self {
         let account = mechanism::explain(session, file, &symptom, &Attribution::default());
-        let search = Search::new(session, symptom, &account.explanation);
+        let search = Reruns::new(session, symptom, &account.explanation);
         Self { account, search: Some(Box::new(search)) }
     }
 
@@ -105,7 +105,7 @@ impl CauseSearch {
 
 /// A fault that took effect.
 #[derive(Clone, Copy, Debug)]
-struct Fault {
+struct AppliedFault {
     /// The index of its command.
     command: usize,
     /// Its event in the original run.
@@ -113,7 +113,7 @@ struct Fault {
 }
 
 #[derive(Clone, Debug)]
-enum Stage {
+enum CauseStage {
     Opening(Box<Opening>),
     /// The rerun with all faults, which shows which of them take effect.
     Baseline(Box<Rerun>),
@@ -121,7 +121,7 @@ enum Stage {
 }
 
 #[derive(Clone, Debug)]
-struct Search {
+struct Reruns {
     session: Session,
     file: String,
     symptom: Symptom,
@@ -131,14 +131,14 @@ struct Search {
     /// When the problem occurred. Reruns omit later faults, since those could cause it again.
     horizon: Time,
     end: Time,
-    stage: Stage,
+    stage: CauseStage,
     /// The run at its start, before any command.
     initial: Option<Session>,
     /// The baseline just before some of its faults, in order.
     checkpoints: Vec<Rerun>,
     /// The number of fault commands up to the horizon, including refused ones.
     fault_commands: usize,
-    faults: Vec<Fault>,
+    faults: Vec<AppliedFault>,
     /// The indices of the fault commands that the baseline refused. They never happened, so every rerun omits them.
     refused: BTreeSet<usize>,
     results: Results,
@@ -147,7 +147,7 @@ struct Search {
     events_left: u64,
 }
 
-impl Search {
+impl Reruns {
     fn new(session: &Session, symptom: Symptom, explanation: &Explanation) -> Self {
         let now = session.now();
         let (horizon, end) = match (symptom.ending(), explanation.steps.last()) {
@@ -166,7 +166,7 @@ impl Search {
             history: session.command_history(),
             horizon,
             end,
-            stage: Stage::Opening(Box::new(Opening::new(&Arc::new(scenario), session.seed()).for_experiment())),
+            stage: CauseStage::Opening(Box::new(Opening::new(&Arc::new(scenario), session.seed()).for_experiment())),
             initial: None,
             checkpoints: Vec::new(),
             fault_commands: 0,
@@ -188,10 +188,10 @@ impl Search {
 
     /// Does one small unit of work. Returns how the search ended, once it has.
     fn step(&mut self) -> Option<SearchEnd> {
-        let is_baseline = matches!(self.stage, Stage::Baseline(_));
+        let is_baseline = matches!(self.stage, CauseStage::Baseline(_));
         let rerun = match &mut self.stage {
-            Stage::Baseline(rerun) | Stage::Testing(_, rerun) => rerun,
-            Stage::Opening(opening) => {
+            CauseStage::Baseline(rerun) | CauseStage::Testing(_, rerun) => rerun,
+            CauseStage::Opening(opening) => {
                 let Ok(opened) = opening.go_on(|| false) else { return Some(SearchEnd::NotReproduced) };
                 self.initial = Some(opened?.session);
                 self.begin_baseline();
@@ -228,7 +228,7 @@ impl Search {
         self.checkpoints.clear();
         self.faults.clear();
         self.refused.clear();
-        self.stage = Stage::Baseline(Box::new(Rerun::new(session, commands, self.end)));
+        self.stage = CauseStage::Baseline(Box::new(Rerun::new(session, commands, self.end)));
     }
 
     /// The original run numbers its events differently, since it also records refused commands and chaos.
@@ -240,7 +240,7 @@ impl Search {
             at_that_time.take_while(|other| other.at == event.at).find(|other| other.kind == event.kind)
         });
         match original {
-            Some(original) => self.faults.push(Fault { command, event: original.id }),
+            Some(original) => self.faults.push(AppliedFault { command, event: original.id }),
             None => drop(self.refused.insert(command)),
         }
     }
@@ -258,7 +258,7 @@ impl Search {
 
     /// Records how a rerun ended, and begins the next one.
     fn take_result(&mut self, has_symptom: bool) -> Option<SearchEnd> {
-        if let Stage::Testing(faults, _) = &self.stage {
+        if let CauseStage::Testing(faults, _) = &self.stage {
             self.results.insert(faults.clone(), has_symptom);
         }
         let faults = || self.faults.iter().enumerate();
@@ -274,7 +274,7 @@ impl Search {
         let Some(checkpoint) = self.checkpoints.iter().rfind(|checkpoint| checkpoint.next_index() <= first) else {
             return Some(SearchEnd::NotReproduced);
         };
-        self.stage = Stage::Testing(kept, Box::new(checkpoint.without(&omitted | &self.refused)));
+        self.stage = CauseStage::Testing(kept, Box::new(checkpoint.without(&omitted | &self.refused)));
         None
     }
 

@@ -28,17 +28,17 @@ pub(super) struct Findings {
 /// earlier.
 pub(super) fn search(count: usize, suspected: &Faults, results: &Results) -> Findings {
     let mut search =
-        Search { results, findings: Findings { sufficient: (0..count).insert_all(), ..Findings::default() } };
+        DeltaDebugging { results, findings: Findings { sufficient: (0..count).insert_all(), ..Findings::default() } };
     search.findings.next = search.run(count, suspected).err();
     search.findings
 }
 
-struct Search<'a> {
+struct DeltaDebugging<'a> {
     results: &'a Results,
     findings: Findings,
 }
 
-impl Search<'_> {
+impl DeltaDebugging<'_> {
     fn run(&mut self, count: usize, suspected: &Faults) -> Result<(), Faults> {
         let (suspects, others): (Vec<usize>, Vec<usize>) = (0..count).partition(|fault| suspected.contains(fault));
         let order: Vec<usize> = suspects.iter().chain(&others).copied().collect();

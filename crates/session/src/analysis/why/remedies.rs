@@ -11,7 +11,7 @@ use replicarium_scenario::{Override, Scenario, TimedCommand};
 use super::changed_run::{ChangedRun, Outcome};
 use super::evidence::{Evidence, Goal, Told};
 use super::symptom::Symptom;
-use super::variation::{Failure, Layout, Variation};
+use super::variation::{Layout, OriginalFailure, Variation};
 use super::{EVENTS_BUDGET, Trouble, WhyError};
 use crate::analysis::Progress;
 use crate::analysis::experiment::{self, LossSearch, Onsets};
@@ -90,7 +90,7 @@ pub struct Remedies {
     commands: Vec<TimedCommand>,
     until: Span,
     goal: Goal,
-    failure: Failure,
+    failure: OriginalFailure,
     /// The responses that clients received for the file in the original run.
     responses: Told,
     /// A remedy that withholds acks or answers only helps.
@@ -123,7 +123,7 @@ impl Remedies {
             seed: session.seed(),
             until: session.now().since(session.start()),
             goal: Goal { file: file.to_owned(), symptom: Symptom::of_file(session, file)? },
-            failure: Failure::of(session, &explanation, copies.now),
+            failure: OriginalFailure::of(session, &explanation, copies.now),
             responses: Told::of(session, file),
             design: Design { scenario, file: file.to_owned() },
             commands,

@@ -46,7 +46,7 @@ pub(super) struct Variation {
 
 /// The failure of the original run.
 #[derive(Clone, Debug)]
-pub(super) struct Failure {
+pub(super) struct OriginalFailure {
     seed: u64,
     /// All commands, with times that count from the start. Chaos is replaced by its commands, because it would draw
     /// other faults for another seed or cluster.
@@ -75,7 +75,7 @@ pub(super) struct Layout {
     holders: Vec<ServerId>,
 }
 
-impl Failure {
+impl OriginalFailure {
     /// `copies` is how many copies the file has, unless it is on every server.
     pub(super) fn of(session: &Session, explanation: &Explanation, copies: Option<u8>) -> Self {
         let since_start = |at: Time| Time::ZERO + at.max(session.start()).since(session.start());

@@ -25,7 +25,7 @@ impl Snapshot {
 
 /// An action or its undo, with the state before it.
 #[derive(Clone, Debug)]
-pub(super) struct Step {
+pub(super) struct UndoStep {
     pub label: String,
     pub before: Snapshot,
 }
@@ -33,18 +33,18 @@ pub(super) struct Step {
 /// The undo stack and the redo stack. The top of each is its last element.
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
-    done: Vec<Step>,
-    undone: Vec<Step>,
+    done: Vec<UndoStep>,
+    undone: Vec<UndoStep>,
 }
 
 impl History {
-    pub fn of(done: Vec<Step>, undone: Vec<Step>) -> Self {
+    pub fn of(done: Vec<UndoStep>, undone: Vec<UndoStep>) -> Self {
         Self { done, undone }
     }
 
     /// The top `most` steps of each stack.
-    pub fn last(&self, most: usize) -> (&[Step], &[Step]) {
-        let newest = |steps: &'_ Vec<Step>| steps.len().saturating_sub(most);
+    pub fn last(&self, most: usize) -> (&[UndoStep], &[UndoStep]) {
+        let newest = |steps: &'_ Vec<UndoStep>| steps.len().saturating_sub(most);
         (&self.done[newest(&self.done)..], &self.undone[newest(&self.undone)..])
     }
 
@@ -54,7 +54,7 @@ impl History {
         if self.done.len() == STEPS_LIMIT {
             self.done.remove(0);
         }
-        self.done.push(Step { label, before });
+        self.done.push(UndoStep { label, before });
     }
 
     pub fn relabel(&mut self, label: String) {
@@ -71,25 +71,25 @@ impl History {
         self.undone.last().map(|step| step.label.as_str())
     }
 
-    pub fn last_done(&self) -> Option<Step> {
+    pub fn last_done(&self) -> Option<UndoStep> {
         self.done.last().cloned()
     }
 
-    pub fn last_undone(&self) -> Option<Step> {
+    pub fn last_undone(&self) -> Option<UndoStep> {
         self.undone.last().cloned()
     }
 
     /// Moves the last step to the redo stack. `now` is the state before the undo.
     pub fn undone(&mut self, now: Snapshot) {
         if let Some(step) = self.done.pop() {
-            self.undone.push(Step { label: step.label, before: now });
+            self.undone.push(UndoStep { label: step.label, before: now });
         }
     }
 
     /// Moves the last undone step back to the undo stack. `now` is the state before the redo.
     pub fn redone(&mut self, now: Snapshot) {
         if let Some(step) = self.undone.pop() {
-            self.done.push(Step { label: step.label, before: now });
+            self.done.push(UndoStep { label: step.label, before: now });
         }
     }
 }

@@ -6,7 +6,7 @@ use replicarium_engine::sim::Time;
 use replicarium_scenario::{Scenario, TimedCommand};
 use serde::{Deserialize, Serialize};
 
-use super::history::{Snapshot, Step};
+use super::history::{Snapshot, UndoStep};
 use super::{BRANCHES_LIMIT, Branch, BranchId, Fork};
 use crate::session::link::PackedScenario;
 use crate::session::recording::RecordedBy;
@@ -71,8 +71,8 @@ struct PackedStep {
 pub(super) struct Unpacked {
     pub present: Snapshot,
     pub next: u32,
-    pub done: Vec<Step>,
-    pub undone: Vec<Step>,
+    pub done: Vec<UndoStep>,
+    pub undone: Vec<UndoStep>,
 }
 
 /// Collects the distinct scenarios and runs.
@@ -93,8 +93,8 @@ impl Packer {
         PackedSnapshot { list: list.collect(), current: snapshot.current }
     }
 
-    fn steps(&mut self, steps: &[Step]) -> Vec<PackedStep> {
-        let pack = |step: &Step| PackedStep { label: step.label.clone(), before: self.snapshot(&step.before) };
+    fn steps(&mut self, steps: &[UndoStep]) -> Vec<PackedStep> {
+        let pack = |step: &UndoStep| PackedStep { label: step.label.clone(), before: self.snapshot(&step.before) };
         steps.iter().map(pack).collect()
     }
 
@@ -134,7 +134,7 @@ fn to_u32(count: usize) -> u32 {
 }
 
 impl Packed {
-    pub fn of(present: &Snapshot, next: u32, done: &[Step], undone: &[Step]) -> Self {
+    pub fn of(present: &Snapshot, next: u32, done: &[UndoStep], undone: &[UndoStep]) -> Self {
         let mut packer = Packer::default();
         let present = packer.snapshot(present);
         let (done, undone) = (packer.steps(done), packer.steps(undone));
@@ -183,8 +183,8 @@ impl Packed {
             }));
         }
         let snapshot = |packed: PackedSnapshot| packed.unpack(&runs, self.next);
-        let steps = |steps: Vec<PackedStep>| -> Result<Vec<Step>, StoredError> {
-            let unpack = |step: PackedStep| Ok(Step { label: step.label, before: snapshot(step.before)? });
+        let steps = |steps: Vec<PackedStep>| -> Result<Vec<UndoStep>, StoredError> {
+            let unpack = |step: PackedStep| Ok(UndoStep { label: step.label, before: snapshot(step.before)? });
             steps.into_iter().map(unpack).collect()
         };
         Ok(Unpacked {

@@ -12,7 +12,7 @@ pub(super) const BLOCK: usize = 2_048;
 #[derive(Clone)]
 pub(super) enum Block {
     Plain(Arc<Vec<Event>>),
-    Packed(Packed),
+    Packed(PackedEvents),
 }
 
 impl Block {
@@ -37,7 +37,7 @@ impl Block {
     /// Does nothing if the block is already packed.
     pub fn pack(&mut self) {
         if let Self::Plain(events) = self
-            && let Some(packed) = Packed::of(events)
+            && let Some(packed) = PackedEvents::of(events)
         {
             *self = Self::Packed(packed);
         }
@@ -61,7 +61,7 @@ impl Block {
 /// A compact encoding of events. Each has its time relative to the previous event, the distance back to its cause, and
 /// its kind. IDs are consecutive, so only the first is stored.
 #[derive(Clone)]
-pub(super) struct Packed {
+pub(super) struct PackedEvents {
     first_id: EventId,
     first_at: Time,
     bytes: Arc<[u8]>,
@@ -70,7 +70,7 @@ pub(super) struct Packed {
 /// The time delta, the distance to the cause, and the kind.
 type PackedEvent<Kind> = (u64, Option<u64>, Kind);
 
-impl Packed {
+impl PackedEvents {
     /// Returns none if there are no events.
     fn of(events: &[Event]) -> Option<Self> {
         let first = events.first()?;

@@ -4,17 +4,17 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use replicarium_engine::world::Event;
 
-use super::block::Packed;
+use super::block::PackedEvents;
 
 const CAPACITY: usize = 8;
 
 /// A block's index and its events.
-type Unpacked = (usize, Arc<Vec<Event>>);
+type UnpackedBlock = (usize, Arc<Vec<Event>>);
 
 /// The most recently used block is last.
 #[derive(Default)]
 pub(super) struct Cache {
-    unpacked: Mutex<Vec<Unpacked>>,
+    unpacked: Mutex<Vec<UnpackedBlock>>,
     /// The number of cache misses.
     #[cfg(test)]
     pub count: core::sync::atomic::AtomicUsize,
@@ -28,7 +28,7 @@ impl Clone for Cache {
 }
 
 impl Cache {
-    pub fn get_or_unpack(&self, block_index: usize, packed: &Packed) -> Arc<Vec<Event>> {
+    pub fn get_or_unpack(&self, block_index: usize, packed: &PackedEvents) -> Arc<Vec<Event>> {
         let mut unpacked = self.unpacked.lock().unwrap_or_else(PoisonError::into_inner);
         let found = unpacked.iter().position(|(at, _)| *at == block_index).map(|index| unpacked.remove(index).1);
         #[cfg(test)]

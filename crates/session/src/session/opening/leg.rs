@@ -7,13 +7,13 @@ use crate::session::{LIMIT_CHECK_INTERVAL, Session, next_multiple};
 
 /// An incremental [`Session::advance`]. It stops at the same time, even if the run reaches a size limit.
 #[derive(Clone, Debug)]
-pub(super) struct Advance {
+pub(super) struct IncrementalAdvance {
     until: Time,
     has_begun: bool,
     stride: Stride,
 }
 
-impl Advance {
+impl IncrementalAdvance {
     pub fn to(until: Time) -> Self {
         Self { until, has_begun: false, stride: Stride::default() }
     }

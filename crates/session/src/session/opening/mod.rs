@@ -15,7 +15,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Scenario, TimedCommand};
 
 use self::entry::Entry;
-use self::replay::{Failure, Origin, Replay, Script, Then};
+use self::replay::{CommandSource, Replay, ReplayFailure, Script, Then};
 use super::link::{PackedCommand, UnpackedLink};
 use super::{LinkError, Run, Session, StoredError};
 
@@ -23,7 +23,7 @@ use super::{LinkError, Run, Session, StoredError};
 /// resulting session does not depend on how the work was sliced.
 #[derive(Clone)]
 pub struct Opening {
-    stage: Stage,
+    stage: OpeningStage,
     /// What to replay after the initial files are written.
     script: Script,
     /// The scenario and the seed, while a page still downloads something that the run needs.
@@ -31,7 +31,7 @@ pub struct Opening {
 }
 
 #[derive(Clone)]
-enum Stage {
+enum OpeningStage {
     Entering(Box<Entry>),
     Replaying(Box<Replay>),
     /// The session has been returned, or opening it failed.
@@ -86,7 +86,7 @@ impl Opening {
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64) -> Self {
         let awaited = scenario.settings.awaits_download().then(|| (Arc::clone(scenario), seed));
-        Self { stage: Stage::Entering(Box::new(Entry::new(scenario, seed))), script: Script::empty(), awaited }
+        Self { stage: OpeningStage::Entering(Box::new(Entry::new(scenario, seed))), script: Script::empty(), awaited }
     }
 
     /// Opens the run of a link, at the time at which the link was made.
@@ -97,7 +97,7 @@ impl Opening {
     pub fn of_link(link: &str) -> Result<Self, LinkError> {
         let UnpackedLink { scenario, seed, now, commands, engine } = UnpackedLink::read(link)?;
         let script = Script {
-            origin: Origin::Link(now),
+            origin: CommandSource::Link(now),
             commands: commands.into_iter(),
             until: Some(now),
             then: Then::Stay,
@@ -112,7 +112,7 @@ impl Opening {
     #[must_use]
     pub fn like(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>) -> Self {
         Self {
-            script: Script { then: Then::Beginning, ..Script::of(commands, Origin::Other) },
+            script: Script { then: Then::Beginning, ..Script::of(commands, CommandSource::Other) },
             ..Self::new(scenario, seed)
         }
     }
@@ -120,7 +120,7 @@ impl Opening {
     /// Like [`Self::like`], but advances to `until` after the start instead of seeking back.
     #[must_use]
     pub fn like_until(scenario: &Arc<Scenario>, seed: u64, commands: Vec<TimedCommand>, until: Span) -> Self {
-        let script = Script { until: Some(Time::ZERO + until), ..Script::of(commands, Origin::Other) };
+        let script = Script { until: Some(Time::ZERO + until), ..Script::of(commands, CommandSource::Other) };
         Self { script, ..Self::new(scenario, seed) }
     }
 
@@ -136,7 +136,7 @@ impl Opening {
     pub fn of_run(run: &Arc<Run>, at: Option<Time>) -> Self {
         let commands = if run.is_validated() { Vec::new() } else { run.commands.clone() };
         let then = Then::Follow(Arc::clone(run), at);
-        let script = Script { then, engine: run.engine.clone(), ..Script::of(commands, Origin::Stored) };
+        let script = Script { then, engine: run.engine.clone(), ..Script::of(commands, CommandSource::Stored) };
         Self { script, ..Self::new(&run.scenario, run.seed) }
     }
 
@@ -146,7 +146,7 @@ impl Opening {
     pub(super) fn from_session(session: &Session, run: &Arc<Run>) -> Self {
         let script = Script { then: Then::Follow(Arc::clone(run), Some(run.now)), ..Script::empty() };
         Self {
-            stage: Stage::Replaying(Box::new(Replay::new(session.clone(), script))),
+            stage: OpeningStage::Replaying(Box::new(Replay::new(session.clone(), script))),
             script: Script::empty(),
             awaited: None,
         }
@@ -156,7 +156,11 @@ impl Opening {
     #[must_use]
     pub fn further(session: Session, clock: Span) -> Self {
         let script = Script { until: Some(Time::ZERO + clock), ..Script::empty() };
-        Self { stage: Stage::Replaying(Box::new(Replay::new(session, script))), script: Script::empty(), awaited: None }
+        Self {
+            stage: OpeningStage::Replaying(Box::new(Replay::new(session, script))),
+            script: Script::empty(),
+            awaited: None,
+        }
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns the run once it is open, and none
@@ -170,15 +174,15 @@ impl Opening {
             return Ok(None);
         }
         if let Some((scenario, seed)) = self.awaited.take() {
-            self.stage = Stage::Entering(Box::new(Entry::new(&scenario, seed)));
+            self.stage = OpeningStage::Entering(Box::new(Entry::new(&scenario, seed)));
         }
         loop {
             match self.step() {
-                Ok(None) if matches!(self.stage, Stage::Over) => return Ok(None),
+                Ok(None) if matches!(self.stage, OpeningStage::Over) => return Ok(None),
                 Ok(None) => {}
                 Ok(opened) => return Ok(opened),
                 Err(failure) => {
-                    let Stage::Replaying(replay) = std::mem::replace(&mut self.stage, Stage::Over) else {
+                    let OpeningStage::Replaying(replay) = std::mem::replace(&mut self.stage, OpeningStage::Over) else {
                         return Ok(None);
                     };
                     return Err(replay.error(failure));
@@ -201,20 +205,20 @@ impl Opening {
     #[must_use]
     pub fn doing(&self) -> Option<Doing> {
         match &self.stage {
-            Stage::Entering(entry) => {
+            OpeningStage::Entering(entry) => {
                 let (done, total) = entry.progress();
                 Some(Doing::Files { done, total })
             }
-            Stage::Replaying(replay) => {
+            OpeningStage::Replaying(replay) => {
                 let (done, total) = replay.progress();
                 Some(Doing::Replay { done, total })
             }
-            Stage::Over => None,
+            OpeningStage::Over => None,
         }
     }
 
     /// Runs the opening to completion.
-    pub(super) fn finish<E: From<Failure>>(mut self) -> Result<Opened, E> {
+    pub(super) fn finish<E: From<ReplayFailure>>(mut self) -> Result<Opened, E> {
         loop {
             if let Some(opened) = self.step()? {
                 return Ok(opened);
@@ -222,22 +226,22 @@ impl Opening {
         }
     }
 
-    fn step(&mut self) -> Result<Option<Opened>, Failure> {
+    fn step(&mut self) -> Result<Option<Opened>, ReplayFailure> {
         match &mut self.stage {
-            Stage::Entering(entry) if !entry.is_over() => entry.step(),
-            Stage::Replaying(replay) if !replay.is_over() => replay.step()?,
-            Stage::Entering(_) | Stage::Replaying(_) | Stage::Over => {
-                match std::mem::replace(&mut self.stage, Stage::Over) {
-                    Stage::Entering(entry) => {
+            OpeningStage::Entering(entry) if !entry.is_over() => entry.step(),
+            OpeningStage::Replaying(replay) if !replay.is_over() => replay.step()?,
+            OpeningStage::Entering(_) | OpeningStage::Replaying(_) | OpeningStage::Over => {
+                match std::mem::replace(&mut self.stage, OpeningStage::Over) {
+                    OpeningStage::Entering(entry) => {
                         let script = std::mem::replace(&mut self.script, Script::empty());
                         let mut session = entry.enter();
                         if !script.saves_worlds {
                             session.become_experiment();
                         }
-                        self.stage = Stage::Replaying(Box::new(Replay::new(session, script)));
+                        self.stage = OpeningStage::Replaying(Box::new(Replay::new(session, script)));
                     }
-                    Stage::Replaying(replay) => return Ok(Some(replay.into_opened())),
-                    Stage::Over => {}
+                    OpeningStage::Replaying(replay) => return Ok(Some(replay.into_opened())),
+                    OpeningStage::Over => {}
                 }
             }
         }
@@ -246,7 +250,7 @@ impl Opening {
 }
 
 impl Script {
-    fn of(commands: Vec<TimedCommand>, origin: Origin) -> Self {
+    fn of(commands: Vec<TimedCommand>, origin: CommandSource) -> Self {
         let commands: Vec<PackedCommand> = commands.into_iter().map(PackedCommand::from).collect();
         Self { origin, commands: commands.into_iter(), ..Self::empty() }
     }

@@ -7,7 +7,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::CommandError;
 use replicarium_scenario::RUN_LIMIT;
 
-use super::leg::Advance;
+use super::leg::IncrementalAdvance;
 use super::{Opened, OpeningError};
 use crate::session::link::{PackedCommand, limit_exceeded, too_long};
 use crate::session::recording::{RecordedBy, Recording};
@@ -15,7 +15,7 @@ use crate::session::{LinkError, Run, RunIsFull, Session, StoredError};
 
 /// Where the commands come from, which determines how a refused command is handled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Origin {
+pub(super) enum CommandSource {
     /// A link whose run ends at this time. A refused command is an error.
     Link(Time),
     /// A stored run. A refused command is an error.
@@ -36,7 +36,7 @@ pub(super) enum Then {
 /// What to replay.
 #[derive(Clone, Debug)]
 pub(super) struct Script {
-    pub origin: Origin,
+    pub origin: CommandSource,
     pub commands: IntoIter<PackedCommand>,
     /// The time to advance to after the last command.
     pub until: Option<Time>,
@@ -50,7 +50,7 @@ pub(super) struct Script {
 impl Script {
     pub fn empty() -> Self {
         Self {
-            origin: Origin::Other,
+            origin: CommandSource::Other,
             commands: Vec::new().into_iter(),
             until: None,
             then: Then::Stay,
@@ -62,7 +62,7 @@ impl Script {
 
 /// Why a replay failed.
 #[derive(Clone, Debug)]
-pub(crate) struct Failure {
+pub(crate) struct ReplayFailure {
     /// The number of the failed command, starting at 1; none if the run could not reach its end.
     number: Option<usize>,
     reason: Reason,
@@ -75,8 +75,8 @@ enum Reason {
     Command(String),
 }
 
-impl From<Failure> for LinkError {
-    fn from(failure: Failure) -> Self {
+impl From<ReplayFailure> for LinkError {
+    fn from(failure: ReplayFailure) -> Self {
         match failure.reason {
             Reason::TooLong => too_long(),
             Reason::Full(full) => limit_exceeded(full),
@@ -85,8 +85,8 @@ impl From<Failure> for LinkError {
     }
 }
 
-impl From<Failure> for StoredError {
-    fn from(failure: Failure) -> Self {
+impl From<ReplayFailure> for StoredError {
+    fn from(failure: ReplayFailure) -> Self {
         let reason = match failure.reason {
             Reason::TooLong => too_long().to_string(),
             Reason::Full(full) => full.to_string(),
@@ -102,7 +102,7 @@ pub(super) struct Replay {
     session: Session,
     script: Script,
     /// The advance in progress. `due` is the command to apply at its end.
-    leg: Option<Advance>,
+    leg: Option<IncrementalAdvance>,
     due: Option<PackedCommand>,
     /// The number of commands taken from the script.
     taken: usize,
@@ -118,7 +118,7 @@ pub(super) struct Replay {
 
 impl Replay {
     pub fn new(mut session: Session, script: Script) -> Self {
-        if script.origin != Origin::Other {
+        if script.origin != CommandSource::Other {
             session.recording = Recording { engine: script.engine.clone(), skipped: Vec::new() };
         }
         let to = match &script.then {
@@ -126,8 +126,9 @@ impl Replay {
             Then::Follow(_, to) => *to,
         };
         let last = script.commands.as_slice().last().map(|command| command.at);
-        let at =
-            |time: Time| if script.origin == Origin::Other { session.start + time.since(Time::ZERO) } else { time };
+        let at = |time: Time| {
+            if script.origin == CommandSource::Other { session.start + time.since(Time::ZERO) } else { time }
+        };
         let ends = [last.map(at), script.until.map(at), to];
         let goal = ends.into_iter().flatten().max().unwrap_or(session.start);
         Self {
@@ -159,15 +160,15 @@ impl Replay {
         Opened { session: self.session, given, needless, refused }
     }
 
-    pub fn error(&self, failure: Failure) -> OpeningError {
+    pub fn error(&self, failure: ReplayFailure) -> OpeningError {
         match self.script.origin {
-            Origin::Link(_) => OpeningError::Link(failure.into()),
-            Origin::Stored | Origin::Other => OpeningError::Stored(failure.into()),
+            CommandSource::Link(_) => OpeningError::Link(failure.into()),
+            CommandSource::Stored | CommandSource::Other => OpeningError::Stored(failure.into()),
         }
     }
 
     /// Does one small unit of work.
-    pub fn step(&mut self) -> Result<(), Failure> {
+    pub fn step(&mut self) -> Result<(), ReplayFailure> {
         if let Some(leg) = &mut self.leg {
             if leg.step(&mut self.session) {
                 self.leg = None;
@@ -175,10 +176,10 @@ impl Replay {
             self.reached = self.reached.max(self.session.now());
             return Ok(());
         }
-        if let Origin::Link(until) = self.script.origin
+        if let CommandSource::Link(until) = self.script.origin
             && until.since(self.session.start) > RUN_LIMIT
         {
-            return Err(Failure { number: None, reason: Reason::TooLong });
+            return Err(ReplayFailure { number: None, reason: Reason::TooLong });
         }
         if let Some(command) = self.due.take() {
             return self.give(command);
@@ -190,46 +191,46 @@ impl Replay {
                 self.skip();
                 return Ok(());
             }
-            self.leg = Some(Advance::to(self.time_of(command.at)?));
+            self.leg = Some(IncrementalAdvance::to(self.time_of(command.at)?));
             self.due = Some(command);
             return Ok(());
         }
         if let Some(until) = self.script.until.take() {
-            self.leg = Some(Advance::to(self.absolute(until)));
+            self.leg = Some(IncrementalAdvance::to(self.absolute(until)));
             return Ok(());
         }
-        if let Origin::Link(until) = self.script.origin
+        if let CommandSource::Link(until) = self.script.origin
             && self.session.now() < until
         {
-            self.session.check_room().map_err(|full| Failure { number: None, reason: Reason::Full(full) })?;
+            self.session.check_room().map_err(|full| ReplayFailure { number: None, reason: Reason::Full(full) })?;
         }
         self.end();
         Ok(())
     }
 
     /// A command's time in this run.
-    fn time_of(&self, at: Time) -> Result<Time, Failure> {
+    fn time_of(&self, at: Time) -> Result<Time, ReplayFailure> {
         let is_late = match self.script.origin {
-            Origin::Link(until) => at > until,
-            Origin::Stored | Origin::Other => false,
+            CommandSource::Link(until) => at > until,
+            CommandSource::Stored | CommandSource::Other => false,
         };
         let at = self.absolute(at);
-        if self.script.origin != Origin::Other && (is_late || at < self.session.now()) {
+        if self.script.origin != CommandSource::Other && (is_late || at < self.session.now()) {
             return Err(self.failure("its timestamp is out of order".to_owned()));
         }
         Ok(at)
     }
 
     fn absolute(&self, at: Time) -> Time {
-        if self.script.origin == Origin::Other { self.session.start + at.since(Time::ZERO) } else { at }
+        if self.script.origin == CommandSource::Other { self.session.start + at.since(Time::ZERO) } else { at }
     }
 
-    fn failure(&self, reason: String) -> Failure {
-        Failure { number: Some(self.taken), reason: Reason::Command(reason) }
+    fn failure(&self, reason: String) -> ReplayFailure {
+        ReplayFailure { number: Some(self.taken), reason: Reason::Command(reason) }
     }
 
-    fn give(&mut self, command: PackedCommand) -> Result<(), Failure> {
-        if self.script.origin == Origin::Other {
+    fn give(&mut self, command: PackedCommand) -> Result<(), ReplayFailure> {
+        if self.script.origin == CommandSource::Other {
             let carried_out = command.unpack().map(|command| self.session.apply(command));
             let (given, needless, refused) = &mut self.tally;
             *match carried_out {
@@ -239,7 +240,7 @@ impl Replay {
             } += 1;
             return Ok(());
         }
-        let full = |full: RunIsFull| Failure { number: Some(self.taken), reason: Reason::Full(full) };
+        let full = |full: RunIsFull| ReplayFailure { number: Some(self.taken), reason: Reason::Full(full) };
         self.session.check_room().map_err(full)?;
         let command = command.unpack().map_err(|reason| self.failure(reason))?;
         match self.session.apply(command) {
@@ -274,7 +275,7 @@ impl Replay {
                 let run = run.as_replayed_in(session);
                 let at = to.unwrap_or(session.start);
                 session.replace_commands(&run.commands, at, run.end);
-                self.leg = Some(Advance::to(session.restore_nearest(at)));
+                self.leg = Some(IncrementalAdvance::to(session.restore_nearest(at)));
                 self.catches_up = Some(if to.is_some() { run.given() } else { 0 });
             }
         }

@@ -101,7 +101,7 @@ impl Chain {
             // The tail, not the learner, answers the clients of updates from before the learner joined.
             if index > self.settled_index
                 && !is_learner
-                && let Some(client) = client
+                && let Some(client) = *client
             {
                 self.clients.insert(index, client);
             }

@@ -7,7 +7,7 @@ use crate::sim::{ServerId, Time};
 
 /// A change of the configuration.
 #[derive(Clone, Copy)]
-enum Step {
+enum ConfigurationStep {
     Add(Voter),
     Remove(Voter),
 }
@@ -56,12 +56,12 @@ impl Raft {
         }
         let mut voters = self.log.voters().to_vec();
         match step {
-            Step::Add(learner) => {
+            ConfigurationStep::Add(learner) => {
                 voters.insert(voters.partition_point(|voter| voter.server < learner.server), learner);
                 out.fact(Fact::VoterAdded { server: learner.server });
             }
-            Step::Remove(voter) if voter == self.me() => return self.hand_over(out),
-            Step::Remove(voter) => {
+            ConfigurationStep::Remove(voter) if voter == self.me() => return self.hand_over(out),
+            ConfigurationStep::Remove(voter) => {
                 voters.retain(|other| *other != voter);
                 if !self.has_active_majority(&voters) {
                     return;
@@ -73,7 +73,7 @@ impl Raft {
     }
 
     /// Servers are added before others are removed, and a learner gets its vote only after it has caught up (§4.2.1).
-    fn next_step(&self) -> Option<Step> {
+    fn next_step(&self) -> Option<ConfigurationStep> {
         let voters = self.log.voters();
         let is_learner = |peer: &&Progress| {
             !voters.contains(&peer.voter)
@@ -84,10 +84,10 @@ impl Raft {
         if learners.peek().is_some() {
             let learner = learners.find(|peer| peer.round.number > 0 && peer.match_index >= self.commit_index)?.voter;
             let old_self = voters.iter().find(|voter| voter.server == learner.server);
-            return Some(old_self.map_or(Step::Add(learner), |old| Step::Remove(*old)));
+            return Some(old_self.map_or(ConfigurationStep::Add(learner), |old| ConfigurationStep::Remove(*old)));
         }
         let unwanted = voters.iter().filter(|voter| !self.wanted.contains(&voter.server));
-        unwanted.min_by_key(|voter| **voter == self.me()).map(|voter| Step::Remove(*voter))
+        unwanted.min_by_key(|voter| **voter == self.me()).map(|voter| ConfigurationStep::Remove(*voter))
     }
 
     /// A leader that is to be removed lets its successor do that.

@@ -27,7 +27,7 @@ use self::row::RowSearch;
 use crate::analysis::experiment::Trial;
 use crate::session::Opening;
 
-enum Stage {
+enum DatabaseStage {
     Searching(Box<RowSearch>),
     Shrinking(Box<RowSearch>, Box<Trial>),
     Replaying(Box<RowSearch>, Box<Trial>, Box<Opening>),
@@ -42,7 +42,7 @@ pub struct DatabaseSearch {
     failures: Vec<DatabaseFailure>,
     finds_remedies: bool,
     answer: DatabaseAnswer,
-    stage: Stage,
+    stage: DatabaseStage,
 }
 
 impl DatabaseSearch {
@@ -55,7 +55,7 @@ impl DatabaseSearch {
         let failures =
             DatabaseFailure::ALL.iter().copied().filter(|failure| failure.applies_to(&deployment.preset)).collect();
         let answer = DatabaseAnswer::new(&deployment);
-        let mut search = Self { deployment, failures, finds_remedies: true, answer, stage: Stage::Ended };
+        let mut search = Self { deployment, failures, finds_remedies: true, answer, stage: DatabaseStage::Ended };
         search.stage = search.next_row();
         Ok(search)
     }
@@ -79,9 +79,9 @@ impl DatabaseSearch {
     /// If a run can't be written as a scenario.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Result<bool, DatabaseError> {
         loop {
-            let stage = core::mem::replace(&mut self.stage, Stage::Ended);
+            let stage = core::mem::replace(&mut self.stage, DatabaseStage::Ended);
             self.stage = self.step(stage)?;
-            let has_ended = matches!(self.stage, Stage::Ended);
+            let has_ended = matches!(self.stage, DatabaseStage::Ended);
             if has_ended || !has_time() {
                 return Ok(has_ended);
             }
@@ -114,43 +114,43 @@ impl DatabaseSearch {
     #[must_use]
     pub fn finished_rows(&self) -> usize {
         match self.stage {
-            Stage::Searching(_) | Stage::Shrinking(..) | Stage::Replaying(..) => 0,
-            Stage::Remedying(index, _) => index,
-            Stage::Ended => self.answer.rows.len(),
+            DatabaseStage::Searching(_) | DatabaseStage::Shrinking(..) | DatabaseStage::Replaying(..) => 0,
+            DatabaseStage::Remedying(index, _) => index,
+            DatabaseStage::Ended => self.answer.rows.len(),
         }
     }
 
-    fn step(&mut self, mut stage: Stage) -> Result<Stage, DatabaseError> {
+    fn step(&mut self, mut stage: DatabaseStage) -> Result<DatabaseStage, DatabaseError> {
         let deployment = &self.deployment;
         let has_ended = match &mut stage {
-            Stage::Searching(search) => search.step(),
-            Stage::Shrinking(_, trial) => trial.step(),
-            Stage::Replaying(search, shown, opening) => {
+            DatabaseStage::Searching(search) => search.step(),
+            DatabaseStage::Shrinking(_, trial) => trial.step(),
+            DatabaseStage::Replaying(search, shown, opening) => {
                 let opened = opening.go_on(|| false).map_err(|error| DatabaseError(error.to_string()))?;
                 let Some(opened) = opened else { return Ok(stage) };
                 self.answer.rows.push(DatabaseRow::new(search, shown, &opened.session)?);
                 return Ok(self.next_row());
             }
-            Stage::Remedying(_, trials) => trials.step(),
-            Stage::Ended => false,
+            DatabaseStage::Remedying(_, trials) => trials.step(),
+            DatabaseStage::Ended => false,
         };
         Ok(match stage {
-            Stage::Searching(search) if has_ended => {
+            DatabaseStage::Searching(search) if has_ended => {
                 let Some(worst) = search.worst() else {
                     self.answer.conclude_unwritable(outcome::last_failure(deployment, search.rehearsal.run()));
                     self.failures.clear();
-                    return Ok(Stage::Ended);
+                    return Ok(DatabaseStage::Ended);
                 };
                 let trial = story::shrunk(deployment, search.failure, worst);
-                Stage::Shrinking(search, Box::new(trial))
+                DatabaseStage::Shrinking(search, Box::new(trial))
             }
-            Stage::Shrinking(search, shrunk) if has_ended => {
+            DatabaseStage::Shrinking(search, shrunk) if has_ended => {
                 let is_alike = discriminant(&outcome::loss(deployment, &shrunk).0) == discriminant(&search.loss);
                 let shown = search.worst().filter(|_| !is_alike).cloned().map_or(shrunk, Box::new);
                 let replay = Box::new(story::replay(deployment, &shown));
-                Stage::Replaying(search, shown, replay)
+                DatabaseStage::Replaying(search, shown, replay)
             }
-            Stage::Remedying(index, trials) if has_ended => {
+            DatabaseStage::Remedying(index, trials) if has_ended => {
                 self.answer.rows[index].remedy = trials.selection.best;
                 self.next_remedy(index + 1)
             }
@@ -158,18 +158,21 @@ impl DatabaseSearch {
         })
     }
 
-    fn next_row(&mut self) -> Stage {
+    fn next_row(&mut self) -> DatabaseStage {
         if let Some(failure) = self.failures.get(self.answer.rows.len()) {
-            return Stage::Searching(Box::new(RowSearch::new(&self.deployment, *failure)));
+            return DatabaseStage::Searching(Box::new(RowSearch::new(&self.deployment, *failure)));
         }
         self.answer.conclude(&self.deployment.preset);
-        if self.finds_remedies { self.next_remedy(0) } else { Stage::Ended }
+        if self.finds_remedies { self.next_remedy(0) } else { DatabaseStage::Ended }
     }
 
-    fn next_remedy(&self, first: usize) -> Stage {
+    fn next_remedy(&self, first: usize) -> DatabaseStage {
         let next = self.answer.rows.iter().enumerate().skip(first).find(|(_, row)| row.has_loss());
-        next.map_or(Stage::Ended, |(index, row)| {
-            Stage::Remedying(index, Box::new(RemedyTrials::new(&self.answer.configuration, row.failure, row.loss)))
+        next.map_or(DatabaseStage::Ended, |(index, row)| {
+            DatabaseStage::Remedying(
+                index,
+                Box::new(RemedyTrials::new(&self.answer.configuration, row.failure, row.loss)),
+            )
         })
     }
 }
