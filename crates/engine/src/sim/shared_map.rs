@@ -53,6 +53,12 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         K: Borrow<Q>,
     {
         let Some(later) = self.leaves.get(1..) else { return (0, Err(0)) };
+        // Most new keys are higher than all others.
+        if let Some((_, last)) = later.last()
+            && last.last().is_some_and(|(highest, _)| highest.borrow() < key)
+        {
+            return (later.len(), Err(last.len()));
+        }
         let leaf = later.partition_point(|(bound, _)| bound.borrow() <= key);
         let place = self.leaves[leaf].1.binary_search_by(|(known, _)| known.borrow().cmp(key));
         self.hint.store(leaf * LEAF_ENTRIES_MAX + place.unwrap_or(0), Ordering::Relaxed);
@@ -108,14 +114,14 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
                 Some(own) => *own = value,
                 None => entries[place].1 = Arc::new(value),
             },
-            Err(place) => insert_exact(entries, place, (key, Arc::new(value))),
+            Err(place) => insert_sparingly(entries, place, (key, Arc::new(value))),
         }
         if entries.len() > LEAF_ENTRIES_MAX {
             // Most keys arrive in ascending order, and then the leaves stay full.
             let kept = if place == Err(LEAF_ENTRIES_MAX) { LEAF_ENTRIES_MAX } else { LEAF_ENTRIES_MAX / 2 };
             let upper = entries.split_off(kept);
             entries.shrink_to_fit();
-            insert_exact(Arc::make_mut(&mut self.leaves), leaf + 1, (upper[0].0.clone(), Arc::new(upper)));
+            insert_sparingly(Arc::make_mut(&mut self.leaves), leaf + 1, (upper[0].0.clone(), Arc::new(upper)));
         }
     }
 
@@ -145,9 +151,11 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
     }
 }
 
-/// Every saved world holds its own copies of the vectors that changed, so they keep no spare room.
-fn insert_exact<T>(items: &mut Vec<T>, place: usize, item: T) {
-    items.reserve_exact(1);
+/// Every saved world holds its own copies of the vectors that changed, so they keep little spare room.
+fn insert_sparingly<T>(items: &mut Vec<T>, place: usize, item: T) {
+    if items.len() == items.capacity() {
+        items.reserve_exact(if place == items.len() { 1 + place / 4 } else { 1 });
+    }
     items.insert(place, item);
 }
 

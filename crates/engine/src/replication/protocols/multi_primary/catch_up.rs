@@ -25,7 +25,7 @@ impl MultiPrimary {
 
     fn have(&self) -> Message {
         let early = self.applied_early().map(|update| update.dot).collect();
-        Message::Have(Known { vector: self.replica.vector.clone(), early })
+        Message::Have(Known { vector: self.replica.log.vector().clone(), early })
     }
 
     /// These must spread too, because a lost disk may have had the only copy of an update in their past.
@@ -36,7 +36,7 @@ impl MultiPrimary {
     /// The updates of the last round are left out, because they are probably still on their way.
     pub(super) fn send_missing(&self, to: ServerId, known: &Known, out: &mut Out<Self>) {
         let early = self.applied_early().filter(|update| !known.vector.has(update.dot));
-        let missing = self.replica.missing(&known.vector, self.log_lengths[0]).chain(early);
+        let missing = self.replica.log.missing(&known.vector, self.log_lengths[0]).chain(early);
         let missing = missing.filter(|update| !known.early.contains(&update.dot));
         let batch: Vec<Arc<SiteUpdate>> = missing.take(BATCH_LIMIT).cloned().collect();
         if !batch.is_empty() {

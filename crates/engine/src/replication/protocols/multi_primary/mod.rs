@@ -11,6 +11,7 @@ mod contract;
 mod crdt;
 mod fact;
 mod file;
+mod log;
 mod message;
 mod offered;
 mod remedy;
@@ -260,7 +261,7 @@ impl Observed for MultiPrimary {
 
     fn lines(&self) -> Vec<(&'static str, String)> {
         let waiting = counted(self.replica.early.len() as u64, "update");
-        vec![("Version vector", self.replica.vector.to_string()), ("Arrived early", waiting)]
+        vec![("Version vector", self.replica.log.vector().to_string()), ("Arrived early", waiting)]
     }
 
     fn held_bytes(&self) -> u64 {

@@ -2,24 +2,18 @@
 
 use std::sync::Arc;
 
-use rpds::VectorSync;
-
 use super::file::{Conflict, FileState};
+use super::log::Log;
 use super::settings::Settings;
 use super::update::SiteUpdate;
-use super::vector::{Dot, Vector};
+use super::vector::Dot;
 use crate::replication::{Copy, FileMap, Held, Revision, Stored, WriteId};
 use crate::sim::{Durable, FileId, SharedMap};
 
 /// The state of a site.
 #[derive(Clone, Debug, Default)]
 pub struct Replica {
-    /// Every update comes after those in its past.
-    pub(super) log: VectorSync<Arc<SiteUpdate>>,
-    /// Exactly the updates in the log.
-    pub(super) vector: Vector,
-    /// The index in the log of each update in it.
-    places: SharedMap<Dot, usize>,
+    pub(super) log: Log,
     /// The updates that lack a part of their past in the log. None is from this start of this site.
     pub(super) early: SharedMap<Dot, Arc<SiteUpdate>>,
     /// The update that each client's request made, by which a retry is recognized.
@@ -59,7 +53,7 @@ pub(super) enum Report {
 
 impl Replica {
     pub(super) fn has(&self, update: &SiteUpdate) -> bool {
-        self.vector.has(update.dot) || self.early.get(&update.dot).is_some()
+        self.log.vector().has(update.dot) || self.early.get(&update.dot).is_some()
     }
 
     pub(super) fn copies(&self, file: FileId) -> &[Copy] {
@@ -69,7 +63,7 @@ impl Replica {
     pub(super) fn receive(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
         if self.has(update) {
             // An update that is held back has not been applied yet.
-            if self.vector.has(update.dot) || !settings.causal_delivery {
+            if self.log.vector().has(update.dot) || !settings.causal_delivery {
                 report(Report::Duplicate);
                 self.change(update.file, |state| state.apply_again(update));
             }
@@ -78,7 +72,7 @@ impl Replica {
         if !settings.causal_delivery {
             self.apply(update, settings, report);
         }
-        if !self.vector.includes(&update.past) {
+        if !self.log.vector().includes(&update.past) {
             self.early.insert(update.dot, Arc::clone(update));
             return report(Report::Early);
         }
@@ -88,7 +82,7 @@ impl Replica {
                 self.apply(&ready, settings, report);
             }
             self.append(ready, settings, report);
-            next = self.early.values().find(|early| self.vector.includes(&early.past)).cloned();
+            next = self.early.values().find(|early| self.log.vector().includes(&early.past)).cloned();
         }
     }
 
@@ -115,17 +109,8 @@ impl Replica {
             }
         }
         self.early.remove(&update.dot);
-        self.vector.advance(update.dot);
-        self.places.insert(update.dot, self.log.len());
-        self.log.push_back_mut(Arc::clone(&update));
+        self.log.push(Arc::clone(&update));
         report(Report::Logged(update));
-    }
-
-    /// The updates among the first `length` of the log that another site lacks.
-    pub(super) fn missing(&self, known: &Vector, length: usize) -> impl Iterator<Item = &Arc<SiteUpdate>> {
-        let first = self.vector.origins().filter_map(|origin| self.places.get(&known.next(origin))).min();
-        let places = first.map_or(length, |first| *first)..length;
-        places.filter_map(|place| self.log.get(place)).filter(|update| !known.has(update.dot))
     }
 
     pub(super) fn rebuild(&mut self, file: FileId) {

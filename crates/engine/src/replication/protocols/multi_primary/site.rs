@@ -37,7 +37,7 @@ impl MultiPrimary {
     }
 
     fn update_for(&self, now: Time, ClientWrite { client, file, change, id, context }: ClientWrite) -> SiteUpdate {
-        let (past, state) = (self.replica.vector.clone(), self.replica.files.get(&file));
+        let (past, state) = (self.replica.log.vector().clone(), self.replica.files.get(&file));
         let dot = past.next(self.origin);
         let heads = state.map_or(&[][..], |state| &state.heads);
 

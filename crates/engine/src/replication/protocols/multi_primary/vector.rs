@@ -34,7 +34,12 @@ impl Vector {
     }
 
     pub(super) fn includes(&self, other: &Self) -> bool {
-        other.0.iter().all(|&(origin, number)| self.has(Dot { origin, number }))
+        // Both are sorted by origin.
+        let mut own = self.0.iter();
+        other
+            .0
+            .iter()
+            .all(|(origin, number)| own.find(|(known, _)| known == origin).is_some_and(|(_, count)| count >= number))
     }
 
     pub(super) fn advance(&mut self, Dot { origin, number }: Dot) {
@@ -42,10 +47,6 @@ impl Vector {
             Ok(place) => self.0[place].1 = number,
             Err(place) => self.0.insert(place, (origin, number)),
         }
-    }
-
-    pub(super) fn origins(&self) -> impl Iterator<Item = Origin> + '_ {
-        self.0.iter().map(|(origin, _)| *origin)
     }
 
     pub(super) fn size_bytes(&self) -> u64 {
