@@ -10,7 +10,8 @@ pub enum Property {
     CountsOnlyDisks,
     /// A member acknowledges writes and answers reads without waiting for another, so each client uses its nearest.
     AnswersLocally,
-    /// Members may differ for a while. They must agree once they have the same updates, and that is checked.
+    /// Members may differ for a while. They must agree once they have the same
+    /// [updates](super::Stored::applied_updates), and that is checked.
     CanDiverge,
     /// The member that accepts a write decides which values it replaces, and applies an edit itself.
     ResolvesWrites,

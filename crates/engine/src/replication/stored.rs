@@ -30,7 +30,7 @@ pub trait Stored: Durable {
         None
     }
 
-    /// A hash of the set of updates of a file that it has applied, if the protocol has sites.
+    /// A hash of the set of updates of a file that it has applied. Without it, no divergence is ever proved.
     fn applied_updates(&self, _file: FileId) -> Option<u64> {
         None
     }

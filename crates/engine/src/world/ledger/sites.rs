@@ -59,7 +59,8 @@ impl World {
             if copies.iter().any(Copy::is_corrupt) {
                 continue;
             }
-            match states.iter().find(|(_, known, _)| *known == updates) {
+            // Sites that don't say which updates they have are never known to have the same.
+            match states.iter().find(|(_, known, _)| known.is_some() && *known == updates) {
                 Some((_, _, known)) if are_same(known, &contents) => {}
                 Some((other, ..)) => return Some(SiteDifference { sites: [*other, site], has_same_updates: true }),
                 None => states.push((site, updates, contents)),

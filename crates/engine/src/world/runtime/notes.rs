@@ -1,7 +1,9 @@
 //! Turns the notes of protocols and of the coordinator into events.
 
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::{CoordinatorNote, Instance, Note, Position, Property, ProtocolFact, WriteOrder};
+use crate::replication::{
+    CoordinatorNote, Instance, Note, Position, Property, ProtocolFact, Revisions, Update, WriteOrder,
+};
 use crate::sim::{CoordinatorId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::state::last_quorums::QuorumView;
@@ -18,6 +20,10 @@ impl World {
                     self.contexts.on_labelled(update.file, update.version);
                     self.operations.set_content(update.write.operation, update.copy().content);
                 } else {
+                    debug_assert!(
+                        self.is_as_requested(update),
+                        "a protocol logs the update of `WriteContext::update`, or declares `ResolvesWrites`"
+                    );
                     self.history.on_coordinated(update);
                 }
                 self.history.on_taken(update.file, update.revision());
@@ -73,6 +79,15 @@ impl World {
         } else {
             self.emit(event);
         }
+    }
+
+    /// The history knows such a write by the revision that its client gave it, and would miss the ack of any other.
+    fn is_as_requested(&self, update: &Update) -> bool {
+        let operation = update.write.operation;
+        self.operations.get(operation).and_then(|found| found.context.as_ref()).is_none_or(|context| {
+            context.update(update.file, update.change.clone(), operation, Revisions::None).revision()
+                == update.revision()
+        })
     }
 
     /// Emits a protocol-specific fact.
