@@ -24,7 +24,7 @@ fn the_guide_returns_to_the_ack_after_any_early_kill() {
             visit.watch_to_the_end();
             assert!(visit.has_seen(AWAITED_ACK), "{victims:?} at {seconds} s:\n{}", visit.transcript());
             let step = suggest(&visit.run, &BUTTONS).map(|suggestion| suggestion.step);
-            assert_ne!(step, Some(Step::WriteTwice), "{victims:?} at {seconds} s");
+            assert_ne!(step, Some(NextPress::WriteTwice), "{victims:?} at {seconds} s");
         }
     }
 }

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use super::Invariant;
 use crate::client::Refusal;
 use crate::event::{Cargo, EventKind, MessageKind, OperationKind};
-use crate::replication::protocols::primary_replica::{Settings, WhenShort};
+use crate::replication::primary_replica::{Settings, WhenShort};
 use crate::replication::{Acks, ControlPolicy, Epoch, Policy, Version};
 use crate::sim::{MessageId, NodeId, OperationId, Span, Time};
 use made_up::{CLIENT, FILE, FakeWorld, GROUP, S1, S2, S3, copy, with_acks};

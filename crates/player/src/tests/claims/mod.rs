@@ -75,7 +75,7 @@ fn play_in(
             claims: caption.claims(),
         };
         inspect(&judge).map_err(|claim| {
-            let describe = |row: check::LedgerRow| {
+            let describe = |row: replicarium_engine::world::ledger::LedgerRow| {
                 let copies = |held: Held<'_>| {
                     held.all().iter().map(|copy| (copy.version.0, copy.write.operation.0)).collect::<Vec<_>>()
                 };

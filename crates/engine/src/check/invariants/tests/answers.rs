@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::made_up::{CLIENT, FILE, FakeWorld, GROUP, S1, S2, S3, copy, with_acks};
 use crate::check::invariants::Invariant;
 use crate::event::{EventKind, OperationKind};
-use crate::replication::protocols::primary_replica::{SettingChange, Settings, WhenShort};
+use crate::replication::primary_replica::{SettingChange, Settings, WhenShort};
 use crate::replication::{AckWhen, Acks, Epoch, Policy, PolicyChange, Version};
 use crate::sim::{OperationId, Span};
 

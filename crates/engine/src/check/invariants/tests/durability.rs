@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::made_up::{FILE, FakeWorld, GROUP, S1, S2, S3, copy, with_acks};
 use crate::check::invariants::Invariant;
 use crate::event::EventKind;
-use crate::replication::protocols::primary_replica::{SettingChange, Settings};
+use crate::replication::primary_replica::{SettingChange, Settings};
 use crate::replication::{Acks, ControlPolicy, Copy, Epoch, Policy, PolicyChange, Version};
 use crate::sim::ServerId;
 

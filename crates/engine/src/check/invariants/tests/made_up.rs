@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::invariants::{Checker, Invariant};
 use crate::check::{ByteCounts, Oracle};
 use crate::event::{Cargo, Event, EventKind, MessageKind, OperationKind};
-use crate::replication::protocols::primary_replica::Settings;
+use crate::replication::primary_replica::Settings;
 use crate::replication::{
     Acks, Contract, ControlPolicy, Copy, Epoch, GroupPlacement, GroupSpec, Held, Membership, Policy, ProtocolKind,
     Revision, Version, WriteId,

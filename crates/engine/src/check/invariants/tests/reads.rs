@@ -3,7 +3,7 @@
 use super::made_up::{CLIENT, FILE, FakeWorld, GROUP, S1, S2, S3};
 use crate::check::invariants::{Invariant, VIOLATIONS_LIMIT};
 use crate::event::{EventKind, OperationKind};
-use crate::replication::protocols::primary_replica::{SettingChange, Settings};
+use crate::replication::primary_replica::{SettingChange, Settings};
 use crate::replication::{
     AckWhen, Acks, ControlChange, ControlPolicy, Epoch, Policy, PolicyChange, ProtocolKind, chain,
 };

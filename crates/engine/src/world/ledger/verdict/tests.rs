@@ -1,6 +1,8 @@
 //! Tests the verdict for each state of the copies, and what it implies for the next failure.
 
 use super::*;
+use crate::sim::FileId;
+use crate::world::ledger::{Ledger, LedgerRow};
 
 const ONE: ServerId = ServerId(1);
 const HEALTHS: [CopyHealth; 4] = [CopyHealth::Fresh, CopyHealth::Stale, CopyHealth::Corrupt, CopyHealth::Missing];
