@@ -89,14 +89,8 @@ fn definition(sources: &Sources, from: &[String], path: &[String], depth: usize)
     let Some((name, after)) = rest.split_first() else { return Some(module) };
     // Follow re-exports. No real chain of them reaches the depth limit.
     let re_export = sources.get(&module).into_iter().flat_map(|source| &source.imports);
-    let re_export = re_export.filter(|_| depth < 10).find_map(|import| {
-        let path = match import.path.split_last()? {
-            (last, children) if last == "*" && is_module(sources, &below(&[&module[..], children].concat(), name)) => {
-                [children, rest].concat()
-            }
-            _ if import.name == *name => [&import.path[..], after].concat(),
-            _ => return None,
-        };
+    let re_export = re_export.filter(|import| import.name == *name && depth < 10).find_map(|import| {
+        let path: Vec<String> = import.path.iter().chain(after).cloned().collect();
         definition(sources, &module, &path, depth + 1)
     });
     Some(re_export.unwrap_or(module))

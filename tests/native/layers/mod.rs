@@ -141,16 +141,6 @@ fn importing_a_siblings_re_export_counts_as_importing_the_sibling() {
 }
 
 #[test]
-fn a_module_is_followed_through_a_glob_re_export() {
-    let files = [
-        ("", "mod all;\nmod other;\n\npub use all::*;\n"),
-        ("all/one", "use crate::other::Other;\n"),
-        ("other", "use crate::one::One;\n"),
-    ];
-    assert_eq!(graph_of(&files).cycles().len(), 2);
-}
-
-#[test]
 fn a_cycle_through_a_third_module_is_detected() {
     let files = [
         ("room/a", "use super::b::B;\n"),

@@ -87,7 +87,11 @@ pub use policy::{
 pub use promises::{Consistency, Contract, DecidedBy, Keeps, Promises, ReadsAnywhere, ReadsForward, WriteOrder};
 pub use property::Property;
 pub use protocol::{Effect, Identity, Out, Protocol, RecordOf};
-pub use protocols::*;
+#[cfg(feature = "solution")]
+pub use protocols::solution;
+#[cfg(feature = "student")]
+pub use protocols::student;
+pub use protocols::{chain, erasure, multi_primary, one_copy, primary_replica, quorum, raft, script, service};
 pub use redundancy::Redundancy;
 #[doc(hidden)]
 pub use registry::{IS_SPLIT, load_protocols};
