@@ -47,7 +47,12 @@ fn a_delayed_request_can_undo_a_later_write() {
     let undone = "v3 was acknowledged, but then a delayed request repeated an earlier write";
     says("run delayed-request-undoes-a-write", &["Acknowledged data was lost", undone], &[]);
     says("why delayed-request-undoes-a-write a", &[undone, "S2 is paused", "idempotency_key=true"], &[]);
-    says("audit delayed-request-undoes-a-write", &["pausing S2 loses an acknowledged write"], &[]);
+    says(
+        "audit delayed-request-undoes-a-write",
+        &["pausing S2 loses an acknowledged", "a delayed retry can undo"],
+        &[],
+    );
+    says("run delayed-request-in-a-log", &["a at risk", "a delayed request repeated an earlier write"], &[]);
 }
 
 #[test]

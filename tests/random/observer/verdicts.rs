@@ -49,6 +49,12 @@ impl Probe {
         self.everywhere.operations.iter().any(|change| shows(self, change) && !shows(other, change))
     }
 
+    fn shows_a_retried_write(&self) -> bool {
+        let seen = &self.everywhere;
+        let is_retried = |read| seen.operations.iter().any(|one| one.is_sent_again && seen.count(read, one) > Some(0));
+        seen.reads_from(self.first).all(is_retried)
+    }
+
     fn has_doubled(&self) -> bool {
         self.everywhere.reads_from(self.first).any(|read| self.everywhere.has_doubled(read))
     }
@@ -153,7 +159,13 @@ fn audit(drawn: &Drawn, commands: &[TimedCommand]) -> Checked {
     let first = TimedCommand { at: Time::ZERO, command: fault.clone() };
     let faulty = drawn.play(&[first].into_iter().chain(requests()).collect::<Vec<_>>());
     require(!faulty.probe().is_blocked, "survived-is-earned", || format!("{fault:?} blocks a client"))?;
-    let loses = |run: &Run| run.probe().lost().is_some_and(|lost| matches!(lost.request, FileRequest::Write { .. }));
+    // Whether a late retry undoes a write depends on the timing and not on the fault, so the audit has to warn of that.
+    let warns_of_retries = found.notes.iter().any(|note| note.contains("a delayed retry can undo"));
+    let loses = |run: &Run| {
+        let probe = run.probe();
+        probe.lost().is_some_and(|lost| matches!(lost.request, FileRequest::Write { .. }))
+            && !(warns_of_retries && probe.shows_a_retried_write())
+    };
     let is_kept = !loses(&faulty.healed()) || loses(&drawn.play(&requests().collect::<Vec<_>>()));
     require(is_kept, "survived-is-earned", || format!("{fault:?} loses a write"))
 }

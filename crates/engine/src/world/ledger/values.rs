@@ -131,6 +131,7 @@ impl World {
         if let Some(undone) = self.undone_write(file).and_then(LostWrite::replacement)
             && assessment.verdict.is_intact()
         {
+            assessment.verdict = assessment.verdict.max(Verdict::AtRisk);
             assessment.reason = say![assessment.reason, " ", undone];
         }
         if assessment.verdict <= Verdict::AtRisk && self.has_two_results(file) {

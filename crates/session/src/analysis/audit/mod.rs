@@ -26,6 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Property, counted};
 use replicarium_engine::sim::Span;
@@ -418,6 +419,8 @@ fn blind_spots(session: &Session, rows: &[LedgerRow]) -> impl Iterator<Item = St
     let unacknowledged: Vec<_> = session.world.files().filter(|file| !acknowledged.contains(file)).collect();
     let is_writing =
         |one: &OperationView| one.ended.is_none() && matches!(one.kind, OperationKind::Write | OperationKind::Delete);
+    let description = session.settings().policy.description();
+    let may_repeat = |client: &ClientSettings| client.attempts > 1 && !(client.with_key && description.has_leader());
     let notes = [
         unacknowledged.first().map(|first| {
             let files = counted(unacknowledged.len() as u64, "file");
@@ -426,7 +429,11 @@ fn blind_spots(session: &Session, rows: &[LedgerRow]) -> impl Iterator<Item = St
         session.view().operations.iter().any(is_writing).then(|| {
             "The audit does not check the writes whose clients are still waiting for an answer.".to_owned()
         }),
-        session.settings().policy.description().has(Property::CanDiverge).then(|| {
+        session.settings().clients.iter().any(may_repeat).then(|| {
+            "The audit does not overlap writes. If they overlap, a delayed retry can undo a later write, with or without a fault."
+                .to_owned()
+        }),
+        description.has(Property::CanDiverge).then(|| {
             "The audit does not check that the sites still get each other's updates. While a survived fault lasts, reads \
              may stay stale, and new writes may stay on one disk."
                 .to_owned()
