@@ -124,7 +124,7 @@ impl Inputs {
     /// Unless `zones` is given, it is lowered to the number of disks.
     ///
     /// # Errors
-    /// If one is not valid or is an ambiguous count, or two contradict each other. Nothing changes then.
+    /// If one is not valid or is an ambiguous count or percentage, or two contradict each other. Nothing changes then.
     pub fn set_all(&mut self, given: &[(String, String)]) -> Result<(), InputError> {
         let mut inputs = self.clone();
         let mut names = Vec::new();
@@ -139,6 +139,10 @@ impl Inputs {
             if let Some(number) = parse::ambiguous_number(text).filter(|_| is_count(name)) {
                 let cure = format!("write {} or {}", number.replace('.', ""), number.trim_end_matches(".000"));
                 return Err(InputError::new(name, &format!("\"{number}\" is ambiguous; {cure}")));
+            }
+            if let Some(number) = parse::grouped_percentage(text) {
+                let cure = format!("write {} % or {} %", number.replace(',', "."), number.replace(',', ""));
+                return Err(InputError::new(name, &format!("\"{number} %\" is ambiguous; {cure}")));
             }
             if !parse::is_none(text) {
                 names.push(Input::find(name).map_or(name.as_str(), |input| input.name));

@@ -35,6 +35,12 @@ pub fn ambiguous_number(text: &str) -> Option<&str> {
     None
 }
 
+/// A percentage such as `1,500 %`, whose comma is more likely a decimal one.
+pub fn grouped_percentage(text: &str) -> Option<&str> {
+    let number = text.split_once('%')?.0.trim();
+    (number.contains(',') && number.bytes().all(|letter| letter.is_ascii_digit() || letter == b',')).then_some(number)
+}
+
 pub fn is_none(text: &str) -> bool {
     ["none", "never", "off"].iter().any(|word| text.eq_ignore_ascii_case(word))
 }

@@ -58,5 +58,7 @@ fn only_changes_that_can_help_are_advised() {
 fn an_ambiguous_count_is_refused_when_it_is_given() {
     let error = Inputs::default().set_all(&[("disks".into(), "10.000".into())]).unwrap_err();
     assert_eq!(error.to_string(), "disks: \"10.000\" is ambiguous; write 10000 or 10");
+    let error = Inputs::default().set_all(&[("failure_rate".into(), "1,500%".into())]).unwrap_err();
+    assert_eq!(error.to_string(), "failure_rate: \"1,500 %\" is ambiguous; write 1.500 % or 1500 %");
     assert!(notes("disks=10.000").contains("10.000 is read as 10 with"));
 }
