@@ -84,3 +84,13 @@ fn wrong_input_is_refused_with_its_place() {
     );
     assert!(replicarium(&["database", "--system", "kafka", "--set", "ack=1"]).refusal().contains("`acks`"));
 }
+
+#[test]
+fn an_estimate_ends_with_the_command_that_would_confirm_it() {
+    let command = replicarium(&["database", "--system", "postgresql", "--print-command"]).out;
+    let estimate = replicarium_reading(&["database", "-", "--no-remedy", "--set", "backups=nightly"], FILE).out;
+    assert!(estimate.ends_with(&format!("{} | replicarium database -\n", command.trim_end())), "{estimate}");
+    for marked in ["synchronous_commit = off  (read)", "backups = nightly  (given)", "standbys = 1  (assumed)"] {
+        assert!(estimate.contains(marked), "{estimate}");
+    }
+}

@@ -16,6 +16,8 @@ test("a loss is shown, and its remedy is tried and kept in the address", async (
   await row.getByRole("button").click();
   await says(page.getByTestId("server-S2"), /pg2/);
   await says(page.getByTestId("remedy"), /synchronous_standby_names = 'ANY 1 \(\*\)'/);
+  await says(page.getByTestId("steps"), /On every server, run ALTER SYSTEM/);
+  assert.match(await page.getByTestId("share-command").inputValue(), /^psql /);
   await page.getByTestId("try-remedy").click();
   await says(row, /No loss found.*Before: The latest commits/);
   await says(page.getByTestId("answer"), /^The primary's machine is destroyed: no loss is found now\. Of the same \d+ failures/);
@@ -37,7 +39,8 @@ test("Back and Undo take a remedy back, and keep the warnings about a pasted fil
   const address = page.url();
   for (const undo of [() => page.goBack(), () => page.getByTestId("undo-remedy").click()]) {
     await page.getByTestId("try-remedy").click();
-    await says(answer, /Of the same/);
+    await page.getByTestId("tried").waitFor();
+    await says(answer, /^Some input was not read/);
     await undo();
     await page.getByTestId("tried").waitFor({ state: "detached" });
     await says(answer, /This assumes Redis 8/);

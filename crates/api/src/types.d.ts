@@ -209,7 +209,7 @@ export type VerdictWord = VerdictLabel;
 /** What `database` examines. It needs `system` or `files`. */
 export interface DatabaseOptions {
   system?: "postgresql" | "patroni" | "kafka" | "redis" | "etcd" | "cassandra" | "mysql" | "mariadb" | "mongodb";
-  /** The system's own configuration files. */
+  /** The output of a report's `command`, or the system's own configuration files. */
   files?: { name: string; text: string }[];
   /** Settings by the system's own names. They override the files. */
   settings?: Record<string, string | number | boolean>;

@@ -2,7 +2,7 @@
 
 use replicarium_session::Session;
 use replicarium_session::analysis::{DataLoss, DatabaseAnswer, DatabaseRemedy, DatabaseRow, WriteOutage};
-use replicarium_systems::Configuration;
+use replicarium_systems::{Configuration, Reading};
 use serde::Serialize;
 
 use super::span_milliseconds;
@@ -17,18 +17,26 @@ pub struct DatabaseReport {
     pub system: String,
     /// The version that is modelled.
     pub version: String,
+    /// The version that the server reported, or null unless the input has the output of `command`.
+    pub observed_version: Option<String>,
+    /// A read-only command for the system's own client, whose output is the best input.
+    pub command: String,
     /// The answer in a sentence or two.
     pub sentence: String,
     /// What it assumes because nothing gave it. The sentence ends with these.
     pub assumptions: Vec<String>,
     /// The warnings about input that may change the answer, but was not used. A check must not pass with any.
     pub unread: Vec<String>,
+    /// The warnings that say where the replication that is happening differs from the settings.
+    pub differences: Vec<String>,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
     /// One for each kind of failure.
     pub rows: Vec<DatabaseRowReport>,
     /// The value of each setting, as pairs of name and value.
     pub settings: Vec<(String, String)>,
+    /// Where each value comes from, as pairs of name and `observed`, `read`, `given` or `assumed`.
+    pub origins: Vec<(String, String)>,
     /// The keys in the files that bear on replication.
     pub keys: Vec<ConfigurationKeyReport>,
     /// What could not be read, and where this configuration goes beyond the model.
@@ -93,7 +101,9 @@ pub struct DatabaseRemedyReport {
     pub settings: Vec<(String, String)>,
     /// What the search found with them.
     pub effect: String,
-    /// Where they must be made, or an empty text.
+    /// The steps that make them, as sentences with the commands in backticks.
+    pub steps: Vec<String>,
+    /// The same as one text.
     pub place: String,
     /// What they cost in latency or availability, or an empty text.
     pub cost: String,
@@ -128,7 +138,7 @@ fn settings(configuration: &Configuration) -> Vec<(String, String)> {
 impl DatabaseReport {
     /// The report of an answer, and of the files that its configuration was read from.
     #[must_use]
-    pub fn new(answer: DatabaseAnswer, reading: Option<&replicarium_systems::Reading>) -> Self {
+    pub fn new(answer: DatabaseAnswer, reading: Option<&Reading>) -> Self {
         let keys = reading.into_iter().flat_map(|reading| &reading.keys).map(|key| ConfigurationKeyReport {
             file: key.file.clone(),
             line: key.line,
@@ -138,7 +148,13 @@ impl DatabaseReport {
             reason: key.reason.clone(),
         });
         let configuration = &answer.configuration;
+        let unfiled = Reading::from(configuration.clone());
+        let origin = |name: &str| (name.to_owned(), reading.unwrap_or(&unfiled).origin(name).name().to_owned());
         Self {
+            observed_version: reading.and_then(|reading| reading.observed_version.clone()),
+            command: configuration.system().status_command(),
+            differences: reading.map(|reading| reading.differences.clone()).unwrap_or_default(),
+            origins: configuration.system().settings().iter().map(|setting| origin(setting.name)).collect(),
             system: configuration.system().name().to_owned(),
             version: configuration.version().to_owned(),
             sentence: answer.sentence,
@@ -178,6 +194,7 @@ impl DatabaseRowReport {
                 .into_iter()
                 .filter(|(name, value)| original.text(name) != value)
                 .collect(),
+            steps: remedy.steps(manager),
             place: remedy.place(manager),
             cost: remedy.cost,
             lines: remedy.lines,

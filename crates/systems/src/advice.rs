@@ -9,7 +9,7 @@ pub(crate) const SERVER_COUNTS: [&str; 5] = ["standbys", "replicas", "members", 
 /// What the safer value of a setting costs, in a few words.
 pub(crate) fn cost(name: &str) -> &'static str {
     match name {
-        _ if SERVER_COUNTS.contains(&name) => "more machines",
+        _ if SERVER_COUNTS.contains(&name) || name == "machines" => "more machines",
         _ if name.ends_with("factor") => "more copies to store",
         "zones" => "slower writes across zones",
         "min.insync.replicas" | "synchronous_mode_strict" | "unclean.leader.election.enable" => "less availability",
@@ -37,12 +37,16 @@ impl Configuration {
             "commitlog_sync" if value != "periodic" => format!("{line}  # remove commitlog_sync_period"),
             "default.replication.factor" => format!("{line} (and reassign existing topics)"),
             // A restart with the new line alone starts from an empty append-only file.
-            "appendonly" if self.flag(name) => "CONFIG SET appendonly yes (on each running server, then CONFIG REWRITE; editing only the file loses the data)".to_owned(),
+            "appendonly" if self.flag(name) => {
+                "CONFIG SET appendonly yes (on each running server; editing only the file loses the data)".to_owned()
+            }
             "use_pg_rewind" if self.flag(name) => format!("{line}  # needs wal_log_hints or data checksums"),
             "log.flush.interval.messages" => format!("flush.messages={value}"),
-            "w" | "j" => format!("writeConcern: {{ {name}: {} }}", if value == "majority" { "\"majority\"" } else { value }),
+            "w" | "j" => {
+                format!("writeConcern: {{ {name}: {} }}", if value == "majority" { "\"majority\"" } else { value })
+            }
             "readConcernLevel" => format!("readConcern: {{ level: \"{value}\" }}"),
-            "zones" => format!("{value} zones"),
+            "zones" | "machines" => format!("{value} {name}"),
             "acks" => format!("{line} (in the producer)"),
             "wait" => format!("WAIT {value} 1000 (after each write, and check its result)"),
             "write_consistency" => format!("CONSISTENCY {value} (for writes)"),
@@ -73,7 +77,7 @@ impl Configuration {
         }
     }
 
-    fn own_place(&self, name: &str) -> &'static str {
+    pub(crate) fn own_place(&self, name: &str) -> &'static str {
         let Some(setting) = self.system().find(name) else { return "" };
         match (setting.source, setting.name) {
             (Source::PostgreSql | Source::Patroni, _) if self.system() == System::Patroni => {
@@ -106,7 +110,7 @@ impl Configuration {
                 "with SET PERSIST on whichever server leads, after INSTALL PLUGIN of rpl_semi_sync_source there, and of rpl_semi_sync_replica, enabled, on the replicas"
             }
             (Source::MySql, name) if name.ends_with("enabled") => {
-                "with SET GLOBAL and in my.cnf on whichever server leads, once semi-synchronous replication is enabled on the replicas"
+                "with SET GLOBAL and in my.cnf on whichever server leads, once the replicas have enabled it and restarted their IO threads"
             }
             (Source::MySql, _) => "with SET GLOBAL and in my.cnf on every server",
             (Source::ReplicaSet, _) => "with `rs.reconfig()`",
@@ -123,7 +127,10 @@ impl Configuration {
         const ROUND_TRIP: &str = "Each write also waits for a round trip to a replica.";
         const FLUSH: &str = "Each write waits for a flush to disk.";
         match (name, self.text(name)) {
-            ("synchronous_standby_names" | "wait" | "write_consistency", _) => {
+            ("wait", _) => {
+                "Each write also waits for a round trip to a replica, and none is confirmed while too few replicas answer."
+            }
+            ("synchronous_standby_names" | "write_consistency", _) => {
                 "Each write also waits for a round trip to a replica, and none succeeds while too few replicas answer."
             }
             ("w", _) if self.count_of_servers() == 1 => FLUSH,
@@ -153,6 +160,7 @@ impl Configuration {
             ("unclean.leader.election.enable", _) => {
                 "A partition has no leader while none of its in-sync replicas runs."
             }
+            ("machines", _) => "Replication takes a round trip between machines.",
             ("zones", _) => "Replication takes a round trip between zones.",
             _ => "",
         }
@@ -169,7 +177,9 @@ impl Configuration {
 
     fn count_of_servers(&self) -> i64 {
         let replicas = self.number("standbys") + self.number("replicas");
-        (1 + replicas).max(self.number("members")).max(self.number("replication_factor"))
+        (1 + replicas)
+            .max(self.number("members"))
+            .max(self.number("replication_factor") + self.number("default.replication.factor"))
     }
 
     /// A setting's value as words that complete "This assumes …". None if no answer rests on it more than on the others.
@@ -179,7 +189,11 @@ impl Configuration {
         Some(match (name, value) {
             ("standbys" | "replicas", "0") | ("members", "1") => "one server".to_owned(),
             ("standbys" | "replicas", "1") => format!("one {}", &name[..name.len() - 1]),
-            ("sentinels", _) if self.count_of_servers() == 1 => return None,
+            ("sentinels" | "machines", _) if self.count_of_servers() == 1 => return None,
+            ("machines", "one") => "one machine for all servers".to_owned(),
+            ("machines", _) => "separate machines".to_owned(),
+            ("quorum", _) if self.flag("sentinels") => format!("a quorum of {value}"),
+            ("unsafe-no-fsync", "false") => "that etcd uses fsync".to_owned(),
             ("sentinels", "0") => "no Sentinel".to_owned(),
             ("sentinels", "1") => "one Sentinel".to_owned(),
             ("sentinels", _) => format!("{value} Sentinels"),

@@ -135,6 +135,9 @@ impl Configuration {
         let text = self.text(name);
         let is_list = kind == Kind::StandbyNames;
         match source {
+            _ if name == "version" && text == self.system.find(name).map_or("", |setting| setting.default) => {
+                format!("version = {text} or later")
+            }
             Source::PostgreSql if self.system == System::Patroni => format!("{name}: '{}'", text.replace('\'', "''")),
             Source::PostgreSql if is_list => format!("{name} = '{}'", text.replace('\\', "\\\\").replace('\'', "''")),
             Source::PostgreSql | Source::MySql | Source::Deployment => format!("{name} = {text}"),

@@ -15,15 +15,17 @@ mod configuration;
 mod constraints;
 #[cfg(feature = "files")]
 mod files;
+mod manager;
 mod preset;
 mod safeguards;
 mod setting;
+mod steps;
 mod system;
 mod value;
 
 pub use configuration::{Configuration, SettingError};
 #[cfg(feature = "files")]
-pub use files::{FileError, Gap, Key, MAX_FILE_BYTES, Reading, read_files};
+pub use files::{FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
 pub use preset::{Preset, Words};
 pub use safeguards::Safeguard;
 pub use setting::{Kind, Setting, Source, Support};

@@ -95,7 +95,8 @@ impl Safeguard {
     /// Whether it adds replicas, or makes writes wait for more of them.
     #[must_use]
     pub fn needs_replicas(self) -> bool {
-        let waits = ["w", "wait", "min.insync.replicas", "write_consistency", "synchronous_standby_names", "zones"];
+        let waits =
+            ["w", "wait", "min.insync.replicas", "write_consistency", "synchronous_standby_names", "zones", "machines"];
         self.adds_copies()
             || waits.contains(&self.first.0)
             || ["synchronous_mode", "rpl_semi_sync"].iter().any(|start| self.first.0.starts_with(start))
@@ -144,6 +145,7 @@ impl Configuration {
                 if self.number("members") == 1 { self.at_least("members", 3) } else { Vec::new() },
             ],
         };
+        changes.push(self.one_of("machines", &["separate"]));
         changes.push(self.at_least("zones", 3));
         changes.push(self.one_of("backups", &[if self.flag("backups") { "hourly" } else { "nightly" }]));
         let (system, kind) = (self.system(), Kind::Recommended);
@@ -160,8 +162,8 @@ impl Configuration {
     pub fn alternatives(&self) -> Vec<Safeguard> {
         let (system, safeguards) = (self.system(), self.safeguards());
         let mut alternatives = Vec::new();
-        // The version is a fact about the system, and an arbiter is no way to keep data.
-        let is_free = |name| !matches!(name, "version" | "arbiters");
+        // The version is a fact about the system, and neither an arbiter nor a shared machine is a way to keep data.
+        let is_free = |name| !matches!(name, "version" | "arbiters" | "machines");
         for setting in system.undescribed().iter().filter(|one| one.support != Support::Ignored && is_free(one.name)) {
             // The choices are in order, and the smallest change comes first.
             let current = setting.choices.iter().position(|value| *value == self.text(setting.name));

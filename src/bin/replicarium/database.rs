@@ -1,30 +1,35 @@
 //! `replicarium database`: what a real database would lose with its settings.
 
+mod text;
+
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use replicarium::report::DatabaseReport;
 use replicarium::session::{DatabaseFailure, DatabaseSearch, Decoded, Scenario};
 use replicarium::sim::Span;
-use replicarium::systems::{Configuration, MAX_FILE_BYTES, Reading, Source, System, read_files};
+use replicarium::systems::{Configuration, MAX_FILE_BYTES, Reading, System, read_files};
 
+use crate::ExitStatus;
 use crate::lines::Lines;
 use crate::output::{self, Target};
-use crate::{ExitStatus, table};
 
 #[derive(Args)]
 pub struct Arguments {
-    /// The configuration files of one system, such as postgresql.conf, my.cnf, a Compose file, Helm values or the
-    /// output of SHOW ALL, or one scenario with a system. `-` is standard input.
+    /// The output of the command that --print-command prints, or the configuration files of one system, such as
+    /// postgresql.conf, my.cnf or a Compose file, or one scenario with a system. `-` is standard input.
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The system, if there are no files or they don't show it.
     #[arg(long, ignore_case = true, value_parser = PossibleValuesParser::new(System::names()).try_map(|name| System::from_name(&name).ok_or("no such system")))]
     system: Option<System>,
+    /// Only print a read-only command that asks a running server for its settings and its replication.
+    #[arg(long, requires = "system", conflicts_with_all = ["files", "set", "fail_on", "max_loss", "max_outage", "save", "json"])]
+    print_command: bool,
     /// Change a setting, or give one that no file holds, as in standbys=1 or backups=nightly. Can be repeated.
     #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
@@ -50,6 +55,16 @@ pub struct Arguments {
 
 /// Searches each kind of failure, and prints the answer.
 pub fn database(arguments: &Arguments) -> Result<ExitStatus> {
+    if let Some(system) = arguments.system.filter(|_| arguments.print_command) {
+        let mut lines = Lines::default();
+        lines.add(system.status_command());
+        Target::Output.lines(&lines)?;
+        output::note(&format!(
+            "run this on {}, and pipe its output into `replicarium database -`",
+            system.status_server()
+        ));
+        return Ok(ExitStatus::Success);
+    }
     let mut reading = load(arguments)?;
     for setting in &arguments.set {
         let (name, value) = setting.split_once('=').context("--set needs a name and a value, as in backups=nightly")?;
@@ -60,7 +75,7 @@ pub fn database(arguments: &Arguments) -> Result<ExitStatus> {
         reading.set(name, unquoted.unwrap_or(value)).context("--set")?;
     }
     let answer = DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions());
-    let answer = answer.with_remedies(!arguments.no_remedy).finish()?;
+    let answer = answer.with_unread_input(!reading.gaps.is_empty()).with_remedies(!arguments.no_remedy).finish()?;
     let counts = |name: &str| arguments.fail_on.is_empty() || arguments.fail_on.iter().any(|chosen| chosen == name);
     if let Some(name) = arguments.fail_on.iter().find(|name| answer.rows.iter().all(|row| row.failure.name() != *name))
     {
@@ -83,7 +98,7 @@ pub fn database(arguments: &Arguments) -> Result<ExitStatus> {
     if arguments.json {
         Target::Output.json(&report)?;
     } else {
-        Target::Output.lines(&lines(&reading, &report))?;
+        Target::Output.lines(&text::lines(&reading, &report))?;
     }
     let is_check = !arguments.fail_on.is_empty() || arguments.max_loss.or(arguments.max_outage).is_some();
     if is_check && !failed.is_empty() {
@@ -120,7 +135,11 @@ fn load(arguments: &Arguments) -> Result<Reading> {
             output::note(&format!("only the table [system] of {name} is used"));
             Ok(configuration.into())
         }
-        _ => Ok(read_files(&files, arguments.system)?),
+        _ => read_files(&files, arguments.system).map_err(|error| {
+            let system = arguments.system.map_or("NAME", System::name);
+            let hint = format!(". For that, `replicarium database --system {system} --print-command` prints a command");
+            anyhow!("{error}{}", if error.message.ends_with("ask the server") { &hint } else { "" })
+        }),
     }
 }
 
@@ -137,70 +156,4 @@ fn read(path: &Path) -> Result<(String, String)> {
         output::note(&note);
     }
     Ok((name, decoded.text))
-}
-
-fn lines(reading: &Reading, report: &DatabaseReport) -> Lines {
-    let configuration = &reading.configuration;
-    let (mut lines, system) = (Lines::default(), configuration.system());
-    lines.add(format_args!("{} {}: {}", system.title(), report.version, report.sentence));
-    if report.is_writable {
-        let mut caveats: Vec<&String> = Vec::new();
-        let rows = report.rows.iter().map(|row| {
-            caveats.extend(row.caveat.iter().filter(|caveat| !caveats.contains(caveat)).collect::<Vec<_>>());
-            let number = caveats.iter().position(|caveat| Some(*caveat) == row.caveat.as_ref());
-            let mark = number.map(|index| format!(" [{}]", index + 1)).unwrap_or_default();
-            vec![format!("{}{mark}", row.title), row.loss.text.clone(), row.outage.text.clone()]
-        });
-        lines.blank();
-        lines.append(&table::table(&["if", "what is lost", "writes stop"], rows));
-        for (number, caveat) in (1..).zip(caveats) {
-            lines.add(format_args!("[{number}] {caveat}"));
-        }
-    }
-    let mut section = |heading: &str, texts: Vec<String>| {
-        if !texts.is_empty() {
-            lines.head(heading);
-        }
-        for text in texts {
-            lines.add(format_args!("  {}", text.trim_end()));
-        }
-    };
-    section("Not read, so the answer may be wrong:", report.unread.clone());
-    section("Warnings:", report.warnings.iter().filter(|warning| !report.unread.contains(warning)).cloned().collect());
-    // Rows with the same changes are told together, each with its own effect.
-    let all: Vec<_> = report.rows.iter().filter_map(|row| Some((row, row.remedy.as_ref()?))).collect();
-    let is_first = |index: &usize| all[..*index].iter().all(|(_, other)| other.settings != all[*index].1.settings);
-    let remedies = (0..all.len()).filter(is_first).flat_map(|index| {
-        let remedy = all[index].1;
-        let set = |(name, value): &(String, String)| match format!("system.{name}={value}") {
-            plain if plain.chars().all(|letter| letter.is_alphanumeric() || "._-=".contains(letter)) => {
-                format!("--set {plain}")
-            }
-            other => format!("--set '{other}'"),
-        };
-        let sets = remedy.settings.iter().map(set).collect::<Vec<_>>().join(" ");
-        let rows = all.iter().filter(|(_, other)| other.settings == remedy.settings);
-        let effects = rows.map(|(row, remedy)| format!("{}: {}", row.title, remedy.effect));
-        let details = [remedy.place.clone(), remedy.cost.clone()].into_iter().chain(effects).chain([sets]);
-        remedy.lines.iter().cloned().chain(details.filter(|line| !line.is_empty()).map(|line| format!("  {line}")))
-    });
-    section("What helps:", remedies.collect());
-    let used = system.settings().iter().filter_map(|setting| {
-        let (is_default, is_assumed) =
-            (configuration.text(setting.name) == setting.default, setting.source == Source::Deployment);
-        let remark = if is_assumed && reading.assumed.contains(&setting.name) {
-            "  (assumed; change it with --set)"
-        } else {
-            ""
-        };
-        (setting.is_main || is_assumed || !is_default).then(|| format!("{}{remark}", configuration.line(setting.name)))
-    });
-    section("Settings:", used.collect());
-    let keys = report
-        .keys
-        .iter()
-        .map(|key| format!("{}, line {}: {} is {}. {}", key.file, key.line, key.key, key.support, key.reason));
-    section("In the files:", keys.collect());
-    section("Limits of the model:", report.limits.iter().chain([&report.checked]).cloned().collect());
-    lines
 }

@@ -40,7 +40,7 @@ fn a_setting_changes_the_preset_unless_it_is_marked_as_ignored() {
             let has_effect = bases(system).iter().any(|base| {
                 let mut presets =
                     setting.choices.iter().filter_map(|value| with(base.clone(), setting.name, value).preset().ok());
-                let effect = |preset: Preset| (preset.to_toml(), preset.zones);
+                let effect = |preset: Preset| (preset.to_toml(), preset.zones, preset.is_on_one_machine);
                 presets.any(|preset| effect(preset) != effect(base.preset().unwrap()))
             });
             // These only bound another setting, so their effect is an error.

@@ -263,3 +263,24 @@ fn a_remedy_names_each_cost_once() {
     let remedy = row(&answer, PrimaryDestroyed).remedy.as_ref().expect("a remedy");
     assert_eq!((remedy.lines.len(), remedy.cost.matches("round trip").count()), (2, 1), "{remedy:?}");
 }
+
+#[test]
+fn the_headline_is_the_worst_likely_loss_and_a_shared_machine_takes_all_servers() {
+    let shared = rows_of(&configuration(System::Etcd, "machines=one"));
+    assert_eq!(shared.headline, "All data is lost if the shared machine is destroyed.");
+    let destroying = [PrimaryDestroyed, ReplicaDestroyed, LastCopyDestroyed, ZoneDestroyed];
+    assert_eq!(destroying.map(|failure| row(&shared, failure).loss), [DataLoss::Everything; 4]);
+    let search = DatabaseSearch::new(&configuration(System::PostgreSql, "standbys=0")).unwrap();
+    let unread = search.with_unread_input(true).with_remedies(false).finish().unwrap();
+    assert!(unread.headline.starts_with("Some input was not read"), "{}", unread.sentence);
+    assert_eq!(row(&unread, PowerCut).loss_text, "Not known");
+}
+
+#[test]
+fn a_machine_that_keeps_running_keeps_its_binary_log_and_its_last_segment() {
+    let crash = rows_of(&configuration(System::MariaDb, "replicas=0; log_bin=ON; innodb_flush_log_at_trx_commit=0"));
+    assert_eq!(row(&crash, ProcessCrash).loss_text, "The latest commits");
+    let archived = rows_of(&configuration(System::PostgreSql, "standbys=0; backups=nightly; archive_mode=on"));
+    assert_eq!(row(&archived, Deletion).loss, DataLoss::NotFound);
+    assert_eq!(row(&archived, PrimaryDestroyed).loss_text, "Up to 24 h of commits");
+}

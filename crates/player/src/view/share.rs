@@ -41,14 +41,15 @@ pub(super) fn settings(address: &str) -> Html {
 }
 
 #[derive(PartialEq, Properties)]
-struct Props {
-    id: &'static str,
-    label: &'static str,
-    text: String,
+pub(super) struct Props {
+    pub id: &'static str,
+    pub label: &'static str,
+    pub text: String,
 }
 
+/// A text with a button that copies it.
 #[function_component]
-fn Field(Props { id, label, text }: &Props) -> Html {
+pub(super) fn Field(Props { id, label, text }: &Props) -> Html {
     let (field, outcome) = (use_node_ref(), use_state(|| ""));
     let onclick = {
         let (field, text, outcome) = (field.clone(), text.clone(), outcome.clone());

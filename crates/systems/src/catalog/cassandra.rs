@@ -1,6 +1,6 @@
 //! The settings of Cassandra 5.
 
-use super::{BACKUPS, INT, LONG, ZONES, millis, number, seconds};
+use super::{BACKUPS, INT, LONG, MACHINES, ZONES, millis, number, seconds};
 use crate::setting::Source::{Cassandra, Deployment};
 use crate::setting::{Kind, Setting};
 
@@ -51,5 +51,6 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .setting("gc_grace_seconds", seconds(0, INT), "864000", &["0", "3600", "864000"])
         .about("How long the table keeps tombstones.")
         .approximated("A tombstone is removed at this age, without waiting for a compaction."),
+    MACHINES,
     ZONES,
 ];

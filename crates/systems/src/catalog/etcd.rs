@@ -1,6 +1,6 @@
 //! The settings of etcd 3.4.
 
-use super::{BACKUPS, ZONES, millis, number};
+use super::{BACKUPS, MACHINES, ZONES, millis, number};
 use crate::setting::Source::{Deployment, Etcd};
 use crate::setting::{Kind, Setting};
 
@@ -23,5 +23,6 @@ pub(crate) const SETTINGS: &[Setting] = &[
     Deployment
         .setting("consistency", Kind::Choice, "linearizable", &["linearizable", "serializable"])
         .about("Whether a read is confirmed by a majority or answered by one member."),
+    MACHINES,
     ZONES,
 ];

@@ -1,6 +1,6 @@
 //! The settings of a broker, a topic and a producer of Kafka 4.
 
-use super::{BACKUPS, INT, LONG, ZONES, millis, number};
+use super::{BACKUPS, INT, LONG, MACHINES, ZONES, millis, number};
 use crate::setting::Source::{Broker, Deployment, Producer};
 use crate::setting::{Kind, Setting};
 
@@ -64,5 +64,6 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .setting("version", Kind::Choice, "4.1", &["3", "4.1"])
         .about("The version: 3 stands for any before 4.1, which has no eligible leader replicas.")
         .approximated("The defaults remain those of 4.1. Before 3.0, a producer's default was acks=1."),
+    MACHINES,
     ZONES,
 ];

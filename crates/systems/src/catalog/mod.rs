@@ -25,6 +25,11 @@ const ZONES: Setting = Source::Deployment
     .about("The number of zones that the servers, and whatever elects their leader, are spread over.")
     .approximated("It only decides what the loss of a zone destroys.");
 
+const MACHINES: Setting = Source::Deployment
+    .setting("machines", Kind::Choice, "separate", &["separate", "one"])
+    .about("Whether each server has a machine of its own, or all share one, as the containers of a Compose file do.")
+    .approximated("It only decides what the loss of a machine destroys.");
+
 /// The same settings without `about` and `reason`.
 pub(crate) const fn undescribed<const COUNT: usize>(settings: &[Setting]) -> [Setting; COUNT] {
     let mut all = [ZONES; COUNT];

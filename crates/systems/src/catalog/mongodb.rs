@@ -1,6 +1,6 @@
 //! The settings of MongoDB 8.
 
-use super::{BACKUPS, INT, ZONES, millis, number};
+use super::{BACKUPS, INT, MACHINES, ZONES, millis, number};
 use crate::setting::Source::{Deployment, MongoDb, ReplicaSet};
 use crate::setting::{Kind, Setting};
 
@@ -37,5 +37,6 @@ pub(crate) const SETTINGS: &[Setting] = &[
     Deployment
         .setting("version", Kind::Choice, "5", &["4", "5"])
         .about("The version: 4 stands for any before 5.0, where the default is always w: 1, and 5 for any later one."),
+    MACHINES,
     ZONES,
 ];

@@ -1,6 +1,6 @@
 //! The settings of MySQL 9, which are also those of 8.0 and 8.4, and of MariaDB 11.
 
-use super::{BACKUPS, ZONES, millis, number};
+use super::{BACKUPS, MACHINES, ZONES, millis, number};
 use crate::setting::Source::{Deployment, MySql};
 use crate::setting::{Kind, Setting};
 
@@ -61,7 +61,7 @@ const fn log_bin(default: bool) -> Setting {
         .approximated("Restores from archived binary logs are not simulated.")
 }
 
-pub(crate) const MYSQL: [Setting; 11] = [
+pub(crate) const MYSQL: [Setting; 12] = [
     enabled("rpl_semi_sync_source_enabled", &["rpl_semi_sync_master_enabled"]),
     timeout("rpl_semi_sync_source_timeout", &["rpl_semi_sync_master_timeout"]),
     flush_log(2),
@@ -75,10 +75,11 @@ pub(crate) const MYSQL: [Setting; 11] = [
         .about("How many replicas a commit waits for."),
     wait_without_replicas("rpl_semi_sync_source_wait_no_replica", &["rpl_semi_sync_master_wait_no_slave"]),
     log_bin(true),
+    MACHINES,
     ZONES,
 ];
 
-pub(crate) const MARIADB: [Setting; 10] = [
+pub(crate) const MARIADB: [Setting; 11] = [
     enabled("rpl_semi_sync_master_enabled", &[]),
     timeout("rpl_semi_sync_master_timeout", &[]),
     flush_log(3),
@@ -88,5 +89,6 @@ pub(crate) const MARIADB: [Setting; 10] = [
     wait_point("rpl_semi_sync_master_wait_point", &[], "AFTER_COMMIT"),
     wait_without_replicas("rpl_semi_sync_master_wait_no_slave", &[]),
     log_bin(false),
+    MACHINES,
     ZONES,
 ];

@@ -1,6 +1,6 @@
 //! The settings of PostgreSQL 18.
 
-use super::{BACKUPS, INT, ZONES, millis, number, seconds};
+use super::{BACKUPS, INT, MACHINES, ZONES, millis, number, seconds};
 use crate::setting::Source::{Deployment, PostgreSql};
 use crate::setting::{Kind, Setting};
 
@@ -61,5 +61,6 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .setting("wal_receiver_timeout", millis(0, INT), "1min", &["5s", "1min"])
         .about("How long a standby waits before it reconnects to a silent primary.")
         .ignored("Standbys reconnect as soon as the network allows."),
+    MACHINES,
     ZONES,
 ];

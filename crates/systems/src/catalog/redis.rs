@@ -1,6 +1,6 @@
 //! The settings of Redis 8 and Sentinel.
 
-use super::{BACKUPS, INT, ZONES, millis, number, seconds};
+use super::{BACKUPS, INT, MACHINES, ZONES, millis, number, seconds};
 use crate::setting::Source::{Deployment, Redis, Sentinel};
 use crate::setting::{Kind, Setting};
 
@@ -55,5 +55,6 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .setting("repl-timeout", seconds(1, INT), "60", &["10", "60"])
         .about("How many seconds a silent replication link stays open.")
         .ignored("Replicas reconnect as soon as the network allows."),
+    MACHINES,
     ZONES,
 ];

@@ -45,7 +45,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
             }
         }
     }
-    collector.warn_if_merged(files);
+    collector.report_merged(files);
     collector.apply()?;
     // Only the keyspace knows it.
     collector.estimate("replication_factor", 1)?;

@@ -2,7 +2,7 @@
 
 use super::file::{File, Place, Priority};
 use super::ignored;
-use super::reading::{FileError, Gap, Key, Reading};
+use super::reading::{FileError, Gap, Key, Origin, Reading};
 use crate::configuration::Configuration;
 use crate::setting::{Setting, Source, Support};
 use crate::system::System;
@@ -40,7 +40,7 @@ pub(super) struct Collector<'a> {
     notes: Vec<String>,
     gaps: Vec<Gap>,
     /// The settings that are given by something other than an entry.
-    given: Vec<&'static str>,
+    given: Vec<(&'static str, Origin)>,
     /// The settings that have a value from something other than an entry, even if that is a guess.
     estimated: Vec<&'static str>,
     seen: usize,
@@ -165,6 +165,12 @@ impl<'a> Collector<'a> {
         name: &'static str,
         value: impl ToString + Copy,
     ) -> Result<(), FileError> {
+        let origin = place.file.priority.origin();
+        // A client's own concern overrides the server's default.
+        let winner = if matches!(name, "w" | "j" | "readConcernLevel") { Origin::File } else { Origin::Observed };
+        if origin != winner && self.given.contains(&(name, winner)) {
+            return Ok(());
+        }
         self.configuration
             .set(name, &value.to_string())
             .map_err(|error| place.error(format!("in the model, {error}")))?;
@@ -173,7 +179,7 @@ impl<'a> Collector<'a> {
             Some(setting) if key == name => self.list(place, key, value, setting.support, setting.reason),
             _ => self.list(place, key, value, Support::Approximated, &format!("It gives the setting {name}.")),
         }
-        self.given.push(name);
+        self.given.push((name, origin));
         self.estimated.push(name);
         Ok(())
     }
@@ -188,7 +194,7 @@ impl<'a> Collector<'a> {
     }
 
     pub fn is_given(&self, name: &str) -> bool {
-        self.given.contains(&name)
+        self.given.iter().any(|(given, _)| *given == name)
     }
 
     /// Whether one of these keys, which are separated by spaces, has a value.
@@ -219,14 +225,16 @@ impl<'a> Collector<'a> {
         Ok(())
     }
 
-    /// Warns if files that the system would not read together were merged.
-    pub fn warn_if_merged(&mut self, roots: &[&File]) {
-        let mut roots = roots.iter().filter(|file| file.lines.is_empty());
+    /// Reports files that the system would not read together.
+    pub fn report_merged(&mut self, roots: &[&File]) {
+        let mut roots = roots.iter().filter(|file| file.priority == Priority::File);
         if let (Some(first), Some(second)) = (roots.next(), roots.next()) {
-            let (first, second) = (&first.name, &second.name);
-            self.note(format!(
-                "{first} and {second} were merged. If they belong to different servers, check each alone."
-            ));
+            let cure = "Give the file that includes both. If they belong to different servers, check each alone.";
+            self.gap(
+                second.at(1),
+                &format!("This file and {} were merged. {cure}", first.at(1)).replace(", line 1 ", " "),
+                None,
+            );
         }
     }
 
@@ -241,7 +249,18 @@ impl<'a> Collector<'a> {
             let (place, name) = (entry.place, entry.name);
             match (self.get(name).filter(|winner| !std::ptr::eq(*winner, entry)), self.setting(name)) {
                 (_, None) => self.ignore(place, name, ignored::find(self.system(), name).unwrap_or_default().1),
-                (Some(winner), _) => self.ignore(place, name, &format!("Overridden by {}.", winner.place)),
+                (Some(winner), _) => {
+                    let (reason, is_invalid) =
+                        (format!("Overridden by {}.", winner.place), self.validate(place, name, &entry.value).is_err());
+                    self.ignore(place, name, &reason);
+                    if is_invalid {
+                        self.gap(
+                            place,
+                            "This value is invalid, and can stop the server although another line overrides it.",
+                            None,
+                        );
+                    }
+                }
                 (_, Some(setting)) if setting.support == Support::Ignored => {
                     if self.validate(place, name, &entry.value)? != setting.default {
                         self.warn(place, &format!("`{name}` is changed but not simulated. {}", setting.reason));
@@ -279,21 +298,27 @@ impl<'a> Collector<'a> {
     }
 
     pub fn finish(self) -> Reading {
-        let is_assumed = |setting: &&Setting| {
-            let is_unwritten = setting.is_main && self.get(setting.name).is_none();
-            match setting.source {
-                Source::Deployment => !self.is_given(setting.name),
-                Source::Producer => is_unwritten,
-                _ => is_unwritten && setting.name.ends_with("factor"),
-            }
+        let is_assumed = |setting: &&Setting| match setting.source {
+            Source::Deployment => !self.is_given(setting.name),
+            Source::Producer => setting.is_main && self.get(setting.name).is_none(),
+            _ if self.is_given(setting.name) || self.get(setting.name).is_some() => false,
+            _ => self.estimated.contains(&setting.name) || setting.name.ends_with("factor"),
         };
         let assumed = self.system().settings().iter().filter(is_assumed).map(|setting| setting.name).collect();
+        let written = self.system().settings().iter().filter_map(|setting| self.get(setting.name));
+        let written = written.map(|entry| (entry.name, entry.place.file.priority.origin()));
+        let origins = self.given.iter().copied().chain(written).collect();
+        let lacks_binary_log = self.system() == System::MariaDb && !self.configuration.flag("log_bin");
         // Insertion adds less Wasm than the standard sort, and the keys are few.
         let mut keys: Vec<(usize, Key)> = Vec::new();
         for (index, key) in self.keys {
             keys.insert(keys.partition_point(|other| (other.0, other.1.line) <= (index, key.line)), (index, key));
         }
         let keys = keys.into_iter().map(|(_, key)| key).collect();
-        Reading { configuration: self.configuration, keys, notes: self.notes, assumed, gaps: self.gaps, manager: None }
+        let (notes, gaps) = (self.notes, self.gaps);
+        let mut reading =
+            Reading { keys, notes, assumed, gaps, origins, lacks_binary_log, ..self.configuration.into() };
+        reading.check_binary_log();
+        reading
     }
 }

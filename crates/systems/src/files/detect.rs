@@ -2,7 +2,7 @@
 
 use super::file::File;
 use super::reading::FileError;
-use super::{ignored, kafka, patroni};
+use super::{ignored, kafka};
 use crate::setting::Source;
 use crate::system::System;
 
@@ -87,7 +87,7 @@ fn knows(system: System, key: &str, has_colon: bool) -> bool {
         System::PostgreSql => {
             (!has_colon, key, &["shared_buffers listen_addresses work_mem data_directory include_dir"])
         }
-        System::Patroni => (has_colon, key, &[patroni::LOCAL_KEYS, "postgresql"]),
+        System::Patroni => (has_colon, key, &["scope restapi bootstrap postgresql"]),
         System::Kafka if key == "topic" => return has_colon,
         System::Kafka => {
             (!has_colon || key.contains('.'), kafka::without_prefix(key), &[kafka::BROKER_KEYS, kafka::CLIENT_KEYS])

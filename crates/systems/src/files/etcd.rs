@@ -55,7 +55,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     }
     // That is what etcd starts without `initial-cluster`.
     collector.estimate("members", 1)?;
-    collector.warn_if_merged(files);
+    collector.report_merged(files);
     collector.apply()
 }
 

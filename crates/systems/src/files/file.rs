@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::reading::FileError;
+use super::reading::{FileError, Origin};
 use crate::system::System;
 
 const PLACEHOLDERS: [&str; 5] = ["{{", "{%", "<%", "${", "$("];
@@ -34,6 +34,12 @@ pub(super) enum Priority {
     Option,
     /// What a running server reports.
     Live,
+}
+
+impl Priority {
+    pub fn origin(self) -> Origin {
+        if self == Self::Live { Origin::Observed } else { Origin::File }
+    }
 }
 
 #[derive(Clone, Copy)]

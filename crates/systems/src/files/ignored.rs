@@ -15,6 +15,9 @@ const PLACEMENT: &str = "Each replica is assumed to be in a zone of its own, in 
 pub(super) const BEFORE_POSTGRESQL_18: &str =
     "wal_keep_segments standby_mode trigger_file promote_trigger_file vacuum_defer_cleanup_age";
 
+pub(super) const BEFORE_KAFKA_4: &str =
+    "zookeeper.connect zookeeper.session.timeout.ms inter.broker.protocol.version log.message.format.version";
+
 const POSTGRESQL: Table = &[
     ("primary_conninfo", TOPOLOGY),
     ("archive_command archive_library", "Archiving is assumed to work if this is set."),
@@ -81,7 +84,7 @@ const KAFKA: Table = &[
         "controller.quorum.voters controller.quorum.bootstrap.servers process.roles",
         "The controllers are assumed to run on machines of their own.",
     ),
-    ("zookeeper.connect zookeeper.session.timeout.ms", "It belongs to an older version. Kafka 4 has no ZooKeeper."),
+    (BEFORE_KAFKA_4, "It belongs to a version before 4."),
     ("broker.rack replica.selector.class", PLACEMENT),
     ("num.partitions", "One partition is simulated."),
     ("auto.leader.rebalance.enable controlled.shutdown.enable", "A leader changes only after a failure."),
@@ -150,6 +153,7 @@ const MYSQL: Table = &[
       replicate_wild_do_table replicate_wild_ignore_table replica_skip_errors slave_skip_errors",
         "Every commit is assumed to be replicated and applied.",
     ),
+    ("plugin_load plugin_load_add", "It only shows whether the plugins for semi-synchronous replication are loaded."),
     ("sync_relay_log relay_log_recovery", "A replica is assumed to keep what it has received, unless it loses power."),
     ("binlog_expire_logs_seconds expire_logs_days", RETENTION),
     ("innodb_flush_method innodb_doublewrite", FLUSH),

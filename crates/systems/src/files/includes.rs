@@ -4,9 +4,9 @@ use super::collector::Collector;
 use super::file::{File, Place};
 use super::reading::FileError;
 
-const MAX_DEPTH: usize = 10;
+pub(super) const MAX_DEPTH: usize = 10;
 const MAX_LINES: usize = 5_000;
-const MAX_INCLUDES: usize = 100;
+pub(super) const MAX_INCLUDES: usize = 100;
 
 /// A line that is not empty or a comment.
 #[derive(Clone)]
@@ -72,7 +72,7 @@ fn parse<'a>(
         if included.as_ref().is_some_and(Vec::is_empty) {
             collector.gap(
                 place,
-                &format!("`{key}` names files that were not given. They may change any setting, so add them, or give the live settings."),
+                &format!("`{key}` names files that were not given. They may change any setting, so add them, or ask the server."),
                 None,
             );
         }
@@ -110,7 +110,7 @@ fn parts(path: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The given files that a path names, in the order of their names. They are copies, so only the end of a path counts.
-fn resolve(place: Place, path: &str, files: &[&File]) -> Result<Vec<usize>, FileError> {
+pub(super) fn resolve(place: Place, path: &str, files: &[&File]) -> Result<Vec<usize>, FileError> {
     let (wanted, folder) = (parts(path).next().unwrap_or_default(), parts(path).nth(1));
     let name = |index: usize| parts(&files[index].name).next().unwrap_or_default();
     let parent = |index: usize| parts(&files[index].name).nth(1);
@@ -129,7 +129,8 @@ fn resolve(place: Place, path: &str, files: &[&File]) -> Result<Vec<usize>, File
     for index in others {
         // A browser gives names without folders.
         let is_main =
-            ["postgresql.", "recovery.", "redis.", "sentinel."].iter().any(|main| name(index).starts_with(main));
+            ["postgresql.", "recovery.", "redis.", "sentinel."].iter().any(|main| name(index).starts_with(main))
+                || files[index].text.lines().any(|line| line.starts_with("!includedir"));
         let is_inside = if parent(index).is_some() { parent(index) == folder } else { !is_main };
         if is_inside
             && !name(index).starts_with('.')

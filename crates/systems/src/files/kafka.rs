@@ -9,7 +9,6 @@ use crate::setting::{Setting, Source};
 
 pub(super) const BROKER_KEYS: &str = "broker.id node.id log.dirs log.dir listeners advertised.listeners process.roles";
 pub(super) const CLIENT_KEYS: &str = "bootstrap.servers key.serializer value.serializer";
-const FACTOR: &str = "ReplicationFactor:";
 
 /// The program that reads a file. Each ignores the keys of the others.
 #[derive(Clone, Copy, PartialEq)]
@@ -34,6 +33,7 @@ const PREFIXES: [&str; 5] = [
 /// The controller takes these from its own file.
 const OF_CONTROLLER: [&str; 2] = ["unclean.leader.election.enable", "default.replication.factor"];
 const TOPIC_RANK: u8 = 2;
+pub(super) const FEW_CONTROLLERS: &str = "With fewer than three controllers, the loss of a broker's machine can take their majority with it. Then no leader is elected, and writes stop until that machine is back.";
 
 /// A producer's key without its prefix.
 pub(super) fn without_prefix(key: &str) -> &str {
@@ -45,21 +45,13 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     for file in files {
         let properties = properties::parse(file)?;
         let role = role(file, &properties);
-        let mut topics =
-            properties.iter().filter(|property| property.key == "Topic" && property.value.contains(FACTOR));
-        for property in topics.next().map(|topic| described_topic(topic, &properties)).unwrap_or_default() {
-            add(&property, Role::Topic, collector)?;
-        }
-        if let Some(second) = topics.next() {
-            return Err(second.place.error("this describes a second topic; choose one with --topic"));
-        }
         roles.push((role, *file));
         for property in &properties {
             add(property, role, collector)?;
         }
     }
     for role in [Role::Broker, Role::Topic, Role::Producer, Role::Unknown] {
-        collector.warn_if_merged(&roles.iter().filter(|pair| pair.0 == role).map(|pair| pair.1).collect::<Vec<_>>());
+        collector.report_merged(&roles.iter().filter(|pair| pair.0 == role).map(|pair| pair.1).collect::<Vec<_>>());
     }
     collector.apply()?;
     check_producer(collector)?;
@@ -77,41 +69,17 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         collector
             .note(format!("min.insync.replicas exceeds the replication factor, so Kafka 4 requires only {replicas}."));
     }
-    if !files.iter().any(|file| file.text.contains(FACTOR) || file.base_name.contains("topic")) {
-        collector.note(
-            "A topic can have its own replication factor and settings. Add the output of `kafka-topics.sh --describe --topic NAME`."
-                .into(),
-        );
+    if !files.iter().any(|file| file.base_name.contains("topic")) {
+        collector.note("A topic can have its own replication factor and settings.".into());
     }
     Ok(())
 }
 
-/// The settings in the output of `kafka-topics.sh --describe`. Its header has only the first partition's factor.
-fn described_topic<'a>(header: &Property<'a>, all: &[Property<'a>]) -> Vec<Property<'a>> {
-    fn after<'v>(line: &'v Property, label: &str) -> Option<&'v str> {
-        line.value.split_once(label)?.1.split_whitespace().next()
-    }
-    let property = |line: &Property<'a>, key: &str, value: &str| Property {
-        place: line.place,
-        key: key.to_owned(),
-        value: value.to_owned(),
-    };
-    let partitions = all.iter().filter_map(|line| Some((after(line, "Replicas:")?.split(',').count(), line)));
-    let factor = match partitions.min_by_key(|(count, _)| *count) {
-        Some((count, line)) => property(line, "replication.factor", &count.to_string()),
-        None => property(header, "replication.factor", after(header, FACTOR).unwrap_or_default()),
-    };
-    let settings =
-        after(header, "Configs:").unwrap_or_default().split(',').filter_map(|setting| setting.split_once('='));
-    settings.map(|(key, value)| property(header, key, value)).chain([factor]).collect()
-}
-
 /// Reports where the controllers or the version differ from the model's.
 fn check_cluster(collector: &mut Collector) -> Result<(), FileError> {
-    if let Some(place) =
-        collector.get("zookeeper.connect").filter(|entry| !entry.value.is_empty()).map(|entry| entry.place)
-    {
-        collector.give(place, "zookeeper.connect", "version", 3)?;
+    let is_old = |key| collector.get(key).filter(|entry| !entry.value.is_empty()).map(|entry| (key, entry.place));
+    if let Some((key, place)) = ignored::BEFORE_KAFKA_4.split(' ').find_map(is_old) {
+        collector.give(place, key, "version", 3)?;
         collector.warn(place, "This is for a version before 4, so eligible leader replicas are off. Before 3.0, a producer's default was acks=1.");
     }
     let roles: Vec<_> = collector
@@ -126,8 +94,7 @@ fn check_cluster(collector: &mut Collector) -> Result<(), FileError> {
         .map(|entry| entry.place)
         .filter(|_| is_combined && collector.configuration.number("default.replication.factor") > 1)
     {
-        let warning = "With fewer than three controllers, the loss of a broker's machine can take their majority with it. Then no leader is elected, and writes stop until that machine is back.";
-        collector.gap(place, warning, None);
+        collector.gap(place, FEW_CONTROLLERS, None);
     }
     let is_decided =
         |name| collector.get(name).is_some_and(|entry| entry.layer.rank.0 > 0 || entry.layer.rank.1 == Priority::Live);

@@ -5,6 +5,7 @@
 
 mod cassandra;
 mod collector;
+mod cross_checks;
 mod detect;
 mod etcd;
 mod file;
@@ -18,12 +19,13 @@ mod patroni;
 mod postgresql;
 mod reading;
 mod redis;
+mod status;
 mod syntax;
 #[cfg(test)]
 mod tests;
 mod unapplied;
 
-pub use reading::{FileError, Gap, Key, Reading};
+pub use reading::{FileError, Gap, Key, Origin, Reading};
 
 use crate::system::System;
 use collector::Collector;
@@ -35,7 +37,7 @@ pub const MAX_FILE_BYTES: usize = 1 << 20;
 
 const MAX_FILES: usize = 64;
 
-/// Reads the files of one server and its client, given as pairs of name and text.
+/// Reads the output of [`System::status_command`], or the files of one server and its client, as pairs of name and text.
 ///
 /// Without `system`, it is recognized from the names or the content. Pasted text may have an empty name. Nothing is
 /// opened: an include is followed only to another of `files`.
@@ -48,6 +50,11 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     }
     if files.iter().map(|(_, text)| text.len()).sum::<usize>() > MAX_FILE_BYTES {
         return Err(FileError::general("the configuration is larger than the limit of 1 MiB"));
+    }
+    if system.is_none() && files.iter().all(|(_, text)| text.trim_ascii().is_empty()) {
+        return Err(FileError::general(
+            "the input is empty; if it is a command's output, check that the command can connect",
+        ));
     }
     let files = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
     let given = files.collect::<Result<Vec<File>, FileError>>()?;
@@ -63,8 +70,10 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     own.iter().try_for_each(File::refuse_template)?;
     let system = detect::system(&mut own, wanted)?;
     let files: Vec<&File> = own.iter().collect();
+    forms::refuse_second_status(&units)?;
     let mut collector = Collector::new(system);
-    units.iter().try_for_each(|unit| unit.report(&mut collector))?;
+    let status = units.iter().find(|unit| unit.observed_version.is_some());
+    units.iter().try_for_each(|unit| unit.report(status.is_some(), &mut collector))?;
     match system {
         System::PostgreSql => postgresql::read(&files, &mut collector),
         System::Patroni => patroni::read(&files, &mut collector),
@@ -76,17 +85,28 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
         System::MongoDb => mongodb::read(&files, &mut collector),
     }?;
     collector.list_entries()?;
+    cross_checks::report_unloaded(&files, &units, &mut collector);
+    if units.is_empty() {
+        cross_checks::report_temporary_folders(&files, &mut collector);
+    }
+    if let Some(status) = status {
+        cross_checks::report_drift(&given, status.file, &mut collector);
+    }
     for file in &given {
         let unit = units.iter().find(|unit| unit.file.index == file.index);
-        let is_recognized = own.iter().any(|own| own.index == file.index && own.format.is_some());
-        if unit.map_or(system == System::Kafka, |unit| !unit.is_live) {
+        let is_recognized = own.iter().any(|own| own.index == file.index && own.format.is_some())
+            || (matches!(system, System::MySql | System::MariaDb) && mysql::has_only_groups(file));
+        if status.is_none() && unit.map_or(system == System::Kafka, |unit| !unit.is_live()) {
             unapplied::report(file, unit.map(|unit| &unit.used_lines[..]), &mut collector);
         }
-        if unit.is_none_or(|unit| unit.is_live) {
+        if unit.is_none_or(Unit::is_live) {
             collector.check_used(file, unit.is_some() || is_recognized);
         }
     }
     let mut reading = collector.finish();
-    reading.manager = units.iter().find_map(|unit| unit.manager);
+    // Files tell more exactly than a server what starts it.
+    reading.manager = units.iter().filter(|unit| !unit.is_live()).chain(&units).find_map(|unit| unit.manager);
+    reading.observed_version = status.and_then(|unit| unit.observed_version.clone());
+    reading.differences = units.iter().flat_map(Unit::differences).collect();
     Ok(reading)
 }

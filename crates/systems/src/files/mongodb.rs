@@ -14,9 +14,17 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
                 ("storage.journal.commitIntervalMs", _) => {
                     collector.add(place, Layer::of(file, 0), "commitIntervalMs", text)?;
                 }
-                ("storage.journal.enabled", "false") | ("storage.engine", "inMemory") => {
+                ("storage.journal.enabled", "false") | ("storage.engine", "inMemory" | "ephemeralForTest") => {
                     return Err(
                         place.error("a server without a journal has no model; it loses more than one with a journal")
+                    );
+                }
+                ("storage.mmapv1", _) => collector.give(place, "mmapv1", "version", 4)?,
+                ("storage.syncPeriodSecs" | "setParameter.journalCommitInterval", _) => {
+                    collector.gap(
+                        place,
+                        "This changes when writes reach the disk, and was not applied.",
+                        Some("commitIntervalMs"),
                     );
                 }
                 ("sharding.clusterRole", _) => {
@@ -32,7 +40,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
             }
         }
     }
-    collector.warn_if_merged(files);
+    collector.report_merged(files);
     collector.estimate("members", 1)?;
     collector.apply()
 }

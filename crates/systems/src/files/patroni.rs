@@ -1,7 +1,7 @@
 //! Patroni's local file and its dynamic configuration.
 
 use super::collector::{Collector, Layer};
-use super::file::File;
+use super::file::{File, Priority};
 use super::reading::FileError;
 use super::syntax::yaml::{self, Pair};
 use super::{ignored, postgresql};
@@ -10,7 +10,7 @@ use crate::system::System;
 use crate::value;
 
 /// Top-level keys that the output of `patronictl show-config` never has.
-pub(super) const LOCAL_KEYS: &str = "scope restapi bootstrap etcd etcd3 consul zookeeper kubernetes raft tags watchdog";
+const LOCAL_KEYS: &str = "scope restapi bootstrap etcd etcd3 consul zookeeper kubernetes raft tags watchdog";
 
 /// Patroni passes these on PostgreSQL's command line, from the dynamic configuration only.
 const COMMAND_LINE: [&str; 3] = ["wal_level", "hot_standby", "max_wal_senders"];
@@ -29,7 +29,8 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         |file: &&File| file.format.map_or(file.base_name.contains(".conf"), |format| format == System::PostgreSql);
     let (confs, documents): (Vec<&File>, Vec<&File>) = files.iter().copied().partition(is_conf);
     postgresql::collect(&confs, collector)?;
-    for name in COMMAND_LINE {
+    let is_live = confs.iter().any(|file| file.priority == Priority::Live);
+    for name in COMMAND_LINE.into_iter().filter(|_| !is_live) {
         for entry in collector.take(name) {
             collector.ignore(entry.place, name, ONLY_DYNAMIC);
         }
@@ -49,7 +50,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         }
     }
     for files in by_scope {
-        collector.warn_if_merged(&files);
+        collector.report_merged(&files);
     }
     if !has_dynamic {
         let advice = "Add the output of `patronictl show-config` for the current values.";

@@ -31,7 +31,7 @@ pub(super) fn collect<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>)
             collector.add(line.place, layer, &line.key, &line.arguments.concat())?;
         }
     }
-    collector.warn_if_merged(&main_files);
+    collector.report_merged(&main_files);
     Ok(())
 }
 
@@ -55,7 +55,7 @@ pub(super) fn conclude(collector: &mut Collector, least_standbys: i64) -> Result
     let problem = match archive {
         None if library.is_none() => Some("The files set no archive_command or archive_library that stores WAL."),
         Some(command) if copies_locally(command) => Some(
-            "archive_command copies WAL to a folder, which is lost with the machine. If that is on another machine, set archive_mode to on yourself.",
+            "archive_command copies WAL to a folder, which is lost with the machine. If that is on another machine, give archive_mode as on with --set, or in the form.",
         ),
         _ => None,
     };
@@ -67,7 +67,10 @@ pub(super) fn conclude(collector: &mut Collector, least_standbys: i64) -> Result
             collector.no_effect(entry.place, entry.name, problem);
         }
     }
-    collector.note("A session, role or database can override synchronous_commit, which no file shows.".into());
+    let is_live = collector.get("synchronous_commit").is_some_and(|entry| entry.place.file.priority == Priority::Live);
+    let (who, what) =
+        if is_live { ("A session", "the server can't tell") } else { ("A session, role or database", "no file shows") };
+    collector.note(format!("{who} can override synchronous_commit, which {what}."));
     Ok(())
 }
 

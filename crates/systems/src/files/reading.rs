@@ -6,6 +6,9 @@ use crate::configuration::{Configuration, SettingError};
 use crate::setting::{Source, Support};
 use crate::system::System;
 
+const NO_BINARY_LOG: &str =
+    "Without `log_bin` nothing is replicated, but the answer counts replicas. Set `log_bin` if it is on.";
+
 /// What a set of files says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -22,6 +25,41 @@ pub struct Reading {
     pub gaps: Vec<Gap>,
     /// What writes the servers' own files, such as `the Compose file`. A change must be made there.
     pub manager: Option<&'static str>,
+    /// The notes that say where the replication that is happening differs from the settings.
+    pub differences: Vec<String>,
+    /// The version of the server, if the input has the output of [`System::status_command`].
+    pub observed_version: Option<String>,
+    /// The settings that are not assumed.
+    pub(super) origins: Vec<(&'static str, Origin)>,
+    /// Whether the files show that no binary log is written.
+    pub(super) lacks_binary_log: bool,
+}
+
+/// Where the value of a setting comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Origin {
+    /// A running server reported it.
+    Observed,
+    /// A file has it.
+    File,
+    /// The user set it.
+    Given,
+    /// It is a default or an estimate.
+    Assumed,
+}
+
+impl Origin {
+    /// The word in reports.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Observed => "observed",
+            Self::File => "read",
+            Self::Given => "given",
+            Self::Assumed => "assumed",
+        }
+    }
 }
 
 /// Input that may change the answer, but was not used.
@@ -40,8 +78,21 @@ impl From<Configuration> for Reading {
         let is_assumed = |source| matches!(source, Source::Deployment | Source::Producer);
         let settings = configuration.system().settings().iter();
         let assumed = settings.filter(|one| is_assumed(one.source) && configuration.text(one.name) == one.default);
-        let (assumed, (keys, notes, gaps)) = (assumed.map(|setting| setting.name).collect(), Default::default());
-        Self { configuration, keys, notes, assumed, gaps, manager: None }
+        let assumed = assumed.map(|setting| setting.name).collect();
+        let origins = configuration.changed().into_iter().map(|(name, _)| (name, Origin::Given)).collect();
+        let (keys, notes, gaps, manager, differences, observed_version, lacks_binary_log) = Default::default();
+        Self {
+            configuration,
+            keys,
+            notes,
+            assumed,
+            gaps,
+            manager,
+            differences,
+            observed_version,
+            origins,
+            lacks_binary_log,
+        }
     }
 }
 
@@ -54,10 +105,27 @@ impl Reading {
         self.configuration.set(name, text)?;
         let name = self.configuration.system().setting_name(name);
         self.assumed.retain(|assumed| Some(*assumed) != name);
-        for gap in self.gaps.extract_if(.., |gap| gap.setting == name) {
+        self.origins.extend(name.map(|name| (name, Origin::Given)));
+        for gap in self.gaps.extract_if(.., |gap| gap.setting == name || gap.note == NO_BINARY_LOG) {
             self.notes.retain(|note| *note != gap.note);
         }
+        self.check_binary_log();
         Ok(())
+    }
+
+    /// MariaDB's model takes the binary log for granted if there are replicas.
+    pub(super) fn check_binary_log(&mut self) {
+        if self.lacks_binary_log && self.configuration.flag("replicas") && !self.configuration.flag("log_bin") {
+            self.notes.push(NO_BINARY_LOG.to_owned());
+            self.gaps.push(Gap { note: NO_BINARY_LOG.to_owned(), setting: Some("log_bin") });
+        }
+    }
+
+    /// Where the value of a setting comes from.
+    #[must_use]
+    pub fn origin(&self, name: &str) -> Origin {
+        let name = self.configuration.system().setting_name(name);
+        self.origins.iter().rfind(|(known, _)| Some(*known) == name).map_or(Origin::Assumed, |(_, origin)| *origin)
     }
 
     /// The assumptions that an answer rests on most, each in a few words.
@@ -65,12 +133,18 @@ impl Reading {
     pub fn assumptions(&self) -> Vec<String> {
         let (configuration, system) = (&self.configuration, self.configuration.system());
         let is_versioned = system.setting("version").is_some_and(|version| !self.assumed.contains(&version.name));
-        let version = (!is_versioned).then(|| format!("{} {}", system.title(), system.version()));
+        let version = (!is_versioned && self.observed_version.is_none())
+            .then(|| format!("{} {}", system.title(), configuration.version()));
+        let needs_acks = self.observed_version.is_none()
+            && configuration.flag("replicas")
+            && configuration.flag("rpl_semi_sync_master_enabled");
         let is_manual = matches!(system, System::PostgreSql | System::MySql | System::MariaDb)
             && (configuration.flag("standbys") || configuration.flag("replicas"));
         let is_manual = is_manual || (1..configuration.number("quorum")).contains(&configuration.number("sentinels"));
         let settings = self.assumed.iter().filter_map(|name| configuration.assumption(name));
-        version.into_iter().chain(settings).chain(is_manual.then(|| "manual failover".to_owned())).collect()
+        let others = [(needs_acks, "semi-synchronous replicas"), (is_manual, "manual failover")];
+        let others = others.into_iter().filter(|(holds, _)| *holds).map(|(_, words)| words.to_owned());
+        version.into_iter().chain(settings).chain(others).collect()
     }
 }
 

@@ -18,7 +18,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         read_sentinel(&sentinel, Layer::of(root, 0), collector)?;
     }
     for roots in by_program {
-        collector.warn_if_merged(&roots);
+        collector.report_merged(&roots);
     }
     let unless = |key, harmless| collector.get(key).filter(|entry| !entry.value.eq_ignore_ascii_case(harmless));
     let [cluster, eviction] =
@@ -27,13 +27,11 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         collector.gap(place, "Redis Cluster is not simulated. The results are for one master outside a cluster.", None);
     }
     if let Some(place) = eviction {
-        collector.warn(place, "This policy deletes keys when memory is full, which is not simulated.");
+        collector
+            .warn(place, "With `maxmemory`, this policy deletes keys when memory is full, which is not simulated.");
     }
     if files.iter().all(|file| file.priority == Priority::File) {
-        collector.note(
-            "CONFIG SET and command-line options override these files. Give the output of CONFIG GET * to be sure."
-                .into(),
-        );
+        collector.note("CONFIG SET and command-line options override these files.".into());
     }
     collector.apply()?;
     let (quorum, is_watched) =

@@ -12,7 +12,7 @@ const TOO_COMMON: &str =
 const INTERNAL: &str = "offsets offset transaction storage confluent metrics share schema ksql control kafkastore";
 const MAX_WARNINGS: usize = 20;
 
-/// `used` has the lines of a file for Compose, Helm or Kubernetes that were read. Of any other file, only the keys count.
+/// `used` has the lines of a file for Compose or Kubernetes that were read. Of any other file, only the keys count.
 pub(super) fn report(file: &File, used: Option<&[usize]>, collector: &mut Collector) {
     let is_wanted = |setting: &&Setting| {
         setting.source != Source::Deployment

@@ -36,7 +36,7 @@ pub(super) fn described(configuration: &Configuration, mut preset: Preset) -> Pr
     let changed = configuration.changed().into_iter().filter_map(|(name, _)| system.setting(name));
     limits.extend(changed.map(|setting| (setting.support == Support::Ignored, setting.reason)));
     preset.left_out = limits.into_iter().filter_map(|(applies, sentence)| applies.then_some(sentence)).collect();
-    let was_run = !matches!(system, System::Kafka | System::Cassandra | System::MariaDb);
+    let was_run = !matches!(system, System::Kafka | System::Cassandra);
     preset.checked = if was_run { AGAINST_SERVERS } else { AGAINST_DOCUMENTATION };
     preset
 }
@@ -149,7 +149,11 @@ fn cassandra(configuration: &Configuration) -> Limits {
 
 fn mysql(configuration: &Configuration, preset: &mut Preset) -> Limits {
     if configuration.flag("rpl_semi_sync_master_enabled") {
-        preset.failover_caveat = "This holds only if the promoted replica first applies all of its relay log.";
+        preset.failover_caveat = if configuration.system() == System::MariaDb {
+            "This holds only if the promoted replica first applies all of its relay log, which it discards when it restarts. A commit whose wait is killed reports success, and can be lost."
+        } else {
+            "This holds only if the promoted replica first applies all of its relay log."
+        };
     }
     vec![
         (

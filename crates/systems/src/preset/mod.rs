@@ -63,6 +63,8 @@ pub struct Preset {
     pub promotes_only_in_sync: bool,
     /// The number of zones that the real servers are spread over.
     pub zones: usize,
+    /// Whether all servers share one machine.
+    pub is_on_one_machine: bool,
     /// Whether the loss of one zone can stop the coordinator.
     pub zone_takes_coordinator: bool,
     /// How a real failover can lose a write that a simulated one keeps, in a sentence or not at all.
@@ -105,6 +107,23 @@ impl Configuration {
         }
     }
 
+    /// The settings to simulate if no machine stops, where these would overstate the loss.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn while_machines_run(&self) -> Option<Self> {
+        let (name, value) = match self.system() {
+            // The binary log is in the page cache, which outlives the process.
+            System::MySql | System::MariaDb if self.number("innodb_flush_log_at_trx_commit") == 0 => {
+                ("sync_binlog", "1")
+            }
+            // An operator can have the current segment archived.
+            _ if self.flag("archive_mode") && !self.flag("archive_timeout") => ("archive_timeout", "1min"),
+            _ => return None,
+        };
+        let mut changed = self.clone();
+        changed.set(name, value).ok().map(|()| changed)
+    }
+
     fn count(&self, name: &str) -> usize {
         usize::try_from(self.number(name)).unwrap_or(usize::MAX)
     }
@@ -142,6 +161,7 @@ impl Preset {
             voters: None,
             promotes_only_in_sync: false,
             zones: configuration.count("zones"),
+            is_on_one_machine: configuration.text("machines") == "one",
             zone_takes_coordinator: configuration.count("zones") < 3,
             failover_caveat: "",
             lag_caveat: "",

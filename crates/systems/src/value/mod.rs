@@ -85,6 +85,7 @@ fn choice(setting: &Setting, text: &str) -> Option<&'static str> {
         (Source::PostgreSql, "archive" | "hot_standby") => "replica",
         (Source::Producer, "-1") => "all",
         (Source::Producer, _) if lower != text => return None,
+        (Source::Deployment, "1") if setting.name == "machines" => "one",
         // These are the same in one datacenter.
         (Source::Deployment, "local_one") => "one",
         (Source::Deployment, "local_quorum" | "each_quorum") => "quorum",

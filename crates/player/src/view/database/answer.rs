@@ -9,9 +9,10 @@ use super::text::with_code;
 
 /// The answer in a sentence or two. After *Try it*, it says what has changed.
 pub(super) fn verdict(answer: &DatabaseAnswer, before: Option<&Before>) -> Html {
-    let Some(rest) = answer.sentence.strip_prefix(&answer.headline).filter(|rest| !rest.is_empty()) else {
+    let Some(rest) = answer.sentence.strip_prefix(&answer.headline).filter(|_| !answer.headline.is_empty()) else {
         return "Trying each failure while a client writes…".into();
     };
+    let before = before.filter(|_| !answer.has_unread_input);
     let Some((before, headline)) = before.and_then(|before| Some((before, before.headline(answer)?))) else {
         return html! { <><b>{ answer.headline.clone() }</b>{ rest }</> };
     };
@@ -44,7 +45,7 @@ pub(super) fn draw(
                 <th scope="row">{ row.title.clone() }{ row.caveat.as_ref().map(|_| " *") }
                     if before.is_some() && old.is_none() { { " " }<small class="new">{ "new" }</small> }
                 </th>
-                <td class={if row.has_loss() { "loss bad" } else { "loss good" }}>{ row.loss_text.clone() }{ was(|row| &row.loss_text) }</td>
+                <td class={if row.has_loss() { "loss bad" } else if answer.has_unread_input { "loss" } else { "loss good" }}>{ row.loss_text.clone() }{ was(|row| &row.loss_text) }</td>
                 <td class="outage">{ row.outage_text.clone() }{ was(|row| &row.outage_text) }</td>
                 <td><button type="button" aria-label={format!("Show me: {}", row.title)} onclick={show.reform(move |_| index)}>{ "Show me" }</button></td>
             </tr>
@@ -91,9 +92,10 @@ fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Call
     html! {
         <>
             <p>{ title }{ "use " }{ for lines }{ remedy.effect.clone() }
-                <small>{ with_code(&format!("{} {}", remedy.cost, remedy.place(manager))) }</small>
+                <small>{ remedy.cost.clone() }</small>
             </p>
             <button type="button" class="next" data-testid="try-remedy" onclick={tried}>{ "Try it" }</button>
+            <ol data-testid="steps">{ for remedy.steps(manager).iter().map(|step| html! { <li>{ with_code(step) }</li> }) }</ol>
         </>
     }
 }

@@ -1,6 +1,6 @@
 //! The choice of a system, and its settings.
 
-use replicarium_systems::{Configuration, Kind, Setting, Support, System};
+use replicarium_systems::{Configuration, Kind, Reading, Setting, Support, System};
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
@@ -22,7 +22,8 @@ pub(super) fn systems(current: System, chosen: &Callback<System>) -> Html {
     html! { <div class="systems" role="group" aria-label="System">{ for System::LIST.iter().copied().map(button) }</div> }
 }
 
-pub(super) fn settings(configuration: &Configuration, changed: &Callback<Change>) -> Html {
+pub(super) fn settings(reading: &Reading, changed: &Callback<Change>) -> Html {
+    let configuration = &reading.configuration;
     let is_changed = |setting: &&Setting| configuration.text(setting.name) != setting.default;
     let system = configuration.system();
     let shown = system.settings().iter().filter(|setting| setting.support != Support::Ignored || is_changed(setting));
@@ -33,7 +34,7 @@ pub(super) fn settings(configuration: &Configuration, changed: &Callback<Change>
     };
     let field = |setting: &'static Setting| {
         let key = format!("{} {}", system.name(), setting.name);
-        html! { <Field {key} prefix="setting" {setting} configuration={configuration.clone()} changed={changed.clone()} /> }
+        html! { <Field {key} prefix="setting" origin={reading.origin(setting.name).name()} {setting} configuration={configuration.clone()} changed={changed.clone()} /> }
     };
     html! {
         <>
@@ -48,7 +49,7 @@ pub(super) fn settings(configuration: &Configuration, changed: &Callback<Change>
 
 /// The fields of these settings alone.
 pub(super) fn questions(configuration: &Configuration, names: &[&'static str], changed: &Callback<Change>) -> Html {
-    let field = |setting: &'static Setting| html! { <Field key={setting.name} prefix="question" {setting} configuration={configuration.clone()} changed={changed.clone()} /> };
+    let field = |setting: &'static Setting| html! { <Field key={setting.name} prefix="question" origin="" {setting} configuration={configuration.clone()} changed={changed.clone()} /> };
     names.iter().filter_map(|name| configuration.system().setting(name)).map(field).collect()
 }
 
@@ -59,10 +60,12 @@ struct Props {
     changed: Callback<Change>,
     /// The start of its control's ID.
     prefix: &'static str,
+    /// Where its value comes from, or nothing.
+    origin: &'static str,
 }
 
 #[function_component]
-fn Field(Props { setting, configuration, changed, prefix }: &Props) -> Html {
+fn Field(Props { setting, configuration, changed, prefix, origin }: &Props) -> Html {
     let (name, value) = (setting.name, configuration.text(setting.name).to_owned());
     let (control, is_typed, error) = (use_node_ref(), use_state_eq(|| false), use_state_eq(String::new));
     // Attributes don't change a control once it has been used.
@@ -109,7 +112,7 @@ fn Field(Props { setting, configuration, changed, prefix }: &Props) -> Html {
         <div>
             <label for={id}>{ name }</label>
             { control }
-            <small>{ setting.about }</small>
+            <small><b class="origin">{ *origin }</b>{ setting.about }</small>
             <small class="bad" role="alert">{ with_code(&error) }</small>
         </div>
     }

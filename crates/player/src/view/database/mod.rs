@@ -23,6 +23,7 @@ use self::paste::Paste;
 use self::text::with_code;
 use super::dialog::Dialog;
 use super::player::Player;
+use super::share::Field;
 use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
 use crate::action::Button;
@@ -88,7 +89,24 @@ fn next_slice(ctx: &Context<Database>) -> NextSlice {
 }
 
 fn search(reading: &Reading) -> Result<DatabaseSearch, DatabaseError> {
-    Ok(DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions()))
+    Ok(DatabaseSearch::new(&reading.configuration)?
+        .with_assumptions(reading.assumptions())
+        .with_unread_input(!reading.gaps.is_empty()))
+}
+
+fn ask(system: System) -> &'static str {
+    match system.status_server() {
+        "any server" => "Ask your database. Run this read-only command:",
+        _ => "Ask your database. Run this read-only command on the server that takes the writes:",
+    }
+}
+
+/// Notes that put the answer in doubt come before it, and the others after it.
+fn notes(reading: &Reading, is_before: bool) -> Html {
+    let is_doubt =
+        |note: &String| reading.differences.contains(note) || reading.gaps.iter().any(|gap| gap.note == *note);
+    let notes = reading.notes.iter().filter(|note| is_doubt(note) == is_before);
+    html! { <ul class={classes!("warnings", is_before.then_some("doubts"))}>{ for notes.map(|note| html! { <li>{ with_code(note) }</li> }) }</ul> }
 }
 
 fn reveal(section: &NodeRef) {
@@ -159,6 +177,11 @@ impl Component for Database {
         let to_settings = move |_| reveal(&settings);
         let settings_label =
             if self.reading.configuration.changed().is_empty() { "Default settings ↓" } else { "Your settings ↓" };
+        let basis = if self.reading.observed_version.is_some() {
+            "From your server's status, and"
+        } else {
+            "An estimate until you paste the command's output, from"
+        };
         let before = self.tried.last().map(|(before, _)| before);
         let (verdict, answer) = match &self.search {
             Ok(search) => {
@@ -182,21 +205,23 @@ impl Component for Database {
                 <div key="body" class="body">
                     <div key="side" class="side">
                         { form::systems(system, &link.callback(Message::Choose)) }
+                        <div class="ask"><Field key={system.name()} id="command" label={ask(system)} text={system.status_command()} /></div>
                         <div class="systems">
-                            <button type="button" data-testid="paste" onclick={open(Sheet::Paste)}>{ "Paste a configuration…" }</button>
+                            <button type="button" data-testid="paste" onclick={open(Sheet::Paste)}>{ "Paste its output, or a file…" }</button>
                             <button type="button" class="to-settings" onclick={to_settings}>{ settings_label }</button>
                         </div>
                         <section class="fields" aria-label="Settings" tabindex="-1" ref={self.settings.clone()}>
-                            { form::settings(&self.reading.configuration, &link.callback(Message::Set)) }
+                            { form::settings(&self.reading, &link.callback(Message::Set)) }
                         </section>
                     </div>
                     <div key="results" class="results">
                         <section class="database-answer" aria-label="Answer">
+                            { notes(&self.reading, true) }
                             <div>{ answer }</div>
-                            <ul class="warnings">{ for self.reading.notes.iter().map(|note| html! { <li>{ with_code(note) }</li> }) }</ul>
+                            { notes(&self.reading, false) }
                             if let Ok(search) = &self.search {
                                 <small>
-                                    { format!("A model of {} {}. {} ", system.title(), self.reading.configuration.version(), search.answer().checked) }
+                                    { format!("{basis} a model of {} {}. {} ", system.title(), self.reading.configuration.version(), search.answer().checked) }
                                     <button type="button" data-testid="limits" onclick={open(Sheet::Limits)}>{ "What it leaves out" }</button>
                                 </small>
                             }
@@ -291,7 +316,7 @@ impl Database {
     fn dialog(&self, ctx: &Context<Self>, sheet: Sheet) -> Html {
         let (title, content) = match sheet {
             Sheet::Paste => {
-                ("Paste a configuration", html! { <Paste accepted={ctx.link().callback(Message::Import)} /> })
+                ("Paste the output, or a file", html! { <Paste accepted={ctx.link().callback(Message::Import)} /> })
             }
             Sheet::Limits => (
                 "What the model leaves out",

@@ -46,7 +46,7 @@ pub(super) fn Paste(Props { accepted }: &Props) -> Html {
     html! {
         <>
             <div class="field">
-                <label for="pasted">{ "Paste one file, such as postgresql.conf, my.cnf, a Compose file, Helm values or the output of SHOW ALL. It stays in your browser, and passwords are not kept." }</label>
+                <label for="pasted">{ "Paste the command's output. A file such as postgresql.conf, my.cnf or a Compose file gives an estimate. The text stays in your browser, and passwords are not kept." }</label>
                 <textarea id="pasted" rows="7" autofocus=true spellcheck="false" autocomplete="off" value={(*pasted).clone()} {oninput} />
             </div>
             <div class="systems">
@@ -123,7 +123,7 @@ fn Preview(PreviewProps { reading: read, accepted }: &PreviewProps) -> Html {
     let onclick = accepted.reform(move |_| reading.clone());
     html! {
         <>
-            <p><b>{ "What the files don't tell." }</b>{ version }{ failover }</p>
+            <p><b>{ "What this doesn't tell." }</b>{ version }{ failover }</p>
             <div class="questions" data-testid="questions">{ questions }</div>
             <button type="button" class="next" data-testid="use-pasted" {onclick}>{ label }</button>
             <ul data-testid="keys">{ list }</ul>

@@ -1,5 +1,7 @@
 //! A container of Compose or Kubernetes: whether it is a server, of which system, and in which role.
 
+use super::image::Image;
+use super::storage::Mount;
 use crate::files::ignored::among;
 use crate::files::syntax::shell;
 use crate::files::syntax::yaml::Item;
@@ -36,7 +38,7 @@ pub(super) struct Container<'n> {
     /// A second name, which may tell its role.
     pub alias: &'n str,
     pub line: usize,
-    pub image: &'n str,
+    pub image: Image<'n>,
     /// The words of its command, each with the line on which its value begins.
     pub words: Vec<(usize, String)>,
     /// A value is none if it comes from elsewhere.
@@ -44,8 +46,7 @@ pub(super) struct Container<'n> {
     /// The line that adds variables from elsewhere.
     pub more_variables: Option<usize>,
     pub copies: Option<Item<'n>>,
-    /// Its line, if no volume keeps its data.
-    pub without_volume: Option<usize>,
+    pub mounts: Vec<Mount<'n>>,
     /// What it does that can't be read.
     pub gaps: Vec<(usize, &'static str)>,
 }
@@ -76,13 +77,13 @@ impl<'n> Container<'n> {
                 .flat_map(|(line, script)| shell::words(script).into_iter().map(|word| (*line, word)))
                 .collect();
         }
-        let (alias, variables, more_variables, copies, without_volume, gaps) = Default::default();
+        let (alias, variables, more_variables, copies, mounts, gaps) = Default::default();
         Self {
             name,
             alias,
-            without_volume,
+            mounts,
             line: item.line,
-            image: item.get("image").text(),
+            image: Image::new(item.get("image").text()),
             words,
             variables,
             more_variables,
@@ -91,17 +92,17 @@ impl<'n> Container<'n> {
         }
     }
 
-    /// The last part of the image's name, without its tag or a variable's braces.
-    pub fn image_name(&self) -> &str {
-        let image = self.image.split('@').next().unwrap_or_default();
-        let image =
-            image.strip_prefix("${").and_then(|rest| rest.split_once(":-")).map_or(image, |(_, default)| default);
-        let name = program(image).split([':', '}']).next().unwrap_or_default();
-        if name.starts_with("spilo") { "spilo" } else { name }
-    }
-
-    pub fn is_bitnami(&self) -> bool {
-        self.image.contains("bitnami")
+    /// Reports each key of an item that is neither read nor among the `harmless`.
+    pub fn report_other_keys(&mut self, item: Item, harmless: &'static str) {
+        let is_known = |key: &str| {
+            harmless
+                .split(' ')
+                .any(|known| known.strip_suffix('*').map_or(key == known, |start| key.starts_with(start)))
+        };
+        let others = item.members().filter(|(key, _)| !is_known(key));
+        self.gaps.extend(
+            others.map(|(_, value)| (value.line, "This key was not read, and may change how the server runs.")),
+        );
     }
 
     /// The variable whose name ends like this.
@@ -123,7 +124,7 @@ impl<'n> Container<'n> {
         (0..self.words.len()).rfind(is_program)
     }
 
-    pub fn system(&self) -> Option<(System, &'static str)> {
+    pub fn system(&self) -> Option<System> {
         let first_word = self
             .name
             .split(['-', '_', '.'])
@@ -131,15 +132,15 @@ impl<'n> Container<'n> {
             .unwrap_or_default()
             .trim_end_matches(|last: char| last.is_ascii_digit());
         let is_patroni = self.variable("PATRONI_SCOPE").is_some() || self.runs("patroni").is_some();
-        let by_image = SERVERS.iter().find(|(_, images, _)| is_patroni || among(images, self.image_name()).is_some());
+        let by_image = SERVERS.iter().find(|(_, images, _)| is_patroni || among(images, self.image.name()).is_some());
         let by_command =
             || SERVERS.iter().find(|(system, _, programs)| *system != System::Kafka && self.runs(programs).is_some());
         let by_name =
-            || SERVERS.iter().find(|(_, images, _)| self.image.is_empty() && among(images, first_word).is_some());
+            || SERVERS.iter().find(|(_, images, _)| self.image.is_missing() && among(images, first_word).is_some());
         // An image of its own, such as `redis-follower`.
         let is_named =
-            |(system, ..): &&(System, _, _)| self.image_name().contains(system.name()) && self.is_named(REPLICA_WORDS);
-        let is_built = self.image.is_empty() && self.has_word("-c") && self.variable("POSTGRES_PASSWORD").is_some();
+            |(system, ..): &&(System, _, _)| self.image.name().contains(system.name()) && self.is_named(REPLICA_WORDS);
+        let is_built = self.image.is_missing() && self.has_word("-c") && self.variable("POSTGRES_PASSWORD").is_some();
         let by_guess = || SERVERS.iter().find(is_named).or(is_built.then_some(&SERVERS[1]));
         // Patroni's image also has etcd.
         let by_image = by_image.filter(|(system, ..)| *system != System::Patroni || self.runs("etcd").is_none());
@@ -147,11 +148,21 @@ impl<'n> Container<'n> {
         let is_client =
             self.words.iter().any(|(_, word)| among(CLIENTS, program(word)).is_some()) && self.runs(programs).is_none();
         let is_standby = self.has_word("pg_basebackup") || self.variable("LISTENERS").is_some();
-        (!is_client || is_standby).then_some((*system, *programs))
+        (!is_client || is_standby).then_some(*system)
     }
 
-    fn is_named(&self, words: &[&str]) -> bool {
+    pub fn is_named(&self, words: &[&str]) -> bool {
         words.iter().any(|word| [self.name, self.alias].iter().any(|name| name.to_ascii_lowercase().contains(word)))
+    }
+
+    /// Whether its command or one of its variables names another container.
+    pub fn mentions(&self, other: &Self) -> bool {
+        let mut texts = self
+            .words
+            .iter()
+            .map(|(_, word)| word.as_str())
+            .chain(self.variables.iter().filter_map(|variable| variable.2));
+        texts.any(|text| [other.name, other.alias].iter().any(|name| !name.is_empty() && text.contains(name)))
     }
 
     pub fn has_word(&self, start: &str) -> bool {
@@ -159,16 +170,18 @@ impl<'n> Container<'n> {
     }
 
     pub fn role(&self, system: System) -> Role {
-        let mode = self.variable("REPLICATION_MODE").or(self.variable("REPLICA_SET_MODE")).map_or("", |found| found.1);
+        let mode = self.variable("REPLICATION_MODE").or(self.variable("REPLICA_SET_MODE"));
+        let mode = mode.filter(|_| self.image.is_bitnami()).map_or("", |found| found.1);
         let is_named = |words| self.is_named(words);
-        let is_sentinel = self.image_name() == "redis-sentinel"
-            || self.arguments("redis-server").is_some_and(|words| words.iter().any(|(_, word)| word == "--sentinel"))
+        let is_sentinel = self.image.name() == "redis-sentinel"
+            || self.has_word("--sentinel")
             || self.runs("redis-sentinel").is_some();
         match system {
             System::Redis if is_sentinel || is_named(&["sentinel"]) => Role::Voter,
             System::MongoDb if mode == "arbiter" || is_named(&["arb"]) => Role::Voter,
             System::MongoDb | System::Kafka | System::Etcd | System::Cassandra | System::Patroni => Role::Server,
             _ if matches!(mode, "slave" | "replica")
+                || (self.image.name() == "mariadb" && self.variable("MARIADB_MASTER_HOST").is_some())
                 || ["--replicaof", "--slaveof", "pg_basebackup"].iter().any(|word| self.has_word(word)) =>
             {
                 Role::Replica
@@ -191,14 +204,17 @@ impl<'n> Container<'n> {
         named.or(self.variable("REPLICA_SET_MODE").map(|_| self.variable("REPLICA_SET_NAME").map_or("", |name| name.1)))
     }
 
-    /// The arguments of the server's program. None if it runs a script that may do anything.
-    pub fn arguments(&self, programs: &'static str) -> Option<&[(usize, String)]> {
+    /// The arguments of the server's program, and whether its command does nothing else.
+    pub fn arguments(&self, programs: &'static str) -> (&[(usize, String)], bool) {
         let start = match self.runs(programs) {
             Some(at) => at + 1,
             None if self.words.first().is_none_or(|(_, word)| word.starts_with('-') || word.contains(".conf")) => 0,
-            None => return None,
+            None => return (&[], false),
         };
-        self.words[start..].split(|(_, word)| word == ";").next()
+        let arguments = self.words[start..].split(|(_, word)| word == ";").next().unwrap_or_default();
+        let is_wrapper = |word: &str| among("sh bash ash -c -ec exec docker-entrypoint.sh ;", program(word)).is_some();
+        let (before, after) = (&self.words[..start.saturating_sub(1)], &self.words[start + arguments.len()..]);
+        (arguments, before.iter().all(|(_, word)| is_wrapper(word)) && after.iter().all(|(_, word)| word == ";"))
     }
 }
 

@@ -1,104 +1,160 @@
-//! The environment variables that the usual images turn into settings.
+//! The environment variables that the known images turn into settings.
 
-use super::command_line::flags;
+use super::command_line::{self, Options};
 use super::container::Container;
 use super::unit::Unit;
 use crate::files::file::Priority;
 use crate::files::syntax::shell;
 use crate::system::System;
 
-const FROM_ELSEWHERE: &str =
-    "These variables may change any setting. Give the output of `docker compose config`, or the live settings.";
+/// Only a variable that begins like this can reach a server's settings.
+const PREFIXES: &str = "POSTGRES PG MYSQL MARIADB MONGO REDIS CASSANDRA JVM LD_";
+/// It doesn't, if one of its further words ends like this.
+const HARMLESS: &str = "PASSWORD PASS USER USERNAME DATABASE DB PORT HOST HOSTNAME NAME AUTH TLS SSL KEY TZ TIMEZONE TZINFO UPGRADE \
+                        SET SEEDS DC RACK SNITCH ADDRESS TOKENS COLLATE COMMANDS LIBRARIES CONNECTIONS URL URI LOG";
+const FROM_ELSEWHERE: &str = "This takes variables from elsewhere, which may change settings. Ask the server, or give the output of `docker compose config`.";
 
-/// `number` tells the brokers apart.
-pub(super) fn read(container: &Container, is_sentinel: bool, number: usize, unit: &mut Unit) {
-    let is_bitnami = container.is_bitnami();
-    if let Some(line) = container
-        .more_variables
-        .filter(|_| is_bitnami || matches!(unit.system, System::Kafka | System::Etcd | System::Patroni))
-    {
+/// The options that a container's variables stand for. `runs_setup` is false if it skips its image's start-up script.
+pub(super) fn parse(container: &Container, runs_setup: bool, unit: &mut Unit) -> Options {
+    let (system, image) = (unit.system, container.image);
+    let is_bitnami = image.is_bitnami();
+    // No variable of these images changes a setting.
+    let is_fixed = !is_bitnami && matches!(image.name(), "redis" | "mongo" | "mysql");
+    if let Some(line) = container.more_variables.filter(|_| !is_fixed) {
         unit.gap(line, FROM_ELSEWHERE, None);
     }
+    let (mut options, mut extra) = (Options::new(), Options::new());
+    if is_bitnami && !runs_setup {
+        unit.gap(
+            container.words[0].0,
+            "With a command of its own, this image may skip its set-up and ignore its variables.",
+            None,
+        );
+        return options;
+    }
+    if is_bitnami {
+        bitnami_defaults(container, system, &mut options);
+    }
+    let flags = if is_bitnami {
+        "EXTRA_FLAGS"
+    } else if image.name().starts_with("redis-stack") {
+        "ARGS"
+    } else {
+        ""
+    };
+    let is_setting = |word: &str| ["-c", "--set", "-X", "--waldir", "$"].iter().any(|start| word.starts_with(start));
     for &(line, name, value) in &container.variables {
-        let Some(value) = value else { continue };
-        if name == "REDIS_ARGS" || (is_bitnami && name.ends_with("_EXTRA_FLAGS") && !name.contains("CLIENT")) {
-            flags(&shell::words(value).into_iter().map(|word| (line, word)).collect::<Vec<_>>(), number, unit);
-        } else if unit.system == System::Patroni && matches!(name, "SPILO_CONFIGURATION" | "PATRONI_CONFIGURATION") {
-            let first = value.lines().next().map_or(line, |start| unit.locate(line, start));
-            value.lines().zip(first..).for_each(|(text, line)| unit.push("patroni.yml", Priority::File, line, text));
-        } else if is_bitnami == name.starts_with("KAFKA_CFG_") || unit.system != System::Kafka {
-            variable(line, name, value, number, unit);
+        let end = name.split_once('_').map_or(name, |(_, end)| end);
+        let text = value.unwrap_or("$");
+        let mut add = |key: &str, value: &str| options.push((line, key.to_owned(), value.to_owned()));
+        if !is_bitnami && system == System::Kafka && name.starts_with("KAFKA_CFG_") {
+            continue;
         }
-    }
-    match unit.system {
-        System::PostgreSql if is_bitnami => bitnami_postgresql(container, unit),
-        System::Redis if is_bitnami && is_sentinel => {
-            let (line, quorum) = container.variable("SENTINEL_QUORUM").unwrap_or((1, "2"));
-            sentinel((line, quorum), container.variable("DOWN_AFTER_MILLISECONDS").unwrap_or((line, "60000")), unit);
-        }
-        System::Redis if is_bitnami => bitnami_redis(container, unit),
-        _ => {}
-    }
-}
-
-/// Reads a variable whose name is that of its setting.
-pub(super) fn variable(line: usize, name: &str, value: &str, number: usize, unit: &mut Unit) {
-    let after = |prefix| name.strip_prefix(prefix).map(str::to_ascii_lowercase);
-    match unit.system {
-        System::Kafka if name == "KAFKA_CREATE_TOPICS" => {
-            unit.gap(
-                line,
-                "These topics have their own replication factors, which were not applied.",
-                Some("default.replication.factor"),
-            );
-        }
-        System::Kafka => {
-            if let Some(key) = after("KAFKA_CFG_").or(after("KAFKA_")) {
-                unit.write(&format!("server{number}.properties"), line, &key.replace('_', "."), value);
+        match (system, end) {
+            (System::Kafka, _) if is_bitnami && !name.starts_with("KAFKA_CFG_") => {}
+            (System::Kafka | System::Etcd, _) => match (key_of(line, name, unit), value) {
+                (Some(key), None) if unit.knows(&key) => unit.gap(line, FROM_ELSEWHERE, system.setting_name(&key)),
+                (key, _) => key.iter().for_each(|key| add(key, text)),
+            },
+            (System::Patroni, "CONFIGURATION") => {
+                let first = text.lines().next().map_or(line, |start| unit.locate(line, start));
+                text.lines().zip(first..).for_each(|(text, line)| unit.push("patroni.yml", Priority::File, line, text));
             }
+            (System::PostgreSql, "PGDATA" | "DATA_DIR") if is_bitnami == (end == "DATA_DIR") => {
+                add("data_directory", text);
+            }
+            (System::PostgreSql, "INITDB_ARGS") if !text.split(' ').any(is_setting) => {}
+            (_, "EXTRA_FLAGS" | "ARGS") if end == flags => {
+                extra.extend(command_line::parse(
+                    &shell::words(text).into_iter().map(|word| (line, word)).collect::<Vec<_>>(),
+                    unit,
+                ));
+            }
+            _ if is_bitnami && !text.contains('$') && bitnami(container, system, end, text, &mut add) => {}
+            _ if !may_matter(name) => {}
+            _ if is_fixed && !name.starts_with("LD_") => {
+                unit.used_lines.push(line);
+                unit.warn(line, "This image ignores this variable.");
+            }
+            _ => unit.gap(line, "This variable was not read, and may change any setting.", None),
         }
-        System::Etcd => after("ETCD_").into_iter().for_each(|key| unit.set(line, &key.replace('_', "-"), value)),
-        System::Cassandra => after("CASSANDRA_CFG_YAML_").into_iter().for_each(|key| unit.set(line, &key, value)),
+    }
+    [options, extra].concat()
+}
+
+fn may_matter(name: &str) -> bool {
+    let mut words = name.split('_').skip(usize::from(name.contains('_')));
+    PREFIXES.split(' ').any(|start| name.starts_with(start))
+        && !words.any(|word| HARMLESS.split(' ').any(|end| word == end || word.strip_prefix("PG") == Some(end)))
+}
+
+/// The key of a variable that is named after its setting.
+pub(super) fn key_of(line: usize, name: &str, unit: &mut Unit) -> Option<String> {
+    let after = |prefix| name.strip_prefix(prefix).map(str::to_ascii_lowercase);
+    if name == "KAFKA_CREATE_TOPICS" {
+        let sentence = "These topics have their own replication factors, which were not applied.";
+        unit.gap(line, sentence, Some("default.replication.factor"));
+    }
+    match unit.system {
+        System::Kafka => after("KAFKA_CFG_").or(after("KAFKA_")).map(|key| key.replace('_', ".")),
+        System::Etcd => after("ETCD_").map(|key| key.replace('_', "-")),
+        _ => None,
+    }
+}
+
+/// Where Bitnami's images differ from the server's own defaults.
+fn bitnami_defaults(container: &Container, system: System, options: &mut Options) {
+    let mut add = |key: &str, value: &str| options.push((container.line, key.to_owned(), value.to_owned()));
+    match system {
+        System::Redis if container.image.name() == "redis" => {
+            add("appendonly", "yes");
+            add("save", "");
+        }
+        System::MySql | System::MariaDb if container.variable("REPLICATION_MODE").is_some() => {
+            add("log-bin", "");
+            add("sync-binlog", "1");
+        }
         _ => {}
     }
 }
 
-fn bitnami_postgresql(container: &Container, unit: &mut Unit) {
-    for (end, key) in [("_FSYNC", "fsync"), ("_WAL_LEVEL", "wal_level")] {
-        container.variable(end).into_iter().for_each(|(line, value)| unit.set(line, key, value));
-    }
-    let mode = container.variable("_SYNCHRONOUS_COMMIT_MODE");
-    if let Some((line, count)) = container.variable("_NUM_SYNCHRONOUS_REPLICAS").filter(|(_, count)| *count != "0") {
-        let method = container.variable("_SYNCHRONOUS_REPLICAS_MODE").map_or("FIRST", |found| found.1);
-        unit.set(line, "synchronous_standby_names", &format!("{method} {count} (*)"));
-        if let Some((line, value)) = mode {
-            unit.set(line, "synchronous_commit", value);
+/// Returns whether the variable that ends like this is understood.
+fn bitnami(container: &Container, system: System, end: &str, value: &str, add: &mut dyn FnMut(&str, &str)) -> bool {
+    let is_on = matches!(&*value.to_ascii_lowercase(), "yes" | "true" | "1");
+    let waits = container.variable("_NUM_SYNCHRONOUS_REPLICAS").is_some_and(|(_, count)| count != "0");
+    match (system, end) {
+        (System::PostgreSql, "FSYNC" | "WAL_LEVEL") => add(&end.to_ascii_lowercase(), value),
+        (System::PostgreSql, "NUM_SYNCHRONOUS_REPLICAS") if waits => {
+            let method = container.variable("_SYNCHRONOUS_REPLICAS_MODE").map_or("FIRST", |found| found.1);
+            add("synchronous_standby_names", &format!("{method} {value} (*)"));
         }
-    } else if let Some((line, _)) = mode {
-        unit.warn(line, "This has no effect unless POSTGRESQL_NUM_SYNCHRONOUS_REPLICAS is above 0.");
+        (System::PostgreSql, "SYNCHRONOUS_COMMIT_MODE") if waits => add("synchronous_commit", value),
+        (System::Redis, "AOF_ENABLED") => add("appendonly", if is_on { "yes" } else { "no" }),
+        (System::Redis, "RDB_POLICY") if container.variable("_RDB_POLICY_DISABLED").is_none() => {
+            add("save", &value.replace('#', " "));
+        }
+        (System::Redis, "RDB_POLICY_DISABLED") => return is_on,
+        (
+            _,
+            "NUM_SYNCHRONOUS_REPLICAS"
+            | "SYNCHRONOUS_REPLICAS_MODE"
+            | "REPLICATION_MODE"
+            | "SENTINEL_QUORUM"
+            | "SENTINEL_DOWN_AFTER_MILLISECONDS"
+            | "SENTINEL_FAILOVER_TIMEOUT",
+        ) => {}
+        _ => return false,
     }
+    true
 }
 
-fn bitnami_redis(container: &Container, unit: &mut Unit) {
-    let is_on = |value: &str| matches!(&*value.to_ascii_lowercase(), "yes" | "true" | "1");
-    match container.variable("_AOF_ENABLED") {
-        Some((line, value)) => unit.give(line, "appendonly", "appendonly", if is_on(value) { "yes" } else { "no" }),
-        None => unit.suggest(1, "appendonly", "yes"),
+/// Adds the file of Bitnami's Sentinel.
+pub(super) fn sentinel(container: &Container, unit: &mut Unit) {
+    for (end, default, start) in [
+        ("SENTINEL_QUORUM", "2", "monitor master host 6379"),
+        ("DOWN_AFTER_MILLISECONDS", "60000", "down-after-milliseconds master"),
+    ] {
+        let (line, value) = container.variable(end).unwrap_or((container.line, default));
+        unit.push("sentinel.conf", Priority::Option, line, &format!("sentinel {start} {value}"));
     }
-    if let Some((line, points)) = container.variable("_RDB_POLICY") {
-        unit.give(line, "save", "save", points.replace('#', " ").as_str());
-    } else if let Some((line, _)) = container.variable("_RDB_POLICY_DISABLED").filter(|(_, value)| is_on(value)) {
-        unit.give(line, "save", "save", "");
-    }
-}
-
-/// Adds the file of a Sentinel with these two values, each with its line.
-pub(super) fn sentinel(quorum: (usize, &str), down_after: (usize, &str), unit: &mut Unit) {
-    unit.push("sentinel.conf", Priority::Option, quorum.0, &format!("sentinel monitor master host 6379 {}", quorum.1));
-    unit.push(
-        "sentinel.conf",
-        Priority::Option,
-        down_after.0,
-        &format!("sentinel down-after-milliseconds master {}", down_after.1),
-    );
 }

@@ -1,34 +1,43 @@
 //! Manifests of Kubernetes: `ConfigMap`s, the containers of workloads, and operators' resources.
 
 use super::container::Container;
-use super::servers;
+use super::servers::{self, Context};
+use super::storage::{Mount, Volume};
 use super::unit::{Unit, unit_of};
-use super::{environment, operators};
+use super::{ASK_INSTEAD, environment, operators};
 use crate::files::detect;
 use crate::files::file::File;
 use crate::files::ignored::among;
 use crate::files::reading::FileError;
 use crate::files::syntax::yaml::Item;
+use crate::manager::MANIFEST;
 use crate::system::System;
 
-const MANAGER: &str = "the manifest";
+/// The keys of a container that are read, or that change neither its settings nor its storage.
+const KEYS: &str = "name image command args env envFrom volumeMounts ports resources livenessProbe readinessProbe startupProbe \
+                    imagePullPolicy securityContext termination* stdin tty";
 /// The resources of other operators and tools.
 const UNREAD: &str = "PostgresCluster PerconaPGCluster SGCluster InnoDBCluster PerconaXtraDBCluster MysqlCluster MariaDB MongoDB \
                       MongoDBCommunity PerconaServerMongoDB Redis RedisFailover RedisReplication RedisCluster CassandraDatacenter \
                       K8ssandraCluster EtcdCluster KafkaCluster HelmRelease HelmChart Application Kustomization";
 
-pub(super) fn units<'a>(file: &'a File<'a>, documents: &[Item], given: &[File]) -> Result<Vec<Unit<'a>>, FileError> {
+pub(super) fn units<'a>(
+    file: &'a File<'a>,
+    documents: &[Item],
+    given: &[File],
+    wanted: Option<System>,
+) -> Result<Vec<Unit<'a>>, FileError> {
     let resources: Vec<Item> =
         documents.iter().flat_map(|document| document.get("items").items().chain([*document])).collect();
     let of_kind =
         |kinds| resources.iter().copied().filter(move |resource| among(kinds, resource.get("kind").text()).is_some());
     let (mut units, mut containers) = (Vec::new(), Vec::new());
     let maps: Vec<Item> = of_kind("ConfigMap").collect();
-    for workload in of_kind("StatefulSet Deployment Pod") {
+    for workload in of_kind("StatefulSet Deployment DaemonSet ReplicaSet ReplicationController Pod") {
         let pod = workload.any("spec/template/spec").unwrap_or(workload.get("spec"));
-        containers.extend(pod.get("containers").items().map(|item| container_of(workload, pod, item, &maps, given)));
+        containers.extend(pod.get("containers").items().map(|item| container_of(workload, pod, item, &maps)));
     }
-    servers::read(file, &containers, MANAGER, &mut units);
+    servers::read(&Context { file, given, wanted, manager: MANIFEST }, &containers, &mut units);
     let has_containers = !units.is_empty();
     for (key, value) in maps.iter().flat_map(|map| map.get("data").members()) {
         entry(file, key, value, has_containers, &mut units);
@@ -37,7 +46,7 @@ pub(super) fn units<'a>(file: &'a File<'a>, documents: &[Item], given: &[File]) 
     if !units.is_empty() {
         return Ok(units);
     }
-    let cure = "give the file that the server reads, or its live settings";
+    let cure = ASK_INSTEAD;
     let kind = resources
         .iter()
         .map(|resource| resource.get("kind"))
@@ -51,13 +60,7 @@ pub(super) fn units<'a>(file: &'a File<'a>, documents: &[Item], given: &[File]) 
     })
 }
 
-fn container_of<'n>(
-    workload: Item<'n>,
-    pod: Item<'n>,
-    item: Item<'n>,
-    maps: &[Item<'n>],
-    given: &[File],
-) -> Container<'n> {
+fn container_of<'n>(workload: Item<'n>, pod: Item<'n>, item: Item<'n>, maps: &[Item<'n>]) -> Container<'n> {
     let mut container = Container::new(workload.get("metadata/name").text(), item, ["command", "args"]);
     container.alias = item.get("name").text();
     container.copies = workload.any("spec/replicas");
@@ -74,27 +77,29 @@ fn container_of<'n>(
     container
         .variables
         .extend(variables.map(|one| (one.line, one.get("name").text(), one.any("value").map(Item::text))));
-    let is_given = |name: Item| {
-        given
-            .iter()
-            .any(|file| file.text.contains("kind: ConfigMap") && file.text.contains(name.text()) && given.len() > 1)
-    };
-    for name in pod.get("volumes").items().filter_map(|volume| volume.any("configMap/name")) {
-        if map(name).is_none() && !is_given(name) {
-            container.gaps.push((name.line, "This ConfigMap may change any setting. Give it too."));
-        }
+    container.report_other_keys(item, KEYS);
+    if let Some(item) = pod.get("initContainers").items().next() {
+        container.gaps.push((item.line, "This init container was not read, and may change any setting."));
     }
-    let holds_data = |mount: &Item| {
-        ["data", "/var/lib", "/bitnami"]
-            .iter()
-            .any(|word| [mount.get("name"), mount.get("mountPath")].iter().any(|path| path.text().contains(word)))
-    };
-    let is_kept = |mount: Item| {
-        let volume = pod.get("volumes").items().find(|volume| volume.get("name").text() == mount.get("name").text());
-        volume.is_none_or(|volume| volume.members().all(|(key, _)| key != "emptyDir"))
-    };
-    if !item.get("volumeMounts").items().filter(holds_data).any(is_kept) {
-        container.without_volume = Some(item.line);
+    for mount in item.get("volumeMounts").items() {
+        let name = mount.get("name").text();
+        let is_claimed =
+            workload.get("spec/volumeClaimTemplates").items().any(|claim| claim.get("metadata/name").text() == name);
+        let volume = pod.get("volumes").items().find(|volume| volume.get("name").text() == name);
+        let kind = volume.and_then(|volume| volume.members().find(|(key, _)| *key != "name"));
+        let volume = match kind.map(|(key, value)| (key, value.get("medium").text())) {
+            _ if is_claimed => Volume::Lasting,
+            Some(("persistentVolumeClaim", _)) => Volume::Lasting,
+            Some(("emptyDir", "Memory")) => Volume::Memory,
+            // A pod that moves leaves its host's path behind.
+            Some(("emptyDir" | "ephemeral" | "hostPath" | "secret" | "configMap" | "projected", _)) => {
+                Volume::Temporary
+            }
+            _ => Volume::Unknown,
+        };
+        let (source, target) =
+            (mount.any("subPath").map_or(name, Item::text), mount.get("mountPath").text().trim_end_matches('/'));
+        container.mounts.push(Mount { line: mount.line, source, target, volume });
     }
     container
 }
@@ -107,7 +112,7 @@ fn entry<'a>(file: &'a File<'a>, key: &str, value: Item, has_containers: bool, u
     if let Some(system) =
         detect::format_of(&File { base_name: name.clone(), text: value.text(), ..file.clone() }).filter(|_| is_file)
     {
-        let unit = unit_of(units, file, system, MANAGER);
+        let unit = unit_of(units, file, system, MANIFEST);
         let counted = match system {
             System::PostgreSql => "standbys",
             System::Redis | System::MySql | System::MariaDb => "replicas",
@@ -115,6 +120,11 @@ fn entry<'a>(file: &'a File<'a>, key: &str, value: Item, has_containers: bool, u
         };
         if !counted.is_empty() && ["replica", "slave", "standby", "secondary"].iter().any(|word| name.contains(word)) {
             unit.suggest(value.line, counted, 1);
+            unit.gap(
+                value.line,
+                &format!("This is named like a replica's file, and was not read. Set `{counted}`."),
+                Some(counted),
+            );
         } else {
             unit.embed(&name, value);
         }
@@ -123,6 +133,9 @@ fn entry<'a>(file: &'a File<'a>, key: &str, value: Item, has_containers: bool, u
         .find(|(start, _)| key.starts_with(start))
         .filter(|_| !has_containers)
     {
-        environment::variable(value.line, key, value.text(), 0, unit_of(units, file, system.1, MANAGER));
+        let unit = unit_of(units, file, system.1, MANIFEST);
+        if let Some(key) = environment::key_of(value.line, key, unit) {
+            unit.set(value.line, &key, value.text());
+        }
     }
 }

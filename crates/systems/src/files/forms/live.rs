@@ -1,4 +1,4 @@
-//! What running servers print, and files of environment variables.
+//! Listings of a running server's settings, and files of environment variables.
 
 use super::unit::Unit;
 use super::{environment, replica_set};
@@ -7,15 +7,13 @@ use crate::files::reading::FileError;
 use crate::system::System;
 
 /// A line's number, and the name and value that it gives.
-type Row<'t> = (usize, &'t str, &'t str);
+pub(in crate::files) type Row<'t> = (usize, &'t str, &'t str);
 
 /// None if the text has none of these forms.
 pub(super) fn unit<'a>(file: &'a File<'a>, wanted: Option<System>) -> Result<Option<Unit<'a>>, FileError> {
-    let lines: Vec<(usize, &str)> =
-        (1..).zip(file.text.lines().map(str::trim_ascii)).filter(|(_, line)| !line.starts_with('#')).collect();
+    let lines = lines(file);
     let live = |system, name: &str, rows: &[Row]| {
-        let mut unit = Unit::new(file, system, None);
-        unit.is_live = true;
+        let mut unit = Unit::live(file, system);
         for (line, key, value) in rows {
             unit.write(name, *line, key, value);
         }
@@ -61,18 +59,16 @@ pub(super) fn unit<'a>(file: &'a File<'a>, wanted: Option<System>) -> Result<Opt
             &rows,
         )));
     }
-    let is_member = |line: &str| line.split(',').nth(1).is_some_and(|state| state.trim_ascii() == "started");
-    if let Some((first, _)) = lines.iter().find(|(_, line)| is_member(line)) {
-        let mut unit = live(System::Etcd, "", &[]);
-        let voters = lines.iter().filter(|(_, line)| line.contains("started,") && !line.ends_with("true"));
-        unit.give(*first, "member list", "members", voters.count());
-        return Ok(Some(unit));
-    }
     Ok(replica_set::unit(file).or_else(|| variables(file, &lines)))
 }
 
+/// The lines that are no comments, with their numbers.
+pub(in crate::files) fn lines<'a>(file: &File<'a>) -> Vec<(usize, &'a str)> {
+    (1..).zip(file.text.lines().map(str::trim_ascii)).filter(|(_, line)| !line.starts_with('#')).collect()
+}
+
 /// Reports a listing that lacks one of the settings that decide most.
-fn partial<'a>(mut unit: Unit<'a>, rows: &[Row], needed: &'static str) -> Unit<'a> {
+pub(in crate::files) fn partial<'a>(mut unit: Unit<'a>, rows: &[Row], needed: &'static str) -> Unit<'a> {
     for name in needed.split(' ').filter(|name| rows.iter().all(|(_, key, _)| key != name)) {
         unit.gap(1, &format!("The listing lacks `{name}`, so its default was used. Give all settings."), Some(name));
     }
@@ -80,7 +76,7 @@ fn partial<'a>(mut unit: Unit<'a>, rows: &[Row], needed: &'static str) -> Unit<'
 }
 
 /// The rows of a table with these two columns, as psql and mysql print it: aligned, unaligned or as CSV.
-fn table<'t>(lines: &[(usize, &'t str)], names: &str, values: &str) -> Option<Vec<Row<'t>>> {
+pub(in crate::files) fn table<'t>(lines: &[(usize, &'t str)], names: &str, values: &str) -> Option<Vec<Row<'t>>> {
     let cells = |line: &'t str, separator| -> Vec<&'t str> {
         let cells = if let Some(rest) = line.strip_prefix(separator) { rest } else { line }.split(separator);
         cells.map(|cell| cell.trim_ascii().trim_matches('"')).collect()
@@ -138,7 +134,9 @@ fn variables<'a>(file: &'a File<'a>, lines: &[(usize, &str)]) -> Option<Unit<'a>
     let (_, system) = systems.into_iter().find(|(start, _)| rows.iter().any(|(_, name, _)| name.starts_with(start)))?;
     let mut unit = Unit::new(file, system, None);
     for (line, name, value) in rows {
-        environment::variable(line, name, value, 0, &mut unit);
+        if let Some(key) = environment::key_of(line, name, &mut unit) {
+            unit.set(line, &key, value);
+        }
     }
     Some(unit)
 }

@@ -4,12 +4,13 @@ mod command_line;
 mod compose;
 mod container;
 mod environment;
-mod helm;
+mod image;
 mod kubernetes;
-mod live;
+pub(super) mod live;
 mod operators;
-mod replica_set;
+pub(super) mod replica_set;
 mod servers;
+pub(super) mod storage;
 mod unit;
 
 pub(super) use self::unit::Unit;
@@ -17,11 +18,14 @@ use super::detect;
 use super::file::File;
 use super::ignored::among;
 use super::reading::FileError;
+use super::status;
 use super::syntax::yaml::{self, Item};
 use crate::system::System;
 
-/// The start of a line, the form that it shows, and what to give instead.
-const REFUSED: [(&str, &str); 9] = [
+/// The start of a line, and the form that it shows.
+const REFUSED: [(&str, &str); 11] = [
+    ("{\"Version\"", "the file of SET PERSIST"),
+    ("{ \"Version\"", "the file of SET PERSIST"),
     ("resource \"", "Terraform"),
     ("module \"", "Terraform"),
     ("AWSTemplateFormatVersion", "CloudFormation"),
@@ -32,6 +36,11 @@ const REFUSED: [(&str, &str); 9] = [
     ("#!/", "a script"),
     ("<?xml", "XML"),
 ];
+
+/// Keys of Helm charts that no server's own file has at this level.
+const OF_CHARTS: &str = "image global architecture auth primary readReplicas master replica secondary sentinel controller broker arbiter \
+                         replicaCount persistence commonConfiguration extraConfig fullnameOverride nameOverride enabled";
+pub(super) const ASK_INSTEAD: &str = "give the file that the server reads, or ask the server";
 
 /// What a file has for each system. None if it is a server's own file, or at least no other form.
 pub(super) fn units<'a>(
@@ -48,30 +57,59 @@ pub(super) fn units<'a>(
         let form =
             |(index, line): (usize, &str)| Some((index, REFUSED.iter().find(|(start, _)| line.starts_with(start))?.1));
         if let Some((index, form)) = file.text.lines().enumerate().find_map(form) {
-            let cure = "give the file that the server reads, or its live settings";
             return Err(FileError {
                 line: Some(index + 1),
-                ..file.error(format!("this is {form}, which is not read; {cure}"))
+                ..file.error(format!("this is {form}, which is not read; {ASK_INSTEAD}"))
             });
         }
-        if let Some(unit) = live::unit(file, wanted)? {
+        if let Some(unit) =
+            status::unit(file, wanted).map_or_else(|| live::unit(file, wanted), |unit| Ok(Some(unit)))?
+        {
             return Ok(Some(vec![unit]));
         }
-        if !has("spring") && (!helm::may_be_values(&top_keys) || has("scope restapi bootstrap ttl loop_wait")) {
-            return Ok(None);
+        if !has("spring") {
+            return refuse_variables(file, &top_keys).map(|()| None);
         }
     }
     let documents = yaml::documents(file).map_err(|error| file.refuse_template().err().unwrap_or(error))?;
     let documents: Vec<Item> = documents.iter().map(Item::root).collect();
     if is_manifest {
-        kubernetes::units(file, &documents, given).map(Some)
+        kubernetes::units(file, &documents, given, wanted).map(Some)
     } else if has("services") {
-        compose::units(file, &documents, given).map(Some)
-    } else if has("spring") {
-        Ok(Some(vec![spring(file, &documents)]))
+        compose::units(file, &documents, given, wanted).map(Some)
     } else {
-        helm::units(file, &documents, wanted)
+        Ok(Some(vec![spring(file, &documents)]))
     }
+}
+
+/// Only a chart or a role knows what its variables mean.
+fn refuse_variables(file: &File, keys: &[&str]) -> Result<(), FileError> {
+    let is_system = |word: &str| System::from_name(word).is_some();
+    let has = |wanted| keys.iter().any(|key| among(wanted, key).is_some());
+    // Patroni has the keys `postgresql` and `etcd` too.
+    let is_patroni = has("scope restapi bootstrap ttl loop_wait");
+    let has_chart_keys = keys.iter().any(|key| among(OF_CHARTS, key.trim_ascii_start()).is_some());
+    let is_chart = has(OF_CHARTS) || (has_chart_keys && keys.iter().any(|key| is_system(key)));
+    let is_variable = |key: &&str| {
+        key.split_once('_').is_some_and(|(first, rest)| {
+            is_system(first) && !rest.contains([' ', '=']) && first.starts_with(char::is_lowercase)
+        })
+    };
+    let form = if is_patroni {
+        return Ok(());
+    } else if is_chart {
+        "Helm values, which only their chart can interpret; give the output of `helm template`"
+    } else if keys.iter().any(is_variable) || has("kafka redis mysql mariadb mongodb cassandra") {
+        "variables for Ansible or Helm, which are not read; give the file that the server reads"
+    } else {
+        return Ok(());
+    };
+    Err(file.error(format!("these are {form}, or ask the server")))
+}
+
+pub(super) fn refuse_second_status(units: &[Unit]) -> Result<(), FileError> {
+    let second = units.iter().filter(|unit| unit.observed_version.is_some()).nth(1);
+    second.map_or(Ok(()), |unit| Err(unit.file.error("this is a second server's status; check each alone")))
 }
 
 /// Spring's `application.yml` has the same keys as its properties. Only the first document is not for a profile.

@@ -2,22 +2,31 @@
 
 use super::unit::Unit;
 use crate::files::file::File;
-use crate::files::syntax::yaml::{self, Item};
+use crate::files::syntax::yaml::{self, Item, Node};
 use crate::system::System;
 
 /// None if the text is neither.
 pub(super) fn unit<'a>(file: &'a File<'a>) -> Option<Unit<'a>> {
-    let mut unit = Unit::new(file, System::MongoDb, None);
-    unit.is_live = true;
     if file.text.trim_ascii_start().starts_with("mongodb") && file.text.contains("://") {
+        let mut unit = Unit::new(file, System::MongoDb, None);
         connection_strings(&mut unit);
         return Some(unit);
     }
-    let start =
-        file.text.find('{').filter(|_| ["members", "_id", "host"].iter().all(|word| file.text.contains(word)))?;
+    let object = object(file, "members")?;
+    let root = Item::root(&object);
+    let mut unit = Unit::live(file, System::MongoDb);
+    read(root.any("config").unwrap_or(root), &mut unit).map(|_| unit)
+}
+
+/// The JavaScript object in a text that has this word.
+pub(in crate::files) fn object(file: &File, word: &str) -> Option<Node> {
+    let start = file.text.find('{').filter(|_| file.text.contains(word))?;
     let text = "\n".repeat(file.text[..start].matches('\n').count()) + &as_yaml(&file.text[start..]);
-    let documents = yaml::documents(&File { text: &text, ..file.clone() }).ok()?;
-    let root = documents.first().map(Item::root).map(|root| root.any("config").unwrap_or(root))?;
+    yaml::documents(&File { text: &text, ..file.clone() }).ok()?.into_iter().next()
+}
+
+/// Reads the configuration of a replica set, and returns its voting members with data and its arbiters.
+pub(in crate::files) fn read<'n>(root: Item<'n>, unit: &mut Unit) -> Option<[Vec<Item<'n>>; 2]> {
     let members = root.get("members");
     if members.items().next().is_none_or(|member| !member.get("host").exists()) {
         return None;
@@ -48,11 +57,14 @@ pub(super) fn unit<'a>(file: &'a File<'a>) -> Option<Unit<'a>> {
             Some("w"),
         );
     }
-    Some(unit)
+    if let Some(item) = members.items().find_map(|member| member.any("slaveDelay")) {
+        unit.give(item.line, "slaveDelay", "version", 4);
+    }
+    Some([voters, arbiters])
 }
 
 /// A value without a wrapper such as `NumberLong("…")` or `{"$numberLong": "…"}`.
-fn number(item: Item<'_>) -> &str {
+pub(in crate::files) fn number(item: Item<'_>) -> &str {
     let text = item.members().next().map_or(item, |(_, inner)| inner).text();
     text.split_once('(').map_or(text, |(_, inner)| inner.trim_matches([')', '"', '\'']))
 }
@@ -87,9 +99,10 @@ pub(super) fn connection_strings(unit: &mut Unit) {
         let uri = text.split_once("mongodb://").or(text.split_once("mongodb+srv://")).map_or("", |(_, rest)| rest);
         let query =
             uri.split([' ', '"', '\'']).next().and_then(|uri| uri.rsplit_once('?')).map_or("", |(_, query)| query);
-        for (option, value) in query.split('&').filter_map(|pair| pair.split_once('=')) {
-            let name = match option {
+        for (option, value) in query.split(['&', ';']).filter_map(|pair| pair.split_once('=')) {
+            let name = match &*option.to_ascii_lowercase() {
                 "w" => "w",
+                "readconcernlevel" if value == "majority" => "readConcernLevel",
                 "journal" | "j" => "j",
                 _ => continue,
             };

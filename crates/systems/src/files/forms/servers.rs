@@ -1,10 +1,13 @@
-//! Counts the servers among containers, and reads each of those that decide.
+//! Counts the servers among containers, and reads each of them.
 
-use super::command_line::flags;
-use super::container::{Container, Role, SERVERS, program};
+use super::command_line::{self, Options};
+use super::container::{Container, Role, SERVERS};
 use super::unit::{Unit, unit_of};
-use super::{environment, replica_set};
+use super::{environment, replica_set, storage};
+use crate::configuration::Configuration;
 use crate::files::file::File;
+use crate::manager::{COMPOSE, VARIABLES};
+use crate::setting::Support;
 use crate::system::System;
 
 const WITHOUT_MODEL: [(&str, &str); 4] = [
@@ -14,44 +17,164 @@ const WITHOUT_MODEL: [(&str, &str); 4] = [
     ("redis-cluster", "Redis Cluster"),
 ];
 
+/// The system of each container. If none has the `wanted` one, those that may be its servers get it.
+fn systems(containers: &[Container], wanted: Option<System>) -> Vec<Option<System>> {
+    let found: Vec<_> = containers.iter().map(Container::system).collect();
+    let Some(system) = wanted.filter(|_| found.iter().all(Option::is_none) || !found.contains(&wanted)) else {
+        return found;
+    };
+    let may_be = |one: &Container| containers.len() == 1 || one.is_named(&["db", "database", &system.name()[..4]]);
+    containers.iter().zip(found).map(|(one, found)| found.or(wanted.filter(|_| may_be(one)))).collect()
+}
+
+/// What the servers of one file have in common.
+pub(super) struct Context<'a, 'g> {
+    pub file: &'a File<'a>,
+    pub given: &'g [File<'g>],
+    pub wanted: Option<System>,
+    pub manager: &'static str,
+}
+
 /// Adds what the containers say to the units of their systems.
-pub(super) fn read<'a>(file: &'a File<'a>, containers: &[Container], manager: &'static str, units: &mut Vec<Unit<'a>>) {
-    let systems: Vec<_> = containers.iter().map(Container::system).collect();
+pub(super) fn read<'a>(context: &Context<'a, '_>, containers: &[Container], units: &mut Vec<Unit<'a>>) {
+    let systems = systems(containers, context.wanted);
     for &(system, _, programs) in &SERVERS {
-        let all = containers.iter().zip(&systems).filter(|(_, found)| found.is_some_and(|found| found.0 == system));
-        let all: Vec<(&Container, Role)> = all.map(|(container, _)| (container, container.role(system))).collect();
-        let Some(&(first, _)) = all.iter().find(|(_, role)| *role == Role::Server).or(all.first()) else { continue };
-        let unit = unit_of(units, file, system, manager);
-        for (index, &(container, role)) in all.iter().enumerate() {
-            if let Some((_, name)) = WITHOUT_MODEL.iter().find(|(image, _)| *image == container.image_name()) {
-                unit.refuse(container.line, &format!("this is {name}, which has no model"));
+        let all = containers.iter().zip(&systems).filter(|(_, found)| **found == Some(system));
+        let mut all: Vec<(&Container, Role)> = all.map(|(container, _)| (container, container.role(system))).collect();
+        let is_broker =
+            |one: &Container| one.variable("PROCESS_ROLES").is_none_or(|(_, roles)| roles.contains("broker"));
+        let place = all.iter().position(|(one, role)| *role == Role::Server && is_broker(one));
+        let Some(leading) = all.get_mut(..=place.unwrap_or(0)) else { continue };
+        leading.rotate_right(1);
+        let first = all[0].0;
+        let unit =
+            unit_of(units, context.file, system, if first.image.is_bitnami() { VARIABLES } else { context.manager });
+        let mut servers: Vec<(Options, Vec<String>)> =
+            all.iter().map(|(container, role)| read_server(container, *role, programs, context.given, unit)).collect();
+        check_acks(&all, &mut servers, unit);
+        let fails_over = is_peer(system, first, first)
+            || system == System::Kafka
+            || all.iter().any(|(_, role)| *role == Role::Voter);
+        for (index, (&(container, role), (options, files))) in all.iter().zip(&servers).enumerate() {
+            if index == 0 || system == System::Kafka {
+                command_line::apply(options, index, unit);
             }
-            if container.has_word("--shardsvr") || container.has_word("--configsvr") {
-                unit.refuse(
-                    container.line,
-                    "this is a sharded cluster, which has no model; give the output of rs.conf() for one shard",
+            if index == 0 || role == Role::Voter || !is_broker(container) {
+                continue;
+            }
+            if !(role == Role::Replica && container.mentions(first))
+                && system != System::Kafka
+                && !is_peer(system, first, container)
+            {
+                let counted =
+                    ["standbys", "members", "replicas"].into_iter().find_map(|name| system.setting_name(name));
+                let cure = format!(
+                    "If it is one, set `{}`; otherwise check it in a file of its own.",
+                    counted.unwrap_or_default()
                 );
-            }
-            let is_first_voter = role == Role::Voter
-                && system == System::Redis
-                && all[..index].iter().all(|(_, role)| *role != Role::Voter);
-            if std::ptr::eq(container, first) || is_first_voter || system == System::Kafka {
-                read_server(container, programs, role == Role::Voter, index, unit);
-            } else if role == Role::Server && !is_peer(system, first, container) {
-                let counted = match system {
-                    System::PostgreSql => "standbys",
-                    System::MongoDb => "members",
-                    _ => "replicas",
-                };
-                let cure = format!("If it is a replica, set `{counted}`; otherwise check it in a file of its own.");
                 unit.gap(
                     container.line,
-                    &format!("This is another server of {}, which was not read. {cure}", system.title()),
-                    Some(counted),
+                    &format!("Nothing here makes this server a replica of the first. {cure}"),
+                    counted,
+                );
+            } else if *files != servers[0].1 {
+                unit.gap(
+                    container.line,
+                    "This server loads other files than the first, but only one configuration is simulated.",
+                    None,
                 );
             }
+            compare(container.line, &servers[0].0, options, fails_over, unit);
+        }
+        unit.loads_no_file = servers[0].1.is_empty().then_some(first.line);
+        if let Some((sentinel, _)) = all.iter().find(|(one, _)| one.image.name() == "redis-sentinel") {
+            environment::sentinel(sentinel, unit);
+        }
+        if context.manager == COMPOSE {
+            unit.suggest(first.line, "machines", "one");
         }
         count(&all, first, unit);
+    }
+}
+
+/// Its options, and the sources of the files that it loads.
+fn read_server(
+    container: &Container,
+    role: Role,
+    programs: &'static str,
+    given: &[File],
+    unit: &mut Unit,
+) -> (Options, Vec<String>) {
+    if let Some((_, name)) = WITHOUT_MODEL.iter().find(|(image, _)| *image == container.image.name()) {
+        unit.refuse(container.line, &format!("this is {name}, which has no model"));
+    }
+    for (line, sentence) in &container.gaps {
+        unit.gap(*line, sentence, None);
+    }
+    container.image.read(container.line, unit);
+    let (arguments, is_plain) = container.arguments(programs);
+    let runs_setup = container.words.is_empty() || container.words[0].1.ends_with("/run.sh");
+    if !(is_plain || (runs_setup && container.image.is_bitnami())) {
+        unit.gap(
+            container.words[0].0,
+            "This command does more than start the server, and may change any setting.",
+            None,
+        );
+    }
+    let options = [environment::parse(container, runs_setup, unit), command_line::parse(arguments, unit)].concat();
+    let files = storage::read(container, &options, given, role != Role::Voter, unit);
+    (options, files)
+}
+
+/// A source whose replicas don't acknowledge falls back to asynchronous replication.
+fn check_acks(all: &[(&Container, Role)], servers: &mut [(Options, Vec<String>)], unit: &mut Unit) {
+    let is_enabled = |(_, key, value): &(usize, String, String), roles: [&str; 2]| {
+        key.ends_with("enabled")
+            && roles.iter().any(|role| key.contains(role))
+            && matches!(&*value.to_ascii_lowercase(), "" | "1" | "on" | "true")
+    };
+    let may_ack = |(options, files): &(Options, Vec<String>)| {
+        !files.is_empty() || options.iter().any(|one| is_enabled(one, ["replica", "slave"]))
+    };
+    if all.len() > 1 && !servers[1..].iter().all(may_ack) {
+        for option in
+            servers[0].0.iter_mut().filter(|one| one.1.contains("semi") && is_enabled(one, ["source", "master"]))
+        {
+            "OFF".clone_into(&mut option.2);
+            unit.warn(
+                option.0,
+                "Not every replica enables semi-synchronous replication, so this counts as asynchronous.",
+            );
+        }
+    }
+}
+
+/// Reports where a server's options differ from the first's. Those that it lacks matter only if it may take over.
+fn compare(line: usize, first: &Options, other: &Options, fails_over: bool, unit: &mut Unit) {
+    let system = unit.system;
+    let [first, (other, written)] = [first, other].map(|options| {
+        let (mut configuration, mut written) = (Configuration::new(system), Vec::new());
+        for (_, key, value) in options {
+            let name = system.setting_name(key).or(system.setting_name(&key.replace('-', "_")));
+            let value = if value.is_empty() && name != Some("save") { "on" } else { value };
+            // Only a leader waits for others.
+            if let Some(name) = name.filter(|name| {
+                fails_over
+                    || !["rpl_", "log_bin", "synchronous_", "archive_", "min-"]
+                        .iter()
+                        .any(|start| name.starts_with(start))
+            }) {
+                configuration.set(name, value).ok();
+                written.push(name);
+            }
+        }
+        (configuration, written)
+    });
+    for setting in system.settings().iter().filter(|one| one.support != Support::Ignored) {
+        let name = setting.name;
+        if first.0.text(name) != other.text(name) && (fails_over || written.contains(&name)) {
+            unit.gap(line, &format!("This server's `{name}` differs from the first's, but only one value is simulated. Set the weaker one."), Some(name));
+        }
     }
 }
 
@@ -81,6 +204,10 @@ fn count(all: &[(&Container, Role)], first: &Container, unit: &mut Unit) {
         System::Kafka | System::Etcd => {}
         System::MongoDb => {
             replica_set::connection_strings(unit);
+            if first.image.is_bitnami() && first.replica_set().is_some() {
+                // Its start-up script makes this the default.
+                unit.suggest(line, "w", "majority");
+            }
             if members > 0 || servers == 1 {
                 // Only `rs.initiate()` makes them members.
                 unit.suggest(line, "members", members.max(1));
@@ -115,56 +242,5 @@ fn count(all: &[(&Container, Role)], first: &Container, unit: &mut Unit) {
                 unit.give(line, key, "sentinels", voters);
             }
         }
-    }
-}
-
-fn read_server(container: &Container, programs: &'static str, is_voter: bool, number: usize, unit: &mut Unit) {
-    for (line, sentence) in &container.gaps {
-        unit.gap(*line, sentence, None);
-    }
-    if let Some(line) = container.without_volume.filter(|_| !is_voter) {
-        unit.gap(line, "No lasting volume holds this server's data. A pod that is deleted or moved loses its disk, which is not simulated.", None);
-    }
-    let tag =
-        container.image.split('@').next().and_then(|image| program(image).rsplit_once(':')).map_or("", |(_, tag)| tag);
-    if ["postgres", "postgresql", "mysql", "mariadb", "mongo", "mongodb", "redis", "kafka"]
-        .contains(&container.image_name())
-    {
-        version(container.line, tag, unit);
-    }
-    environment::read(container, is_voter, number, unit);
-    match container.arguments(programs) {
-        Some(arguments) => flags(arguments, number, unit),
-        None => unit.gap(
-            container.words[0].0,
-            "This command may change any setting. Give the server's live settings instead.",
-            None,
-        ),
-    }
-}
-
-/// Takes the version from an image's tag, or warns that it is not the model's.
-pub(super) fn version(line: usize, tag: &str, unit: &mut Unit) {
-    let number = tag.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next().unwrap_or_default();
-    let Some(major) = number.split('.').next().and_then(|major| major.parse::<u8>().ok()) else { return };
-    let (system, line) = (unit.system, unit.locate(line, tag));
-    match system {
-        System::Kafka | System::MongoDb if major < 5 => {
-            unit.give(line, "version", "version", number.trim_end_matches('.'));
-        }
-        System::MySql if major < 8 => {
-            unit.gap(
-                line,
-                "Before MySQL 8, the defaults differ and can lose more. Set `sync_binlog` to the server's value.",
-                Some("sync_binlog"),
-            );
-        }
-        _ if major.to_string() != system.version() => {
-            unit.warn(
-                line,
-                &format!("This is version {major}, and the model has the defaults of {}.", system.version()),
-            );
-        }
-        _ => {}
     }
 }

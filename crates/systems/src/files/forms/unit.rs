@@ -27,6 +27,10 @@ enum Finding {
     Suggested(&'static str, String),
     Warning(String),
     Gap(String, Option<&'static str>),
+    /// A gap that a server's status can't close.
+    Storage(&'static str),
+    /// What a server does, where its settings suggest otherwise.
+    Difference(String),
 }
 
 pub(in crate::files) struct Unit<'a> {
@@ -34,11 +38,16 @@ pub(in crate::files) struct Unit<'a> {
     pub system: System,
     /// What writes the servers' own files.
     pub manager: Option<&'static str>,
-    pub is_live: bool,
+    /// That of the settings which it writes.
+    pub priority: Priority,
+    /// Only a server's status has it.
+    pub observed_version: Option<String>,
     /// The lines that were read under another name than their setting's.
     pub used_lines: Vec<usize>,
+    /// The line of the first container, if it loads no file of settings.
+    pub loads_no_file: Option<usize>,
     /// Why there is no answer for this system. The file's other systems may have one.
-    pub(super) refusal: Option<FileError>,
+    pub refusal: Option<FileError>,
     given_lines: Vec<&'a str>,
     parts: Vec<Part>,
     findings: Vec<(usize, Finding)>,
@@ -59,14 +68,36 @@ pub(super) fn unit_of<'u, 'a>(
 }
 
 impl<'a> Unit<'a> {
-    pub(super) fn new(file: &'a File<'a>, system: System, manager: Option<&'static str>) -> Self {
+    pub fn new(file: &'a File<'a>, system: System, manager: Option<&'static str>) -> Self {
         let (used_lines, parts, findings) = Default::default();
         let given_lines = file.text.lines().collect();
-        Self { file, system, manager, is_live: false, used_lines, refusal: None, given_lines, parts, findings }
+        let (priority, observed_version, loads_no_file, refusal) = (Priority::Option, None, None, None);
+        Self {
+            file,
+            system,
+            manager,
+            priority,
+            observed_version,
+            used_lines,
+            loads_no_file,
+            refusal,
+            given_lines,
+            parts,
+            findings,
+        }
+    }
+
+    /// For what a running server prints.
+    pub fn live(file: &'a File<'a>, system: System) -> Self {
+        Self { priority: Priority::Live, ..Self::new(file, system, None) }
+    }
+
+    pub fn is_live(&self) -> bool {
+        self.priority == Priority::Live
     }
 
     /// Adds a line to the file with this name.
-    pub(super) fn push(&mut self, name: &str, priority: Priority, line: usize, text: &str) {
+    pub fn push(&mut self, name: &str, priority: Priority, line: usize, text: &str) {
         let index =
             self.parts.iter().position(|part| part.name == name && part.priority == priority).unwrap_or_else(|| {
                 self.parts.push(Part { name: name.to_owned(), priority, text: String::new(), lines: Vec::new() });
@@ -76,27 +107,17 @@ impl<'a> Unit<'a> {
         self.parts[index].lines.push(line);
     }
 
-    /// Adds a value that is a whole file. What a template's condition encloses is left out.
-    pub(super) fn embed(&mut self, name: &str, value: Item) {
-        let mut depth = 0_usize;
-        for (text, line) in value.text().lines().zip(value.first_line()..) {
-            match text.trim_ascii_start().strip_prefix("{{").map(|action| action.trim_start_matches(['-', ' '])) {
-                Some(action) if action.starts_with("end") => depth = depth.saturating_sub(1),
-                Some(action) if ["if", "with", "range"].iter().any(|word| action.starts_with(word)) => {
-                    depth += usize::from(!action.contains("end }}") && !action.contains("end -}}"));
-                }
-                Some(action) if action.starts_with("else") => {}
-                Some(_) => {
-                    self.gap(line, "This template may add any setting. Give the output of `helm template`.", None);
-                }
-                None if depth == 0 => self.push(name, Priority::File, line, text),
-                None => {}
-            }
-        }
+    /// Adds a value that is a whole file.
+    pub fn embed(&mut self, name: &str, value: Item) {
+        value
+            .text()
+            .lines()
+            .zip(value.first_line()..)
+            .for_each(|(text, line)| self.push(name, Priority::File, line, text));
     }
 
     /// Whether the system's reader has a use for a key.
-    pub(super) fn knows(&self, key: &str) -> bool {
+    pub fn knows(&self, key: &str) -> bool {
         let key = if self.system == System::Kafka { kafka::without_prefix(key) } else { key };
         let is_plain = key.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"._-".contains(&letter));
         is_plain
@@ -105,12 +126,12 @@ impl<'a> Unit<'a> {
     }
 
     /// Adds a setting that overrides the files.
-    pub(super) fn set(&mut self, line: usize, key: &str, value: &str) {
+    pub fn set(&mut self, line: usize, key: &str, value: &str) {
         self.write(if self.system == System::Kafka { "server.properties" } else { "options" }, line, key, value);
     }
 
     /// The same in the file with this name.
-    pub(super) fn write(&mut self, name: &str, line: usize, key: &str, value: &str) {
+    pub fn write(&mut self, name: &str, line: usize, key: &str, value: &str) {
         if !self.knows(key) && key != "initial-cluster" {
             return;
         }
@@ -126,37 +147,52 @@ impl<'a> Unit<'a> {
             _ if is_word => format!("{key}: {value}"),
             _ => format!("{key}: '{}'", value.replace('\'', "''")),
         };
-        self.push(name, if self.is_live { Priority::Live } else { Priority::Option }, line, &text);
+        self.push(name, self.priority, line, &text);
     }
 
     /// The first line from this one on that has a word.
-    pub(super) fn locate(&self, first: usize, word: &str) -> usize {
+    pub fn locate(&self, first: usize, word: &str) -> usize {
         let mut below = self.given_lines.iter().skip(first.saturating_sub(1)).take(SEARCHED_LINES);
         first + below.position(|line| line.contains(word)).unwrap_or(0)
     }
 
-    pub(super) fn give(&mut self, line: usize, key: &'static str, name: &'static str, value: impl ToString + Copy) {
+    pub fn give(&mut self, line: usize, key: &'static str, name: &'static str, value: impl ToString + Copy) {
         self.findings.push((line, Finding::Given(key, name, value.to_string())));
     }
 
-    pub(super) fn suggest(&mut self, line: usize, name: &'static str, value: impl ToString + Copy) {
+    pub fn suggest(&mut self, line: usize, name: &'static str, value: impl ToString + Copy) {
         self.findings.push((line, Finding::Suggested(name, value.to_string())));
     }
 
-    pub(super) fn warn(&mut self, line: usize, sentence: &str) {
+    pub fn warn(&mut self, line: usize, sentence: &str) {
         self.findings.push((line, Finding::Warning(sentence.to_owned())));
     }
 
-    pub(super) fn gap(&mut self, line: usize, sentence: &str, setting: Option<&'static str>) {
+    pub fn gap(&mut self, line: usize, sentence: &str, setting: Option<&'static str>) {
         self.findings.push((line, Finding::Gap(sentence.to_owned(), setting)));
     }
 
-    pub(super) fn refuse(&mut self, line: usize, message: &str) {
+    pub fn storage_gap(&mut self, line: usize, sentence: &'static str) {
+        self.findings.push((line, Finding::Storage(sentence)));
+    }
+
+    pub fn differ(&mut self, sentence: &str) {
+        self.findings.push((1, Finding::Difference(sentence.to_owned())));
+    }
+
+    pub fn differences(&self) -> impl Iterator<Item = String> {
+        self.findings.iter().filter_map(|(_, finding)| match finding {
+            Finding::Difference(sentence) => Some(sentence.clone()),
+            _ => None,
+        })
+    }
+
+    pub fn refuse(&mut self, line: usize, message: &str) {
         self.refusal.get_or_insert_with(|| FileError { line: Some(line), ..self.file.error(message) });
     }
 
     /// A number of servers, or `default` if the item doesn't exist.
-    pub(super) fn number(&mut self, item: Item, default: usize) -> usize {
+    pub fn number(&mut self, item: Item, default: usize) -> usize {
         match item.text().parse::<u16>() {
             Ok(number) => number.into(),
             Err(_) if item.exists() => {
@@ -168,7 +204,7 @@ impl<'a> Unit<'a> {
     }
 
     /// The files that the server would read.
-    pub(in crate::files) fn files(&self) -> impl Iterator<Item = File<'_>> {
+    pub fn files(&self) -> impl Iterator<Item = File<'_>> {
         self.parts.iter().map(|part| File {
             base_name: part.name.to_ascii_lowercase(),
             text: &part.text,
@@ -184,10 +220,15 @@ impl<'a> Unit<'a> {
         })
     }
 
-    pub(in crate::files) fn report(&self, collector: &mut Collector) -> Result<(), FileError> {
+    /// `is_observed` tells whether a server's status is among the input.
+    pub fn report(&self, is_observed: bool, collector: &mut Collector) -> Result<(), FileError> {
+        let file = File { priority: self.priority, ..self.file.clone() };
         for (line, finding) in &self.findings {
-            let place = self.file.at(*line);
+            let place = file.at(*line);
             match finding {
+                Finding::Gap(..) if is_observed && self.manager.is_some() && !self.is_live() => {}
+                Finding::Storage(sentence) => collector.gap(place, sentence, None),
+                Finding::Difference(sentence) => collector.note(sentence.clone()),
                 Finding::Given(key, name, value) => collector.give(place, key, name, value.as_str())?,
                 Finding::Suggested(name, value) => {
                     collector.estimate(name, value.as_str()).map_err(|error| place.error(error.message))?;

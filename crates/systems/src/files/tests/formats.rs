@@ -162,7 +162,11 @@ fn a_described_topic_overrides_the_broker() {
     assert_value(&[broker, ("out.txt", topic)], "min.insync.replicas", "1");
     assert_value(&[broker, ("out.txt", topic)], "default.replication.factor", "2");
     assert_value(&[("", topic)], "default.replication.factor", "2");
-    assert_error(&[("", &topic.repeat(2))], "line 3: this describes a second topic");
+    assert_value(
+        &[("", &(topic.to_owned() + &topic.replace("Factor: 2", "Factor: 1")))],
+        "default.replication.factor",
+        "1",
+    );
 }
 
 #[test]
@@ -179,9 +183,13 @@ fn etcd_is_alone_without_an_initial_cluster() {
 fn a_file_without_a_sign_of_replication_is_one_server() {
     for (name, text, assumptions) in [
         ("postgresql.conf", "wal_level = replica\nmax_wal_senders = 10", "PostgreSQL 18; one server; no backups"),
-        ("postgresql.conf", "primary_conninfo = 'host=a'", "PostgreSQL 18; one standby; no backups; manual failover"),
+        (
+            "postgresql.conf",
+            "primary_conninfo = 'host=a'",
+            "PostgreSQL 18; one standby; no backups; separate machines; manual failover",
+        ),
         ("redis.conf", "appendonly yes", "Redis 8; one server; no backups"),
-        ("redis.conf", "replicaof a 1", "Redis 8; one replica; no backups; no Sentinel"),
+        ("redis.conf", "replicaof a 1", "Redis 8; one replica; no backups; no Sentinel; separate machines"),
         ("my.cnf", "[mysqld]\nserver-id=1\nlog-bin=binlog", "MySQL 9; one server; no backups"),
         (
             "mongod.conf",

@@ -1,17 +1,22 @@
 //! The forms that are not a server's own file.
 
 use super::{assert_error, assert_gap, read};
-use crate::files::read_files;
+use crate::files::{Gap, read_files};
 use crate::system::System;
 
-/// Checks the system, the values that differ from its defaults, and that nothing is unread.
+/// Checks the system, the values that differ from its defaults, and that nothing is unread but a missing volume.
 #[track_caller]
 fn assert_read(text: &str, expected: &str) {
     let reading = read(&[("", text)]);
+    let machines = if text.contains("services:") { " machines=one" } else { "" };
     let changed: Vec<String> =
         reading.configuration.changed().iter().map(|(name, value)| format!(" {name}={value}")).collect();
-    assert_eq!(format!("{}{}", reading.configuration.system().name(), changed.concat()), expected);
-    assert_eq!(reading.gaps, []);
+    assert_eq!(
+        format!("{}{}", reading.configuration.system().name(), changed.concat()),
+        format!("{expected}{machines}")
+    );
+    let is_about_storage = |gap: &Gap| gap.note.contains("No lasting volume") && !text.contains("olume");
+    assert!(reading.gaps.iter().all(is_about_storage), "{:?}", reading.gaps);
 }
 
 #[test]
@@ -39,7 +44,7 @@ fn compose_gives_commands_variables_and_the_number_of_servers() {
     );
     assert_read(
         "services:\n  a:\n    image: bitnami/postgresql\n    environment: {POSTGRESQL_NUM_SYNCHRONOUS_REPLICAS: 1}\n  \
-         b: {image: bitnami/postgresql, environment: {POSTGRESQL_REPLICATION_MODE: slave}}",
+         b: {image: bitnami/postgresql, environment: {POSTGRESQL_REPLICATION_MODE: slave, POSTGRESQL_MASTER_HOST: a}}",
         "postgresql synchronous_standby_names=FIRST 1 (*) standbys=1",
     );
 }
@@ -49,10 +54,10 @@ fn compose_reports_what_it_cannot_see() {
     let service = |rest: &str| format!("services:\n  a:\n    image: redis\n    {rest}");
     assert_gap(&[("", &service("volumes: ['./redis.conf:/etc/redis.conf']"))], "line 4: This mounts");
     assert_gap(&[("", &service("command: /start.sh"))], "line 4: This command");
-    assert_gap(&[("", &service("environment: {REDIS_APPENDONLY: 'yes'}"))], "line 4: This looks like `appendonly`");
-    assert_gap(&[("", &service("ports: []\n  b: {image: redis}"))], "line 5: This is another server");
+    assert_gap(&[("", &service("labels: {REDIS_APPENDONLY: 'yes'}"))], "line 4: This looks like `appendonly`");
+    assert_gap(&[("", &service("ports: []\n  b: {image: redis}"))], "line 5: Nothing here makes this server a replica");
     assert_error(&[("", &service("command: --appendonly ${AOF}"))], "line 4: this line is part of a template");
-    let mounted = service("volumes: ['./redis.conf:/c']\n    command: redis-server /c --appendonly no");
+    let mounted = service("volumes: ['./redis.conf:/c', 'data:/data']\n    command: redis-server /c --appendonly no");
     let reading = read(&[("compose.yml", &mounted), ("redis.conf", "appendonly yes\nappendfsync always")]);
     assert_eq!(
         (reading.configuration.text("appendonly"), reading.configuration.text("appendfsync"), reading.gaps.len()),
@@ -80,43 +85,24 @@ fn a_container_is_judged_by_its_program_its_tag_and_its_volume() {
 }
 
 #[test]
-fn helm_values_have_the_charts_defaults() {
-    assert_read("replicaCount: 2\npostgresql:\n  enabled: true\n  architecture: standalone", "postgresql standbys=0");
-    assert_read(
-        "architecture: replication\nreadReplicas: {replicaCount: 3}\nreplication: {synchronousCommit: remote_apply, numSynchronousReplicas: 2}\n\
-         primary:\n  extendedConfiguration: |\n    wal_writer_delay = 1s",
-        "postgresql synchronous_commit=remote_apply synchronous_standby_names=FIRST 2 (*) standbys=3 wal_writer_delay=1s",
-    );
-    assert_read("sentinel: {enabled: true}", "redis appendonly=yes save= down-after-milliseconds=60000");
-    assert_read("architecture: replicaset", "mongodb members=2 arbiters=1");
-    assert_read(
-        "kraft: {}\ncontroller: {replicaCount: 5}\nextraConfig: |\n  min.insync.replicas=2",
-        "kafka min.insync.replicas=2 brokers=5",
-    );
-    assert_gap(&[("", "master:\n  persistence: {enabled: false}")], "line 2: Without persistence");
-    assert_error(
-        &[("", "image: {repository: redis}\nreplicaCount: 3")],
-        "line 1: these are Helm values, but not of Bitnami's chart",
-    );
-    assert_error(&[("", "master: {}\narchitecture: Standalone")], "line 2: `architecture` must be");
-    assert_error(&[("values.yaml", "replicaCount: 3")], "these are Helm values");
-}
-
-#[test]
 fn kubernetes_resources_are_read_across_documents() {
-    let strimzi = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nspec:\n  kafka:\n    config: {default.replication.factor: 3, min.insync.replicas: 2}\n\
+    let strimzi = "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nspec:\n  kafka:\n    storage: {type: persistent-claim}\n    config: {default.replication.factor: 3, min.insync.replicas: 2}\n\
                    ---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nspec: {replicas: 2}";
     assert_read(strimzi, "kafka default.replication.factor=2 min.insync.replicas=2");
     assert_read(
         "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nspec:\n  instances: 4\n  postgresql:\n    synchronous: {method: any, number: 1}",
-        "patroni primary_start_timeout=0 use_pg_rewind=true synchronous_standby_names=ANY 1 (*) standbys=3",
+        "patroni synchronous_mode_strict=true primary_start_timeout=0 use_pg_rewind=true synchronous_standby_names=ANY 1 (*) standbys=3",
     );
     assert_read(
         "apiVersion: acid.zalan.do/v1\nkind: postgresql\nspec:\n  numberOfInstances: 2\n  patroni: {synchronous_mode: true}\n  postgresql: {parameters: {fsync: 'off'}}",
         "patroni synchronous_mode=on use_pg_rewind=true standbys=1 fsync=off",
     );
     let map = "apiVersion: v1\nkind: Secret\n---\napiVersion: v1\nkind: ConfigMap\ndata:\n  redis.conf: |\n    port 1\n    appendonly yes\n  replica.conf: |\n    replicaof a 1";
-    assert_read(map, "redis appendonly=yes replicas=1 sentinels=0");
+    assert_eq!(
+        read(&[("", map)]).configuration.changed(),
+        [("appendonly", "yes"), ("replicas", "1"), ("sentinels", "0")]
+    );
+    assert_gap(&[("", map)], "line 10: This is named like a replica's file");
     assert_eq!(read(&[("", map)]).keys[0].line, 9);
     assert_error(
         &[("", "apiVersion: a\nkind: RedisFailover")],

@@ -1,7 +1,9 @@
 //! What holds for all formats.
 
+mod cases;
 mod formats;
 mod forms;
+mod status;
 
 use super::{MAX_FILE_BYTES, Reading, read_files};
 use crate::configuration::Configuration;
@@ -46,7 +48,7 @@ const SAMPLES: [(System, &str); 13] = [
     ),
     (
         System::PostgreSql,
-        "auth:\n  postgresPassword: hunter2\nprimary:\n  configuration: |\n    fsync = off\n    primary_conninfo = 'hunter2'\n",
+        "name|setting|source\nserver_version|18.1 hunter2|\nfsync|off|\nin recovery|false|hunter2\nstandby|streaming async 0 hunter2|hunter2\n",
     ),
     (
         System::Kafka,

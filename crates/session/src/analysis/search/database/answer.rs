@@ -1,5 +1,6 @@
 //! What a database would lose, as rows and sentences.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use replicarium_engine::replication::counted;
@@ -30,6 +31,8 @@ pub struct DatabaseAnswer {
     pub sentence: String,
     /// What the answer assumes because nothing gave it, each in a few words. The sentence ends with them.
     pub assumptions: Vec<String>,
+    /// Whether some input was not read, so that the real system may lose more.
+    pub has_unread_input: bool,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
     /// The rows that have been searched.
@@ -151,6 +154,7 @@ impl DatabaseAnswer {
             headline: String::new(),
             sentence: String::new(),
             assumptions: Vec::new(),
+            has_unread_input: false,
             is_writable: true,
             rows: Vec::new(),
             warnings,
@@ -165,25 +169,42 @@ impl DatabaseAnswer {
         self.say("No write succeeds".to_owned(), &format!("with these settings, even without a failure{reason}."));
     }
 
-    pub(super) fn conclude(&mut self, preset: &Preset) {
-        let losing: Vec<DatabaseFailure> =
-            self.rows.iter().filter(|row| row.has_loss()).map(|row| row.failure).collect();
-        let clauses: Vec<String> = losing.iter().map(|failure| failure.clause(preset)).collect();
-        let (all, write) = (self.rows.len(), preset.words.write);
-        let headline =
-            format!("{} {write}s can be lost", if preset.is_fire_and_forget { "Sent" } else { "Acknowledged" });
-        match losing.len() {
-            0 => self.say("No loss was found".to_owned(), &format!("in these {all} failures.")),
-            count @ (1 | 2) => {
-                let others = counted((all - count) as u64, "other failure");
-                self.say(headline, &format!("if {}. No loss was found in the {others}.", clauses.join(", or if ")));
-            }
-            count => self.say(headline, &format!("in {count} of these {all} failures, such as when {}.", clauses[0])),
+    pub(super) fn add(&mut self, mut row: DatabaseRow) {
+        if self.has_unread_input && !row.has_loss() {
+            "Not known".clone_into(&mut row.loss_text);
         }
+        self.rows.push(row);
+    }
+
+    /// The headline is the worst loss among the likeliest failures that lose anything.
+    pub(super) fn conclude(&mut self, preset: &Preset) {
+        let losing = || self.rows.iter().rev().filter(|row| row.has_loss());
+        let likely = losing().max_by_key(|row| (Reverse(row.failure.rarity()), row.loss));
+        let worst = losing().max_by_key(|row| (row.loss, Reverse(row.failure.rarity())));
+        let told = |row: &DatabaseRow| {
+            let (comma, verb) = (
+                if row.loss_text.contains(',') { "," } else { "" },
+                if row.loss == DataLoss::Everything { "is" } else { "can be" },
+            );
+            format!("{}{comma} {verb} lost if {}.", row.loss_text, row.failure.clause(preset))
+        };
+        let mut sentences = Vec::from_iter(
+            self.has_unread_input
+                .then(|| "Some input was not read or not simulated, so any failure may lose more.".to_owned()),
+        );
+        sentences.extend(likely.map(told));
+        sentences.extend(worst.filter(|worst| likely.is_some_and(|likely| worst.loss > likely.loss)).map(told));
+        if !self.has_unread_input && losing().all(|row| row.failure.needs_backup()) {
+            let others = counted((self.rows.len() - losing().count()) as u64, "failure");
+            let which = if likely.is_some() { " that need no backup" } else { "" };
+            sentences.push(format!("No loss was found in the {others}{which}."));
+        }
+        let headline = sentences.remove(0);
+        self.say(headline, &sentences.join(" "));
     }
 
     fn say(&mut self, headline: String, rest: &str) {
-        self.sentence = format!("{headline} {rest}");
+        self.sentence = if rest.is_empty() { headline.clone() } else { format!("{headline} {rest}") };
         if !self.assumptions.is_empty() {
             self.sentence = format!("{} This assumes {}.", self.sentence, listed(&self.assumptions));
         }

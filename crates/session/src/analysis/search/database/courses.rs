@@ -57,6 +57,7 @@ impl Deployment {
     }
 
     pub(super) fn failure(&self, kind: DatabaseFailure) -> Failure {
+        let kind = if kind.destroys_all_servers(&self.preset) { DatabaseFailure::AllDestroyed } else { kind };
         let isolated = match kind {
             DatabaseFailure::LastCopyDestroyed => &self.replicas[..],
             DatabaseFailure::StaleReplica => &self.replicas[self.replicas.len().saturating_sub(1)..],

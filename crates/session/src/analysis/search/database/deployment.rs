@@ -60,6 +60,12 @@ impl Deployment {
         })
     }
 
+    /// The cluster for a failure in which no machine stops, if it differs.
+    pub(super) fn while_machines_run(&self) -> Option<Self> {
+        let other = Self::new(&self.configuration.while_machines_run()?).ok()?;
+        Some(Self { configuration: self.configuration.clone(), ..other })
+    }
+
     /// How long a fault must last for every timeout of the system to expire.
     pub(super) fn reaction_time(&self) -> Span {
         Span::from_micros(self.preset.failover_micros.saturating_add(self.preset.longest_timer_micros))

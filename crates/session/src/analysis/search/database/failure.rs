@@ -70,6 +70,23 @@ impl DatabaseFailure {
         matches!(self, Self::AllDestroyed | Self::Deletion)
     }
 
+    /// Whether it destroys the machine that several servers share.
+    pub(super) fn destroys_all_servers(self, preset: &Preset) -> bool {
+        let destroys_one = matches!(
+            self,
+            Self::PrimaryDestroyed | Self::ReplicaDestroyed | Self::LastCopyDestroyed | Self::ZoneDestroyed
+        );
+        destroys_one && preset.is_on_one_machine && preset.servers.len() > 1
+    }
+
+    /// 0 for the failure of one part, 1 for rarer ones, and 2 for those that only a backup survives.
+    pub(super) fn rarity(self) -> u8 {
+        match self {
+            Self::ProcessCrash | Self::PrimaryDestroyed | Self::ReplicaDestroyed | Self::PowerCut => 0,
+            _ => 1 + u8::from(self.needs_backup()),
+        }
+    }
+
     pub(super) fn applies_to(self, preset: &Preset) -> bool {
         let is_replicated = preset.servers.len() > 1;
         match self {
@@ -101,9 +118,12 @@ impl DatabaseFailure {
     pub(super) fn clause(self, preset: &Preset) -> String {
         let (words, servers) = (&preset.words, preset.servers.len());
         let (follower, has_leader) = (words.follower, !words.leader.is_empty());
+        let is_shared = preset.is_on_one_machine && servers > 1;
         let victim = if has_leader { format!("the {}", words.leader) } else { format!("a {}", words.server) };
         match self {
             Self::ProcessCrash => format!("{victim}'s process crashes"),
+            Self::PrimaryDestroyed if is_shared => "the shared machine is destroyed".to_owned(),
+            Self::PrimaryDestroyed if servers == 1 => "the machine is destroyed".to_owned(),
             Self::PrimaryDestroyed => format!("{victim}'s machine is destroyed"),
             Self::ReplicaDestroyed => format!("a {follower}'s machine is destroyed"),
             Self::Partition if preset.is_failover_manual => {
@@ -115,7 +135,7 @@ impl DatabaseFailure {
                 format!("all with data crash except a {follower} that was cut off")
             }
             Self::StaleReplica => format!("all crash except a {follower} that was cut off"),
-            Self::PowerCut if servers == 1 => "the machine loses power".to_owned(),
+            Self::PowerCut if servers == 1 || is_shared => "the machine loses power".to_owned(),
             Self::PowerCut => "all machines lose power".to_owned(),
             Self::CoordinatorDown if words.coordinator == "DCS" => "the DCS is down".to_owned(),
             Self::CoordinatorDown => format!("all {}s are down", words.coordinator),

@@ -67,6 +67,13 @@ impl DatabaseSearch {
         self
     }
 
+    /// Sets whether some input was not read. Its answer then says so first, and calls no failure free of loss.
+    #[must_use]
+    pub fn with_unread_input(mut self, has_unread_input: bool) -> Self {
+        self.answer.has_unread_input = has_unread_input;
+        self
+    }
+
     /// Sets whether it looks for remedies, which takes most of the time. It does by default.
     #[must_use]
     pub fn with_remedies(self, finds_remedies: bool) -> Self {
@@ -121,14 +128,13 @@ impl DatabaseSearch {
     }
 
     fn step(&mut self, mut stage: DatabaseStage) -> Result<DatabaseStage, DatabaseError> {
-        let deployment = &self.deployment;
         let has_ended = match &mut stage {
             DatabaseStage::Searching(search) => search.step(),
             DatabaseStage::Shrinking(_, trial) => trial.step(),
             DatabaseStage::Replaying(search, shown, opening) => {
                 let opened = opening.go_on(|| false).map_err(|error| DatabaseError(error.to_string()))?;
                 let Some(opened) = opened else { return Ok(stage) };
-                self.answer.rows.push(DatabaseRow::new(search, shown, &opened.session)?);
+                self.answer.add(DatabaseRow::new(search, shown, &opened.session)?);
                 return Ok(self.next_row());
             }
             DatabaseStage::Remedying(_, trials) => trials.step(),
@@ -136,6 +142,7 @@ impl DatabaseSearch {
         };
         Ok(match stage {
             DatabaseStage::Searching(search) if has_ended => {
+                let deployment = &search.deployment;
                 let Some(worst) = search.worst() else {
                     self.answer.conclude_unwritable(outcome::last_failure(deployment, search.rehearsal.run()));
                     self.failures.clear();
@@ -145,6 +152,7 @@ impl DatabaseSearch {
                 DatabaseStage::Shrinking(search, Box::new(trial))
             }
             DatabaseStage::Shrinking(search, shrunk) if has_ended => {
+                let deployment = &search.deployment;
                 let is_alike = discriminant(&outcome::loss(deployment, &shrunk).0) == discriminant(&search.loss);
                 let shown = search.worst().filter(|_| !is_alike).cloned().map_or(shrunk, Box::new);
                 let replay = Box::new(story::replay(deployment, &shown));

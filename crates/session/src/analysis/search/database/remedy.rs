@@ -2,7 +2,6 @@
 
 use std::rc::Rc;
 
-use replicarium_engine::text::listed;
 use replicarium_systems::{Configuration, Safeguard};
 
 use super::deployment::{Deployment, HOLD_LIMIT};
@@ -102,15 +101,16 @@ impl DatabaseRemedy {
         Self { configuration, lines, loss: search.loss, outage: search.outage, effect, cost, names }
     }
 
-    /// Where the changes must be made, in sentences. `manager` is what writes the servers' files, as a `Reading` names it.
+    /// The steps that make the changes, as sentences. `manager` is what writes the servers' files, as a `Reading` names it.
+    #[must_use]
+    pub fn steps(&self, manager: Option<&str>) -> Vec<String> {
+        self.configuration.steps(&self.names, manager)
+    }
+
+    /// The same as one text.
     #[must_use]
     pub fn place(&self, manager: Option<&str>) -> String {
-        let places = self.names.iter().map(|name| self.configuration.place(name, manager));
-        let sentence = |place: &String| {
-            let names = self.names.iter().filter(|name| self.configuration.place(name, manager) == *place);
-            format!("Change {} {place}.", listed(&names.map(|name| format!("`{name}`")).collect::<Vec<_>>()))
-        };
-        distinct(places).iter().map(sentence).collect::<Vec<_>>().join(" ")
+        self.steps(manager).join(" ")
     }
 }
 

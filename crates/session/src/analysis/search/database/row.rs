@@ -22,9 +22,12 @@ pub(super) struct RowSearch {
 
 impl RowSearch {
     pub(super) fn new(deployment: &Rc<Deployment>, failure: DatabaseFailure) -> Self {
+        let keeps_machines = matches!(failure, DatabaseFailure::ProcessCrash | DatabaseFailure::Deletion);
+        let own = keeps_machines.then(|| deployment.while_machines_run()).flatten();
+        let deployment = own.map_or_else(|| Rc::clone(deployment), Rc::new);
         let rehearsal = Rehearsal::new(&deployment.session.world, deployment.load());
         let (loss, outage) = (DataLoss::NotFound, WriteOutage::NotFound);
-        Self { deployment: Rc::clone(deployment), failure, loss, outage, rehearsal, experiment: None }
+        Self { deployment, failure, loss, outage, rehearsal, experiment: None }
     }
 
     /// The run with the worst loss, and among those with the worst outage.
