@@ -7,11 +7,11 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::process::{command, find, output, stream};
 use crate::project::{self, Project};
-use crate::setup;
 use crate::tally::Tally;
+use crate::{apt, setup};
 
 /// Unlike Debian's packages, these start no system service.
-const PACKAGES: [&str; 9] = [
+const PACKAGES: [&str; 11] = [
     "postgresql=18",
     "redis-server=8",
     "etcd=3.4",
@@ -21,9 +21,15 @@ const PACKAGES: [&str; 9] = [
     "python=3.12",
     "pip",
     "psycopg2",
+    "nodejs=22",
+    "docker-compose",
 ];
 /// From its makers, on `PyPI`.
 const PATRONI: &str = "patroni[etcd3]==4.1.*";
+/// From its makers, on npm.
+const MONGOSH: &str = "mongosh@2";
+/// conda-forge has no MariaDB server, and these of Debian's packages start no service.
+const MARIADB: [&str; 2] = ["mariadb-server-core", "mariadb-client-core"];
 
 /// Under root the servers run as `nobody`, who can't read root's own cache.
 const SHARED_CACHE: &str = "/var/cache/replicarium";
@@ -39,16 +45,20 @@ pub fn test(project: &Project, filter: Option<&str>) -> Result<Tally> {
 
 /// Returns the folder with the programs.
 fn install() -> Result<PathBuf> {
+    apt::install(&MARIADB).context("MariaDB comes from Debian's packages")?;
     let is_root = output(command("id").arg("-u")).as_deref() == Some("0");
     let environment = if is_root { PathBuf::from(SHARED_CACHE) } else { project::cache() }.join("databases");
     let (programs, marker) = (environment.join("bin"), environment.join("installed.txt"));
-    let wanted = format!("{} {PATRONI}", PACKAGES.join(" "));
+    let wanted = format!("{} {PATRONI} {MONGOSH}", PACKAGES.join(" "));
     if fs::read_to_string(&marker).is_ok_and(|installed| installed == wanted) {
         return Ok(programs);
     }
     find("micromamba").context("the database servers come from conda-forge; install micromamba first")?;
     setup::conda_install(&environment, &PACKAGES)?;
     stream(command(programs.join("python")).args(["-m", "pip", "install", "--quiet", PATRONI]), None)?;
+    let mut npm = command("npm");
+    npm.args(["install", "--global", "--no-audit", "--no-fund", "--ignore-scripts", MONGOSH, "--prefix"]);
+    stream(npm.arg(&environment), None)?;
     fs::write(&marker, wanted).with_context(|| format!("{} can't be written", marker.display()))?;
     Ok(programs)
 }

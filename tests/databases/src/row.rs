@@ -9,6 +9,9 @@ use serde::Deserialize;
 use crate::case::Settings;
 use crate::system::System;
 
+pub(crate) const RECORDED: &str =
+    "# Recorded from real servers by `REPLICARIUM_BLESS=1 cargo xtask test databases`. Do not edit.";
+
 /// A configuration, and the failures that it is put through.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -114,10 +117,11 @@ impl Rows {
     /// # Errors
     /// If the file can't be written.
     pub fn save(&self, system: System) -> Result<()> {
-        let head = "# Recorded from real servers by `REPLICARIUM_BLESS=1 cargo xtask test databases`. Do not edit.";
         let rows: Vec<String> = self.rows.iter().map(|(key, outcome)| format!("{key:?} = {outcome}\n")).collect();
-        let (path, text) =
-            (system.file_in("rows"), format!("{head}\nversions = {:?}\n\n[rows]\n{}", self.versions, rows.concat()));
+        let (path, text) = (
+            system.file_in("rows"),
+            format!("{RECORDED}\nversions = {:?}\n\n[rows]\n{}", self.versions, rows.concat()),
+        );
         fs::write(&path, text).with_context(|| format!("{} can't be written", path.display()))
     }
 }

@@ -15,6 +15,8 @@ pub enum System {
     Patroni,
     /// MySQL with manual failover.
     Mysql,
+    /// The same for MariaDB.
+    Mariadb,
     /// A replica set of MongoDB.
     Mongodb,
 }
@@ -23,7 +25,8 @@ impl System {
     /// The systems that have cases.
     pub const WITH_CASES: [Self; 3] = [Self::Postgresql, Self::Redis, Self::Etcd];
     /// The systems that have rows.
-    pub const ALL: [Self; 6] = [Self::Postgresql, Self::Redis, Self::Etcd, Self::Patroni, Self::Mysql, Self::Mongodb];
+    pub const ALL: [Self; 7] =
+        [Self::Postgresql, Self::Redis, Self::Etcd, Self::Patroni, Self::Mysql, Self::Mariadb, Self::Mongodb];
 
     /// The name of its files, without the extension.
     #[must_use]
@@ -34,8 +37,18 @@ impl System {
             Self::Etcd => "etcd",
             Self::Patroni => "patroni",
             Self::Mysql => "mysql",
+            Self::Mariadb => "mariadb",
             Self::Mongodb => "mongodb",
         }
+    }
+
+    /// The product's model of it.
+    ///
+    /// # Panics
+    /// If the product has no system of its name.
+    #[must_use]
+    pub fn model(self) -> replicarium_systems::System {
+        replicarium_systems::System::from_name(self.name()).expect("every system has a model")
     }
 
     pub(crate) fn file_in(self, folder: &str) -> PathBuf {

@@ -62,3 +62,12 @@ fn the_checksum_covers_settings_and_unrecorded_steps() {
     let checksums = variants.map(|rest| parse(System::Postgresql, rest).unwrap().checksum());
     assert_eq!(std::collections::BTreeSet::from(checksums).len(), variants.len());
 }
+
+#[test]
+fn files_are_read_as_the_real_programs_read_them_or_not_at_all() {
+    for program in crate::Program::ALL {
+        let comparisons = program.load().unwrap();
+        let read = comparisons.iter().filter(|one| program.agrees(one).unwrap()).count();
+        assert!(4 * read > comparisons.len(), "{program:?}: only {read} were read");
+    }
+}

@@ -1,11 +1,11 @@
 //! Holds the rows of `replicarium database` to the outcomes that real servers gave.
 
-use database_cases::{Lost, RowOutcome, Rows, Settings, Setup, Writes};
+use database_cases::{Asked, Lost, RowOutcome, Rows, Settings, Setup, Status, Writes};
 use replicarium::session::{DataLoss, DatabaseRow, DatabaseSearch, WriteOutage};
-use replicarium::systems::{Configuration, System};
+use replicarium::systems::{Configuration, System, read_files};
 
 /// The setups whose remedies are run too.
-const BASES: [&str; 2] = ["defaults", "arbiter"];
+const BASES: [&str; 3] = ["defaults", "arbiter", "flushed"];
 
 fn configuration(system: System, settings: &Settings) -> Configuration {
     let mut configuration = Configuration::new(system);
@@ -71,4 +71,44 @@ fn every_row_and_its_remedy_end_as_on_real_servers() {
     }
     let docs = include_str!("../../../docs/validation.md");
     assert!(docs.contains(&format!("{compared} of the {compared} rows")), "{compared}");
+}
+
+#[test]
+fn the_answer_to_a_servers_status_and_its_remedy_end_as_on_that_server() {
+    for system in database_cases::System::ALL {
+        for (name, asked) in Asked::load(system).unwrap() {
+            let (status, place) = (Status::load(system, &name).unwrap(), format!("{}/{name}", system.name()));
+            let row = |mut configuration: Configuration, finds_remedies| {
+                // Each server's folder stands for a machine.
+                configuration.set("machines", "separate").unwrap();
+                let mut search = DatabaseSearch::new(&configuration).unwrap().with_remedies(finds_remedies);
+                let is_it = |row: &DatabaseRow| asked.failure.starts_with(row.failure.name());
+                loop {
+                    search.go_on(|| false).unwrap();
+                    let index = search.answer().rows.iter().position(is_it);
+                    if let Some(index) = index.filter(|index| !finds_remedies || *index < search.finished_rows()) {
+                        break search.answer().rows[index].clone();
+                    }
+                }
+            };
+            let mut asked_again = asked.check(system, &status.output).expect(&place).configuration;
+            if let Some(wait) = asked.remedy.get("wait") {
+                asked_again.set("wait", wait).unwrap();
+            }
+            let mut ours = outcome(&row(asked_again, false));
+            if asked.is_degraded {
+                // The runner's repairs include the server that was down, of which the model knows nothing.
+                ours.writes = ours.writes.min(Writes::AfterRepair);
+            }
+            assert_eq!(ours, status.outcome, "{place}");
+            if !asked.remedy.is_empty() {
+                let before = read_files(&[("", &status.before)], None).unwrap().configuration;
+                let remedy = row(before.clone(), true).remedy.expect(&place).configuration;
+                let names = before.system().settings().iter().map(|setting| setting.name);
+                let changed = names.filter(|name| *name != "machines" && remedy.text(name) != before.text(name));
+                let changed: Settings = changed.map(|name| (name.to_owned(), remedy.text(name).to_owned())).collect();
+                assert_eq!(changed, asked.remedy, "{place}");
+            }
+        }
+    }
 }

@@ -1,9 +1,11 @@
 //! Runs the chosen cases and rows in parallel, and compares or records their outcomes.
 
+mod asked;
 mod client;
 mod cluster;
 mod driver;
 mod etcd;
+mod files;
 mod mongodb;
 mod mysql;
 mod network;
@@ -24,7 +26,7 @@ use std::time::Instant;
 use std::{env, thread};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use database_cases::{Case, Outcome, Recording, RowOutcome, Rows, Setup, System};
+use database_cases::{Asked, Case, Comparison, Outcome, Program, Recording, RowOutcome, Rows, Setup, Status, System};
 
 use client::Programs;
 use cluster::Cluster;
@@ -32,30 +34,48 @@ use driver::Driver;
 
 /// How many jobs run at once. A job spends most of its time waiting for the servers' timers.
 const WORKERS: usize = 8;
+const ASKED: &str = "asked/";
 
 struct Job {
     system: System,
     name: String,
     case: Case,
-    /// The setup and the course, if it is a row.
-    row: Option<(Setup, String)>,
+    kind: Kind,
+}
+
+enum Kind {
+    Case,
+    /// With its course.
+    Row(Setup, String),
+    Asked(Asked),
+    Files(Program),
 }
 
 enum Ended {
     Case(Outcome),
     Row(RowOutcome),
+    Asked(Status),
+    Files(Program, Vec<Comparison>),
 }
 
 fn jobs_of(system: System) -> Result<Vec<Job>> {
     let mut jobs = Vec::new();
     if System::WITH_CASES.contains(&system) {
-        jobs.extend(Case::load(system)?.into_iter().map(|(name, case)| Job { system, name, case, row: None }));
+        jobs.extend(Case::load(system)?.into_iter().map(|(name, case)| Job { system, name, case, kind: Kind::Case }));
     }
     for (name, setup) in Setup::load(system)? {
         for course in setup.failures.iter().flat_map(|failure| Setup::courses(failure)) {
             let (name, case) = (format!("rows/{name}/{course}"), row::case(system, &setup)?);
-            jobs.push(Job { system, name, case, row: Some((setup.clone(), course)) });
+            jobs.push(Job { system, name, case, kind: Kind::Row(setup.clone(), course) });
         }
+    }
+    for (name, asked) in Asked::load(system)? {
+        let (name, case) = (format!("{ASKED}{name}"), row::case(system, &asked::setup(&asked))?);
+        jobs.push(Job { system, name, case, kind: Kind::Asked(asked) });
+    }
+    for program in Program::ALL.into_iter().filter(|program| program.system() == system) {
+        let case = row::case(system, &Setup { settings: BTreeMap::new(), failures: Vec::new() })?;
+        jobs.push(Job { system, name: format!("files/{}", program.name()), case, kind: Kind::Files(program) });
     }
     Ok(jobs)
 }
@@ -63,7 +83,15 @@ fn jobs_of(system: System) -> Result<Vec<Job>> {
 impl Job {
     /// Its name in the recording.
     fn key(&self) -> String {
-        self.row.as_ref().map_or_else(|| self.name.clone(), |(setup, course)| Rows::key(setup, course))
+        match &self.kind {
+            Kind::Row(setup, course) => Rows::key(setup, course),
+            _ => self.name.trim_start_matches(ASKED).to_owned(),
+        }
+    }
+
+    /// Whether its recording is in a file that has one version for all.
+    fn shares_recording(&self) -> bool {
+        matches!(self.kind, Kind::Case | Kind::Row(..))
     }
 }
 
@@ -98,7 +126,9 @@ pub fn main() -> Result<ExitCode> {
             [&cases.versions, &rows.versions].into_iter().find(|old| !old.is_empty() && **old != versions)
         {
             println!("  the outcomes were recorded with {old:?}");
-            ensure!(!is_recording || all.iter().all(is_chosen), "record all of {} with the new version", system.name());
+            let shared = || all.iter().filter(|job| job.shares_recording());
+            let is_consistent = shared().all(is_chosen) || !shared().any(is_chosen);
+            ensure!(!is_recording || is_consistent, "record all of {} with the new version", system.name());
         }
         (cases.versions, rows.versions) = (versions.clone(), versions);
         recordings.insert(system.name(), (cases, rows));
@@ -118,6 +148,15 @@ pub fn main() -> Result<ExitCode> {
                 rows.rows.insert(job.key(), outcome);
                 rows.save(job.system)
             }
+            Ended::Asked(status) if is_recording => status.save(job.system, &job.key()),
+            Ended::Files(program, comparisons) => {
+                if is_recording {
+                    program.save(&comparisons)
+                } else {
+                    Ok(())
+                }
+            }
+            Ended::Asked(status) => compare(Some(&Status::load(job.system, &job.key())?.outcome), &status.outcome),
             Ended::Case(outcome) => compare(cases.outcomes.get(&job.key()), &outcome),
             Ended::Row(outcome) => compare(rows.rows.get(&job.key()), &outcome),
         });
@@ -137,7 +176,7 @@ fn driver_of(system: System) -> &'static dyn Driver {
         System::Redis => &redis::Redis,
         System::Etcd => &etcd::Etcd,
         System::Patroni => &patroni::Patroni,
-        System::Mysql => &mysql::Mysql,
+        System::Mysql | System::Mariadb => mysql::Mysql::of(system),
         System::Mongodb => &mongodb::Mongodb,
     }
 }
@@ -161,8 +200,10 @@ fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Resul
             if jobs.iter().any(|job| matches!(job.system, System::Postgresql | System::Patroni)) {
                 postgresql::create_template(programs, folder)?;
             }
-            if jobs.iter().any(|job| job.system == System::Mysql) {
-                mysql::create_template(programs, folder)?;
+            for system in [System::Mysql, System::Mariadb] {
+                if jobs.iter().any(|job| job.system == system) {
+                    mysql::Mysql::of(system).create_template(programs, folder)?;
+                }
             }
             thread::scope(|workers| {
                 for _ in 0..WORKERS {
@@ -188,9 +229,13 @@ fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Resul
 fn run(programs: &Programs, folder: &Path, job: &Job) -> Result<Ended> {
     let mut cluster = Cluster::new(programs, folder, &job.case)?;
     let driver = driver_of(job.system);
-    let result = match &job.row {
-        Some((setup, course)) => row::run(job.system, driver, &mut cluster, setup, course).map(Ended::Row),
-        None => steps::run(driver, &mut cluster).map(Ended::Case),
+    let result = match &job.kind {
+        Kind::Case => steps::run(driver, &mut cluster).map(Ended::Case),
+        Kind::Row(setup, course) => {
+            row::run(job.system, driver, &mut cluster, setup, course, &mut |_| Ok(None)).map(Ended::Row)
+        }
+        Kind::Asked(asked) => asked::run(job.system, driver, &mut cluster, asked).map(Ended::Asked),
+        Kind::Files(program) => files::run(*program, &cluster).map(|comparisons| Ended::Files(*program, comparisons)),
     };
     result.map_err(|error| anyhow::anyhow!("{error:#}\n{}", cluster.last_log_lines()))
 }

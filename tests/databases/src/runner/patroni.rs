@@ -14,7 +14,7 @@ use super::{etcd, wait};
 
 const DCS: Node = Node::Sentinel(1);
 /// Patroni updates its `/sync` key in the loop after the one that chooses a standby.
-const TWO_LOOPS: Duration = Duration::from_secs(21);
+pub const TWO_LOOPS: Duration = Duration::from_secs(21);
 
 pub struct Patroni;
 

@@ -51,12 +51,14 @@ struct Run<'a, 'b> {
     writes: Writes,
 }
 
+/// `prepare` acts just before the failure. If it stops a node, that is restarted after the failure.
 pub fn run(
     system: System,
     driver: &dyn Driver,
     cluster: &mut Cluster,
     setup: &Setup,
     course: &str,
+    prepare: &mut dyn FnMut(&mut Cluster) -> Result<Option<Node>>,
 ) -> Result<RowOutcome> {
     driver.set_up(cluster).context("the cluster did not start")?;
     let hold = Duration::from_secs(match system {
@@ -65,7 +67,7 @@ pub fn run(
         System::Mongodb => 40,
         _ => 20,
     });
-    let is_manual = matches!(system, System::Postgresql | System::Mysql);
+    let is_manual = matches!(system, System::Postgresql | System::Mysql | System::Mariadb);
     let wait = setup.settings.get("wait").map(|count| count.parse()).transpose()?;
     let (pending, acknowledged) = Default::default();
     let mut run =
@@ -78,7 +80,9 @@ pub fn run(
         // The old data of the model is older than any save point.
         run.cluster.case.data_nodes().try_for_each(|node| driver.administer(run.cluster, &Action::Save(node)))?;
     }
+    let stopped = prepare(run.cluster)?;
     run.fail(course)?;
+    run.restart(stopped.as_slice())?;
     run.conclude()
 }
 
