@@ -66,7 +66,15 @@ pub const NINES: Program = Program {
 /// Sorting by name puts the instances of a generic function side by side, where gzip finds what they have in common.
 /// Inlining them into their only callers would scatter them again.
 /// The lowest kilobyte of memory is the far end of the stack, so offsets may be folded into loads and stores.
-const OPTIMIZATIONS: [&str; 3] = ["--one-caller-inline-max-function-size=20", "--low-memory-unused", "-Oz"];
+/// The skipped passes remove repetitions that gzip encodes in fewer bytes.
+const OPTIMIZATIONS: [&str; 6] = [
+    "--one-caller-inline-max-function-size=20",
+    "--always-inline-max-function-size=6",
+    "--low-memory-unused",
+    "--skip-pass=merge-similar-functions",
+    "--skip-pass=local-cse",
+    "-Oz",
+];
 const LAST_PASSES: [&str; 4] =
     ["--reorder-functions-by-name", "--strip-debug", "--strip-producers", "--strip-target-features"];
 

@@ -5,56 +5,65 @@ use std::sync::{Arc, LazyLock, OnceLock};
 
 use super::Scenario;
 
+macro_rules! text {
+    ($($part:literal),+) => { include_str!(concat!(env!("SCENARIOS"), $("/", $part),+, ".toml")) };
+}
+
+/// Takes the slugs in the order in which they are offered, each with the numbers of its earlier revisions.
 macro_rules! files {
-    ($($slug:literal),+ $(,)?) => {
-        /// The slugs and texts, in the order in which they are offered.
-        static FILES: &[(&str, &str)] = &[$(($slug, include_str!(concat!(env!("SCENARIOS"), "/", $slug, ".toml")))),+];
+    ($($slug:literal $(+ $revision:literal)*),+ $(,)?) => {
+        /// A text and its revisions are side by side, where gzip finds what they have in common.
+        const TEXTS: &str = concat!($(text!($slug), $(text!("revisions", $revision, $slug),)*)+);
+        /// The slug and the length of each text, and whether it is current.
+        const INDEX: &[(&str, usize, bool)] =
+            &[$(($slug, text!($slug).len(), true), $(($slug, text!("revisions", $revision, $slug).len(), false),)*)+];
+        const CURRENT_COUNT: usize = [$($slug),+].len();
     };
 }
 
 files![
-    "three-copies",
-    "at-work",
-    "ack-none",
-    "ack-one",
-    "ack-all-window",
+    "three-copies" + 1,
+    "at-work" + 1,
+    "ack-none" + 1,
+    "ack-one" + 1,
+    "ack-all-window" + 1,
     "one-copy",
-    "slow-disk",
-    "semi-sync",
-    "min-in-sync",
-    "unclean-election",
-    "ack-in-memory",
-    "paused-primary",
-    "split-brain",
-    "by-hand",
-    "skewed-lease",
-    "rot-unseen",
-    "rot-caught",
-    "scrub",
-    "disk-full",
-    "twice",
-    "lossy-links",
-    "stale-reads",
-    "read-spread",
+    "slow-disk" + 1,
+    "semi-sync" + 1,
+    "min-in-sync" + 1,
+    "unclean-election" + 1,
+    "ack-in-memory" + 1,
+    "paused-primary" + 1,
+    "split-brain" + 1,
+    "by-hand" + 1,
+    "skewed-lease" + 1,
+    "rot-unseen" + 1,
+    "rot-caught" + 1,
+    "scrub" + 1,
+    "disk-full" + 1,
+    "twice" + 1,
+    "lossy-links" + 1,
+    "stale-reads" + 1,
+    "read-spread" + 1,
     "ring-repair",
     "add-server",
     "zone-outage-repair",
-    "lone-coordinator",
-    "three-coordinators",
+    "lone-coordinator" + 1,
+    "three-coordinators" + 1,
     "active-standby",
     "active-active",
-    "chain",
-    "chain-tail",
-    "chain-gap",
-    "chain-reads",
-    "raft-election",
+    "chain" + 1,
+    "chain-tail" + 1,
+    "chain-gap" + 1,
+    "chain-reads" + 1,
+    "raft-election" + 1,
     "raft-split-vote",
-    "raft-minority",
-    "raft-figure-8",
+    "raft-minority" + 1,
+    "raft-figure-8" + 1,
     "raft-disruptive",
-    "raft-stale-read",
-    "raft-membership",
-    "raft-membership-bug",
+    "raft-stale-read" + 1,
+    "raft-membership" + 1,
+    "raft-membership-bug" + 1,
     "quorum-overlap",
     "quorum-stale-read",
     "quorum-sloppy",
@@ -66,12 +75,12 @@ files![
     "erasure-repair",
     "erasure-rot",
     "erasure-zones",
-    "stormy-weather",
+    "stormy-weather" + 1,
     "github-2018",
-    "gitlab-2017",
+    "gitlab-2017" + 1,
     "redis-jepsen",
     "kafka-last-replica",
-    "first-look",
+    "first-look" + 1,
     "updates-and-acks",
     "mysql-silent-fallback",
     "mongodb-arbiter",
@@ -82,25 +91,23 @@ files![
     "sites-last-ticket",
 ];
 
-macro_rules! earlier {
-    ($($revision:literal: [$($slug:literal),+ $(,)?])+) => {
-        /// The earlier texts of the scenarios whose runs have changed, oldest first. Stored runs and exercises still name them.
-        const EARLIER: &[(&str, &str)] =
-            &[$($(($slug, include_str!(concat!(env!("SCENARIOS"), "/revisions/", $revision, "/", $slug, ".toml")))),+),+];
-    };
+/// The slugs and texts that are current, or those that are not.
+const fn select<const COUNT: usize>(is_current: bool) -> [(&'static str, &'static str); COUNT] {
+    let (mut selected, mut count, mut index, mut rest) = ([("", ""); COUNT], 0, 0, TEXTS);
+    while count < COUNT {
+        let (text, after) = rest.split_at(INDEX[index].1);
+        if INDEX[index].2 == is_current {
+            selected[count] = (INDEX[index].0, text);
+            count += 1;
+        }
+        (index, rest) = (index + 1, after);
+    }
+    selected
 }
 
-earlier! {
-    1: [
-        "ack-all-window", "ack-in-memory", "ack-none", "ack-one", "by-hand", "chain",
-        "chain-gap", "chain-reads", "chain-tail", "disk-full", "first-look", "gitlab-2017",
-        "lone-coordinator", "lossy-links", "min-in-sync", "paused-primary", "raft-election", "raft-figure-8",
-        "raft-membership", "raft-membership-bug", "raft-minority", "raft-stale-read", "read-spread", "rot-caught",
-        "rot-unseen", "scrub", "semi-sync", "skewed-lease", "slow-disk", "split-brain",
-        "stale-reads", "stormy-weather", "three-coordinators", "three-copies", "twice", "unclean-election",
-        "at-work",
-    ]
-}
+static FILES: [(&str, &str); CURRENT_COUNT] = select(true);
+/// The earlier texts of the scenarios whose runs have changed, oldest first. Stored runs and exercises still name them.
+static EARLIER: [(&str, &str); INDEX.len() - CURRENT_COUNT] = select(false);
 
 /// Apart from the texts, for the same reason as `has_text`.
 static EARLIER_SLUGS: [&str; EARLIER.len()] = {
