@@ -16,6 +16,7 @@ test("a loss is shown, and its remedy is tried and kept in the address", async (
   await row.getByRole("button").click();
   await says(page.getByTestId("server-S2"), /pg2/);
   await says(page.getByTestId("remedy"), /synchronous_standby_names = 'ANY 1 \(\*\)'/);
+  await page.getByText("The steps on your servers").click();
   await says(page.getByTestId("steps"), /On every server, run ALTER SYSTEM/);
   assert.match(await page.getByTestId("share-command").inputValue(), /^psql /);
   await page.getByTestId("try-remedy").click();

@@ -154,8 +154,8 @@ impl<'a> Reader<'_, 'a> {
         let is_loose = key != written;
         let modified = ["skip_", "disable_", "enable_"].iter().find_map(|prefix| key.strip_prefix(prefix));
         let (name, collector) = (modified.unwrap_or(key), &mut *self.collector);
-        let is_misspelled =
-            name.starts_with("maximum_") || line.split('=').next().is_some_and(|key| key.contains(char::is_uppercase));
+        let is_misspelled = name.starts_with("maximum_")
+            || line.split('=').next().is_some_and(|key| key.contains(|letter: char| letter.is_ascii_uppercase()));
         if is_misspelled && group != Group::Client && collector.setting(name.trim_start_matches("maximum_")).is_some() {
             collector.gap(place, "A server may not accept this spelling. Write only the name, in lower case.", None);
             return Ok(());

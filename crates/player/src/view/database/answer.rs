@@ -95,7 +95,10 @@ fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Call
                 <small>{ remedy.cost.clone() }</small>
             </p>
             <button type="button" class="next" data-testid="try-remedy" onclick={tried}>{ "Try it" }</button>
-            <ol data-testid="steps">{ for remedy.steps(manager).iter().map(|step| html! { <li>{ with_code(step) }</li> }) }</ol>
+            <details data-testid="steps">
+                <summary>{ "The steps on your servers" }</summary>
+                <ol>{ for remedy.steps(manager).iter().map(|step| html! { <li>{ with_code(step) }</li> }) }</ol>
+            </details>
         </>
     }
 }

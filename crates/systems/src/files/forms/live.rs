@@ -30,7 +30,11 @@ pub(super) fn unit<'a>(file: &'a File<'a>, wanted: Option<System>) -> Result<Opt
     if let Some(rows) = table(&lines, "Variable_name", "Value") {
         let is_mariadb = file.text.contains("MariaDB") || rows.iter().any(|(_, key, _)| key.starts_with("aria_"));
         let system = if is_mariadb || wanted == Some(System::MariaDb) { System::MariaDb } else { System::MySql };
-        return Ok(Some(partial(live(system, "live", &rows), &rows, "sync_binlog innodb_flush_log_at_trx_commit")));
+        let mut unit = partial(live(system, "live", &rows), &rows, "sync_binlog innodb_flush_log_at_trx_commit");
+        if let Some((line, ..)) = rows.iter().find(|(_, key, _)| key.starts_with("Rpl_semi_sync")) {
+            unit.gap(*line, "This state was not read. Give the status command's output unchanged.", None);
+        }
+        return Ok(Some(unit));
     }
     if let Some(rows) = redis(&lines) {
         return Ok(Some(partial(live(System::Redis, "live", &rows), &rows, "appendonly appendfsync save")));
@@ -126,7 +130,7 @@ fn variables<'a>(file: &'a File<'a>, lines: &[(usize, &str)]) -> Option<Unit<'a>
     let assignments =
         lines.iter().filter(|(_, line)| !line.is_empty() && !line.starts_with('[')).map(|(number, line)| {
             let (name, value) = line.trim_start_matches("export ").split_once('=')?;
-            (!name.contains(|letter: char| letter.is_lowercase()))
+            (!name.contains(|letter: char| letter.is_ascii_lowercase()))
                 .then(|| (*number, name, value.trim_matches(['"', '\''])))
         });
     let rows: Vec<Row> = assignments.collect::<Option<_>>()?;

@@ -92,7 +92,9 @@ fn refuse_variables(file: &File, keys: &[&str]) -> Result<(), FileError> {
     let is_chart = has(OF_CHARTS) || (has_chart_keys && keys.iter().any(|key| is_system(key)));
     let is_variable = |key: &&str| {
         key.split_once('_').is_some_and(|(first, rest)| {
-            is_system(first) && !rest.contains([' ', '=']) && first.starts_with(char::is_lowercase)
+            is_system(first)
+                && !rest.contains([' ', '='])
+                && first.starts_with(|letter: char| letter.is_ascii_lowercase())
         })
     };
     let form = if is_patroni {

@@ -20,7 +20,8 @@ pub(super) fn unit<'a>(file: &'a File<'a>) -> Option<Unit<'a>> {
 
 /// The JavaScript object in a text that has this word.
 pub(in crate::files) fn object(file: &File, word: &str) -> Option<Node> {
-    let start = file.text.find('{').filter(|_| file.text.contains(word))?;
+    let start =
+        file.text.find(&format!("{{\"{word}\"")).or(file.text.find('{')).filter(|_| file.text.contains(word))?;
     let text = "\n".repeat(file.text[..start].matches('\n').count()) + &as_yaml(&file.text[start..]);
     yaml::documents(&File { text: &text, ..file.clone() }).ok()?.into_iter().next()
 }

@@ -3,6 +3,7 @@
 use super::command_line::Options;
 use super::container::{Container, program};
 use super::unit::Unit;
+use crate::files::MAX_FILES;
 use crate::files::file::File;
 use crate::files::ignored::among;
 use crate::system::System;
@@ -96,6 +97,10 @@ pub(super) fn read(
 ) -> Vec<String> {
     let (mounts, image) = (&container.mounts, container.image);
     let mut loaded: Vec<(usize, &str)> = named(options, FILES).collect();
+    if let Some((line, _)) = loaded.get(MAX_FILES) {
+        unit.refuse(*line, &format!("this exceeds the limit of {MAX_FILES} files"));
+        return Vec::new();
+    }
     loaded.extend(mounts.iter().filter(|mount| image.loads(mount.target)).map(|mount| (mount.line, mount.target)));
     let (mut sources, mut all) = (Vec::new(), Options::new());
     for &(line, path) in &loaded {

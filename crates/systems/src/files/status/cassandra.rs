@@ -3,11 +3,14 @@
 use super::{INCOMPLETE, Lines, observe_machines, observe_version, report_stalled};
 use crate::files::file::File;
 use crate::files::forms::{Unit, live};
+use crate::files::ignored::among;
 use crate::system::System;
 
 pub(super) const COMMAND: &str = "(nodetool status && cqlsh -e \"SELECT name, value FROM system_views.settings WHERE name IN ('commitlog_sync', \
     'commitlog_sync_period', 'commitlog_sync_group_window', 'hinted_handoff_enabled', 'max_hint_window', 'write_request_timeout'); \
     SELECT keyspace_name, durable_writes, replication FROM system_schema.keyspaces; SELECT release_version FROM system.local\")";
+
+const OWN_KEYSPACES: &str = "system system_auth system_schema system_distributed system_traces system_cluster_metadata";
 
 pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>> {
     let rows = live::table(
@@ -35,7 +38,9 @@ pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>
         report_stalled(*line, "A node is down, so some rows have fewer copies than their keyspace asks for", &mut unit);
     }
     let mut weakest = None;
-    for &(line, text) in lines.iter().filter(|(_, text)| text.contains("'class'") && !text.starts_with("system")) {
+    for &(line, text) in lines.iter().filter(|(_, text)| {
+        text.contains("'class'") && among(OWN_KEYSPACES, text.split(' ').next().unwrap_or_default()).is_none()
+    }) {
         let factors: Vec<usize> = text.split(": '").filter_map(|rest| rest.split('\'').next()?.parse().ok()).collect();
         if factors.len() != 1 || text.contains("False") {
             unit.gap(line, "This keyspace spans datacenters or has no durable writes, which is not simulated.", None);

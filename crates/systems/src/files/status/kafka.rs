@@ -40,7 +40,8 @@ fn topics<'t>(lines: &Lines<'t>) -> Vec<Topic<'t>> {
             topics.push(Topic { line, settings: settings.collect(), replicas, in_sync: replicas });
         } else if let Some(topic) = topics.last_mut() {
             topic.replicas = topic.replicas.min(count("Replicas:").unwrap_or(usize::MAX));
-            topic.in_sync = topic.in_sync.min(count("Isr:").unwrap_or(topic.replicas));
+            let is_offline = matches!(after(text, "Leader:"), Some("none" | "-1"));
+            topic.in_sync = if is_offline { 0 } else { topic.in_sync.min(count("Isr:").unwrap_or(topic.replicas)) };
         }
     }
     topics
@@ -68,7 +69,7 @@ pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>
     if topic.in_sync < topic.least().max(1) {
         report_stalled(
             line,
-            "A partition has fewer replicas in sync than `min.insync.replicas`, so it refuses acks=all",
+            "A partition refuses acks=all, since it has no leader or too few replicas in sync",
             &mut unit,
         );
     } else if topic.in_sync < replicas {

@@ -87,7 +87,9 @@ pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>
         "rpl_semi_sync_master_enabled",
         if waits { "ON" } else { "OFF" },
     );
-    for (line, key, value) in rows.iter().filter(|row| Some(*row) != enabled && row.1.starts_with(char::is_lowercase)) {
+    for (line, key, value) in
+        rows.iter().filter(|row| Some(*row) != enabled && row.1.starts_with(|first: char| first.is_ascii_lowercase()))
+    {
         unit.write("live", *line, key, value);
     }
     unit.give(line, "Binlog Dump", "replicas", replicas.min(8));

@@ -163,6 +163,8 @@ fn near_misses_and_templates_are_reported() {
 fn input_beyond_the_limits_is_refused() {
     assert_error(&[], "1 to 64");
     assert_error(&[("redis.conf", &"#".repeat(MAX_FILE_BYTES + 1))], "1 MiB");
+    let services: Vec<String> = (0..65).map(|number| format!("  s{number}: {{image: redis}}\n")).collect();
+    assert_error(&[("", &format!("services:\n{}", services.concat()))], "64 servers");
     assert_error(&[("redis.conf", "s\0a\0")], "UTF-16");
     assert_error(&[("redis.conf", &"port 1\n".repeat(6_000))], "5000 keys");
     assert_error(&[("patroni.yml", &"- ".repeat(10_000))], "32 levels");

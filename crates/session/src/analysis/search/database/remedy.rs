@@ -87,11 +87,11 @@ impl DatabaseRemedy {
         let names: Vec<&str> = names.filter(|name| configuration.text(name) != original.text(name)).collect();
         let loss = match search.loss {
             DataLoss::NotFound => "no loss is found".to_owned(),
-            loss => format!("it loses {}", loss.text(words.write).to_lowercase()),
+            loss => format!("it loses {}", loss.text(words.write).to_ascii_lowercase()),
         };
         let effect = match search.outage {
             WriteOutage::NotFound => format!("Then {loss}."),
-            outage => format!("Then {loss}, and writes stop {}.", outage.text(words.follower).to_lowercase()),
+            outage => format!("Then {loss}, and writes stop {}.", outage.text(words.follower).to_ascii_lowercase()),
         };
         let lines = names.iter().map(|name| configuration.instruction(name)).collect();
         let prices = distinct(names.iter().map(|name| configuration.price(name)));
