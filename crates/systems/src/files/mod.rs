@@ -60,7 +60,7 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     let given = files.collect::<Result<Vec<File>, FileError>>()?;
     let (mut own, mut units) = (Vec::new(), Vec::new());
     for file in &given {
-        match forms::units(file, &given, system)? {
+        match forms::units(file, &given, system, status::unit)? {
             Some(found) => file.refuse_lone_returns().map(|()| units.extend(found))?,
             None => own.push(file.clone()),
         }

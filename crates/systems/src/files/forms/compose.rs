@@ -2,8 +2,8 @@
 
 use super::ASK_INSTEAD;
 use super::container::Container;
+use super::mount::{Mount, Volume};
 use super::servers::{self, Context};
-use super::storage::{Mount, Volume};
 use super::unit::Unit;
 use crate::files::file::File;
 use crate::files::reading::FileError;

@@ -1,7 +1,7 @@
 //! A container of Compose or Kubernetes: whether it is a server, of which system, and in which role.
 
 use super::image::Image;
-use super::storage::Mount;
+use super::mount::Mount;
 use crate::files::ignored::among;
 use crate::files::syntax::shell;
 use crate::files::syntax::yaml::Item;

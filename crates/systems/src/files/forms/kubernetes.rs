@@ -1,8 +1,8 @@
 //! Manifests of Kubernetes: `ConfigMap`s, the containers of workloads, and operators' resources.
 
 use super::container::Container;
+use super::mount::{Mount, Volume};
 use super::servers::{self, Context};
-use super::storage::{Mount, Volume};
 use super::unit::{Unit, unit_of};
 use super::{ASK_INSTEAD, environment, operators};
 use crate::files::detect;

@@ -7,6 +7,7 @@ mod environment;
 mod image;
 mod kubernetes;
 pub(super) mod live;
+mod mount;
 mod operators;
 pub(super) mod replica_set;
 mod servers;
@@ -18,7 +19,6 @@ use super::detect;
 use super::file::File;
 use super::ignored::among;
 use super::reading::FileError;
-use super::status;
 use super::syntax::yaml::{self, Item};
 use crate::system::System;
 
@@ -47,6 +47,7 @@ pub(super) fn units<'a>(
     file: &'a File<'a>,
     given: &[File],
     wanted: Option<System>,
+    read_status: impl Fn(&'a File<'a>, Option<System>) -> Option<Unit<'a>>,
 ) -> Result<Option<Vec<Unit<'a>>>, FileError> {
     let top_keys: Vec<&str> =
         file.text.lines().filter_map(|line| Some(line.split_once(':')?.0.trim_matches('"'))).collect();
@@ -62,9 +63,7 @@ pub(super) fn units<'a>(
                 ..file.error(format!("this is {form}, which is not read; {ASK_INSTEAD}"))
             });
         }
-        if let Some(unit) =
-            status::unit(file, wanted).map_or_else(|| live::unit(file, wanted), |unit| Ok(Some(unit)))?
-        {
+        if let Some(unit) = read_status(file, wanted).map_or_else(|| live::unit(file, wanted), |unit| Ok(Some(unit)))? {
             return Ok(Some(vec![unit]));
         }
         if !has("spring") {

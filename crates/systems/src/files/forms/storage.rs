@@ -2,6 +2,7 @@
 
 use super::command_line::Options;
 use super::container::{Container, program};
+use super::mount::{Mount, Volume, is_inside};
 use super::unit::Unit;
 use crate::files::MAX_FILES;
 use crate::files::file::File;
@@ -21,39 +22,6 @@ const HARMLESS: &str = "localtime timezone ssl tls cert secret key passw hba ide
 const IN_MEMORY: &str = "This keeps data in memory, so all of it is lost whenever the container stops.";
 const NOT_KEPT: &str =
     "No lasting volume holds this server's data, so it is lost when the container or pod is removed.";
-
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum Volume {
-    Lasting,
-    Memory,
-    /// It ends with the container or the pod, or only holds files.
-    Temporary,
-    Unknown,
-}
-
-pub(super) struct Mount<'n> {
-    pub line: usize,
-    /// A path on the host, or a name.
-    pub source: &'n str,
-    pub target: &'n str,
-    pub volume: Volume,
-}
-
-impl Volume {
-    /// That of a path on the host.
-    pub fn at(path: &str) -> Self {
-        match ["/dev/shm", "/run", "/var/run", "/tmp"].iter().position(|folder| is_inside(path, folder)) {
-            _ if path.contains('$') && !path.contains("PWD") && !path.contains("HOME") => Self::Unknown,
-            Some(..3) => Self::Memory,
-            Some(_) => Self::Temporary,
-            None => Self::Lasting,
-        }
-    }
-}
-
-fn is_inside(path: &str, folder: &str) -> bool {
-    path.strip_prefix(folder.trim_end_matches('/')).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-}
 
 fn named<'o>(options: &'o Options, keys: &'static str) -> impl Iterator<Item = (usize, &'o str)> {
     let is_it = move |key: &str| among(keys, &key.to_ascii_lowercase().replace('-', "_")).is_some();
