@@ -2,6 +2,7 @@
 
 import release from "@jitl/quickjs-wasmfile-release-sync";
 import { newQuickJSWASMModuleFromVariant, newVariant } from "quickjs-emscripten-core";
+import { ResultCache } from "./cache.js";
 import { changes } from "./changes.js";
 import { createGuest } from "./guest.js";
 
@@ -12,10 +13,15 @@ const INTERRUPTS_LIMIT = 20;
 /** A built-in function counts as one step, however long it takes. */
 const MILLISECONDS_LIMIT = 5_000;
 /** QuickJS's own limit on memory doesn't hold in Wasm, so the Wasm's memory has one: 48 MB. */
-const MEMORY_PAGES = { initial: 256, maximum: 768 };
+const MEMORY_PAGES = 768;
+/** After set-up, QuickJS uses about 6 MB at the start of the memory. */
+const SNAPSHOT_BYTES = 8 * 2 ** 20;
+const CACHE_CHARACTERS = 8_000_000;
 /** It must be reached before the host's stack is full. */
 const STACK_BYTES = 48_000;
 const SOURCES_KEPT = 8;
+/** What comes before the state in a call: the handler and the servers, the time, and the seed. */
+const CALL_HEAD = /^([^\]]*\]),(\d+),(\d+),/;
 const HANDLERS = ["onStart", "onRequest", "onMessage", "onTimer", "onSynced"];
 /** QuickJS's messages that a student could not act on. @type {Record<string, string>} */
 const PLAINER = {
@@ -30,77 +36,164 @@ const PLAINER = {
 /** An error of the user's code, with its line. */
 class CodeError extends Error {}
 
+/** A call has taken too much real time. */
+class TimeoutError extends CodeError {}
+
+/** It has its full size from the start, so a request to grow means that it is full. */
+class FixedMemory extends WebAssembly.Memory {
+  isFull = false;
+
+  constructor() {
+    super({ initial: MEMORY_PAGES, maximum: MEMORY_PAGES });
+  }
+
+  /** @returns {never} */
+  grow() {
+    this.isFull = true;
+    throw new RangeError("out of memory");
+  }
+}
+
 /** One QuickJS context. No call leaves anything in it that a later call could see. */
 class Sandbox {
-  #interrupts = 0;
-  #start = 0;
-  /** @type {Map<string, Handle | CodeError>} */
+  #interruptsLeft = 0;
+  #deadline = 0;
+  #needsReset = false;
+  #task = () => {};
+  /** @type {Map<string, Handle>} */
   #loaders = new Map();
   #context;
+  #memory;
+  #milliseconds;
   #guest;
-
-  /** @param {import("quickjs-emscripten-core").QuickJSWASMModule} quickjs */
-  constructor(quickjs) {
-    this.#context = quickjs.newContext();
-    this.#guest = this.#evaluate(`(${createGuest})()`, "guest");
-    this.#context.runtime.setMaxStackSize(STACK_BYTES);
-    this.#context.runtime.setInterruptHandler(
-      () => ++this.#interrupts > INTERRUPTS_LIMIT || Date.now() - this.#start > MILLISECONDS_LIMIT,
-    );
-  }
+  #runTask;
+  #snapshot;
 
   /**
-   * @param {string} source
-   * @param {string} call
-   * @returns {string} the state, and a line for each effect
+   * @param {import("quickjs-emscripten-core").QuickJSContext} context
+   * @param {FixedMemory} memory
+   * @param {number} milliseconds
    */
-  run(source, call) {
-    const loader = this.#loader(source);
-    if (loader instanceof CodeError) {
-      throw loader;
-    }
-    try {
-      return this.#callGuest("call", loader, call);
-    } catch (error) {
-      const handler = new RegExp(`\\b${/\w+/.exec(call)}\\s*[(=]`);
-      const line = source.split("\n").findIndex((text) => handler.test(text)) + 1;
-      throw error instanceof CodeError && line && !error.message.startsWith("line ") ? new CodeError(`line ${line}: ${error.message}`) : error;
-    } finally {
-      // An async helper leaves a job, which would hold its memory for ever.
-      this.#context.runtime.hasPendingJob() && this.#context.runtime.executePendingJobs().dispose();
-    }
+  constructor(context, memory, milliseconds) {
+    this.#context = context;
+    this.#memory = memory;
+    this.#milliseconds = milliseconds;
+    const guest = this.#evaluate(`(${createGuest})()`, "guest");
+    this.#guest = { check: context.getProp(guest, "check"), call: context.getProp(guest, "call") };
+    this.#runTask = context.newFunction("task", () => this.#task());
+    context.runtime.setMaxStackSize(STACK_BYTES);
+    context.runtime.setInterruptHandler(() => {
+      const mustStop = --this.#interruptsLeft < 0 || performance.now() > this.#deadline;
+      this.#needsReset ||= mustStop;
+      return mustStop;
+    });
+    // The snapshot is taken right after an interrupt, so that a call after a reset has its full number of steps.
+    context.evalCode("for (;;);").dispose();
+    this.#needsReset = false;
+    this.#snapshot = new Uint8Array(memory.buffer.slice(0, SNAPSHOT_BYTES));
   }
 
   /**
-   * A function that runs the source afresh, so that no variable survives a call.
+   * Checks a source.
    *
    * @param {string} source
-   * @returns {Handle | CodeError}
+   * @returns {string} the code of a `Loader`, which runs the source afresh so that no variable survives a call
    */
-  #loader(source) {
-    const known = this.#loaders.get(source);
-    if (known) {
-      return known;
-    }
-    if (this.#loaders.size >= SOURCES_KEPT) {
-      this.#loaders.forEach((loader) => loader instanceof CodeError || loader.dispose());
-      this.#loaders.clear();
-    }
-    /** @type {(result: string) => Handle} */
-    const wrap = (result) => this.#evaluate(`(() => { "use strict"; ${source}\n;return ${result}; })`, "protocol");
-    try {
+  check(source) {
+    /** @type {(end: string, parameters?: string) => string} */
+    const wrap = (end, parameters = "") => `((${parameters}) => { "use strict"; ${source}\n;${end}; })`;
+    const constants = this.#decide(() => {
       this.#evaluate(`"use strict"; ${source}`, "protocol", true).dispose();
-      const scope = wrap("($code) => eval($code)");
-      const constants = scope.consume(() => this.#callGuest("check", scope, source));
-      const handlers = HANDLERS.map((name) => `${name}: typeof ${name} === "function" ? ${name} : undefined`);
-      this.#loaders.set(source, wrap(`[{ ${handlers} }, [${constants}]]`));
-    } catch (error) {
-      if (!(error instanceof CodeError)) {
-        throw error;
-      }
-      this.#loaders.set(source, error);
+      return this.#evaluate(wrap("return ($code) => eval($code)"), "protocol").consume((scope) => this.#callGuest("check", scope, source));
+    });
+    const handlers = HANDLERS.map((name) => `case "${name}": return typeof ${name} === "function" && ${name};`);
+    return wrap(`${constants && `[${constants}].forEach($$freeze);`} switch ($$handler) { ${handlers.join(" ")} }`, "$$handler, $$freeze");
+  }
+
+  /**
+   * @param {string} code a result of `check`
+   * @param {string} call
+   * @returns {string} the result of the guest's `call`
+   */
+  run(code, call) {
+    this.#needsReset ||= this.#loaders.size > SOURCES_KEPT;
+    return this.#decide(() => {
+      const loader = this.#loaders.get(code) ?? this.#evaluate(code, "protocol");
+      this.#loaders.set(code, loader);
+      return this.#callGuest("call", loader, call);
+    });
+  }
+
+  /**
+   * Earlier calls leave garbage and a partly used step counter. So a task that reaches a limit runs again after a reset, and
+   * that run decides. The first run gets fewer steps, so it can't succeed where the second would fail.
+   *
+   * @param {() => string} task
+   * @returns {string}
+   */
+  #decide(task) {
+    let outcome = this.#attempt(task, INTERRUPTS_LIMIT - 1);
+    if (this.#needsReset) {
+      outcome = this.#attempt(task, INTERRUPTS_LIMIT);
     }
-    return this.#loader(source);
+    if (outcome instanceof CodeError) {
+      throw outcome;
+    }
+    return outcome;
+  }
+
+  /**
+   * @param {() => string} task
+   * @param {number} interrupts
+   * @returns {string | CodeError}
+   */
+  #attempt(task, interrupts) {
+    if (this.#needsReset) {
+      new Uint8Array(this.#memory.buffer).set(this.#snapshot);
+      this.#loaders.clear();
+      this.#needsReset = this.#memory.isFull = false;
+    }
+    this.#interruptsLeft = interrupts;
+    this.#deadline = performance.now() + this.#milliseconds;
+    const outcome = this.#guard(task);
+    this.#needsReset ||= this.#memory.isFull;
+    if (performance.now() > this.#deadline) {
+      const seconds = this.#milliseconds / 1000;
+      throw new TimeoutError(`one call took more than ${seconds} real seconds; is a built-in function working on a very large string or array?`);
+    }
+    return outcome;
+  }
+
+  /**
+   * If the host's stack overflows, the Wasm's stack pointer stays where it was, and the snapshot doesn't hold that pointer.
+   * So the task runs in a callback from QuickJS, which restores the pointer when the callback returns.
+   *
+   * @param {() => string} task
+   * @returns {string | CodeError}
+   */
+  #guard(task) {
+    const { runtime } = this.#context;
+    /** @type {string | CodeError} */
+    let outcome = "";
+    /** @type {(action: () => unknown) => void} */
+    const catching = (action) => {
+      try {
+        action();
+      } catch (error) {
+        this.#needsReset ||= !(error instanceof CodeError);
+        outcome = error instanceof CodeError ? error : new CodeError(hostMessage(error));
+      }
+    };
+    this.#task = () => {
+      catching(() => (outcome = task()));
+      // An async helper leaves a job, which would hold its memory for ever.
+      if (!this.#needsReset && runtime.hasPendingJob()) {
+        catching(() => runtime.executePendingJobs().dispose());
+        this.#needsReset ||= runtime.hasPendingJob();
+      }
+    };
+    catching(() => this.#unwrap(this.#context.callFunction(this.#runTask, this.#context.undefined)).dispose());
+    return outcome;
   }
 
   /**
@@ -110,20 +203,19 @@ class Sandbox {
    * @returns {Handle}
    */
   #evaluate(code, name, compileOnly = false) {
-    [this.#interrupts, this.#start] = [0, Date.now()];
     return this.#unwrap(this.#context.evalCode(code, name, { type: "global", compileOnly }));
   }
 
   /**
-   * @param {string} method
+   * @param {"check" | "call"} method
    * @param {Handle} loader
    * @param {string} text
    * @returns {string}
    */
   #callGuest(method, loader, text) {
-    [this.#interrupts, this.#start] = [0, Date.now()];
-    const result = this.#context.newString(text).consume((argument) => this.#context.callMethod(this.#guest, method, [loader, argument]));
-    return this.#unwrap(result).consume((output) => this.#context.getString(output));
+    const context = this.#context;
+    const result = context.newString(text).consume((argument) => context.callFunction(this.#guest[method], context.undefined, loader, argument));
+    return this.#unwrap(result).consume(context.getString);
   }
 
   /**
@@ -134,7 +226,7 @@ class Sandbox {
     if (!result.error) {
       return result.value;
     }
-    this.#interrupts = 0;
+    this.#interruptsLeft = INTERRUPTS_LIMIT;
     // Without memory for an error, QuickJS throws null.
     const error = result.error.consume((thrown) => this.#context.dump(thrown)) ?? { message: "out of memory" };
     const line = /protocol:(\d+)/.exec(String(error.stack))?.[1];
@@ -145,31 +237,96 @@ class Sandbox {
 }
 
 /**
+ * @param {unknown} error what has stopped QuickJS itself halfway
+ * @returns {string}
+ */
+function hostMessage(error) {
+  const text = String(error).replace(/\s+/g, " ");
+  return /call stack|too much recursion/.test(text) ? PLAINER["stack overflow"] : `the interpreter has stopped: ${text}`;
+}
+
+/**
+ * @param {CodeError} error
+ * @param {string} source
+ * @param {string} call
+ * @returns {string} the result for the engine, with the handler's first line if the error has no line
+ */
+function failure({ message }, source, call) {
+  const handler = new RegExp(`\\b${/\w+/.exec(call)}\\s*[(=]`);
+  const line = message.startsWith("line ") ? 0 : source.split("\n").findIndex((text) => handler.test(text)) + 1;
+  return `error\t${line ? `line ${line}: ` : ""}${message}`;
+}
+
+/**
+ * @param {string} call
+ * @param {string} output of the guest's `call`
+ * @returns {import("./cache.js").Result}
+ */
+function success(call, output) {
+  const end = output.includes("\n") ? output.indexOf("\n") : output.length;
+  const state = output.slice(2, end);
+  const isUnchanged = call.startsWith(`${state},`, CALL_HEAD.exec(call)?.[0].length);
+  const changed = isUnchanged ? [] : changes(JSON.parse(call)[5], JSON.parse(state));
+  return { text: [`state\t${state}`, ...changed].join("\n") + output.slice(end), usesTime: output[0] === "1", usesSeed: output[1] === "1" };
+}
+
+/**
+ * A source, with its `Loader` or with the result that all of its calls get.
+ *
+ * @typedef {{ source: string, id: number, code: string, failure?: string }} Program
+ */
+
+/**
  * Starts QuickJS.
  *
  * @param {ArrayBuffer} [wasmBinary] its Wasm, where that can't be fetched
+ * @param {{ milliseconds?: number, cacheCharacters?: number }} [limits] the real time for one call, and the size of the cache
  * @returns {Promise<(source: string, call: string) => string>} the engine's `Interpreter`
  */
-export async function createInterpreter(wasmBinary) {
-  const variant = newVariant(release, { wasmBinary, wasmMemory: new WebAssembly.Memory(MEMORY_PAGES) });
-  const quickjs = await newQuickJSWASMModuleFromVariant(variant);
-  let sandbox = new Sandbox(quickjs);
+export async function createInterpreter(wasmBinary, { milliseconds = MILLISECONDS_LIMIT, cacheCharacters = CACHE_CHARACTERS } = {}) {
+  const wasmMemory = new FixedMemory();
+  const quickjs = await newQuickJSWASMModuleFromVariant(newVariant(release, { wasmBinary, wasmMemory }));
+  const sandbox = new Sandbox(quickjs.newContext(), wasmMemory, milliseconds);
+  const cache = new ResultCache(cacheCharacters);
+  /** A list, because comparing a source is faster than hashing it. @type {Program[]} */
+  let programs = [];
+
+  /** @type {(source: string) => Program} */
+  const load = (source) => {
+    /** @type {Program} */
+    const program = { source, id: (programs[0]?.id ?? 0) + 1, code: "" };
+    try {
+      program.code = sandbox.check(source);
+    } catch (error) {
+      if (!(error instanceof CodeError)) {
+        throw error;
+      }
+      program.failure = `error\t${error.message}`;
+    }
+    programs = [program, ...programs].slice(0, SOURCES_KEPT);
+    return program;
+  };
+
+  /** @type {(program: Program, call: string) => import("./cache.js").Result} */
+  const run = (program, call) => {
+    try {
+      return success(call, sandbox.run(program.code, call));
+    } catch (error) {
+      const text = failure(error instanceof CodeError ? error : new CodeError(hostMessage(error)), program.source, call);
+      if (error instanceof TimeoutError) {
+        // A search would otherwise wait that long again in each of its runs.
+        program.failure = text;
+      }
+      return { text, usesTime: true, usesSeed: true };
+    }
+  };
+
   return (source, call) => {
     if (call === "") {
       return "";
     }
-    try {
-      const [state, ...effects] = sandbox.run(source, call).split("\n");
-      const before = JSON.parse(call)[5];
-      const changed = JSON.stringify(before) === state ? [] : changes(before, JSON.parse(state));
-      return [`state\t${state}`, ...changed, ...effects].join("\n");
-    } catch (error) {
-      if (error instanceof CodeError) {
-        return `error\t${error.message}`;
-      }
-      // QuickJS itself was stopped halfway, so its context can't be trusted.
-      sandbox = new Sandbox(quickjs);
-      return `error\tthe interpreter has stopped: ${String(error).replace(/\s+/g, " ")}`;
-    }
+    const program = programs.find((known) => known.source === source) ?? load(source);
+    const [head, start, time, seed] = CALL_HEAD.exec(call) ?? [""];
+    return program.failure ?? cache.get(program.id + start + call.slice(head.length), time, seed, () => run(program, call));
   };
 }
