@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { errorCode } from "./errors.js";
 import { loadInterpreter } from "./interpreter.js";
+import { leadJobs } from "./threads.js";
 
 const CHUNK_BYTES = 1 << 16;
 
@@ -98,7 +99,6 @@ function builtInExercises(site) {
  * @returns {Promise<number>} the exit code
  */
 export async function runInWasm(args, site) {
-  await loadInterpreter();
   process.stdout.on("error", (error) => {
     // A reader that closes the pipe has read enough.
     if (errorCode(error) !== "EPIPE") {
@@ -106,14 +106,36 @@ export async function runInWasm(args, site) {
       process.exitCode = 2;
     }
   });
-  return createRequire(import.meta.url)("../node.cjs").__runCommand(args, {
-    metadata: (/** @type {string} */ path) => withReason(() => metadata(path)),
-    list: (/** @type {string} */ folder) => withReason(() => fs.readdirSync(folder)),
-    read: (/** @type {string} */ path, /** @type {number} */ limit) => withReason(() => read(path, limit)),
+  const command = { args, site, inputs: new Map() };
+  return runWithHost(command, {
+    ...leadJobs(command),
     write: (/** @type {string} */ path, /** @type {Uint8Array} */ bytes) => withReason(() => write(path, bytes)),
     print: (/** @type {string} */ text) => process.stdout.write(text),
     log: (/** @type {string} */ line) => console.error("%s", line),
+  });
+}
+
+/**
+ * @param {Pick<import("./threads.js").Share, "args" | "site" | "inputs">} command
+ * @param {object} own the thread's own methods of the host
+ * @returns {Promise<number>} the exit code
+ */
+export async function runWithHost({ args, site, inputs }, own) {
+  await loadInterpreter();
+  /** Every thread must see the same files. @type {(action: (...values: any[]) => unknown, ...values: unknown[]) => unknown} */
+  const once = (action, ...values) => {
+    const key = JSON.stringify([action.name, ...values]);
+    const result = inputs.get(key) ?? withReason(() => action(...values));
+    // Only grading has threads, and it writes nothing before they have ended.
+    args[0] === "grade" && inputs.set(key, result);
+    return result;
+  };
+  return createRequire(import.meta.url)("../node.cjs").__runCommand(args, {
+    metadata: (/** @type {string} */ path) => once(metadata, path),
+    list: (/** @type {string} */ folder) => once(fs.readdirSync, folder),
+    read: (/** @type {string} */ path, /** @type {number} */ limit) => once(read, path, limit),
     builtInExercises: () => builtInExercises(site),
     bundledSite: () => site,
+    ...own,
   });
 }

@@ -8,14 +8,12 @@ import { pathToFileURL } from "node:url";
 import { Session, grade } from "replicarium";
 import "replicarium/interpreter";
 import { INSTALLED, assertRefused, program, readTree, run, temporaryFolder } from "./cli.mjs";
+import { exercise, firstFailure, submission } from "./workshop/checks.mjs";
 import { LADDER, REFUSES_ALL } from "./workshop/ladder.mjs";
 
 const PAGE = readFileSync(join(INSTALLED, "docs", "workshop.md"), "utf8").replaceAll("\r\n", "\n");
 const [, MEMORY] = /```toml\n(.*?)```/s.exec(PAGE);
-const exercise = (id) => readFileSync(join(INSTALLED, "site", "exercises", "workshop", `${id}.toml`), "utf8");
 const FROM_THE_PAGE = readFileSync("released/formats/workshop-submission.toml", "utf8");
-const submission = (id, source) =>
-  FROM_THE_PAGE.replace("survive-a-restart", id).replace(/^set = .*/m, () => `set = [${JSON.stringify(`protocol.source = ${JSON.stringify(source)}`)}]`);
 
 function finished(source, scenario = MEMORY) {
   const session = new Session(scenario, 1, { "protocol.source": source });
@@ -69,38 +67,61 @@ test("a run with random timers is the same after a seek and from its link", () =
   assert.equal(session.jsonLines(), events);
 });
 
-for (const { id, solution, mistakes } of LADDER) {
-  test(`${id}: the solution passes; the starter, refusing everything and typical mistakes fail`, () => {
+for (const { id, solutions, mistakes } of LADDER) {
+  test(`${id}: two solutions pass; the starter gets nothing, and refusing everything and typical mistakes fail`, () => {
     const [, starter] = /source = """\n(.*?)"""/s.exec(exercise(id));
-    const failedIn = (text, source) => grade(text, id, submission(id, source)).criteria.filter(({ passed }) => !passed);
-    // The search takes most of the time, and most mistakes fail without it.
-    const [scripted] = exercise(id).split(/\[\[criterion\]\]\r?\nid = "search"/);
-    const failed = (source) => {
-      const found = failedIn(scripted, source);
-      return found.length > 0 ? found : failedIn(exercise(id), source);
-    };
-    assert.deepEqual(failed(solution), []);
-    assert.ok(mistakes.length >= 3);
-    for (const [name, source] of [["starter", starter], ["refusing", REFUSES_ALL], ...mistakes]) {
-      const found = failed(source);
-      assert.notDeepEqual(found, [], name);
-      assert.doesNotMatch(JSON.stringify(found), /\bline \d+:/, `${name} is a mistake of design, not an exception`);
+    for (const solution of solutions) {
+      assert.equal(firstFailure(id, solution, { factor: process.env.REPLICARIUM_DEEP ? 1 : 0.05 }), undefined);
+    }
+    const short = exercise(id).replace(/schedules = \d+/, "schedules = 20");
+    const { score, maximum, criteria } = grade(short, id, submission(id, starter));
+    assert.deepEqual([score, maximum], [0, 10]);
+    const marked = short.split("[[criterion]]").slice(1).map((criterion) => criterion.includes("already = true"));
+    assert.deepEqual(criteria.map(({ passed }) => passed), marked, "the page marks the checks that the starter passes");
+    for (const [name, source] of [["refusing", REFUSES_ALL], ...mistakes]) {
+      const found = firstFailure(id, source);
+      assert.ok(found, name);
+      assert.doesNotMatch(found.feedback, /\bline \d+:/, `${name} is a mistake of design, not an exception`);
     }
   });
 }
 
-test("the page's program finds the same failure as the package, with the same events", async () => {
+async function inPage(id, source, text = exercise(id)) {
   const site = join(INSTALLED, "site");
   const bindings = join(site, readdirSync(site).find((name) => /^playground-.*\.js$/.test(name)));
   const page = await import(pathToFileURL(bindings));
   await page.default({ module_or_path: readFileSync(bindings.replace(/\.js$/, "_bg.wasm")) });
-  const { id, mistakes: [[, source]] } = LADDER.at(-1);
-  const inPage = new page.WorkshopExercise(`${id}.toml`, exercise(id));
-  inPage.startGrading(source);
-  while (inPage.stepGrading() !== undefined);
-  const criteria = JSON.parse(inPage.finishGrading());
-  grade(exercise(id), id, submission(id, source)).criteria.forEach(({ passed, feedback }, index) => {
-    assert.equal(passed, criteria[index].passed);
+  const graded = new page.WorkshopExercise(`${id}.toml`, text);
+  graded.startGrading(source);
+  while (graded.stepGrading() !== undefined);
+  return { page, criteria: JSON.parse(graded.finishGrading()) };
+}
+
+test("a failed script plays from its deciding moment, and names the write that was acknowledged too early", async () => {
+  const { id, solution } = LADDER[1];
+  const source = solution.replace(/(type === "update"\) \{\s*.*)/, '$1 node.send(from, { type: "ack", request });');
+  const { criteria } = await inPage(id, source);
+  const { found, run } = criteria.find(({ title }) => title.includes("either disk is stalled"));
+  assert.match(found, /At 1\.\d+ s, the write of notes\.txt v\d was acknowledged to C2 while the disk of S2 was stalled/);
+  const steps = Session.fromLink(run.link).storySteps().map(({ text }) => text);
+  assert.match(steps[0], /C2 asks to write/);
+  assert.match(steps.at(-1), /while the disk of S2 was stalled/);
+});
+
+test("a request that is never answered is found without a fault, and its kept test passes only with right code", async () => {
+  const { id, solution } = LADDER[0];
+  const source = solution.replace("node.reply(request.id);", "if (request.value !== null) node.reply(request.id);");
+  const { page, criteria } = await inPage(id, source);
+  assert.match(criteria.at(-1).found, /^Without any fault, requests to notes\.txt keep failing/);
+  const failure = (code) => JSON.parse(page.workshopRepeat(criteria.at(-1).run.link, code)).failure;
+  assert.deepEqual([failure(source), failure(solution)], ["A request fails, although there is no fault.", null]);
+});
+
+test("the page's program finds the same failure as the package, with the same events", async () => {
+  const { id, mistakes: [, [, source]] } = LADDER[2];
+  const { criteria } = await inPage(id, source);
+  grade(exercise(id), id, submission(id, source)).criteria.forEach(({ passed, score, feedback }, index) => {
+    assert.deepEqual([passed, score], [criteria[index].passed, criteria[index].score]);
     assert.ok(feedback.includes(criteria[index].found), feedback);
   });
   const session = new Session(Session.fromLink(criteria.at(-1).run.link).scenarioToml());
@@ -121,18 +142,36 @@ test("the exercise, the submission and the shared link of eab82651 keep their re
 
 test("the package has no solution", () => {
   const texts = Object.values(readTree(INSTALLED));
-  for (const { id, solution } of LADDER) {
+  for (const [id, solution] of LADDER.flatMap(({ id, solutions }) => solutions.map((solution) => [id, solution]))) {
     const handler = /function onMessage.*?\n}|function onSynced.*?\n}/s.exec(solution)[0];
     assert.ok(!texts.some((text) => text.includes(handler)), id);
   }
 });
 
-test("a class is graded although one submission loops for ever", (t) => {
-  const [{ id }] = LADDER;
-  const folder = temporaryFolder(t, { "a.toml": submission(id, "function onRequest() { for (;;); }"), "b.toml": FROM_THE_PAGE });
-  const { status, stdout } = run(["grade", id, folder, "--format", "json"]);
-  assert.equal(status, 1);
-  assert.deepEqual(JSON.parse(stdout).map(({ grade }) => grade.passed), [false, true]);
+test("a class is graded the same on any number of threads, with errors first and notes on the earlier revision", (t) => {
+  const [{ id, solution }] = LADDER;
+  const folder = temporaryFolder(t, {
+    "a.toml": submission(id, "function onRequest() { for (;;); }"),
+    "b.toml": FROM_THE_PAGE,
+    "c.toml": submission(id, "function onRequest() {\n  state.a = ;\n}"),
+    "d.toml": submission(id, readFileSync("workshop/wrong/survive-a-restart--delete-not-stored.txt", "utf8"), 1),
+    "e.toml": submission(id, solution),
+  });
+  const [one, three] = ["1", "3"].map((threads) => run(["grade", id, folder, "--format", "csv", "--threads", threads]));
+  assert.deepEqual([three.status, three.stdout, three.stderr], [1, one.stdout, one.stderr]);
+  const [, endless, released, broken, earlier, right] = three.stdout.split("\n");
+  assert.match(endless, /,0,10,false,.*too many steps/);
+  assert.match(released, /,4,4,true,.*Graded against revision 1/);
+  assert.match(broken, /,0,10,false,.*Nothing is graded: the code has an error.*line 2: SyntaxError/);
+  assert.match(earlier, /,3,4,false,.*the student may have seen that check pass/);
+  assert.match(right, /,10,10,true,/);
+});
+
+test("the starter gets no points in the first revision either", () => {
+  for (const id of ["survive-lost-messages", "quorum-register"]) {
+    const text = exercise(`revisions/1/${id}`);
+    assert.equal(grade(text, id, submission(id, /source = """\n(.*?)"""/s.exec(text)[1], 1)).score, 0);
+  }
 });
 
 test("the manual shows the real interface and the real search, whose find can be run", (t) => {

@@ -5,48 +5,72 @@ import { ask } from "./runner.js";
 import * as saved from "./saved.js";
 import { show } from "./stage.js";
 
+/** @typedef {import("./worker.js").Check} Check */
 /** @typedef {import("./worker.js").Criterion} Criterion */
+/** @typedef {import("./worker.js").Description} Description */
+/** @typedef {import("./worker.js").Progress} Progress */
 
 /** Whether hints and advice are hidden. */
 export const isAssessment = new URLSearchParams(location.search).get("feedback") === "assessment";
 
-/** @param {string[]} titles */
-export function showUntried(titles) {
-  byId("criteria").replaceChildren(...titles.map((title) => checkRow({ title })));
+/** @type {(checks: { maximum: number }[]) => number} */
+const maximumOf = (checks) => checks.reduce((sum, { maximum }) => sum + maximum, 0);
+
+/** @type {(title: string, already: boolean) => string} */
+const marked = (title, already) => (already ? `${title} *` : title);
+
+/** @param {Description} exercise */
+export function showUntried({ criteria, condition }) {
+  const row = (/** @type {Check} */ { title, maximum, already }) => checkRow({ title: marked(title, already), points: `${maximum} ${maximum === 1 ? "point" : "points"}` });
+  byId("criteria").replaceChildren(...criteria.map(row));
+  byId("points").textContent = `${maximumOf(criteria)} points`;
+  byId("rule").textContent = condition ? `* The starter code passes this too, so it earns points only ${condition}.` : "";
 }
 
 /**
  * @param {string} id
  * @param {string} source
- * @param {(done: number) => boolean} goesOn
+ * @param {(progress: Progress) => boolean} goesOn
  * @returns {Promise<Criterion[] | undefined>} none if it was stopped
  */
 export async function grade(id, source, goesOn) {
   await ask("startGrading", id, source);
-  for (let result = /** @type {number | Criterion[]} */ (0); ; result = await ask("grade", id)) {
-    if (!goesOn(typeof result === "number" ? result : 0)) {
-      return undefined;
-    }
-    if (typeof result !== "number") {
+  for (let result = /** @type {Progress | Criterion[]} */ ({ done: 0 }); ; result = await ask("grade", id)) {
+    if (Array.isArray(result)) {
       return result;
+    }
+    if (!goesOn(result)) {
+      return undefined;
     }
   }
 }
 
 /**
- * Lists the results, plays the first failure, and keeps the finds.
+ * Lists the results with the failures first, plays the first of them, and keeps the finds.
  *
  * @param {string} id
+ * @param {Description} exercise
  * @param {Criterion[]} criteria
  * @param {Set<string>} failures what the kept tests find in this code
+ * @returns {string} the points, as in "4 of 10 points"
  */
-export async function showResults(id, criteria, failures) {
-  const rows = criteria.map(({ title, passed, found, advice, run }) =>
-    checkRow({ title, passed, details: passed ? [] : [found.replace(/^Under seed \d+: /, ""), isAssessment ? "" : advice], buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {} }));
+export function showResults(id, exercise, criteria, failures) {
+  const ordered = [...criteria].sort((one, other) => Number(one.passed) - Number(other.passed));
+  const rows = ordered.map((criterion) => {
+    const { title, passed, score, maximum, found, advice, run } = criterion;
+    return checkRow({
+      title: marked(title, exercise.criteria[criteria.indexOf(criterion)].already),
+      passed,
+      points: `${score} of ${maximum}`,
+      details: passed ? [criterion === criteria.at(-1) ? found : ""] : [found.replace(/(^|: )Under seed \d+: /, "$1"), isAssessment ? "" : advice],
+      buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {},
+    });
+  });
   byId("criteria").replaceChildren(...rows);
-  const first = criteria.find(({ isFind }) => isFind) ?? criteria.find(({ run }) => run);
-  if (first?.run) {
-    show(first.run.link, `Fails: ${first.title}`);
+  const points = `${criteria.reduce((sum, { score }) => sum + score, 0)} of ${maximumOf(criteria)} points`;
+  byId("points").textContent = points;
+  if (ordered[0].run) {
+    show(ordered[0].run.link, `Fails: ${ordered[0].title}`);
   }
   const { tests } = saved.read(id);
   for (const { run, isFind } of criteria) {
@@ -55,6 +79,7 @@ export async function showResults(id, criteria, failures) {
     }
   }
   saved.write(id, { tests });
+  return points;
 }
 
 /**

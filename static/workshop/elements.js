@@ -21,13 +21,13 @@ export const withCode = (text) => text.split("`").map((part, index) => (index % 
 /**
  * A row in a list of checks.
  *
- * @param {{ title: string, passed?: boolean, details?: string[], buttons?: Record<string, () => void> }} check
+ * @param {{ title: string, passed?: boolean, points?: string, details?: string[], buttons?: Record<string, () => void> }} check
  * @returns {HTMLElement}
  */
-export function checkRow({ title, passed, details = [], buttons = {} }) {
+export function checkRow({ title, passed, points = "", details = [], buttons = {} }) {
   const [className, sign, ariaLabel] =
     passed === undefined ? ["open", "○", "Not tried:"] : passed ? ["passed", "✓", "Passes:"] : ["failed", "✕", "Fails:"];
   const actions = Object.entries(buttons).map(([label, onclick]) => element("button", { type: "button", onclick }, label));
   const lines = details.filter(Boolean).map((text) => element("p", {}, ...withCode(text)));
-  return element("li", { className }, element("span", { role: "img", ariaLabel }, sign), element("b", {}, title), ...actions, ...lines);
+  return element("li", { className }, element("span", { role: "img", ariaLabel }, sign), element("b", {}, title), ...actions, element("small", {}, points), ...lines);
 }

@@ -39,6 +39,7 @@ function say(text, kind = "") {
 /** @param {boolean} is */
 function setGrading(is) {
   isGrading = is;
+  byId("progress").textContent = "";
   byId("break").textContent = is ? "Stop" : "Try to break it";
 }
 
@@ -89,15 +90,19 @@ async function tryToBreak(isCurrent) {
   const source = editor.text;
   const tried = await tryOut(isCurrent, true);
   if (tried?.error !== null) {
+    tried && say(`${tried.error} Code with an error gets no points.`, "failed");
     return;
   }
   shownSource = source;
   show(tried.link, "Your code");
   setGrading(true);
-  showUntried(exercise.criteria);
-  const criteria = await grade(id, source, (done) => {
-    const text = `Check ${done + 1} of ${exercise.criteria.length}: ${exercise.criteria[done] ?? ""}…`;
-    isCurrent() && byId("status").textContent !== text && say(text);
+  showUntried(exercise);
+  const criteria = await grade(id, source, ({ done, search }) => {
+    const text = `Check ${done + 1} of ${exercise.criteria.length}: ${exercise.criteria[done]?.title ?? ""}…`;
+    if (isCurrent()) {
+      byId("status").textContent !== text && say(text);
+      byId("progress").textContent = search ?? "";
+    }
     return isCurrent();
   });
   const failures = criteria && (await repeatTests(id, source, isCurrent));
@@ -105,18 +110,19 @@ async function tryToBreak(isCurrent) {
     return;
   }
   setGrading(false);
-  await showResults(id, criteria, failures);
+  const points = showResults(id, exercise, criteria, failures);
   const failed = criteria.filter(({ passed }) => !passed);
   const error = failed.find(({ run }) => run?.error)?.run?.error;
   editor.mark(error ?? "", true);
   if (failed.length > 0) {
-    say(error ?? `${failed.length} of ${criteria.length} checks failed. The stage shows a run that fails.`, "failed");
+    say(error ?? `${failed.length} of ${criteria.length} checks failed: ${points}. The stage shows a run that fails.`, "failed");
   } else if (failures.size > 0) {
-    say("The checks pass, but a kept test still fails.", "failed");
+    say(`The checks pass with ${points}, but a kept test still fails.`, "failed");
   } else {
-    say(`All ${criteria.length} checks pass. The search found nothing, which doesn't prove that there is nothing.`, "passed");
+    say(`All ${criteria.length} checks pass: ${points}. The search found nothing, which doesn't prove that there is nothing.`, "passed");
   }
   revealResults();
+  byId("below").scrollTop = 0;
   await repeatTests(id, source, isCurrent);
 }
 
@@ -130,7 +136,7 @@ function revealResults() {
 function onChange() {
   saved.write(id, { source: editor.text });
   void perform(async () => {
-    showUntried(exercise.criteria);
+    showUntried(exercise);
     say("");
   });
   pause = setTimeout(() => perform(async (isCurrent) => {
@@ -187,7 +193,7 @@ async function open(isCurrent) {
   byId("tests").replaceChildren();
   editor.open(saved.read(id).source ?? exercise.starter);
   listReplacements();
-  showUntried(exercise.criteria);
+  showUntried(exercise);
   document.querySelectorAll("[inert]").forEach((part) => part.removeAttribute("inert"));
   if (link) {
     // A reload must not bring the link's code back over later edits.
@@ -255,7 +261,7 @@ addEventListener("storage", ({ key }) => {
   const { source = editor.text } = saved.read(id);
   if (key === saved.keyOf(id) && source !== editor.text) {
     editor.open(source);
-    showUntried(exercise.criteria);
+    showUntried(exercise);
   }
 });
 await perform(open);

@@ -4,9 +4,11 @@ import init, { WorkshopExercise, workshopRepeat, workshopSource } from "../playg
 import { createInterpreter } from "./interpreter.js";
 
 /**
- * @typedef {{ title: string, text: string, hints: string[], criteria: string[], starter: string }} Description
+ * @typedef {{ title: string, maximum: number, already: boolean }} Check
+ * @typedef {{ title: string, text: string, hints: string[], criteria: Check[], condition: string | null, starter: string }} Description
  * @typedef {{ link: string, error: string | null, failure?: string | null }} Run
- * @typedef {{ title: string, passed: boolean, found: string, advice: string, run: Run | null, isFind: boolean }} Criterion
+ * @typedef {{ title: string, passed: boolean, score: number, maximum: number, found: string, advice: string, run: Run | null, isFind: boolean }} Criterion
+ * @typedef {{ done: number, search?: string }} Progress
  */
 
 /** How long grading may run before another request gets a turn. */
@@ -51,7 +53,7 @@ export const requests = {
 
   /**
    * @param {string} id
-   * @returns {Promise<number | Criterion[]>} how many criteria are done, or at the end their results
+   * @returns {Promise<Progress | Criterion[]>} how far it is, or at the end their results
    */
   async grade(id) {
     const [graded, end] = [await exercise(id), performance.now() + SLICE_MS];
@@ -61,7 +63,7 @@ export const requests = {
         return JSON.parse(graded.finishGrading() ?? "[]");
       }
       if (performance.now() > end) {
-        return done;
+        return { done, search: graded.searchProgress() };
       }
     }
   },

@@ -37,7 +37,12 @@ test("a find is told in steps, stays as a test, and passes once the code is righ
   const page = await visit(`${address}workshop/index.html`, { width: 1366, height: 768 });
   await says(page.locator("#states"), /"notes\.txt":"(Hello|Buy milk)"/);
   await page.getByRole("button", { name: "Try to break it" }).click();
-  await says(page.locator("#status"), /3 of 4 checks failed/);
+  await says(page.locator("#status"), /3 of 4 checks failed: 0 of 10 points/);
+  await says(page.locator("#criteria li").first(), /survives a restart.*0 of 2/s);
+  await says(page.locator("#rule"), /only together with “An acknowledged write survives a restart”/);
+  const { y, height } = await page.locator("#criteria .failed p").first().boundingBox();
+  assert.ok(y + height <= 768, "the first failure is in view");
+  await page.locator("#criteria .failed").last().getByRole("button", { name: "Show" }).click();
   await says(page.getByTestId("caption"), /S1 runs onStart\. It sets data to \{\}/);
   await says(page.locator("#tests .failed"), /Find 1.*nobody/s);
   await assertAccessible(page);
@@ -51,7 +56,7 @@ test("a find is told in steps, stays as a test, and passes once the code is righ
   await page.reload();
   await page.locator("#tests .passed").waitFor();
   await page.getByRole("button", { name: "Try to break it" }).click();
-  await says(page.locator("#status"), /All 4 checks pass/);
+  await says(page.locator("#status"), /All 4 checks pass: 10 of 10 points/);
   await says(page.locator("#run-title"), /^Your code$/);
 
   await page.getByRole("button", { name: "Share or hand in" }).click();

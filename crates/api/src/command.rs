@@ -89,6 +89,20 @@ impl Host for NodeHost {
         Ok(())
     }
 
+    /// `threads.js` hands out the numbers, and takes each result with the request for the next.
+    fn run_jobs_apart(
+        &self,
+        count: usize,
+        threads: Option<u16>,
+        job: &dyn Fn(usize) -> String,
+    ) -> Result<Option<Vec<String>>> {
+        let mut next = self.call("startJobs", &[count.into(), threads.into()])?;
+        while let Some(index) = from_js::<Option<usize>>(next)? {
+            next = self.call("finishJob", &[index.into(), job(index).into()])?;
+        }
+        from_js(self.call("jobResults", &[])?)
+    }
+
     /// Ctrl+C ends Node at once.
     fn is_interrupted(&self) -> bool {
         false

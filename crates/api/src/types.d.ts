@@ -143,7 +143,7 @@ export interface AuditOptions {
 export type SearchGoal = "lost-write" | "invariant" | "outage" | "divergence" | "linearizability";
 
 /** A kind of fault that a search may inject. */
-export type SearchFault = "disk-loss" | "crash" | "power-cut" | "pause" | "partition" | "delay" | "timeout" | "membership" | "clock" | "rot";
+export type SearchFault = "disk-loss" | "crash" | "power-cut" | "pause" | "partition" | "delay" | "timeout" | "membership" | "clock" | "rot" | "stall";
 
 /** The options of a search. */
 export interface SearchOptions {

@@ -29,8 +29,10 @@ pub struct Catalog<'a> {
 impl<'a> Catalog<'a> {
     pub fn new(host: &'a dyn Host) -> Result<Self> {
         let all = host.built_in_exercises().context("the built-in exercises can't be read")?;
-        let (workshop, all): (_, Vec<_>) = all.into_iter().partition(|(name, _)| name.starts_with(WORKSHOP_FOLDER));
-        let (earlier_revisions, built_in) = all.into_iter().partition(|(name, _)| name.starts_with(REVISIONS_FOLDER));
+        let is_earlier =
+            |(name, _): &(String, String)| name.trim_start_matches(WORKSHOP_FOLDER).starts_with(REVISIONS_FOLDER);
+        let (earlier_revisions, all): (_, Vec<_>) = all.into_iter().partition(is_earlier);
+        let (workshop, built_in) = all.into_iter().partition(|(name, _)| name.starts_with(WORKSHOP_FOLDER));
         Ok(Self { host, built_in, earlier_revisions, workshop })
     }
 
@@ -41,7 +43,11 @@ impl<'a> Catalog<'a> {
         for revision in exercise.revision.saturating_sub(REVISIONS_LIMIT)..exercise.revision {
             let earlier = if self.built_in_text(name).is_some() {
                 let wanted = revision_name(name, revision);
-                let Some((_, text)) = self.earlier_revisions.iter().find(|(known, _)| *known == wanted) else {
+                let Some((_, text)) = self
+                    .earlier_revisions
+                    .iter()
+                    .find(|(known, _)| known.trim_start_matches(WORKSHOP_FOLDER) == wanted)
+                else {
                     continue;
                 };
                 Exercise::parse(&format!("{wanted}.toml"), text)?

@@ -73,7 +73,7 @@ pub struct Arguments {
     /// For classroom50: a field of the result, as in classroom=cs1. Can be repeated.
     #[arg(long, value_name = "KEY=VALUE")]
     field: Vec<String>,
-    /// The number of threads [default: one per processor; the npm package always uses one]
+    /// The number of threads [default: one per processor; the npm package uses several only for the workshop]
     #[arg(long, value_name = "T", value_parser = clap::value_parser!(u16).range(1..=1_024))]
     threads: Option<u16>,
 }
@@ -161,7 +161,7 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     let (mut rows, ignored) = match collector.collect(&arguments.submissions, students::is_student_file) {
         Ok(intake) => {
             let class = group(arguments, &intake, roster.as_ref())?;
-            (host.map(&class, "students", arguments.threads, |work| grader.row(work))?, intake.ignored)
+            (grader.rows(host, &class, arguments.threads)?, intake.ignored)
         }
         // The input is the student's, so its problems belong in the student's result.
         Err(error) if arguments.autograder => (vec![Row::ungradable(String::new(), format!("{error:#}"))], 0),

@@ -29,6 +29,16 @@ pub trait Host {
     /// Calls `job` once with each number below `count`, in any order. It may skip jobs only after an interruption.
     /// `unit` names the jobs in a progress bar.
     fn run_jobs(&self, count: usize, unit: &str, threads: Option<u16>, job: &(dyn Fn(usize) + Sync)) -> Result<()>;
+    /// The results of `job` for each number below `count`, in order, if the host has threads that share no memory. Each
+    /// of those runs the whole command again, and takes some of the jobs.
+    fn run_jobs_apart(
+        &self,
+        _count: usize,
+        _threads: Option<u16>,
+        _job: &dyn Fn(usize) -> String,
+    ) -> Result<Option<Vec<String>>> {
+        Ok(None)
+    }
     /// Whether the user has asked the program to stop.
     fn is_interrupted(&self) -> bool;
 }

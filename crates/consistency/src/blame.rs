@@ -4,7 +4,10 @@ use crate::history::{Call, History, Outcome};
 use crate::problem::{Action, Problem};
 use crate::register::{Effect, State};
 use crate::report::{Blame, BlameKind};
-use crate::wording::{after, count, noun, past};
+use crate::wording::{after, count, label, noun, past, shown};
+
+/// The most operations that a sentence lists.
+const NAMED_MAX: usize = 6;
 
 /// `core` holds ascending indices of actions, at least one.
 pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], minimal: bool) -> Blame {
@@ -31,7 +34,14 @@ pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], mini
         } else {
             format!("these {}", count(operations.len(), "operation"))
         };
-        (BlameKind::NoValidOrder, format!("No order of {subject} explains why {event}."))
+        let named = operations
+            .iter()
+            .map(|&id| &history.operations()[id])
+            .filter(|_| core.len() > 1 && operations.len() <= NAMED_MAX);
+        let named: Vec<String> =
+            named.map(|operation| format!("{} {}", shown(&operation.client), label(operation))).collect();
+        let list = if named.is_empty() { String::new() } else { format!(" ({})", named.join("; ")) };
+        (BlameKind::NoValidOrder, format!("No order of {subject}{list} explains why {event}."))
     });
     Blame { kind, core: core.iter().map(|action| action.id).collect(), operations, minimal, sentence }
 }
@@ -99,7 +109,22 @@ fn pattern(history: &History, problem: &Problem, core: &[Action]) -> Option<(Bla
                 (Effect::Write(_) | Effect::Swap(..) | Effect::Append(_), Effect::Read(_)) => BlameKind::StaleRead,
                 _ => BlameKind::NoValidOrder,
             };
-            Some((kind, after(operation(later), operation(earlier)) + "."))
+            let contradiction = after(operation(later), operation(earlier));
+            Some((
+                kind,
+                match (core, concurrent_writes(problem, earlier, later)) {
+                    ([first, _, _], _) => {
+                        format!("{}, and then {}.", after(operation(earlier), operation(first)), past(operation(later)))
+                    }
+                    (_, Some(write)) => {
+                        format!(
+                            "{contradiction}, although the {} had been acknowledged before both reads.",
+                            noun(operation(write))
+                        )
+                    }
+                    _ => contradiction + ".",
+                },
+            ))
         }
         _ => None,
     }
@@ -114,4 +139,13 @@ fn missed_write<'a>(problem: &'a Problem, earlier: &Action, later: &Action) -> O
     writes_of(new)
         .find(|write| !write.optional && write.end < earlier.start && last_old_write < Some(write.start))
         .filter(|_| old != new && !problem.register.has_appends)
+}
+
+/// The write that the later of two reads saw, if it overlapped the write that the earlier one saw, and ended before both.
+/// Either value could then be the newer one, so the two reads alone may look right.
+fn concurrent_writes<'a>(problem: &'a Problem, earlier: &Action, later: &Action) -> Option<&'a Action> {
+    let (Effect::Read(first), Effect::Read(second)) = (earlier.effect, later.effect) else { return None };
+    let write_of = |state| problem.actions.iter().find(|action| action.effect.written() == Some(state));
+    let other = write_of(first)?;
+    write_of(second).filter(|write| !write.optional && write.end < earlier.start && other.start < write.end)
 }

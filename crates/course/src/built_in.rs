@@ -93,6 +93,7 @@ pub const EARLIER_REVISIONS: &[(&str, &str)] = &texts![
     "revisions/2/archive-on-a-budget",
     "revisions/2/failover",
     "revisions/2/one-copy",
+    "revisions/2/plan-the-recovery",
     "revisions/2/primary-and-replicas",
     "revisions/2/reads-from-replicas",
     "revisions/2/redundancy",

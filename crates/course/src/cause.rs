@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::{OperationId, Time};
+use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Event, EventKind, OperationKind};
 use replicarium_scenario::{Condition, Counted, Expectation, RecoveryMeasure};
@@ -14,6 +15,9 @@ use replicarium_session::analysis::CauseSearch;
 pub(super) fn of(session: &Session, expectation: &Expectation) -> Option<String> {
     let mut session = session.clone();
     session.seek(session.start() + expectation.at);
+    if let Some((operation, at)) = excess_ack(&session, &expectation.condition) {
+        return acknowledgement(&session, operation, at);
+    }
     match &expectation.condition {
         Condition::Verdict { file, .. } => loss(&session, file.as_deref()),
         Condition::Count { counted: Counted::LostFiles, .. } => loss(&session, None),
@@ -22,13 +26,8 @@ pub(super) fn of(session: &Session, expectation: &Expectation) -> Option<String>
         | Condition::Acknowledged { .. }
         | Condition::Read { .. }
         | Condition::Availability { .. } => {
-            let is_failure = |event: &Event| match event.kind {
-                EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
-                    Some(operation)
-                }
-                _ => None,
-            };
-            let (operation, at) = events(&session).filter_map(|event| Some((is_failure(&event)?, event.at))).last()?;
+            let failures = events(&session).filter_map(|event| Some((failed_operation(&event)?, event.at)));
+            let (operation, at) = failures.last()?;
             of_operation(&session, operation, at)
         }
         Condition::Count { counted: Counted::Promotions | Counted::Suspicions, .. } => {
@@ -55,6 +54,52 @@ fn events(session: &Session) -> impl Iterator<Item = Event> {
 
 fn clock(session: &Session, at: Time) -> Time {
     Time::ZERO + at.since(session.start())
+}
+
+pub(super) fn failed_operation(event: &Event) -> Option<OperationId> {
+    match event.kind {
+        EventKind::OperationRefused { operation, .. } | EventKind::OperationUnknown { operation, .. } => {
+            Some(operation)
+        }
+        _ => None,
+    }
+}
+
+/// The first write that was acknowledged although the condition expects only earlier versions.
+pub(super) fn excess_ack(session: &Session, condition: &Condition) -> Option<(OperationId, Time)> {
+    let Condition::Acknowledged { file: name, version: expected } = condition else { return None };
+    events(session).find_map(|event| match event.kind {
+        EventKind::OperationDone { operation, file, version, .. }
+            if version.0 > *expected && session.file_name(file) == name =>
+        {
+            Some((operation, event.at))
+        }
+        _ => None,
+    })
+}
+
+/// An acknowledgement, with the disks that were stalled then.
+fn acknowledgement(session: &Session, write: OperationId, at: Time) -> Option<String> {
+    let mut stalled = Vec::new();
+    for event in events(session) {
+        match event.kind {
+            EventKind::DiskChanged { server, condition } => {
+                stalled.retain(|other| *other != server);
+                stalled.extend(condition.is_stalled().then_some(server));
+            }
+            EventKind::OperationDone { operation, client, file, version, .. } if operation == write => {
+                let disks = match stalled.as_slice() {
+                    [] => String::new(),
+                    [one] => format!(" while the disk of {one} was stalled"),
+                    several => format!(" while the disks of {} were stalled", listed(several)),
+                };
+                let (time, file) = (clock(session, at), session.file_name(file));
+                return Some(format!("At {time}, the write of {file} {version} was acknowledged to {client}{disks}."));
+            }
+            _ => {}
+        }
+    }
+    None
 }
 
 /// How a file was lost, or else what keeps it.

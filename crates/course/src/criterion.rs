@@ -3,7 +3,7 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::listed;
 use replicarium_scenario::embedding::Problem;
-use replicarium_scenario::{Expectation, Override, TimedCommand};
+use replicarium_scenario::{Condition, Expectation, Override, RecoveryMeasure, TimedCommand};
 use replicarium_session::analysis::Harm;
 
 /// One graded requirement of a challenge.
@@ -54,8 +54,12 @@ impl Criterion {
     /// the length of the run, its faults and its workloads.
     #[must_use]
     pub fn changed_settings(&self) -> Option<String> {
+        let is_about_loss =
+            |one: &Expectation| matches!(one.condition, Condition::Recovery { measure: RecoveryMeasure::DataLost, .. });
         let is_setting = |Override { key, .. }: &&Override| {
-            key != "until" && key != "at" && !key.starts_with("chaos") && !key.contains("workload")
+            // A quicker replay loses the same data, and only shortens the run.
+            let is_shortcut = key.ends_with("replay_time") && self.expectations.iter().all(is_about_loss);
+            key != "until" && key != "at" && !key.starts_with("chaos") && !key.contains("workload") && !is_shortcut
         };
         let words = |Override { key, value }: &Override| {
             let name = key.rsplit('.').next().unwrap_or(key).replace('_', " ");
@@ -66,7 +70,8 @@ impl Criterion {
                 false => format!("{name} = {value}"),
             }
         };
-        let changed: Vec<String> = self.overrides.iter().filter(is_setting).map(words).collect();
+        let mut changed: Vec<String> = self.overrides.iter().filter(is_setting).map(words).collect();
+        changed.dedup();
         (!changed.is_empty()).then(|| listed(&changed))
     }
 }

@@ -227,6 +227,8 @@ pub(super) struct CriterionForm {
     pub search: Option<SearchForm>,
     pub tolerates: Option<ToleratesForm>,
     pub moments: Option<Whole<u8, 1, 50>>,
+    #[serde(default)]
+    pub worst_moment: bool,
     pub because: Option<String>,
 }
 
@@ -272,6 +274,7 @@ pub(super) struct SearchForm {
     pub goals: Option<Vec<String>>,
     pub schedules: Option<Whole<u32, 1, 10_000>>,
     pub file: Option<String>,
+    pub apart: Option<Duration>,
 }
 
 /// A solution, or a typical wrong attempt.

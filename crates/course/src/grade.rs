@@ -14,6 +14,7 @@ use super::run::Attempt;
 use super::secret::Secret;
 use super::submission::Submission;
 use super::task::{Exercise, Kind};
+use super::telling;
 
 /// The result of grading a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,6 +95,8 @@ pub struct Grading {
     secret: Secret,
     names: Names,
     refusal: Option<NotAllowed>,
+    /// Whether the learner's own code serves no write. Every run would then wait a minute for its initial files.
+    is_stuck: bool,
     notes: Vec<String>,
     graded: Vec<CriterionGrade>,
     judging: Option<Judging>,
@@ -113,9 +116,16 @@ impl Grading {
         let mut notes = Vec::from_iter(submission.engine_notice());
         let (overrides, commands) = (&submission.overrides, &submission.commands);
         let scenario = exercise.varied(overrides)?;
-        let refusal = exercise.check_attempt(&scenario, overrides, commands).err();
+        let mut is_stuck = false;
+        let mut refusal = exercise.check_attempt(&scenario, overrides, commands).err();
         if refusal.is_none() && !exercise.criteria.is_empty() {
-            notes.extend(Attempt::run(&scenario, exercise.grading_seed(), commands).refused);
+            let attempt = Attempt::run(&scenario, exercise.grading_seed(), commands);
+            // Every criterion would only report the effects of this error.
+            let error = telling::code_error(&attempt.session);
+            refusal = error
+                .map(|error| NotAllowed(format!("the code has an error. {}", error.sentence.trim_end_matches('.'))));
+            is_stuck = telling::serves_no_write(&attempt.session);
+            notes.extend(attempt.refused);
         }
         let (submission, secret) = (submission.clone(), secret.clone());
         Ok(Self {
@@ -125,6 +135,7 @@ impl Grading {
             submission,
             secret,
             refusal,
+            is_stuck,
             notes,
             graded: Vec::new(),
             judging: None,
@@ -151,10 +162,20 @@ impl Grading {
         Ok(Some(Progress { done: self.graded.len(), total }))
     }
 
+    /// How many schedules the current criterion's search has tried, and whether one has failed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn search_progress(&self) -> Option<(Progress, bool)> {
+        self.judging.as_ref()?.search_progress()
+    }
+
     fn step_criterion(&mut self, index: usize) -> Result<(), ExerciseError> {
         let criterion = &self.exercise.criteria[index];
+        let is_skipped = self.is_stuck && self.first_missed().is_some();
         let judged = if self.refusal.is_some() {
             Judged::Missed(String::new(), None)
+        } else if is_skipped {
+            Judged::Missed("Not tried, because no write succeeds yet.".to_owned(), None)
         } else {
             let mut judging = if let Some(judging) = self.judging.take() {
                 judging
@@ -171,7 +192,7 @@ impl Grading {
         let (is_met, feedback, found) = match judged {
             Judged::Met(found) => (true, "", found),
             // A refused attempt was never run, so the criterion's explanation doesn't apply.
-            Judged::Missed(found, _) if self.refusal.is_some() => (false, "", found),
+            Judged::Missed(found, _) if self.refusal.is_some() || is_skipped => (false, "", found),
             Judged::Missed(found, counterexample) => {
                 self.counterexamples.extend(counterexample.map(|run| (criterion.id.clone(), *run)));
                 (false, criterion.because.trim(), found)
@@ -179,7 +200,7 @@ impl Grading {
         };
         let has_reruns = || self.exercise.criteria.iter().any(|other| other.changed_settings().is_some());
         let found = self.names.apply(match criterion.changed_settings() {
-            _ if found.is_empty() => found,
+            _ if found.is_empty() || is_skipped => found,
             Some(settings) => format!("In a rerun with {settings}: {found}"),
             None if self.exercise.kind == Kind::Break && has_reruns() => format!("In your own run: {found}"),
             None => found,
@@ -216,12 +237,7 @@ impl Grading {
             if !criterion.already || !graded.passed || are_others_met || partners.iter().any(is_met) {
                 continue;
             }
-            let named = criteria.iter().filter(|one| partners.contains(&one.id));
-            let titles: Vec<String> = named.map(|one| format!("“{}”", one.title)).collect();
-            let condition = match titles.len() {
-                0 => "once the other criteria are met".to_owned(),
-                _ => format!("together with {}", titles.join(" or ")),
-            };
+            let condition = self.rubric.condition_for_points(criteria, &criterion.id);
             graded.score = 0;
             graded.feedback = format!("This was already true at the start, so it earns points only {condition}.");
         }

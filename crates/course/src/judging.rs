@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replicarium_engine::notation::exact;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Condition, Counted, Expectation, Override, Scenario, TimedCommand};
-use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Harm, HarmDone};
+use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Fault, Harm, HarmDone, Progress};
 use replicarium_session::{Fulfilment, Session};
 
 use super::criterion::{Audited, Criterion, KEPT, Seeds};
@@ -17,11 +17,7 @@ use super::run::{Attempt, Running};
 use super::searching::Searching;
 use super::task::{Exercise, Kind};
 use super::tolerance::{Tolerance, Tolerating};
-use super::{cause, evidence};
-
-/// The bounds of the time over which a criterion's `moments` are spread.
-const SHORTEST_CYCLE: Span = Span::from_millis(1_000);
-const LONGEST_CYCLE: Span = Span::from_millis(120_000);
+use super::{cause, evidence, moments, telling};
 
 /// The check of one criterion, in progress.
 pub(super) struct Judging {
@@ -42,8 +38,10 @@ pub(super) struct Judging {
     /// How many cases were judged. A case is a moment under a seed.
     done: usize,
     stage: Option<Stage>,
-    /// What held in the first case.
+    /// What held in the first case, or at the worst moment of a restore.
     observed: Vec<String>,
+    /// The longest loss or restore so far, and the time of that case's first command.
+    worst: Option<(Span, Span)>,
 }
 
 /// How far a case has come.
@@ -68,10 +66,22 @@ impl Judging {
         let seed = exercise.grading_seed();
         let searching = rules.search.clone().map(|settings| Searching::new(&scenario, seed, commands, settings));
         let mut moments = vec![(criterion.clone(), Arc::clone(&scenario))];
-        for delay in delays(&scenario, rules.moments.unwrap_or(1)) {
+        let longer = |delay| {
             let until = Override { key: "until".to_owned(), value: exact(scenario.until + delay) };
-            let longer = exercise.varied(&[overrides.as_slice(), &[until]].concat())?;
-            moments.push((criterion.delayed_to(criterion.begins_at() + delay), longer));
+            exercise.varied(&[overrides.as_slice(), &[until]].concat())
+        };
+        let cycle = moments::cycle(&scenario);
+        let mut delays = moments::even(cycle, rules.moments.unwrap_or(1));
+        if rules.worst_moment {
+            delays = moments::with_critical(
+                delays,
+                criterion,
+                &Attempt::run(&longer(cycle)?, seed, commands).session,
+                cycle,
+            );
+        }
+        for delay in delays {
+            moments.push((criterion.delayed_to(criterion.begins_at() + delay), longer(delay)?));
         }
         Ok(Self {
             moments,
@@ -85,6 +95,7 @@ impl Judging {
             done: 0,
             stage: None,
             observed: Vec::new(),
+            worst: None,
         })
     }
 
@@ -116,6 +127,11 @@ impl Judging {
                         Ok(sentences) => sentences,
                         Err(missed) => return Some(self.in_case(missed, seed)),
                     };
+                    let measured = moments::measure(criterion, &attempt.session).filter(|_| self.moments.len() > 1);
+                    if let Some(span) = measured.filter(|span| self.worst.is_none_or(|(worst, _)| *span > worst)) {
+                        self.worst = Some((span, criterion.begins_at()));
+                        self.observed.clone_from(&sentences);
+                    }
                     let next = match &self.tolerance {
                         Some(tolerance) => {
                             let tolerating = Tolerating::new(tolerance, attempt.at(tolerance.at));
@@ -145,10 +161,14 @@ impl Judging {
                 }
             }
         };
-        self.observed.extend(sentences.into_iter().filter(|_| self.done == 0));
+        self.observed.extend(sentences.into_iter().filter(|_| self.done == 0 && self.worst.is_none()));
         self.done += usize::from(next.is_none());
         self.stage = next;
         None
+    }
+
+    pub fn search_progress(&self) -> Option<(Progress, bool)> {
+        self.searching.as_ref()?.progress()
     }
 
     fn met(&self) -> Judged {
@@ -156,9 +176,15 @@ impl Judging {
         let (all, first) = match (self.seeds.as_slice(), self.moments.len()) {
             ([], _) => return Judged::Missed("The criterion has no seed to check.".to_owned(), None),
             ([_], 1) => (String::new(), String::new()),
-            ([_], count) => (format!("It holds at all {count} moments tried."), "At the first:".to_owned()),
+            ([_], count) => {
+                let which =
+                    self.worst.map_or_else(|| "first".to_owned(), |(_, at)| format!("worst, {}", Time::ZERO + at));
+                (format!("It holds at all {count} moments tried."), format!("At the {which}:"))
+            }
             ([first, ..], _) => {
-                (format!("It holds under all {} seeds.", self.seeds.len()), format!("Under seed {first}:"))
+                let which =
+                    self.worst.map_or_else(|| format!("Under seed {first}:"), |_| "At the worst moment:".to_owned());
+                (format!("It holds under all {} seeds.", self.seeds.len()), which)
             }
         };
         let has_figure = criterion.expectations.iter().any(|expectation| is_measurement(&expectation.condition));
@@ -187,13 +213,6 @@ impl Judging {
     }
 }
 
-/// The delays of all moments but the first. They cover one cycle of the design's slowest backup schedule.
-fn delays(scenario: &Scenario, moments: u8) -> impl Iterator<Item = Span> {
-    let intervals = scenario.backups().into_iter().flat_map(|backup| [backup.every, backup.log_archive]).flatten();
-    let cycle_ms = intervals.max().unwrap_or_default().clamp(SHORTEST_CYCLE, LONGEST_CYCLE).as_micros() / 1_000;
-    (1..moments).map(move |number| Span::from_millis(cycle_ms * u64::from(number) / u64::from(moments)))
-}
-
 /// Whether a condition compares a measured figure with a goal.
 #[must_use]
 pub fn is_measurement(condition: &Condition) -> bool {
@@ -216,10 +235,13 @@ impl Criterion {
         if let Some(full) = attempt.full {
             return Err(Judged::Missed(format!("The run stopped early: {full}."), run()));
         }
+        if let Some(error) = telling::code_error(session) {
+            return Err(telling::in_steps(Judged::Missed(error.sentence.clone(), run()), None));
+        }
         let mut sentences: Vec<String> = Vec::new();
         for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
             if result.fulfilment != Fulfilment::Met {
-                return Err(missed(session, expectation, result.sentence, run()));
+                return Err(telling::in_steps(missed(session, expectation, result.sentence, run()), Some(expectation)));
             }
             sentences.push(result.sentence);
         }

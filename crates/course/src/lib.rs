@@ -35,6 +35,7 @@ mod limits;
 mod lint;
 mod lint_links;
 mod manuscript;
+mod moments;
 mod near;
 mod neighbours;
 mod pace;
@@ -50,6 +51,7 @@ mod student_copy;
 mod submission;
 mod sum;
 mod task;
+mod telling;
 mod tolerance;
 mod vary;
 

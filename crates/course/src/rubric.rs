@@ -10,6 +10,7 @@ use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::analysis::SearchSettings;
 
 use super::allowed::NotAllowed;
+use super::criterion::Criterion;
 use super::fields::{ReadError, all, overrides};
 use super::form::{CriterionForm, ExerciseForm};
 use super::task::Exercise;
@@ -36,6 +37,8 @@ pub(super) struct CriterionRules {
     pub tolerance: Option<Tolerance>,
     /// At how many moments its commands are tried.
     pub moments: Option<u8>,
+    /// Whether they are also tried at each request and each job of a backup.
+    pub worst_moment: bool,
 }
 
 impl Rubric {
@@ -47,6 +50,11 @@ impl Rubric {
                 let message = "expected only in a criterion with commands in `at`, and without `audit` or `tolerates`";
                 return Err(Problem::new(format!("{field}.moments"), message).into());
             }
+            if form.worst_moment && form.moments.is_none() {
+                return Err(
+                    Problem::new(format!("{field}.worst_moment"), "expected only together with `moments`").into()
+                );
+            }
             let search = form.search.as_ref().map(|search| search.settings(&format!("{field}.search"))).transpose()?;
             let tolerance = match &form.tolerates {
                 Some(tolerates) => {
@@ -57,7 +65,7 @@ impl Rubric {
             };
             let (id, counts_with, moments) =
                 (form.id.clone(), form.counts_with.clone(), form.moments.map(|count| count.0));
-            Ok(CriterionRules { id, counts_with, search, tolerance, moments })
+            Ok(CriterionRules { id, counts_with, search, tolerance, moments, worst_moment: form.worst_moment })
         })?;
         let zones =
             all("allow.zones", form.allow.as_ref().map_or(&[], |allow| &allow.zones), |field, name| {
@@ -84,13 +92,37 @@ impl Rubric {
 
     /// The rules of a criterion.
     pub fn of(&self, id: &str) -> &CriterionRules {
-        static NONE: CriterionRules =
-            CriterionRules { id: String::new(), counts_with: Vec::new(), search: None, tolerance: None, moments: None };
+        static NONE: CriterionRules = CriterionRules {
+            id: String::new(),
+            counts_with: Vec::new(),
+            search: None,
+            tolerance: None,
+            moments: None,
+            worst_moment: false,
+        };
         self.criteria.iter().find(|rules| rules.id == id).unwrap_or(&NONE)
+    }
+
+    /// When a criterion that holds from the start earns its points, as in "together with “…”".
+    pub fn condition_for_points(&self, criteria: &[Criterion], id: &str) -> String {
+        let named = criteria.iter().filter(|one| self.of(id).counts_with.contains(&one.id));
+        let titles: Vec<String> = named.map(|one| format!("“{}”", one.title)).collect();
+        match titles.len() {
+            0 => "once the other criteria are met".to_owned(),
+            _ => format!("together with {}", titles.join(" or ")),
+        }
     }
 }
 
 impl Exercise {
+    /// When the first criterion that holds from the start earns its points.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn condition_for_points(&self) -> Option<String> {
+        let first = self.criteria.iter().find(|criterion| criterion.already)?;
+        Some(self.rubric().condition_for_points(&self.criteria, &first.id))
+    }
+
     /// The zones in which a learner may place the servers. Empty if the exercise doesn't list them.
     #[must_use]
     pub fn zones(&self) -> Vec<ZoneId> {

@@ -6,7 +6,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Scenario, TimedCommand};
-use replicarium_session::analysis::{Search, SearchError, SearchFault, SearchGoal, SearchSettings};
+use replicarium_session::analysis::{Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
 use super::form::SearchForm;
 use super::judged::{Counterexample, Judged};
@@ -27,7 +27,10 @@ impl SearchForm {
         settings.lost_disks = self.lost_disks.map_or(settings.lost_disks, |disks| disks.0.into());
         settings.schedules = self.schedules.map_or(SCHEDULES, |schedules| schedules.0).into();
         settings.file.clone_from(&self.file);
+        settings.apart = self.apart.map(|apart| apart.0);
         settings.runs_experiments = false;
+        // Only loads stall disks.
+        settings.runs_loads = settings.kinds.iter().flatten().any(|kind| *kind == SearchFault::Stall);
         Ok(settings)
     }
 }
@@ -50,7 +53,8 @@ fn named<T: Copy>(field: &str, words: &[String], all: &[T], name: fn(T) -> &'sta
 pub(super) enum Searching {
     /// Runs the learner's commands, which are part of the design.
     Building(Box<Running>, SearchSettings),
-    Exploring(Box<Search>, Span),
+    /// With the time at which it began, and the number of schedules so far.
+    Exploring(Box<Search>, Span, Option<Progress>),
     /// Plays the failing run, and has its description and the time at which the search began.
     Replaying(Box<Running>, String, Span),
     Ended(Judged),
@@ -59,6 +63,12 @@ pub(super) enum Searching {
 impl Searching {
     pub fn new(scenario: &Arc<Scenario>, seed: u64, commands: &[TimedCommand], settings: SearchSettings) -> Self {
         Self::Building(Box::new(Running::new(scenario, seed, commands).until_last_command()), settings)
+    }
+
+    /// How many schedules it has tried, and whether one has failed.
+    pub fn progress(&self) -> Option<(Progress, bool)> {
+        let Self::Exploring(search, _, progress) = self else { return None };
+        Some(((*progress)?, search.has_found()))
     }
 
     /// Does one slice of work.
@@ -75,11 +85,11 @@ impl Searching {
                     return Ok(Self::Building(running, settings));
                 }
                 let session = running.finish().session;
-                Self::Exploring(Box::new(Search::new(&session, settings)?), session.now().since(session.start()))
+                Self::Exploring(Box::new(Search::new(&session, settings)?), session.now().since(session.start()), None)
             }
-            Self::Exploring(mut search, began) => {
-                if search.go_on(|| false).is_some() {
-                    return Ok(Self::Exploring(search, began));
+            Self::Exploring(mut search, began, _) => {
+                if let progress @ Some(_) = search.go_on(|| false) {
+                    return Ok(Self::Exploring(search, began, progress));
                 }
                 let result = search.finish()?;
                 let Some(found) = result.counterexample else { return Ok(Self::Ended(Judged::Met(result.sentence))) };

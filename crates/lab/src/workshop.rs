@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use replicarium_consistency::Verdict;
-use replicarium_course::{Attempt, Exercise, Grading, Secret, Submission};
+use replicarium_course::{Attempt, Criterion, Exercise, Grading, Secret, Submission};
 use replicarium_engine::sim::Time;
-use replicarium_scenario::{Override, Scenario, toml_string};
+use replicarium_engine::world::Command;
+use replicarium_scenario::{Override, Scenario, TimedCommand, toml_string};
 use replicarium_session::Session;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
@@ -52,8 +53,10 @@ impl WorkshopExercise {
     /// What the page shows of it.
     pub fn description(&self) -> String {
         let Exercise { title, text, hints, criteria, scenario, .. } = &self.exercise;
-        let criteria: Vec<&String> = criteria.iter().map(|criterion| &criterion.title).collect();
-        json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "starter": source_of(scenario) })
+        let check = |one: &Criterion| json!({ "title": one.title, "maximum": one.points, "already": one.already });
+        let (criteria, condition): (Value, _) =
+            (criteria.iter().map(check).collect(), self.exercise.condition_for_points());
+        json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "condition": condition, "starter": source_of(scenario) })
             .to_string()
     }
 
@@ -83,6 +86,15 @@ impl WorkshopExercise {
         Ok(grading.step().map_err(text)?.map(|progress| progress.done))
     }
 
+    /// How far the search is, in a few words, if one is at work.
+    #[wasm_bindgen(js_name = searchProgress)]
+    pub fn search_progress(&self) -> Option<String> {
+        Some(match self.grading.as_ref()?.search_progress()? {
+            (_, true) => "Found a failure, and making it shorter".to_owned(),
+            (progress, false) => format!("Tried {} of {} schedules", progress.done, progress.total),
+        })
+    }
+
     /// The result of each criterion, with a link to the run that fails it.
     #[wasm_bindgen(js_name = finishGrading)]
     pub fn finish_grading(&mut self) -> Option<String> {
@@ -95,9 +107,11 @@ impl WorkshopExercise {
                 "title": one.title,
                 "passed": one.passed,
                 "found": one.found,
-                "advice": if one.passed { "" } else { &one.feedback },
+                "score": one.score,
+                "maximum": one.maximum,
+                "advice": one.feedback,
                 "run": run.map(outcome),
-                "isFind": run.is_some_and(|run| !run.steps().is_empty()),
+                "isFind": run.is_some() && one.id == "search",
             })
         });
         Some(criteria.collect::<Value>().to_string())
@@ -127,14 +141,26 @@ pub fn workshop_repeat(link: &str, source: &str) -> Result<String, String> {
     let keys = session.consistency().report.keys;
     let anomaly =
         keys.iter().find_map(|key| if let Verdict::No(blame) = &key.verdict { Some(&blame.sentence) } else { None });
-    // A find without an expectation is an outage, which ends with the request that failed.
-    let last =
-        original.plan.last().map_or(Time::ZERO, |timed| timed.at).since(Time::ZERO) + session.start().since(Time::ZERO);
+    // A find without an expectation is an outage. It ends with the request that failed, unless it needed no fault.
+    let time = |timed: &TimedCommand| session.start() + timed.at.since(Time::ZERO);
     let view = session.view();
-    let mut probes = view.operations.iter().filter(|one| one.started.since(Time::ZERO) >= last);
-    let is_down = original.expectations.is_empty() && !probes.any(|one| session.failure(one.id).is_none());
-    let mut result = outcome(&session);
-    let outage = is_down.then(|| "The last request fails, although all faults have ended.".to_owned());
+    let is_served = |at: Time| {
+        view.operations.iter().filter(move |one| one.started == at).map(|one| session.failure(one.id).is_none())
+    };
+    let outage = if !original.expectations.is_empty() {
+        None
+    } else if original.plan.iter().any(|timed| timed.command.is_fault()) {
+        let is_down = original.plan.last().is_some_and(|last| !is_served(time(last)).any(|is| is));
+        is_down.then_some("The last request fails, although all faults have ended.")
+    } else {
+        // A server may refuse a request that is only for it.
+        let pinned =
+            original.plan.iter().filter(|timed| matches!(timed.command, Command::ByClient { via: Some(_), .. }));
+        let failed =
+            view.operations.iter().filter(|one| one.started >= session.start() && session.failure(one.id).is_some());
+        (failed.count() > pinned.count()).then_some("A request fails, although there is no fault.")
+    };
+    let (mut result, outage) = (outcome(&session), outage.map(str::to_owned));
     result["failure"] = result["error"].as_str().map(str::to_owned).or(anomaly.cloned()).or(outage).into();
     Ok(result.to_string())
 }

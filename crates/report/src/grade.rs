@@ -1,10 +1,10 @@
 //! A grade, as JSON.
 
 use replicarium_course::{CriterionGrade, Grade};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The grade of a submission.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct GradeReport {
@@ -31,7 +31,7 @@ pub struct GradeReport {
 }
 
 /// The result for one criterion or question.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct CriterionReport {

@@ -106,6 +106,12 @@ pub struct CoverageReport {
     pub pairs: u64,
     /// How many of those exist.
     pub pairs_total: u64,
+    /// How many of the small cases it tried.
+    #[serde(default)]
+    pub cases: u64,
+    /// How many of those exist.
+    #[serde(default)]
+    pub cases_total: u64,
     /// How many random schedules it tried.
     pub walks: u64,
 }
@@ -164,6 +170,8 @@ impl CoverageReport {
             singles_total: coverage.singles_total,
             pairs: coverage.pairs,
             pairs_total: coverage.pairs_total,
+            cases: coverage.cases,
+            cases_total: coverage.cases_total,
             walks: coverage.walks,
         }
     }

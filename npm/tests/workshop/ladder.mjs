@@ -1,4 +1,4 @@
-// A solution to each exercise of the workshop, and typical mistakes as replacements in it.
+// Two solutions to each exercise of the workshop, and typical mistakes as replacements in the first.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 
@@ -48,8 +48,9 @@ const MISTAKES = {
 };
 
 export const LADDER = Object.entries(MISTAKES).map(([id, changes]) => {
-  const solution = readFileSync(new URL(`${id}.txt`, import.meta.url), "utf8");
+  const solutions = [id, `${id}-2`].map((name) => readFileSync(new URL(`${name}.txt`, import.meta.url), "utf8"));
+  const [solution] = solutions;
   const mistakes = Object.entries(changes).map(([name, [old, replacement]]) => [name, solution.replace(old, replacement)]);
   mistakes.forEach(([name, source]) => assert.notEqual(source, solution, name));
-  return { id, solution, mistakes };
+  return { id, solution, solutions, mistakes };
 });

@@ -13,6 +13,7 @@ fn the_search_of_a_criterion_is_frozen() {
         let mut settings = SearchSettings::default();
         (settings.goals, settings.kinds) = (vec![SearchGoal::Outage], Some(SearchFault::ALL[..10].to_vec()));
         (settings.faults, settings.schedules, settings.runs_experiments) = (6, 3_000, false);
+        settings.runs_loads = false;
         let search = Search::new(&Session::new(&scenario, scenario.seed), settings).expect("the settings fit");
         let mut search = search.with_shard(0, 47);
         let coverage = search.finish().expect("it runs").coverage;

@@ -23,7 +23,7 @@ fn without_a_find_it_says_what_it_tried_and_never_safe() {
     let tried = &result.coverage;
     assert!(result.counterexample.is_none() && result.is_complete);
     assert_eq!((tried.faultless, tried.singles, tried.pairs), (1, tried.singles_total, 100));
-    assert!(tried.walks > 0 && tried.faultless + tried.singles + tried.pairs + tried.walks == 1_000);
+    assert!(tried.cases > 0 && tried.faultless + tried.singles + tried.pairs + tried.cases + tried.walks == 1_000);
     let text = format!("{} {}", result.sentence, tried.sentences().join(" "));
     assert!(
         text.contains(&format!("all {} with one fault", tried.singles)) && text.contains("may still fail"),
@@ -172,4 +172,26 @@ fn a_lost_write_says_what_a_restore_does_about_it() {
         "{}",
         found.why
     );
+}
+
+#[test]
+fn loads_use_a_second_file_unless_one_is_named() {
+    let design = session("");
+    let mut settings = looking_for(SearchGoal::LostWrite, 0);
+    (settings.kinds, settings.schedules) = (Some(vec![SearchFault::Stall]), 600);
+    let tried = design.search(settings.clone()).expect("it runs");
+    assert_eq!((tried.counterexample, tried.coverage.cases), (None, tried.coverage.cases_total.min(30)));
+    assert_eq!(tried.coverage.files, ["notes.txt", "other.txt"]);
+    settings.file = Some("notes.txt".to_owned());
+    assert_eq!(design.search(settings).expect("it runs").coverage.files, ["notes.txt"]);
+}
+
+#[test]
+fn faults_that_must_be_apart_come_one_at_a_time() {
+    let design = session("protocol.acks = 1\ncluster.servers = 2");
+    let mut settings = looking_for(SearchGoal::LostWrite, 2);
+    (settings.kinds, settings.schedules) = (Some(vec![SearchFault::DiskLoss]), 600);
+    assert!(design.search(settings.clone()).expect("it runs").counterexample.is_some(), "two disks at once lose it");
+    settings.apart = Some(Span::from_millis(3_000));
+    assert_eq!(design.search(settings).expect("it runs").counterexample, None);
 }

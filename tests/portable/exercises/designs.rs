@@ -330,3 +330,17 @@ fn each_contribution_to_a_success_is_what_grading_without_it_gives() {
         }
     }
 }
+
+#[test]
+fn at_any_moment_means_the_worst_moment() {
+    let with_log = |every: &str| {
+        let design = "'backups[1].zone = B', 'backups[1].every = 2 s', 'backups[1].keep = 3'";
+        graded(&current("plan-the-recovery"), &format!("set = [{design}, 'backups[1].log_archive = {every}']"))
+    };
+    let rare = with_log("500 ms");
+    assert!(!is_met(&rare, "loss") && rare.criteria[0].found.contains("588"), "{rare:#?}");
+    let often = with_log("200 ms");
+    let (loss, space) = (&often.criteria[0].found, &often.criteria[3].found);
+    assert!(often.passed && loss.starts_with("It holds at all") && loss.contains("At the worst, "), "{often:#?}");
+    assert!(space.ends_with("kB are in backups. The goal is at most 350 kB."), "{space}");
+}

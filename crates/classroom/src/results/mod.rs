@@ -2,6 +2,7 @@
 
 mod beliefs;
 mod integrity;
+mod transfer;
 
 use std::collections::BTreeMap;
 
@@ -9,10 +10,11 @@ use anyhow::Result;
 use replicarium_course::{Attempt, CriterionGrade, Exercise, Grading, Provenance, Secret, Submission, grade_with};
 use replicarium_engine::text::quoted;
 use replicarium_report::{CriterionReport, GradeReport};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 pub use self::integrity::Rules;
 use crate::exercises::with_short_name;
+use crate::host::Host;
 use crate::intake::{Content, Upload};
 use crate::students::{Student, Work};
 use crate::text::{has_extension, list};
@@ -20,6 +22,8 @@ use crate::text::{has_extension, list};
 /// The most submissions to the exercise that one student may have.
 const ATTEMPTS_LIMIT: usize = 20;
 const DRAFT: &str = "it was uploaded to Moodle as a draft, and never submitted";
+const STRONGER_SEARCH: &str =
+    "The search breaks this code. It was weaker in revision 1, so the student may have seen that check pass.";
 const AMBIGUOUS: &str = "the match is ambiguous, because a submission may be this student's or someone else's";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -69,7 +73,7 @@ pub struct Row {
 }
 
 /// What only the teacher's page shows.
-#[derive(Default)]
+#[derive(Default, Serialize, Deserialize)]
 pub struct Review {
     /// The link to the student's own run, or why there is none.
     pub replay: Option<Result<String, String>>,
@@ -174,12 +178,31 @@ impl Grader {
         Ok(Self { exercises, secret, rules, with_review })
     }
 
-    pub fn row(&self, work: &Work<'_>) -> Row {
-        let mut row = if work.is_ambiguous {
+    /// A row for each student. After an interruption, some may be missing.
+    pub fn rows(&self, host: &dyn Host, class: &[Work<'_>], threads: Option<u16>) -> Result<Vec<Row>> {
+        // Only the learners' own code takes long enough to pay for starting such threads.
+        if self.exercises[0].scenario.settings.needs_interpreter()
+            && let Some(texts) =
+                host.run_jobs_apart(class.len(), threads, &|index| self.graded(&class[index]).to_text())?
+        {
+            return texts
+                .iter()
+                .zip(class)
+                .map(|(text, work)| Ok(self.completed(Row::from_text(text)?, work)))
+                .collect();
+        }
+        host.map(class, "students", threads, |work| self.completed(self.graded(work), work))
+    }
+
+    fn graded(&self, work: &Work<'_>) -> Row {
+        if work.is_ambiguous {
             Row::ungradable(String::new(), AMBIGUOUS.to_owned())
         } else {
             self.best(&work.uploads, work.authors())
-        };
+        }
+    }
+
+    fn completed(&self, mut row: Row, work: &Work<'_>) -> Row {
         if work.is_draft && self.rules.counts_drafts {
             row.notes.push("Uploaded as a draft, and never submitted.".to_owned());
         } else if work.is_draft {
@@ -270,6 +293,10 @@ impl Grader {
         }
         let (grade, review) = self.grade(exercise, submission, provenance)?;
         notes.extend(self.under_current_revision(exercise, submission).filter(|_| grade.passed));
+        let is_of_first_search =
+            exercise.revision == 1 && current > 1 && exercise.scenario.settings.needs_interpreter();
+        let is_found = grade.refusal.is_none() && grade.criteria.iter().any(|one| one.id == "search" && !one.passed);
+        notes.extend((is_of_first_search && is_found).then(|| STRONGER_SEARCH.to_owned()));
         Ok(Row {
             grade: Some(grade),
             error: None,

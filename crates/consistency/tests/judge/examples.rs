@@ -34,6 +34,25 @@ fn each_pattern_has_its_sentence() {
             vec![write("v2", 10, Outcome::ok(15)), read("C1", "v1", 20)],
             "C1 read v1 after its own write of v2 had been acknowledged.",
         ),
+        (
+            vec![
+                write("v2", 10, Outcome::ok(15)),
+                write("v3", 11, Outcome::ok(14)),
+                read("C2", "v2", 20),
+                read("C2", "v3", 30),
+            ],
+            "C2 read v3 after it had already read v2, although the write of v3 had been acknowledged before both reads.",
+        ),
+        (
+            vec![
+                write("v2", 10, Outcome::Unknown),
+                write("v3", 11, Outcome::Unknown),
+                read("C2", "v3", 20),
+                read("C2", "v2", 30),
+                read("C2", "v3", 40),
+            ],
+            "C2 read v2 after it had already read v3, and then C2 read v3.",
+        ),
         (vec![delete, read("C2", "v1", 20)], "C2 read v1 after the deletion had been acknowledged."),
         (vec![read("C2", "v9", 20)], "C2 read v9, which nobody had written."),
         (vec![read("C2", "v2", 20), write("v2", 30, Outcome::ok(35))], "C2 read v2 before the write of v2 began."),

@@ -33,7 +33,7 @@ const SECTIONS: [&str; 18] = [
 ];
 
 /// The order of a section's fields, as in the built-in exercises.
-const ORDER: [&str; 42] = [
+const ORDER: [&str; 43] = [
     "version",
     "revision",
     "kind",
@@ -60,6 +60,7 @@ const ORDER: [&str; 42] = [
     "set",
     "seeds",
     "moments",
+    "worst_moment",
     "at",
     "expect",
     "invariants",

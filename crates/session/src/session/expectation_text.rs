@@ -10,6 +10,9 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_scenario::embedding::{describe, percent};
 use replicarium_scenario::{Condition, Counted, Health, StatusLabel};
 
+/// Sizes from this many bytes on are given in kB.
+const KILOBYTES_FROM: u64 = 10_000;
+
 /// What was observed, as a clause without a full stop.
 pub(super) enum Fact {
     /// Its first letter is capitalized at the start of a sentence.
@@ -92,6 +95,11 @@ fn goal(condition: &Condition) -> String {
         Condition::Count { counted: Counted::DollarsPerTerabyte, least, most } => {
             let dollars = |amount: u64| format!("${amount}");
             bounds(least.map(dollars), most.map(dollars))
+        }
+        Condition::Count { counted: Counted::SentBytes | Counted::StoredBytes | Counted::BackupBytes, least, most }
+            if least.or(*most) >= Some(KILOBYTES_FROM) =>
+        {
+            bounds(least.map(kilobytes), most.map(kilobytes))
         }
         Condition::Count { most: Some(0), .. } => "The goal is zero".to_owned(),
         Condition::Count { least, most: Some(most @ 10..), .. } => bounds(*least, Some(*most)),
@@ -221,7 +229,14 @@ pub(super) fn count(what: Counted, found: u64) -> Fact {
         Counted::BackupBytes => ("byte is in backups", "bytes are in backups"),
         Counted::LostByRestore => ("write was lost by the restore", "writes were lost by the restore"),
     };
-    Fact::Plain(counted(found, one, several))
+    let in_kilobytes = several.strip_prefix("bytes").filter(|_| found >= KILOBYTES_FROM);
+    Fact::Plain(in_kilobytes.map_or_else(|| counted(found, one, several), |verb| kilobytes(found) + verb))
+}
+
+/// Exact, so that a size just above its goal doesn't look equal to it.
+fn kilobytes(bytes: u64) -> String {
+    let number = format!("{}.{:03}", bytes / 1_000, bytes % 1_000);
+    format!("{} kB", number.trim_end_matches('0').trim_end_matches('.'))
 }
 
 fn counted(count: u64, one: &str, several: &str) -> String {

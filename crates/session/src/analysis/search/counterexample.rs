@@ -49,7 +49,7 @@ impl Counterexample {
     pub(super) fn new(origin: &Origin, shrinker: &Shrinker, is_minimal: bool) -> Result<Option<Self>, SearchError> {
         let (trial, schedule) = (&shrinker.best, shrinker.number);
         let Some(failure) = trial.failure else { return Ok(None) };
-        let (session, target) = (&trial.session, &origin.targets[trial.schedule.target]);
+        let (session, target) = (&trial.session, &trial.failed_target(origin));
         let violation = session.violations().get(origin.session.violations().len());
         let violation = violation.filter(|_| failure.goal == SearchGoal::Invariant);
         let invariant = violation.map(|violation| violation.invariant);

@@ -4,6 +4,7 @@ use replicarium_engine::replication::counted;
 use replicarium_engine::text::{listed, shortened};
 
 use super::explorer::Explorer;
+use super::origin::OTHER_FILE;
 use super::settings::{SearchFault, SearchGoal};
 
 /// What a search has tried.
@@ -32,6 +33,10 @@ pub struct Coverage {
     pub pairs: u64,
     /// How many of those exist.
     pub pairs_total: u64,
+    /// How many of the small cases it tried.
+    pub cases: u64,
+    /// How many of those exist: two requests at once, and one write with a fault at each of its steps and messages.
+    pub cases_total: u64,
     /// How many random schedules it tried.
     pub walks: u64,
     /// What it left out or changed, in sentences.
@@ -48,10 +53,13 @@ impl Coverage {
             "Within these limits, it also tried single faults as the audit does: at an ack, and in every order of recovery.{lag}"
         );
         let has_experimented = explorer.experiments.are_due && explorer.number == explorer.schedules;
+        let mut files: Vec<String> = origin.targets.iter().map(|target| target.name.clone()).collect();
+        let has_other_file = tried.cases + tried.loads > 0 && origin.targets.iter().any(|target| target.has_other_file);
+        files.extend(has_other_file.then(|| OTHER_FILE.to_owned()));
         Self {
             goals: origin.goals.clone(),
             kinds: origin.kinds.clone(),
-            files: origin.targets.iter().map(|target| target.name.clone()).collect(),
+            files,
             faults: origin.faults,
             lost_disks: origin.lost_disks,
             schedules,
@@ -60,7 +68,9 @@ impl Coverage {
             singles_total: space.singles,
             pairs: tried.pairs,
             pairs_total: space.pairs,
-            walks: tried.walks,
+            cases: tried.cases,
+            cases_total: space.cases.len() as u64,
+            walks: tried.walks + tried.loads,
             notes: has_experimented.then_some(experiments).into_iter().chain(origin.notes.clone()).collect(),
         }
     }
@@ -87,18 +97,28 @@ impl Coverage {
         format!("No {nouns} was found in {}.", counted(self.schedules, "schedule"))
     }
 
+    /// What the small cases cover, if there were any.
+    pub(super) fn small_cases(&self) -> Option<String> {
+        let cases = part(self.cases, self.cases_total);
+        let faults = if self.faults > 0 { ", and one write with a fault at each step" } else { "" };
+        (self.cases > 0).then(|| format!("They include {cases} small cases: two requests at once{faults}."))
+    }
+
     /// The schedules, the faults and the files, in a few sentences.
     #[must_use]
     pub fn sentences(&self) -> Vec<String> {
-        let part =
-            |tried, total| if tried == total { format!("all {total}") } else { format!("{tried} of the {total}") };
-        let mut parts = vec![format!("{} without a fault", counted(self.faultless, "schedule"))];
+        let faultless =
+            (self.faultless > 0).then(|| format!("{} without a fault", counted(self.faultless, "schedule")));
+        let mut parts = Vec::from_iter(faultless);
         if self.singles_total > 0 {
             let singles = part(self.singles, self.singles_total);
             parts.push(format!("{singles} with one fault during two requests"));
         }
         if self.pairs_total > 0 && self.singles == self.singles_total {
             parts.push(format!("{} with two faults", part(self.pairs, self.pairs_total)));
+        }
+        if self.cases > 0 {
+            parts.push(format!("{} small cases", part(self.cases, self.cases_total)));
         }
         if self.walks > 0 {
             parts.push(format!("{} {}", counted(self.walks, "random one"), with_faults(self.faults)));
@@ -121,4 +141,8 @@ impl Coverage {
 
 fn with_faults(most: usize) -> String {
     if most == 0 { "without faults".to_owned() } else { format!("with up to {}", counted(most as u64, "fault")) }
+}
+
+fn part(tried: u64, total: u64) -> String {
+    if tried == total { format!("all {total}") } else { format!("{tried} of the {total}") }
 }

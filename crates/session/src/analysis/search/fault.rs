@@ -19,6 +19,7 @@ pub(super) enum InjectedFault {
     Crash(Role),
     /// A crash, and a restart at once.
     Reboot(Role),
+    RebootAll,
     CrashCoordinator(u8),
     /// In the zone of a server.
     PowerCut(Role),
@@ -38,7 +39,11 @@ pub(super) enum InjectedFault {
         factor: u16,
         duplicates: bool,
     },
+    /// Hits one of the next messages between servers, counted from 0 and without heartbeats.
+    Message(usize, Fate),
     SlowDisk(Role),
+    Stall(Role),
+    StallAll,
     Timeout(Role),
     Remove(Role),
     Add,
@@ -47,6 +52,27 @@ pub(super) enum InjectedFault {
         is_ahead: bool,
     },
     Rot(Role),
+}
+
+/// What happens to one message. The numbers are factors on its latency.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fate {
+    Lost,
+    /// Later messages overtake it.
+    Late(u16),
+    Repeated(u16),
+}
+
+impl Fate {
+    /// The quality of its link while it is sent.
+    pub(super) fn quality(self) -> LinkQuality {
+        let normal = LinkQuality::default();
+        match self {
+            Self::Lost => LinkQuality { loss_per_mille: 1_000, ..normal },
+            Self::Late(slow_factor) => LinkQuality { reorder_per_mille: 1_000, slow_factor, ..normal },
+            Self::Repeated(slow_factor) => LinkQuality { duplicate_per_mille: 1_000, slow_factor, ..normal },
+        }
+    }
 }
 
 /// Where a partition leaves the clients.
@@ -82,11 +108,12 @@ impl InjectedFault {
     pub(super) fn kind(self) -> SearchFault {
         match self {
             Self::Kill(_) | Self::Wipe(_) => SearchFault::DiskLoss,
-            Self::Crash(_) | Self::Reboot(_) | Self::CrashCoordinator(_) => SearchFault::Crash,
+            Self::Crash(_) | Self::Reboot(_) | Self::RebootAll | Self::CrashCoordinator(_) => SearchFault::Crash,
             Self::PowerCut(_) | Self::PowerCutEverywhere => SearchFault::PowerCut,
             Self::Pause(_) => SearchFault::Pause,
-            Self::Partition { .. } | Self::Cut(..) => SearchFault::Partition,
-            Self::SlowLink { .. } | Self::SlowDisk(_) => SearchFault::Delay,
+            Self::Partition { .. } | Self::Cut(..) | Self::Message(_, Fate::Lost) => SearchFault::Partition,
+            Self::SlowLink { .. } | Self::SlowDisk(_) | Self::Message(..) => SearchFault::Delay,
+            Self::Stall(_) | Self::StallAll => SearchFault::Stall,
             Self::Timeout(_) => SearchFault::Timeout,
             Self::Remove(_) | Self::Add => SearchFault::Membership,
             Self::Clock { .. } => SearchFault::Clock,
@@ -107,23 +134,38 @@ impl InjectedFault {
             | Self::Cut(role, ..)
             | Self::SlowLink { from: role, .. }
             | Self::SlowDisk(role)
+            | Self::Stall(role)
             | Self::Timeout(role)
             | Self::Remove(role)
             | Self::Clock { server: role, .. }
             | Self::Rot(role) => Some(role),
-            Self::CrashCoordinator(_) | Self::PowerCutEverywhere | Self::Add => None,
+            Self::CrashCoordinator(_)
+            | Self::PowerCutEverywhere
+            | Self::RebootAll
+            | Self::StallAll
+            | Self::Message(..)
+            | Self::Add => None,
         }
     }
 
-    /// Its commands; none if a role is vacant.
+    /// Its commands; none if a role is vacant, or if it has to wait for a message.
     pub(super) fn commands(self, cluster: &Cluster<'_>) -> Option<Vec<Command>> {
         let server = cluster.roles.server(self.role().unwrap_or(Role::Leader))?;
         let other = |number| cluster.roles.other_than(server, number).map(NodeId::Server);
+        let members = || cluster.roles.members.iter().copied();
+        let stall = |server| Command::SetDisk { server, condition: DiskCondition::STALLED };
         Some(match self {
             Self::Kill(_) => vec![Command::Kill { server }],
             Self::Wipe(_) => vec![Command::Wipe { server }],
             Self::Crash(_) => vec![Command::Crash { server }],
             Self::Reboot(_) => vec![Command::Crash { server }, Command::Restart { server }],
+            Self::RebootAll => {
+                let crashes = members().map(|server| Command::Crash { server });
+                crashes.chain(members().map(|server| Command::Restart { server })).collect()
+            }
+            Self::Stall(_) => vec![stall(server)],
+            Self::StallAll => members().map(stall).collect(),
+            Self::Message(..) => return None,
             Self::CrashCoordinator(number) => vec![Command::CrashCoordinator { node: CoordinatorId(number) }],
             Self::PowerCut(_) => vec![Command::ZoneOutage { zone: cluster.zone_of(server)? }],
             Self::PowerCutEverywhere => cluster.all_zones().map(|zone| Command::ZoneOutage { zone }).collect(),

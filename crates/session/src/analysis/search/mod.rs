@@ -10,13 +10,17 @@ mod database;
 mod experiments;
 mod explorer;
 mod fault;
+mod load;
 mod origin;
+mod random;
 mod remedy;
+mod retelling;
 mod role;
 mod schedule;
 mod script;
 mod settings;
 mod shrink;
+mod small;
 mod space;
 mod story;
 mod trial;
@@ -155,6 +159,7 @@ impl Search {
         sentences.extend(counterexample.as_ref().map(|found| found.sentence.clone()));
         if !is_early {
             sentences.push(coverage.nothing_found(counterexample.as_ref().map(|found| found.goal)));
+            sentences.extend(coverage.small_cases().filter(|_| explorer.origin.has_only_loads));
             sentences.push("Other schedules may still fail.".to_owned());
         }
         Ok(Some(SearchResult { counterexample, coverage, is_complete, sentence: sentences.join(" ") }))

@@ -20,6 +20,8 @@ use crate::session::{HistoryRecorder, Session};
 const TARGETS_LIMIT: usize = 3;
 /// The name of the file that the search writes if the run has none.
 const NEW_FILE: &str = "search.txt";
+/// The name of the second file of loads.
+pub(super) const OTHER_FILE: &str = "other.txt";
 
 /// A file or a service that clients use.
 #[derive(Clone, Debug)]
@@ -30,8 +32,11 @@ pub(super) struct Target {
     pub group: GroupId,
     pub roles: Roles,
     pub has_leader: bool,
+    /// Whether loads use [`OTHER_FILE`] too.
+    pub has_other_file: bool,
 }
 
+#[expect(clippy::struct_excessive_bools, reason = "they are independent settings")]
 pub(super) struct Origin {
     pub session: Session,
     /// The number of events before the search gave its first command.
@@ -42,6 +47,10 @@ pub(super) struct Origin {
     pub faults: usize,
     pub lost_disks: usize,
     pub runs_experiments: bool,
+    pub runs_loads: bool,
+    /// The user's own code reports no elections or acks, for which the other schedules wait.
+    pub has_only_loads: bool,
+    pub apart: Option<Span>,
     /// Whether the experiments count the lag of any number of links as one fault, as a partition would be.
     pub counts_lag_once: bool,
     /// The nodes of the coordinator that faults may hit. A real system may have none.
@@ -89,6 +98,11 @@ impl Origin {
         history.read(&session, usize::MAX);
         history.retain(|file| targets.iter().any(|target| target.file == Some(file)));
         let world = &session.world;
+        // A new file on every server must be of the design that was asked about.
+        let is_free = settings.file.is_none() && world.group_named(OTHER_FILE).is_none();
+        for target in &mut targets {
+            target.has_other_file = is_free && target.group == MAIN_GROUP && target.file.is_some();
+        }
         let settles = settling_time(world) <= settling_limit(world);
         if !settles && settings.goals.contains(&SearchGoal::Outage) {
             notes.push("Outages were not checked, because the cluster's timeouts are too long to wait for.".to_owned());
@@ -129,6 +143,9 @@ impl Origin {
             kinds,
             lost_disks: settings.lost_disks,
             runs_experiments: settings.runs_experiments,
+            runs_loads: settings.runs_loads,
+            has_only_loads: targets.iter().all(|target| world.description(target.group).has(Property::Opaque)),
+            apart: settings.apart,
             counts_lag_once: false,
             coordinators: if session.names().stand_in().is_some() { 0 } else { world.settings().coordinators },
             zones: world.view().servers.iter().map(|server| (server.id, server.zone)).collect(),
@@ -146,7 +163,13 @@ impl Origin {
 }
 
 impl Target {
-    fn new(world: &World, name: String) -> Option<Self> {
+    /// The same, for its other file.
+    pub(super) fn other(&self, world: &World) -> Option<Self> {
+        let file = world.files().find(|file| self.has_other_file && world.file_name(*file) == OTHER_FILE)?;
+        Some(Self { name: OTHER_FILE.to_owned(), file: Some(file), ..self.clone() })
+    }
+
+    pub(super) fn new(world: &World, name: String) -> Option<Self> {
         let group = world.group_named(&name)?;
         let file = world.files().find(|file| world.file_name(*file) == name);
         let status = world.group_status(group);
@@ -157,7 +180,14 @@ impl Target {
             members = world.fixed_servers(group).map_or_else(|| world.servers().collect(), <[ServerId]>::to_vec);
         }
         let roles = Roles::new(members, status.and_then(|status| status.leader));
-        Some(Self { name, file, group, roles, has_leader: world.description(group).has_leader() })
+        Some(Self {
+            name,
+            file,
+            group,
+            roles,
+            has_leader: world.description(group).has_leader(),
+            has_other_file: false,
+        })
     }
 }
 

@@ -87,7 +87,7 @@ impl RemedySearch {
             settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(FEWEST_SCHEDULES, MOST_SCHEDULES));
         let copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
         let since = found.session.events().last_id().unwrap_or(EventId(0));
-        let mut sets = helpful(&found.session, file, trouble, copies, since);
+        let mut sets = helpful(&found.session, &found.failed_target(origin).name, trouble, copies, since);
         sort::by_key(&mut sets, |changes| changes.iter().any(|change| change.is_speculative()));
         let mut selection = Selection::new(sets);
         // All single faults are tried again. A rarer failure may stay hidden just because the timing has shifted.

@@ -4,12 +4,15 @@ use replicarium_engine::sim::ServerId;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
-    /// The server that became leader last, or the first member if there is none.
+    /// The server that became leader last, or the first member if there is none. The user's own code names no leader, so
+    /// there it is the server that last served a client.
     Leader,
     /// The leader before that.
     FormerLeader,
     /// One of the other members, counted from 0 and cyclically.
     Follower(usize),
+    /// A member, counted from 0 and cyclically.
+    Member(usize),
     /// The server at which the last moment happened.
     Subject,
     /// The server that the last fault hit.
@@ -38,6 +41,7 @@ impl Roles {
             Role::Leader => leader,
             Role::FormerLeader => self.former_leader,
             Role::Follower(number) => self.other_than(leader?, number),
+            Role::Member(number) => self.members.get(number.checked_rem(self.members.len())?).copied(),
             Role::Subject => self.subject.or(leader),
             Role::Victim => self.victim,
         }

@@ -15,6 +15,9 @@ pub(super) enum Decision {
     /// A client, counted from 0, writes the file or calls the service. With a role, it asks only that server.
     Write(usize, Option<Role>),
     Read(usize, Option<Role>),
+    Delete(usize, Option<Role>),
+    /// Whether the following requests are for the target's other file, if it has one.
+    UseOtherFile(bool),
     /// Restores all links.
     Heal,
     /// Ends the oldest fault.
@@ -30,6 +33,14 @@ pub(super) enum ScheduledWait {
     /// For the next moment of any kind.
     AnyMoment,
     For(Moment),
+    /// Until a server has next handled something that is not routine. If the last such wait was in vain, it ends at once.
+    Step,
+    /// Until the last request has ended.
+    Answer,
+    /// Until the server of the last request has answered or refused it, but not for long.
+    Reply,
+    /// Until the next fault is allowed, if faults must be apart.
+    NextFault,
     Units(u64),
     /// Until the file has a leader that is ready, if it needs one.
     Recovery,

@@ -2,6 +2,7 @@
 
 use core::fmt;
 
+use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -71,9 +72,9 @@ pub enum SearchFault {
     PowerCut,
     /// A server freezes.
     Pause,
-    /// A partition, or a cut link.
+    /// A partition, a cut link, or one lost message.
     Partition,
-    /// A slow disk, or a link between servers that delays or duplicates messages.
+    /// A slow disk, or messages between servers that come late or twice.
     Delay,
     /// An election timer expires early.
     Timeout,
@@ -83,6 +84,8 @@ pub enum SearchFault {
     Clock,
     /// A copy is silently corrupted.
     Rot,
+    /// A disk syncs nothing for a while.
+    Stall,
 }
 
 impl SearchFault {
@@ -98,6 +101,7 @@ impl SearchFault {
         Self::Membership,
         Self::Clock,
         Self::Rot,
+        Self::Stall,
     ];
 
     /// Its name on the command line and in JSON.
@@ -130,6 +134,7 @@ impl SearchFault {
             Self::Membership => ("membership", "membership changes"),
             Self::Clock => ("clock", "wrong clocks"),
             Self::Rot => ("rot", "corrupt copies"),
+            Self::Stall => ("stall", "stalled disks"),
         }
     }
 }
@@ -167,6 +172,11 @@ pub struct SearchSettings {
     /// Whether a search that finds no lost write ends with the audit's experiments. By default it does. The criteria of
     /// exercises leave it off, so that earlier submissions keep their grades.
     pub runs_experiments: bool,
+    /// Whether the last tenth of the schedules are loads, which have overlapping requests and faults on single messages.
+    /// By default they are, and criteria leave this off too. A protocol in JavaScript always gets only loads.
+    pub runs_loads: bool,
+    /// If set, faults come one at a time, and each at least this long after the last has ended.
+    pub apart: Option<Span>,
 }
 
 impl SearchSettings {
@@ -200,6 +210,8 @@ impl Default for SearchSettings {
             seed: 1,
             file: None,
             runs_experiments: true,
+            runs_loads: true,
+            apart: None,
         }
     }
 }

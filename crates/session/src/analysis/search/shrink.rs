@@ -60,7 +60,8 @@ impl Shrinker {
         if is_as_bad && trial.faults <= self.best.faults {
             (self.best, self.has_shrunk) = (trial, true);
         } else {
-            self.cursor.1 += CHUNKS[self.cursor.0].div_ceil(4);
+            // The user's own code is slow, so there the removals don't overlap.
+            self.cursor.1 += CHUNKS[self.cursor.0].div_ceil(if origin.has_only_loads { 1 } else { 4 });
         }
         false
     }
@@ -83,7 +84,7 @@ impl Shrinker {
                 continue;
             }
             self.cursor = (0, 0);
-            if core::mem::take(&mut self.has_shrunk) {
+            if core::mem::take(&mut self.has_shrunk) && (self.is_concrete || !origin.has_only_loads) {
                 continue;
             }
             if core::mem::replace(&mut self.is_concrete, true) {

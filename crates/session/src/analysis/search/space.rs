@@ -1,4 +1,5 @@
-//! All schedules of a search, by number: the one without a fault, those with one, those with two, and random ones.
+//! All schedules of a search, by number: the one without a fault, those with one, those with two, random ones, and
+//! loads: small cases first, and then random ones.
 
 use replicarium_engine::world::Direction;
 
@@ -8,13 +9,15 @@ use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
 use super::trial::ScheduleRun;
-use super::walk;
+use super::{load, small, walk};
 use crate::analysis::experiment::moment::Moment;
 
 /// The most moments of the two writes at which a fault is placed.
 const MOMENTS_LIMIT: u64 = 40;
 /// One in this many schedules may have two faults.
 const PAIRS_SHARE: u64 = 10;
+/// One in this many schedules is a load.
+const LOADS_SHARE: u64 = 10;
 /// A prime.
 const STRIDE: u128 = 1_000_000_007;
 /// What the second fault of a pair waits for.
@@ -63,6 +66,10 @@ pub(super) struct Space {
     /// How many pairs are tried.
     pairs_tried: u64,
     has_room_for_singles: bool,
+    /// The number of the first load.
+    first_load: u64,
+    pub cases: Vec<small::Case>,
+    cases_tried: u64,
     seed: u64,
 }
 
@@ -73,6 +80,8 @@ pub(super) struct Counts {
     pub singles: u64,
     pub pairs: u64,
     pub walks: u64,
+    pub cases: u64,
+    pub loads: u64,
 }
 
 impl Space {
@@ -81,22 +90,41 @@ impl Space {
             let faults = if origin.faults > 0 { single_faults(origin, target) } else { Vec::new() };
             Singles { faults, moments: count_moments(origin, index) }
         };
-        let targets: Vec<Singles> = origin.targets.iter().enumerate().map(of_target).collect();
+        let targets = origin.targets.iter().enumerate().filter(|_| !origin.has_only_loads);
+        let targets: Vec<Singles> = targets.map(of_target).collect();
         let singles = targets.iter().map(Singles::count).sum();
         let pairs = if origin.faults > 1 { targets.iter().map(Singles::pairs).sum() } else { 0 };
         let has_room_for_singles = singles + targets.len() as u64 <= schedules;
-        Self { targets, singles, pairs, has_room_for_singles, pairs_tried: pairs.min(schedules / PAIRS_SHARE), seed }
+        let pairs_tried = pairs.min(schedules / PAIRS_SHARE);
+        let loads = match (origin.has_only_loads, origin.runs_loads) {
+            (true, _) => schedules,
+            (false, true) => schedules / LOADS_SHARE,
+            (false, false) => 0,
+        };
+        let first_load = (schedules - loads).max(targets.len() as u64 + singles + pairs_tried);
+        let cases = if first_load < schedules { small::cases(origin) } else { Vec::new() };
+        let cases_tried = (cases.len() as u64).min(schedules.saturating_sub(first_load) / 2);
+        Self { targets, singles, pairs, pairs_tried, has_room_for_singles, first_load, cases, cases_tried, seed }
     }
 
     pub(super) fn before(&self, number: u64) -> Counts {
+        let (number, loads) = (number.min(self.first_load), number.saturating_sub(self.first_load));
         let faultless = number.min(self.targets.len() as u64);
         let singles = (number - faultless).min(self.singles);
         let pairs = (number - faultless - singles).min(self.pairs_tried);
-        Counts { faultless, singles, pairs, walks: number - faultless - singles - pairs }
+        let cases = loads.min(self.cases_tried);
+        Counts { faultless, singles, pairs, walks: number - faultless - singles - pairs, cases, loads: loads - cases }
     }
 
     pub(super) fn schedule(&self, origin: &Origin, number: u64) -> Schedule {
         let (before, with) = (self.before(number), self.before(number + 1));
+        if with.loads > 0 {
+            return load::schedule(origin, self.seed, before.loads);
+        } else if with.cases > 0 {
+            let count = self.cases.len() as u64;
+            let number = if self.cases_tried == count { before.cases } else { spread(before.cases, count) };
+            return self.cases[usize::try_from(number).unwrap_or(0)].schedule(origin);
+        }
         let (target, mut decisions) = if with.walks > 0 {
             return walk::schedule(origin, self.seed, before.walks);
         } else if with.pairs > 0 {

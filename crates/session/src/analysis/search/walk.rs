@@ -1,18 +1,16 @@
 //! Random schedules. Each one uses only a few kinds of fault, moment and request (swarm testing), because a deep bug
 //! needs the same few things several times, and everything else gets in their way.
 
-use replicarium_engine::sim::{Purpose, Stream, Streams};
 use replicarium_engine::world::Direction;
 
 use super::fault::{ClientSide, InjectedFault, Peer};
 use super::origin::{Origin, Target};
+use super::random::Random;
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
 use crate::analysis::experiment::moment::Moment;
 
-/// Separates the walks' streams from those of chaos.
-const STREAM_OWNER: u64 = u64::MAX;
 const FEWEST_ROUNDS: usize = 3;
 
 const COMMIT: ScheduledWait = ScheduledWait::For(Moment::Commit);
@@ -117,7 +115,8 @@ impl Walk<'_> {
     }
 
     fn draw_move(&mut self) -> Move {
-        let kinds = &self.origin.kinds;
+        // Only loads stall disks. That kind is the last.
+        let kinds = self.origin.kinds.strip_suffix(&[SearchFault::Stall]).unwrap_or(&self.origin.kinds);
         let mut favour = |kind, percent| (kinds.contains(&kind) && self.random.percent(percent)).then_some(kind);
         // Network faults alone go far, and a membership change needs a whole schedule to itself.
         let favoured = favour(SearchFault::Partition, 35).or_else(|| favour(SearchFault::Membership, 20));
@@ -195,7 +194,16 @@ fn draw_fault(random: &mut Random, kind: SearchFault, origin: &Origin, target: &
         4 | 5 => Role::Subject,
         _ => draw_member(random, target),
     };
-    let coordinators = origin.coordinators;
+    fault_at(random, kind, (server, other), origin.coordinators)
+}
+
+/// A fault of a server, or of its link to one of the other members.
+pub(super) fn fault_at(
+    random: &mut Random,
+    kind: SearchFault,
+    (server, other): (Role, usize),
+    coordinators: u8,
+) -> InjectedFault {
     match (kind, random.below(10)) {
         (SearchFault::DiskLoss, 0..=4) => InjectedFault::Kill(server),
         (SearchFault::DiskLoss, _) => InjectedFault::Wipe(server),
@@ -230,26 +238,7 @@ fn draw_fault(random: &mut Random, kind: SearchFault, origin: &Origin, target: &
         (SearchFault::Membership, _) => InjectedFault::Remove(Role::Follower(other)),
         (SearchFault::Clock, _) => InjectedFault::Clock { server, is_ahead: random.percent(50) },
         (SearchFault::Rot, _) => InjectedFault::Rot(server),
-    }
-}
-
-struct Random(Stream);
-
-impl Random {
-    fn new(seed: u64, number: u64) -> Self {
-        Self(Streams::new(seed).stream(Purpose::Chaos, (STREAM_OWNER, number)))
-    }
-
-    /// 0 if the bound is.
-    fn below(&mut self, bound: usize) -> usize {
-        usize::try_from(self.0.below(bound.max(1) as u64)).unwrap_or(0)
-    }
-
-    fn percent(&mut self, chance: usize) -> bool {
-        self.below(100) < chance
-    }
-
-    fn pick<T: Clone>(&mut self, options: &[T]) -> T {
-        options[self.below(options.len())].clone()
+        (SearchFault::Stall, 0..=6) => InjectedFault::Stall(server),
+        (SearchFault::Stall, _) => InjectedFault::StallAll,
     }
 }

@@ -4,7 +4,7 @@ pub(in crate::analysis) mod anomaly;
 pub(super) mod copies;
 pub(in crate::analysis) mod divergence;
 pub(super) mod doubling;
-pub(super) mod ending;
+pub(in crate::analysis) mod ending;
 pub(in crate::analysis) mod failure;
 pub(in crate::analysis) mod invariant;
 pub(in crate::analysis) mod loss;

@@ -1,31 +1,32 @@
 //! One run of a schedule.
 
-use replicarium_engine::client::{Outcome, ReadTarget};
-use replicarium_engine::replication::Property;
-use replicarium_engine::sim::{Content, OperationId, Span, Time};
-use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Command, EventKind, FileRequest, Placement, ReadFrom};
+mod ending;
+mod requests;
+pub(super) mod steps;
+
+use replicarium_engine::sim::{Content, LinkQuality, NodeId, OperationId, ServerId, Span, Time};
+use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
-use super::fault::{Cluster, InjectedFault, destroys_data, is_counted};
+use self::ending::Probe;
+use self::requests::Verb;
+use super::fault::{Cluster, Fate, InjectedFault, destroys_data, is_counted};
 use super::origin::{Origin, Target};
-use super::role::{Role, Roles};
-use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
+use super::role::Roles;
+use super::schedule::{Decision, Schedule, ScheduledWait};
 use super::settings::SearchGoal;
 use crate::analysis::experiment::NOTES;
 use crate::analysis::experiment::moment::Moment;
 use crate::analysis::experiment::repair::repair_of;
-use crate::analysis::why::troubles::anomaly::Anomaly;
-use crate::session::{JudgedHistory, Session};
+use crate::analysis::why::troubles::ending::ended;
+use crate::session::Session;
 
 /// The number of world steps between chances to yield.
 const STEPS_PER_SLICE: usize = 500;
 /// The time limit, in units, of a wait for a moment that needs no timeout.
 const SHORT_WAIT_UNITS: u64 = 4;
-/// How many requests must fail, after the cluster has had time to recover, to show an outage.
-const FAILED_PROBES: usize = 3;
-/// How often that time is extended by a short wait while a failover or a repair is in progress.
-const EXTENSIONS: usize = 70;
+/// The same for a step or a message, which may have to wait for an election timer.
+const STEP_WAIT_UNITS: u64 = 7;
 /// A schedule removes no server from a group that has only this many.
 const FEWEST_MEMBERS: usize = 2;
 
@@ -37,6 +38,7 @@ pub(super) struct ReachedGoal {
     pub probe: Option<OperationId>,
     /// Whether it is an anomaly that the policy allows.
     pub is_allowed: bool,
+    is_of_other_file: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -46,18 +48,6 @@ enum Phase {
     Watching(Time),
     Probing(Probe),
     Ended,
-}
-
-/// The state of the final check: a write and a read must succeed.
-#[derive(Clone, Copy, Debug)]
-struct Probe {
-    /// When the cluster should have recovered.
-    deadline: Time,
-    extensions: usize,
-    /// The request in progress, and whether it began after the deadline.
-    pending: Option<(OperationId, bool)>,
-    has_written: bool,
-    failures: usize,
 }
 
 #[derive(Clone)]
@@ -81,6 +71,15 @@ pub(super) struct ScheduleRun {
     lost_disks: usize,
     membership_changes: usize,
     writes: usize,
+    /// The requests so far, each with its command.
+    requests: Vec<(OperationId, Command)>,
+    uses_other_file: bool,
+    /// Whether a wait for a step was in vain since the last command.
+    is_idle: bool,
+    /// The server whose answer reached a client last.
+    responder: Option<ServerId>,
+    /// If faults must be apart: how long, and when the next is allowed.
+    apart: Option<(Span, Time)>,
 }
 
 impl ScheduleRun {
@@ -100,12 +99,25 @@ impl ScheduleRun {
             lost_disks: 0,
             membership_changes: 0,
             writes: 0,
+            requests: Vec::new(),
+            uses_other_file: false,
+            is_idle: false,
+            responder: None,
+            apart: origin.apart.map(|apart| (apart, Time::ZERO)),
         }
     }
 
     /// The number of events since the origin.
     pub(super) fn events(&self, origin: &Origin) -> u64 {
         self.session.world.event_count() - origin.session.world.event_count()
+    }
+
+    /// The file or service that has failed.
+    pub(super) fn failed_target(&self, origin: &Origin) -> Target {
+        let target = &origin.targets[self.schedule.target];
+        let other =
+            self.failure.filter(|failure| failure.is_of_other_file).and_then(|_| target.other(&self.session.world));
+        other.unwrap_or_else(|| target.clone())
     }
 
     pub(super) fn is_waiting(&self) -> bool {
@@ -155,9 +167,12 @@ impl ScheduleRun {
     fn decide(&mut self, origin: &Origin, target: &Target, decision: Decision) {
         match decision {
             Decision::Wait(wait) => self.begin_wait(origin, target, wait),
+            Decision::Inject(InjectedFault::Message(number, fate)) => self.hit_message(origin, target, number, fate),
             Decision::Inject(fault) => self.inject(origin, target, fault),
-            Decision::Write(client, via) => drop(self.request(target, client, via, true)),
-            Decision::Read(client, via) => drop(self.request(target, client, via, false)),
+            Decision::Write(client, via) => drop(self.request(target, client, via, Verb::Write)),
+            Decision::Read(client, via) => drop(self.request(target, client, via, Verb::Read)),
+            Decision::Delete(client, via) => drop(self.request(target, client, via, Verb::Delete)),
+            Decision::UseOtherFile(uses) => self.uses_other_file = uses && target.has_other_file,
             Decision::Heal => drop(self.apply(Command::HealAll)),
             Decision::RepairOldest if self.repairs.is_empty() => {}
             Decision::RepairOldest => drop(self.apply(self.repairs[0].clone())),
@@ -173,7 +188,12 @@ impl ScheduleRun {
             ScheduledWait::For(moment) if moment.follows_timeout() && target.has_leader => {
                 now + origin.failover + units(SHORT_WAIT_UNITS)
             }
-            ScheduledWait::AnyMoment | ScheduledWait::For(_) => now + units(SHORT_WAIT_UNITS),
+            ScheduledWait::Answer | ScheduledWait::Reply if self.is_answered() => now,
+            ScheduledWait::AnyMoment | ScheduledWait::For(_) | ScheduledWait::Reply => now + units(SHORT_WAIT_UNITS),
+            ScheduledWait::Step if self.is_idle => now,
+            ScheduledWait::Step => now + origin.failover.min(units(STEP_WAIT_UNITS)),
+            ScheduledWait::Answer => now + origin.failover + units(SHORT_WAIT_UNITS),
+            ScheduledWait::NextFault => self.apart.map_or(now, |(_, allowed)| allowed.max(now)),
             ScheduledWait::Units(count) => now + units(count),
             ScheduledWait::Recovery => now + origin.settling,
             ScheduledWait::Until(at) => at.max(now),
@@ -193,12 +213,31 @@ impl ScheduleRun {
             let left = limit.since(self.session.now()).as_micros().saturating_sub(1);
             until = limit - Span::from_micros(left - left % origin.unit.as_micros());
         }
-        let roles = &mut self.roles;
+        let (roles, responder) = (&mut self.roles, &mut self.responder);
+        let last_request = self.requests.last().map(|(operation, _)| *operation);
+        let asked = self.requests.last().and_then(|(_, command)| requests::pinned_server(command));
         let is_awaited = |kind: &EventKind| {
-            if let EventKind::ServerRemoved { server } = kind {
-                roles.members.retain(|member| member != server);
+            match *kind {
+                EventKind::ServerRemoved { server } => roles.members.retain(|member| *member != server),
+                EventKind::MessageReceived { from: NodeId::Server(server), to: NodeId::Client(_), .. } => {
+                    *responder = Some(server);
+                    if wait == ScheduledWait::Reply && asked == Some(server) {
+                        return true;
+                    }
+                }
+                EventKind::OperationDone { .. } | EventKind::OperationFound { .. } if origin.has_only_loads => {
+                    roles.on_new_leader(*responder);
+                }
+                _ => {}
             }
-            let Some((moment, server)) = Moment::of(kind, target.group) else { return false };
+            if wait == ScheduledWait::Answer
+                && ended(kind).is_some_and(|(operation, _)| Some(operation) == last_request)
+            {
+                return true;
+            }
+            let step = steps::server_of(kind, target.group).filter(|_| wait == ScheduledWait::Step);
+            roles.subject = step.or(roles.subject);
+            let Some((moment, server)) = Moment::of(kind, target.group) else { return step.is_some() };
             if moment == Moment::NewLeader {
                 roles.on_new_leader(server);
             }
@@ -206,10 +245,11 @@ impl ScheduleRun {
             if is_awaited {
                 roles.subject = server.or(roles.subject);
             }
-            is_awaited
+            is_awaited || step.is_some()
         };
         self.was_on_time = self.session.run_until(until, STEPS_PER_SLICE, is_awaited);
         if self.was_on_time || self.session.now() >= limit {
+            self.is_idle |= wait == ScheduledWait::Step && !self.was_on_time;
             self.waiting = None;
         }
     }
@@ -235,7 +275,7 @@ impl ScheduleRun {
         for command in commands {
             self.apply(command);
             // The rest only completes the fault.
-            if self.faults == before && fault != InjectedFault::PowerCutEverywhere {
+            if self.faults == before && fault.role().is_some() {
                 return;
             }
         }
@@ -245,8 +285,26 @@ impl ScheduleRun {
         }
     }
 
-    /// Applies a command, unless the world refuses it.
+    /// Gives a message's link another quality for the one moment at which it is sent.
+    fn hit_message(&mut self, origin: &Origin, target: &Target, number: usize, fate: Fate) {
+        let limit = self.session.now() + Span::from_micros(origin.unit.as_micros() * STEP_WAIT_UNITS);
+        let next = steps::next_message(&self.session.world, number, limit).filter(|_| self.faults < origin.faults);
+        let Some((sent, from, to)) = next else { return };
+        for (at, quality) in [(sent - Span::from_micros(1), fate.quality()), (sent, LinkQuality::default())] {
+            self.begin_wait(origin, target, ScheduledWait::Until(at));
+            while self.is_waiting() {
+                self.wait(origin, target);
+            }
+            self.apply(Command::SetLink { from, to, both_ways: false, quality });
+        }
+    }
+
+    /// Applies a command, unless the world refuses it, or it is a fault that comes too soon.
     fn apply(&mut self, mut command: Command) -> Option<OperationId> {
+        let now = self.session.now();
+        if is_counted(&command) && self.apart.is_some_and(|(_, allowed)| now < allowed || !self.repairs.is_empty()) {
+            return None;
+        }
         if let Some(content) = command.content_mut() {
             *content = NOTES.get(self.writes).map_or_else(
                 || Content::new(format!("Note {:05}\n", self.writes).as_bytes()),
@@ -256,7 +314,13 @@ impl ScheduleRun {
         }
         self.repairs.retain(|repair| *repair != command);
         let (repair, is_fault, is_loss) = (repair_of(&command), is_counted(&command), destroys_data(&command));
-        let operation = self.session.apply(command).ok()?;
+        let operation = self.session.apply(command.clone()).ok()?;
+        self.is_idle = false;
+        match (operation, &mut self.apart) {
+            (Some(operation), _) => self.requests.push((operation, command)),
+            (None, Some((apart, allowed))) => *allowed = now + *apart,
+            (None, None) => {}
+        }
         self.faults += usize::from(is_fault);
         self.lost_disks += usize::from(is_loss);
         let repair = repair.filter(|repair| !self.repairs.contains(repair));
@@ -264,125 +328,9 @@ impl ScheduleRun {
         operation
     }
 
-    fn request(&mut self, target: &Target, client: usize, via: Option<Role>, is_write: bool) -> Option<OperationId> {
-        if target.file.is_none() {
-            return self.apply(Command::Call { service: target.name.clone() });
-        }
-        let via = match via {
-            Some(role) => Some(self.roles.server(role)?),
-            None => None,
-        };
-        let index = client % self.session.world.clients().count().max(1);
-        let file = target.name.clone();
-        let request = if is_write {
-            FileRequest::Write { file, content: Content::new(&[]), placement: Placement::EveryServer }
-        } else {
-            let from = match self.session.settings().clients.get(index).map(|client| client.read_from) {
-                Some(ReadTarget::Nearest) if via.is_none() => ReadFrom::Nearest,
-                Some(ReadTarget::Any) if via.is_none() => ReadFrom::Any,
-                _ => ReadFrom::Primary,
-            };
-            FileRequest::Read { file, from }
-        };
-        let command = Command::ByClient { client: self.session.world.clients().nth(index)?, via, request };
-        self.apply(if index == 0 && via.is_none() { command.plain().into_owned() } else { command })
-    }
-
     fn repair_all(&mut self) {
         for repair in core::mem::take(&mut self.repairs) {
             self.apply(repair);
         }
-    }
-
-    fn begin_ending(&mut self, origin: &Origin, target: &Target) {
-        self.decided = self.commands(origin).len();
-        self.phase = match self.schedule.ending {
-            ScheduleEnd::Watch(until) => Phase::Watching(until),
-            ScheduleEnd::Probe => {
-                self.repair_all();
-                self.begin_wait(origin, target, ScheduledWait::Recovery);
-                let deadline = self.session.now() + origin.settling;
-                Phase::Probing(Probe {
-                    deadline,
-                    extensions: EXTENSIONS,
-                    pending: None,
-                    has_written: false,
-                    failures: 0,
-                })
-            }
-        };
-    }
-
-    fn probe(&mut self, origin: &Origin, target: &Target, mut probe: Probe) {
-        let (now, world) = (self.session.now(), &self.session.world);
-        match probe.pending.map(|(operation, is_late)| (operation, is_late, world.outcome_of(operation))) {
-            Some((.., None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
-            Some((operation, is_late, Some(Outcome::Refused(_) | Outcome::Unknown))) => {
-                probe.pending = None;
-                probe.failures += usize::from(is_late);
-                if probe.failures == FAILED_PROBES {
-                    return self.end(origin, target, Some(operation));
-                }
-                self.begin_wait(origin, target, ScheduledWait::Until(probe.deadline));
-            }
-            Some(_)
-                if probe.has_written && now < probe.deadline + origin.settling && self.sites_differ(origin, target) =>
-            {
-                self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
-            }
-            Some(_) if probe.has_written => return self.end(origin, target, None),
-            Some(_) => (probe.pending, probe.has_written) = (None, true),
-            None if now >= probe.deadline
-                && probe.extensions > 0
-                && (world.is_failover_deferred() || world.is_repairing()) =>
-            {
-                probe.extensions -= 1;
-                self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
-            }
-            None => {
-                let Some(operation) = self.request(target, 0, None, !probe.has_written) else {
-                    return self.end(origin, target, None);
-                };
-                probe.pending = Some((operation, now >= probe.deadline));
-            }
-        }
-        self.phase = Phase::Probing(probe);
-    }
-
-    fn sites_differ(&self, origin: &Origin, target: &Target) -> bool {
-        let is_wanted = origin.goals.contains(&SearchGoal::Divergence);
-        is_wanted && target.file.is_some_and(|file| self.session.site_difference(file).is_some())
-    }
-
-    fn end(&mut self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) {
-        self.failure = self.judge(origin, target, failed_probe);
-        self.phase = Phase::Ended;
-    }
-
-    fn judge(&self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) -> Option<ReachedGoal> {
-        let session = &self.session;
-        let is_reached = |goal: &SearchGoal| match goal {
-            SearchGoal::LostWrite => {
-                target.file.is_some_and(|file| session.world.ledger_reason(file).0 == Verdict::LostAcknowledged)
-            }
-            SearchGoal::Invariant => session.violations().len() > origin.session.violations().len(),
-            SearchGoal::Linearizability => {
-                let mut recorder = origin.history.clone();
-                recorder.read(session, usize::MAX);
-                let judged = JudgedHistory::new(recorder.finish(session, &|client| client.to_string()));
-                Anomaly::is_proved(&judged.report, &target.name)
-            }
-            SearchGoal::Outage => failed_probe.is_some(),
-            SearchGoal::Divergence => {
-                matches!(self.phase, Phase::Probing(_)) && failed_probe.is_none() && self.sites_differ(origin, target)
-            }
-        };
-        let mut goals = origin.goals.iter().copied().filter(|goal| self.goal.is_none_or(|only| only == *goal));
-        let goal = goals.find(is_reached)?;
-        // The user's own code is held to what clients saw.
-        let is_allowed = goal == SearchGoal::Linearizability
-            && !session.world.description(target.group).has(Property::Opaque)
-            && !session.consistency_promise(&target.name).is_linearizable;
-        Some(ReachedGoal { goal, probe: failed_probe, is_allowed })
     }
 }

@@ -1,0 +1,162 @@
+//! The end of a trial: the final requests, and the judgement.
+
+use replicarium_engine::client::Outcome;
+use replicarium_engine::replication::Property;
+use replicarium_engine::sim::{OperationId, Time};
+use replicarium_engine::world::ledger::Verdict;
+
+use super::requests::{Verb, is_for_other_file, pinned_server};
+use super::{Phase, ReachedGoal, SHORT_WAIT_UNITS, ScheduleRun};
+use crate::analysis::experiment::moment::Moment;
+use crate::analysis::search::origin::{OTHER_FILE, Origin, Target};
+use crate::analysis::search::schedule::{ScheduleEnd, ScheduledWait};
+use crate::analysis::search::settings::SearchGoal;
+use crate::analysis::why::troubles::anomaly::Anomaly;
+use crate::session::JudgedHistory;
+
+/// How many requests must fail, after the cluster has had time to recover, to show an outage.
+const FAILED_PROBES: usize = 3;
+/// How often that time is extended by a short wait while a failover or a repair is in progress.
+const EXTENSIONS: usize = 70;
+
+/// The state of the final check: a write and a read must succeed.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Probe {
+    /// When the cluster should have recovered.
+    deadline: Time,
+    extensions: usize,
+    /// The request in progress, and whether it began after the deadline.
+    pending: Option<(OperationId, bool)>,
+    has_written: bool,
+    failures: usize,
+}
+
+impl ScheduleRun {
+    pub(super) fn begin_ending(&mut self, origin: &Origin, target: &Target) {
+        (self.decided, self.uses_other_file) = (self.commands(origin).len(), false);
+        self.phase = match self.schedule.ending {
+            ScheduleEnd::Watch(until) => Phase::Watching(until),
+            ScheduleEnd::Probe => {
+                self.repair_all();
+                self.begin_wait(origin, target, ScheduledWait::Recovery);
+                let deadline = self.session.now() + origin.settling;
+                Phase::Probing(Probe {
+                    deadline,
+                    extensions: EXTENSIONS,
+                    pending: None,
+                    has_written: false,
+                    failures: 0,
+                })
+            }
+        };
+    }
+
+    pub(super) fn probe(&mut self, origin: &Origin, target: &Target, mut probe: Probe) {
+        match self.unserved(origin) {
+            Some(request) if self.is_open(request) => {
+                return self.begin_wait(origin, target, ScheduledWait::For(Moment::Response));
+            }
+            Some(request) => return self.end(origin, target, Some(request)),
+            None => {}
+        }
+        let (now, world) = (self.session.now(), &self.session.world);
+        match probe.pending.map(|(operation, is_late)| (operation, is_late, world.outcome_of(operation))) {
+            Some((.., None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
+            Some((operation, is_late, Some(Outcome::Refused(_) | Outcome::Unknown))) => {
+                probe.pending = None;
+                probe.failures += usize::from(is_late);
+                if probe.failures == FAILED_PROBES {
+                    return self.end(origin, target, Some(operation));
+                }
+                self.begin_wait(origin, target, ScheduledWait::Until(probe.deadline));
+            }
+            Some(_)
+                if probe.has_written && now < probe.deadline + origin.settling && self.sites_differ(origin, target) =>
+            {
+                self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
+            }
+            Some(_) if probe.has_written => return self.end(origin, target, None),
+            Some(_) => (probe.pending, probe.has_written) = (None, true),
+            None if now >= probe.deadline
+                && probe.extensions > 0
+                && (world.is_failover_deferred() || world.is_repairing()) =>
+            {
+                probe.extensions -= 1;
+                self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
+            }
+            None => {
+                let Some(operation) =
+                    self.request(target, 0, None, if probe.has_written { Verb::Read } else { Verb::Write })
+                else {
+                    return self.end(origin, target, None);
+                };
+                probe.pending = Some((operation, now >= probe.deadline));
+            }
+        }
+        self.phase = Phase::Probing(probe);
+    }
+
+    /// While nothing has failed, the user's own code must serve every request. This is the first that it hasn't yet.
+    fn unserved(&self, origin: &Origin) -> Option<OperationId> {
+        let is_required = origin.has_only_loads && origin.goals.contains(&SearchGoal::Outage);
+        if !is_required || self.faults > 0 || !origin.repairs.is_empty() {
+            return None;
+        }
+        let is_served =
+            |operation| matches!(self.session.world.outcome_of(operation), Some(Outcome::Done(_) | Outcome::Found(_)));
+        let mut free = self.requests.iter().filter(|(_, command)| pinned_server(command).is_none());
+        free.find(|(operation, _)| !is_served(*operation)).map(|(operation, _)| *operation)
+    }
+
+    fn sites_differ(&self, origin: &Origin, target: &Target) -> bool {
+        let is_wanted = origin.goals.contains(&SearchGoal::Divergence);
+        is_wanted && target.file.is_some_and(|file| self.session.site_difference(file).is_some())
+    }
+
+    fn end(&mut self, origin: &Origin, target: &Target, failed_probe: Option<OperationId>) {
+        self.failure = self.judge(origin, target, failed_probe);
+        self.phase = Phase::Ended;
+    }
+
+    pub(super) fn judge(
+        &self,
+        origin: &Origin,
+        target: &Target,
+        failed_probe: Option<OperationId>,
+    ) -> Option<ReachedGoal> {
+        let session = &self.session;
+        let other = target.other(&session.world);
+        let failed = |has_failed: &dyn Fn(&Target) -> bool| {
+            has_failed(target).then_some(false).or_else(|| other.as_ref().is_some_and(has_failed).then_some(true))
+        };
+        // Whether it is the other file that has failed, if one has.
+        let reached = |goal: SearchGoal| match goal {
+            SearchGoal::LostWrite => failed(&|target| {
+                target.file.is_some_and(|file| session.world.ledger_reason(file).0 == Verdict::LostAcknowledged)
+            }),
+            SearchGoal::Invariant => (session.violations().len() > origin.session.violations().len()).then_some(false),
+            SearchGoal::Linearizability => {
+                let mut recorder = origin.history.clone();
+                recorder.read(session, usize::MAX);
+                let judged = JudgedHistory::new(recorder.finish(session, &|client| client.to_string()));
+                failed(&|target| Anomaly::is_proved(&judged.report, &target.name))
+            }
+            SearchGoal::Outage => {
+                let request = self.requests.iter().find(|(operation, _)| Some(*operation) == failed_probe);
+                request.map(|(_, command)| is_for_other_file(command))
+            }
+            SearchGoal::Divergence => {
+                let has_settled = matches!(self.phase, Phase::Probing(_)) && failed_probe.is_none();
+                (has_settled && self.sites_differ(origin, target)).then_some(false)
+            }
+        };
+        let mut goals = origin.goals.iter().copied().filter(|goal| self.goal.is_none_or(|only| only == *goal));
+        let (goal, is_of_other_file) = goals.find_map(|goal| Some((goal, reached(goal)?)))?;
+        let name = if is_of_other_file { OTHER_FILE } else { &target.name };
+        // The user's own code is held to what clients saw.
+        let is_allowed = goal == SearchGoal::Linearizability
+            && !session.world.description(target.group).has(Property::Opaque)
+            && !session.consistency_promise(name).is_linearizable;
+        Some(ReachedGoal { goal, probe: failed_probe, is_allowed, is_of_other_file })
+    }
+}
