@@ -92,7 +92,7 @@ impl Writer<'_> {
         let font = format!(
             r#"font-weight="{}" font-size="{:.1}" font-family="{}" fill="{}"{faded}"#,
             value("font-weight"),
-            length("font-size").ok()?,
+            length("font-size")?,
             value("font-family"),
             value("color")
         );

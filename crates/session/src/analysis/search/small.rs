@@ -77,7 +77,7 @@ fn measure_write(origin: &Origin) -> (usize, usize) {
     let mut trial = ScheduleRun::new(origin, Schedule { target: 0, decisions, ending }, None);
     while !trial.step(origin) {}
     let (mut steps, mut messages, mut last) = (0, 0, None);
-    for event in trial.session.events().skip(origin.session.events().len()).iter() {
+    for event in trial.session.events().skip(origin.session.events().len()) {
         let is_step = steps::server_of(&event.kind, origin.targets[0].group).is_some();
         steps += usize::from(is_step && last.replace(event.at) != Some(event.at));
         messages += usize::from(steps::link_of(&event.kind).is_some());
