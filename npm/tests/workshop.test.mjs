@@ -163,7 +163,7 @@ test("a class is graded the same on any number of threads, with errors first and
   assert.match(endless, /,0,10,false,.*too many steps/);
   assert.match(released, /,4,4,true,.*Graded against revision 1/);
   assert.match(broken, /,0,10,false,.*Nothing is graded: the code has an error.*line 2: SyntaxError/);
-  assert.match(earlier, /,3,4,false,.*the student may have seen that check pass/);
+  assert.match(earlier, /,2,4,false,.*the student may have seen that check pass/);
   assert.match(right, /,10,10,true,/);
 });
 

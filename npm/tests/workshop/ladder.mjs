@@ -21,6 +21,7 @@ const MISTAKES = {
     "the backup applies every update": ["write.number > (state.numbers[write.key] ?? 0)", "true"],
     "the backup doesn't ack a duplicate": ["write.number <= state.data[write.key]?.number", "false"],
     "a restarted backup forgets the numbers": ["Object.entries(disk)", 'Object.entries(node.id === "S1" ? disk : {})'],
+    "a restarted backup forgets the numbers of deletions": ["Object.entries(disk)", 'Object.entries(disk).filter(([, { value }]) => value !== null || node.id === "S1")'],
     "a restart forgets the numbers": [/state.numbers = .*/, "state.numbers = {};"],
   },
   "fail-over": {
