@@ -338,7 +338,7 @@ fn at_any_moment_means_the_worst_moment() {
         graded(&current("plan-the-recovery"), &format!("set = [{design}, 'backups[1].log_archive = {every}']"))
     };
     let rare = with_log("500 ms");
-    assert!(!is_met(&rare, "loss") && rare.criteria[0].found.contains("588"), "{rare:#?}");
+    assert!(!is_met(&rare, "loss") && rare.criteria[0].found.contains("lost data was 691"), "{rare:#?}");
     let often = with_log("200 ms");
     let (loss, space) = (&often.criteria[0].found, &often.criteria[3].found);
     assert!(often.passed && loss.starts_with("It holds at all") && loss.contains("At the worst, "), "{often:#?}");
