@@ -46,7 +46,7 @@ pub(super) fn in_steps(mut judged: Judged, expectation: Option<&Expectation>) ->
     judged
 }
 
-/// From the start of the first operation that decides an expectation to the end of the last.
+/// From the start of the first operation that decides an expectation to the end of the last. None if the whole run does.
 fn deciding_times(session: &Session, expectation: &Expectation) -> Option<(Time, Time)> {
     let end = session.start() + expectation.at;
     if let Condition::Consistency { .. } = expectation.condition {
@@ -63,11 +63,7 @@ fn deciding_times(session: &Session, expectation: &Expectation) -> Option<(Time,
     }
     let events = || session.events().within(session.start(), end).iter();
     let failed = events().filter_map(|event| Some((cause::failed_operation(&event)?, event.at))).last();
-    let last_read = events().filter_map(|event| match (&expectation.condition, event.kind) {
-        (Condition::Read { .. }, EventKind::OperationFound { operation, .. }) => Some((operation, event.at)),
-        _ => None,
-    });
-    let (deciding, ended) = cause::excess_ack(session, &expectation.condition).or(failed).or(last_read.last())?;
+    let (deciding, ended) = cause::excess_ack(session, &expectation.condition).or(failed)?;
     let started = events()
         .find(|event| matches!(event.kind, EventKind::OperationStarted { operation, .. } if operation == deciding))?;
     Some((started.at, ended))
