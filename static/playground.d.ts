@@ -9,5 +9,6 @@ export class WorkshopExercise {
   submission(source: string, name?: string): string | undefined;
   startGrading(source: string): void;
   stepGrading(): number | undefined;
+  searchProgress(): string | undefined;
   finishGrading(): string | undefined;
 }

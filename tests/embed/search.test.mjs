@@ -95,7 +95,7 @@ test("a search can be stopped, says what it tried, and keeps to the chosen fault
   await page.getByTestId("search-faults").selectOption("0");
   await page.getByTestId("search-schedules").selectOption("1000");
   await page.getByTestId("search-toggle").click();
-  await page.getByTestId("search-coverage").filter({ hasText: "all 28 small cases and 971 random ones without faults" }).waitFor({ ...SLOW, state: "attached" });
+  await page.getByTestId("search-coverage").filter({ hasText: "50 of the 64 small cases and 949 random ones without faults" }).waitFor({ ...SLOW, state: "attached" });
   for (const goal of ["lost-write", "outage"]) {
     await page.getByTestId(`search-${goal}`).uncheck();
   }
