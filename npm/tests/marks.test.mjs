@@ -24,9 +24,11 @@ const ALL = LADDER.flatMap(({ id, solutions }) =>
   }));
 
 for (const file of readdirSync("workshop/wrong")) {
-  test(`the search breaks ${file}`, () => {
-    const found = firstFailure(file.split("--")[0], readFileSync(`workshop/wrong/${file}`, "utf8"), { onlySearch: true });
-    assert.equal(found?.check, "search");
+  // The search finds this mistake too rarely, so a script has it.
+  const check = file.includes("longest-log") ? "longer-log" : "search";
+  test(`the check “${check}” fails ${file}`, () => {
+    const found = firstFailure(file.split("--")[0], readFileSync(`workshop/wrong/${file}`, "utf8"), { onlySearch: check === "search" });
+    assert.equal(found?.check, check);
   });
 }
 
