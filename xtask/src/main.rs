@@ -19,6 +19,7 @@ mod files;
 mod fuzz;
 mod headings;
 mod http;
+mod import_names;
 mod install;
 mod javascript;
 mod manual;

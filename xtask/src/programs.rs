@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::process::{command, quietly, run};
 use crate::project::Project;
-use crate::{files, setup};
+use crate::{files, import_names, setup};
 
 /// A Wasm program with its scripts.
 pub struct Program {
@@ -117,6 +117,13 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
         let more = FIRST_DOWNLOAD.into_iter().filter(|_| is_first_download);
         quietly(command("wasm-opt").args(OPTIMIZATIONS).args(more).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm))
             .with_context(|| format!("{} can't be optimized", program.title))?;
+    }
+    if is_optimized {
+        let paths = [".js", "_bg.wasm"].map(|ending| folder.join(format!("{}{ending}", program.stem)));
+        let (mut script, mut wasm) = (files::read(&paths[0])?, files::read(&paths[1])?);
+        import_names::renumber(&mut script, &mut wasm);
+        files::write(&paths[0], script)?;
+        files::write(&paths[1], wasm)?;
     }
     files::write(&stamp, source)
 }

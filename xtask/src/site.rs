@@ -74,7 +74,7 @@ pub fn add(project: &Project, program: &Program) -> Result<Vec<(String, String)>
     for (old, name) in &names {
         let content = files::read(&built.join(old))?;
         if files::has_extension(name, "js") {
-            files::write(&folder.join(name), renamed(&String::from_utf8(content)?, &names))?;
+            files::write(&folder.join(name), renamed(&compacted(&String::from_utf8(content)?), &names))?;
         } else {
             files::write(&folder.join(name), content)?;
         }
