@@ -89,7 +89,7 @@ fn read(history: &JsValue) -> Result<HistoryFile, Error> {
 /// @param options - The initial value, and the meaning of a failed compare-and-set.
 /// @returns The report, with the detected format, notes on what was ignored, and a picture of the worst key. If an
 /// initial value makes the history linearizable, `suggestedInitial` has it.
-/// @throws Error if the options are invalid, or the history is malformed, too large or not a register history. The
+/// @throws Error if the options are invalid, or the history is malformed, too large or not a history that it can judge. The
 /// message names the line.
 #[wasm_bindgen(
     js_name = check,

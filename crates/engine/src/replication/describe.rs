@@ -75,6 +75,16 @@ pub trait Describe {
         None
     }
 
+    /// What the server did and why, in a few words for the stage, if its copies don't show that.
+    fn annotation(&self) -> Option<String> {
+        None
+    }
+
+    /// The version of its file that has reached the server a second time, and whether the server applied it again.
+    fn duplicate(&self) -> Option<(Version, bool)> {
+        None
+    }
+
     /// Whether the server no longer remembers that its file was deleted.
     fn forgets_deletion(&self) -> bool {
         false

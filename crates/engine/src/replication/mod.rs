@@ -74,7 +74,7 @@ pub use held::{Held, intact_shards};
 pub use interpreter::{Interpreter, has_interpreter, set_interpreter};
 pub use membership::{Appointment, Incarnation, Membership, share_of_sum};
 pub use note::Note;
-pub use observed::{Observed, Rank, Station, Waiting};
+pub use observed::{Observed, Rank, Station, VersionedCopy, Waiting};
 #[doc(hidden)]
 pub use options::QuorumSizeForm;
 pub use options::{CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize};

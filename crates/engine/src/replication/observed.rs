@@ -5,7 +5,10 @@ use core::ops::Range;
 use super::{
     ConsensusLog, ConsensusState, Epoch, FileMap, Files, FilesRef, Inquiry, Position, Protocol, Version, Wait,
 };
-use crate::sim::{FileId, ServerId, Time};
+use crate::sim::{FileId, NodeId, ServerId, Time};
+
+/// A value with its version vector, which has a counter for each site or client that has written.
+pub type VersionedCopy = (super::Copy, Vec<(NodeId, u64)>);
 
 /// The writes that wait at a primary, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,6 +177,16 @@ pub trait Observed: Protocol {
     /// The timestamp of its copy of a version, if timestamps decide between writes.
     fn timestamp(&self, _file: FileId, _version: Version) -> Option<Time> {
         None
+    }
+
+    /// What an operation has added to a counter here, if the protocol merges counters.
+    fn increment_of(&self, _operation: crate::sim::OperationId) -> Option<i64> {
+        None
+    }
+
+    /// Its values of a file, oldest first, if version vectors decide which of them to keep.
+    fn version_vectors(&self, _file: FileId) -> Vec<VersionedCopy> {
+        Vec::new()
     }
 
     /// The copies of a file that a message carries, each with the index of its shard, or 0 if it is whole.

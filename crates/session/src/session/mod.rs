@@ -32,6 +32,7 @@ mod story;
 pub(crate) mod stride;
 mod values;
 mod visit;
+mod writes;
 
 use std::sync::{Arc, OnceLock};
 

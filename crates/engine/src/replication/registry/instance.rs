@@ -6,7 +6,7 @@ use super::member::Member;
 use super::{Input, InstanceEffect, PeerMessage, Policy, Step};
 use crate::replication::{
     ConsensusLog, ConsensusState, Copy, Epoch, Files, FilesRef, Held, Incarnation, Inquiry, Observed, Position,
-    Protocol, Rank, Station, Version, VersionVector, Wait, Waiting,
+    Protocol, Rank, Station, Version, VersionVector, VersionedCopy, Wait, Waiting,
 };
 use crate::sim::{FileId, ServerId, Time};
 
@@ -290,6 +290,14 @@ impl Instance {
     /// The timestamp of its copy of a version, while it runs.
     pub(crate) fn timestamp(&self, file: FileId, version: Version) -> Option<Time> {
         with_member!(self, member => member.state().and_then(|state| state.timestamp(file, version)))
+    }
+
+    pub(crate) fn increment_of(&self, operation: crate::sim::OperationId) -> Option<i64> {
+        with_member!(self, member => member.state()?.increment_of(operation))
+    }
+
+    pub(crate) fn version_vectors(&self, file: FileId) -> Vec<VersionedCopy> {
+        with_member!(self, member => member.state().map(|state| state.version_vectors(file))).unwrap_or_default()
     }
 
     /// The writes that wait here, if any.

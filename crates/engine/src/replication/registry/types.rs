@@ -160,6 +160,18 @@ macro_rules! words {
                 }
             }
 
+            fn annotation(&self) -> Option<String> {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.annotation()),+
+                }
+            }
+
+            fn duplicate(&self) -> Option<(crate::replication::Version, bool)> {
+                match self {
+                    $($(#[$on])* Self::$name(own) => own.duplicate()),+
+                }
+            }
+
             fn forgets_deletion(&self) -> bool {
                 match self {
                     $($(#[$on])* Self::$name(own) => own.forgets_deletion()),+

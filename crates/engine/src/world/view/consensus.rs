@@ -38,6 +38,8 @@ pub struct ConsensusServerView {
     pub votes: Vec<ServerId>,
     /// How many votes it needs to win.
     pub votes_needed: usize,
+    /// The voters in its latest configuration.
+    pub voters: Vec<ServerId>,
     /// The leader that it knows.
     pub leader: Option<ServerId>,
     /// Its election timer, in the world's time. A leader and a learner have none. That of a paused server may be overdue.
@@ -99,6 +101,7 @@ impl World {
             term: self.epoch_of(id, group),
             voted_for: state.as_ref().map_or_else(|| instance?.vote_on_disk(), |state| state.voted_for),
             votes_needed: majority(log.map_or(0, |log| log.voters().len())),
+            voters: log.map_or(&[][..], |log| log.voters()).iter().map(|voter| voter.server).collect(),
             leader: state.as_ref().and_then(|state| state.leader),
             timer: timer
                 .map(|timer| ElectionTimer { set: in_world_time(timer.set), expires: in_world_time(timer.expires) }),

@@ -12,3 +12,4 @@ mod sentences;
 pub(crate) mod server_state;
 mod snapshot;
 pub(crate) mod types;
+mod writes;

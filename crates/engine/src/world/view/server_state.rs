@@ -3,7 +3,7 @@
 use core::ops::Range;
 
 use crate::replication::{Copy, Instance, Version};
-use crate::sim::{FileId, ServerId, Time};
+use crate::sim::{FileId, ServerId, Span, Time};
 use crate::world::engine::World;
 
 /// The updates that a server has sent and not yet acknowledged, and the writes that wait for room.
@@ -38,6 +38,13 @@ impl World {
     #[must_use]
     pub fn clock(&self, server: ServerId) -> Option<Time> {
         Some(self.servers.get(server)?.clock.reading(self.now))
+    }
+
+    /// How long the work in a server's queue will take.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn backlog(&self, server: ServerId) -> Option<Span> {
+        Some(self.servers.get(server)?.backlog(self.now))
     }
 
     /// A server's latest read lease by its own clock, even if that has expired. `None` if it would serve no reads

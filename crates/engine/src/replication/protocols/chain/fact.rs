@@ -102,6 +102,16 @@ impl Describe for Fact {
         }
     }
 
+    fn annotation(&self) -> Option<String> {
+        Some(match self {
+            Self::AsksVersion { reader, .. } => {
+                format!("had an unconfirmed copy, so it asked {reader} which version to serve")
+            }
+            Self::CatchesUp { server, .. } => format!("resent what {server} was missing"),
+            _ => return None,
+        })
+    }
+
     fn importance(&self) -> Importance {
         match self {
             Self::UpdateWaits { .. } | Self::Lags { .. } => Importance::Waiting,

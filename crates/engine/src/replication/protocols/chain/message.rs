@@ -222,6 +222,14 @@ impl Payload for Message {
         }
     }
 
+    fn label(&self) -> Option<&'static str> {
+        match self {
+            Self::AskVersion { .. } => Some("which version?"),
+            Self::VersionIs { .. } => Some("the tail's version"),
+            _ => None,
+        }
+    }
+
     fn brings_data(&self) -> bool {
         match self {
             Self::Pass { updates, .. } => !updates.is_empty(),

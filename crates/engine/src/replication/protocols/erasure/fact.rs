@@ -54,6 +54,14 @@ impl Describe for Fact {
         label.to_owned()
     }
 
+    fn annotation(&self) -> Option<String> {
+        Some(match self {
+            Self::ShardRebuilt { sources, .. } => format!("read {} shards to rebuild 1", sources.len()),
+            Self::TooFewShards { found, needed, .. } => format!("found {found} of the {needed} shards needed"),
+            _ => return None,
+        })
+    }
+
     fn importance(&self) -> Importance {
         match self {
             Self::DegradedRead { .. } => Importance::Notable,

@@ -66,6 +66,24 @@ impl Describe for Fact {
         }
     }
 
+    fn annotation(&self) -> Option<String> {
+        Some(match self {
+            Self::WriteDropped { loser, winner, .. } => format!("dropped {loser}: {winner} has a later timestamp"),
+            Self::DuplicateIgnored { .. } => "ignored a duplicate".to_owned(),
+            Self::AppliedTwice { .. } => "applied a duplicate".to_owned(),
+            Self::Forwarded { home, .. } => format!("only {home} may accept this write"),
+            _ => return None,
+        })
+    }
+
+    fn duplicate(&self) -> Option<(Version, bool)> {
+        match *self {
+            Self::DuplicateIgnored { version, .. } => Some((version, false)),
+            Self::AppliedTwice { version, .. } => Some((version, true)),
+            _ => None,
+        }
+    }
+
     fn importance(&self) -> Importance {
         match self {
             Self::WriteDropped { .. } => Importance::Loss,

@@ -35,8 +35,8 @@ use self::update::SiteUpdate;
 use self::vector::Origin;
 use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
-    Promises, Property, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, Wait, WriteContext,
-    WriteOrder, counted,
+    Promises, Property, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, VersionedCopy, Wait,
+    WriteContext, WriteOrder, counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
 
@@ -257,6 +257,25 @@ impl Observed for MultiPrimary {
         }
         let state = self.replica.files.get(&file)?;
         state.heads.iter().find(|head| head.version == version).map(|head| head.timestamp)
+    }
+
+    fn version_vectors(&self, file: FileId) -> Vec<VersionedCopy> {
+        let keeps_siblings = matches!(self.settings.resolution, Resolution::Siblings | Resolution::HomeSite);
+        let Some(state) = self.replica.files.get(&file).filter(|_| keeps_siblings) else { return Vec::new() };
+        let mut values: Vec<VersionedCopy> = Vec::new();
+        for head in &state.heads {
+            let mut vector = head.past.clone();
+            vector.advance(head.dot);
+            // A write that was retried through another site is still one value.
+            if values.last().is_none_or(|(copy, _)| copy.revision() != head.revision()) {
+                values.push((head.copy(), vector.by_site().map(|(site, count)| (site.into(), count)).collect()));
+            }
+        }
+        values
+    }
+
+    fn increment_of(&self, operation: OperationId) -> Option<i64> {
+        if let Some(crdt::Delta::Counter(by)) = self.replica.update_of(operation)?.delta { Some(by) } else { None }
     }
 
     fn has_applied(&self, operation: OperationId) -> bool {

@@ -57,7 +57,12 @@ impl Replica {
     }
 
     pub(super) fn has_applied(&self, operation: OperationId) -> bool {
-        self.writes.range(WriteId { operation, attempt: 0 }..=WriteId { operation, attempt: u8::MAX }).next().is_some()
+        self.update_of(operation).is_some()
+    }
+
+    pub(super) fn update_of(&self, operation: OperationId) -> Option<&SiteUpdate> {
+        let attempts = WriteId { operation, attempt: 0 }..=WriteId { operation, attempt: u8::MAX };
+        self.writes.range(attempts).next().map(|(_, update)| &**update)
     }
 
     pub(super) fn copies(&self, file: FileId) -> &[Copy] {

@@ -49,6 +49,12 @@ impl Vector {
         }
     }
 
+    /// The number of updates from each site, over all of its starts.
+    pub(super) fn by_site(&self) -> impl Iterator<Item = (ServerId, u64)> {
+        let sites = self.0.chunk_by(|(one, _), (other, _)| one.server == other.server);
+        sites.map(|starts| (starts[0].0.server, starts.iter().map(|(_, count)| count).sum()))
+    }
+
     pub(super) fn size_bytes(&self) -> u64 {
         12 * self.0.len() as u64
     }
@@ -62,9 +68,8 @@ impl Vector {
 impl fmt::Display for Vector {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut separator = "";
-        for starts in self.0.chunk_by(|(one, _), (other, _)| one.server == other.server) {
-            let count: u64 = starts.iter().map(|(_, count)| count).sum();
-            write!(formatter, "{separator}{}: {count}", starts[0].0.server)?;
+        for (site, count) in self.by_site() {
+            write!(formatter, "{separator}{site}: {count}")?;
             separator = ", ";
         }
         formatter.write_str(if self.0.is_empty() { "empty" } else { "" })

@@ -111,6 +111,11 @@ impl Describe for Fact {
         }
     }
 
+    fn annotation(&self) -> Option<String> {
+        let Self::CatchesUp { replica, from_index, .. } = self else { return None };
+        Some(format!("{replica} had a gap: resent from #{from_index}"))
+    }
+
     fn importance(&self) -> Importance {
         match self {
             Self::UpdateWaits { .. }

@@ -92,6 +92,15 @@ impl Describe for Fact {
         }
     }
 
+    fn annotation(&self) -> Option<String> {
+        Some(match self {
+            Self::WriteDropped { loser, winner, .. } => format!("dropped {loser}: {winner} has a later timestamp"),
+            Self::HintDelivered { owner, .. } => format!("handed its copy to {owner}"),
+            Self::TombstoneExpired { .. } => "the tombstone expired".to_owned(),
+            _ => return None,
+        })
+    }
+
     fn importance(&self) -> Importance {
         match self {
             Self::QuorumMissed { .. } | Self::WriteDropped { .. } | Self::HintedCopyDropped { .. } => Importance::Loss,

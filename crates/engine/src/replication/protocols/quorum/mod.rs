@@ -35,7 +35,7 @@ use self::coordinator::Coordination;
 use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed,
     OperationOptions, Out, Promises, Protocol, Redundancy, Request, RequestId, Scrubber, Startup, Stored as _, Version,
-    Wait, WriteContext, WriteOrder, counted,
+    VersionedCopy, Wait, WriteContext, WriteOrder, counted,
 };
 use crate::sim::{Durable as _, FileId, NodeId, OperationId, ServerId, Span, Time};
 use crate::text::listed;
@@ -363,6 +363,16 @@ impl Observed for Quorum {
         }
         let entry = self.entries.all.get(&file)?;
         entry.siblings.iter().find(|(copy, _)| copy.version == version).map(|(_, clock)| clock.timestamp)
+    }
+
+    fn version_vectors(&self, file: FileId) -> Vec<VersionedCopy> {
+        let entry = self.entries.all.get(&file).filter(|_| self.settings.conflicts == Conflicts::VersionVectors);
+        let Some(entry) = entry else { return Vec::new() };
+        let values = entry.siblings.iter().map(|(copy, clock)| {
+            let counters = clock.vector.entries().iter().map(|(client, version)| (NodeId::Client(*client), version.0));
+            (copy.clone(), counters.collect())
+        });
+        values.collect()
     }
 
     fn lines(&self) -> Vec<(&'static str, String)> {

@@ -140,6 +140,20 @@ impl Describe for Fact {
         }
     }
 
+    fn annotation(&self) -> Option<String> {
+        Some(match self {
+            Self::QuorumLost => "stepped down: no majority answered".to_owned(),
+            Self::VoteRefused { candidate, reason: VoteRefusal::NewerLog, .. } => {
+                format!("refused {candidate}, whose log is older")
+            }
+            Self::ReadWaits { .. } => "made a read wait for a majority".to_owned(),
+            Self::TransferStarted { to } => format!("asked {to} to take over"),
+            Self::VoterAdded { server } => format!("added {server} as a voter"),
+            Self::VoterRemoved { server, .. } => format!("removed {server} as a voter"),
+            _ => return None,
+        })
+    }
+
     fn importance(&self) -> Importance {
         match self {
             Self::ReadWaits { .. } | Self::SnapshotTaken { .. } => Importance::Routine,
