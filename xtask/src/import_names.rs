@@ -1,4 +1,4 @@
-//! Takes the hashes out of the names of a program's imports.
+//! Replaces the names of a program's imports with numbers.
 //!
 //! wasm-bindgen ends each of several hundred names with a hash, which gzip can't compress, in the Wasm and again in its
 //! script. A number of the same length keeps the names distinct, and moves nothing in the Wasm.
@@ -12,13 +12,13 @@ const HASH_DIGITS: usize = 16;
 pub fn renumber(script: &mut [u8], wasm: &mut [u8]) {
     let text = String::from_utf8_lossy(script).into_owned();
     let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
-    let (mut numbers, mut overloads) = (BTreeMap::new(), BTreeMap::new());
+    let (mut numbers, mut of_length) = (BTreeMap::new(), BTreeMap::new());
     for name in words.filter(|word| word.starts_with(PREFIX)) {
-        let Some((stem, hash)) = name.rsplit_once('_') else { continue };
+        let Some((_, hash)) = name.rsplit_once('_') else { continue };
         if hash.len() == HASH_DIGITS && hash.bytes().all(|digit| digit.is_ascii_hexdigit()) {
             numbers
                 .entry(name)
-                .or_insert_with(|| *overloads.entry(stem).and_modify(|count| *count += 1).or_insert(0_u32));
+                .or_insert_with(|| *of_length.entry(name.len()).and_modify(|count| *count += 1).or_insert(0_u32));
         }
     }
     for bytes in [script, wasm] {
@@ -27,8 +27,8 @@ pub fn renumber(script: &mut [u8], wasm: &mut [u8]) {
             if rest.starts_with(PREFIX.as_bytes())
                 && let Some((name, number)) = numbers.iter().find(|(name, _)| rest.starts_with(name.as_bytes()))
             {
-                rest[name.len() - HASH_DIGITS..name.len()]
-                    .copy_from_slice(format!("{number:0HASH_DIGITS$}").as_bytes());
+                let digits = name.len() - PREFIX.len();
+                rest[PREFIX.len()..name.len()].copy_from_slice(format!("{number:0digits$}").as_bytes());
             }
         }
     }
@@ -41,7 +41,7 @@ mod tests {
         let mut script = *b"__wbg_new_39ee73ac1e80449a: a, __wbg_new_3bf8c51098cae286: b, __wbg_get_imports";
         let mut wasm = *b"\x1a__wbg_new_3bf8c51098cae286\0";
         super::renumber(&mut script, &mut wasm);
-        assert_eq!(&script, b"__wbg_new_0000000000000000: a, __wbg_new_0000000000000001: b, __wbg_get_imports");
-        assert_eq!(&wasm, b"\x1a__wbg_new_0000000000000001\0");
+        assert_eq!(&script, b"__wbg_00000000000000000000: a, __wbg_00000000000000000001: b, __wbg_get_imports");
+        assert_eq!(&wasm, b"\x1a__wbg_00000000000000000001\0");
     }
 }

@@ -9,6 +9,13 @@ pub fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     }
 }
 
+/// Sorts like [`slice::sort`]. Items that are in order already cost no allocation.
+pub fn ascending<T: Ord + Copy>(items: &mut [T]) {
+    if !items.is_sorted() {
+        by_key(items, |item| *item);
+    }
+}
+
 /// The swaps that sort `count` items, which `compare` knows by their indices.
 fn swaps(count: usize, compare: &dyn Fn(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
     let mut sources: Vec<usize> = (0..count).collect();

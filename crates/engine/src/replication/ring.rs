@@ -95,9 +95,17 @@ impl Ring {
         let new = servers.keys().copied().filter(|server| !self.servers.contains_key(server)).flat_map(|server| {
             (0..settings.virtual_nodes.max(1)).map(move |index| (virtual_node(server, index), server))
         });
-        let mut virtual_nodes: Vec<(u64, ServerId)> = stay.chain(new).collect();
-        // A stable sort, which is fast on mostly sorted input.
-        virtual_nodes.sort();
+        let mut new: Vec<(u64, ServerId)> = new.collect();
+        crate::sort::ascending(&mut new);
+        // Those that stay are in order, so a merge is enough.
+        let (mut virtual_nodes, mut rest) = (Vec::new(), &new[..]);
+        for node in stay {
+            let (earlier, later) = rest.split_at(rest.partition_point(|new| *new < node));
+            virtual_nodes.extend_from_slice(earlier);
+            virtual_nodes.push(node);
+            rest = later;
+        }
+        virtual_nodes.extend_from_slice(rest);
         let mut zone_sizes = BTreeMap::new();
         for zone in servers.values() {
             *zone_sizes.entry(*zone).or_default() += 1;

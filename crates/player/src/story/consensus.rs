@@ -85,7 +85,7 @@ fn wins(caption: &mut Caption, (server, id, term): (ServerId, GroupId, Epoch), g
     let winner = leaders().find(|one| one.id == server && one.term == term);
     let mut voters = winner.map(|winner| winner.votes.clone()).unwrap_or_default();
     voters.retain(|voter| *voter != server);
-    voters.sort_unstable();
+    replicarium_engine::sort::ascending(&mut voters);
     let by = if voters.is_empty() {
         String::new()
     } else {

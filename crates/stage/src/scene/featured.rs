@@ -74,7 +74,7 @@ fn is_on_screen(quorum: &QuorumView, file: FileId, view: &View) -> bool {
 #[must_use]
 pub fn sorted(servers: &[ServerId]) -> Vec<ServerId> {
     let mut servers = servers.to_vec();
-    servers.sort_unstable();
+    replicarium_engine::sort::ascending(&mut servers);
     servers
 }
 

@@ -241,7 +241,7 @@ impl OriginalFailure {
         let mut sentences = vec![format!("It also works with {} other seeds.", self.further_seeds)];
         if !layout.holders.is_empty() {
             let mut holders = layout.holders.clone();
-            holders.sort_unstable();
+            replicarium_engine::sort::ascending(&mut holders);
             sentences.push(format!("It still works when the faults target the copies on {}.", listed(&holders)));
         }
         let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;

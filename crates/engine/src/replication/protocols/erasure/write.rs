@@ -245,7 +245,7 @@ impl Erasure {
             return;
         };
         let (version, acks) = (update.version, servers.len() - 1);
-        servers.sort_unstable();
+        crate::sort::ascending(&mut servers);
         out.note(Note::QuorumReached {
             file,
             operation: id.operation,

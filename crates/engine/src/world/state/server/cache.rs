@@ -28,7 +28,7 @@ impl Server {
             }
         }
         self.cache.is_dirty |= is_cached && !groups.is_empty();
-        groups.sort_unstable();
+        crate::sort::ascending(&mut groups);
         groups.dedup();
         groups
     }

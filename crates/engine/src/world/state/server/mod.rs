@@ -228,7 +228,7 @@ impl Server {
                 instance.sync_one();
             }
         }
-        groups.sort_unstable();
+        crate::sort::ascending(&mut groups);
         groups.dedup();
         groups
     }
