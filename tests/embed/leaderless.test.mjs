@@ -66,7 +66,8 @@ test("a dropped photo comes back byte for byte after two kills, and is lost afte
 
   await page.getByTestId("button-S6").click();
   await says(caption, /me.png is lost: 3 of its 6 shards are left, and it takes 4./);
-  assert.equal(await page.locator(".rebuilt img, [data-testid=download]").count(), 0);
+  assert.equal(await page.getByTestId("download").count(), 0);
+  assert.deepEqual(await page.locator(".slice[data-state=gone] > :first-child").allTextContents(), ["data 1", "data 3", "parity 2"]);
   await page.getByTestId("why").press("Enter");
   await says(page.locator("dialog"), /S6/);
   await says(page.getByTestId("why-causes"), /3 faults/);

@@ -33,7 +33,7 @@ fn quorums_have_brackets_and_erasure_codes_their_shards_and_file() {
         page.find("scenario").await.select_by_value("erasure-any-two").await.expect("the scenario is in the list");
         page.expect("copy-S2-data 2", "data-health", "gone").await;
         page.expect("copy-S6-parity 2", "data-health", "fresh").await;
-        page.expect_text("rebuilt-state", "photo.svg, rebuilt").await;
+        page.expect_text("rebuilt-state", "photo.svg, in shards").await;
         page.find_css("[data-testid=stage]:not(:has(.coordinator, .epoch)) .rebuilt img").await;
         page.check_accessibility().await;
     });

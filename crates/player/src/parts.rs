@@ -38,6 +38,7 @@ impl<T: Copy> Part<T> {
 /// Makes a part bring what any scenario but the front page's needs.
 pub(crate) fn with_reader<T>(table: T) -> T {
     replicarium_session::load_reader_and_judge();
+    replicarium_stage::scene::mechanisms::load();
     table
 }
 

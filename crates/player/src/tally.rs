@@ -4,6 +4,8 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::View;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_session::Session;
+use replicarium_stage::scene::loss;
 
 use crate::story::{live_copies, short_name};
 
@@ -18,9 +20,10 @@ pub(crate) struct Tally {
     pub(crate) tone: &'static str,
 }
 
-pub(crate) fn tally(row: &LedgerRow, view: &View) -> Tally {
+pub(crate) fn tally(row: &LedgerRow, session: &Session, view: &View) -> Tally {
     let copies = live_copies(row, view).len();
     let (copies, text, tone) = match row.verdict {
+        Verdict::LostAcknowledged if loss::is_pending(session, row.file) => (0, "will be lost".to_owned(), "risk"),
         Verdict::LostAcknowledged | Verdict::LostUnacknowledged => {
             let is_left = row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
             (0, if is_left { "write lost" } else { "lost" }.to_owned(), "lost")

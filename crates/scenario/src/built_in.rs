@@ -41,7 +41,7 @@ files![
     "rot-caught" + 1,
     "scrub" + 1,
     "disk-full" + 1,
-    "twice" + 1,
+    "twice" + 1 + 2,
     "lossy-links" + 1,
     "stale-reads" + 1,
     "read-spread" + 1,
@@ -76,7 +76,7 @@ files![
     "erasure-rot",
     "erasure-zones",
     "stormy-weather" + 1,
-    "github-2018",
+    "github-2018" + 1,
     "gitlab-2017" + 1,
     "redis-jepsen",
     "kafka-last-replica",
@@ -89,6 +89,7 @@ files![
     "sites-counter",
     "sites-broken-ring",
     "sites-last-ticket",
+    "hash-ring",
 ];
 
 /// The slugs and texts that are current, or those that are not.

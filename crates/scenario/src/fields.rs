@@ -11,13 +11,14 @@ use super::written::toml_string;
 use super::{Scenario, reader};
 
 /// The fields that don't affect a run, and those that are compared as a whole.
-const NOT_SETTINGS: [&str; 14] = [
+const NOT_SETTINGS: [&str; 15] = [
     "version",
     "title",
     "teaches",
     "story",
     "invitation",
     "show",
+    "bad",
     "seed",
     "until",
     "at",
@@ -68,7 +69,7 @@ impl Scenario {
         for (key, value) in document.root() {
             match (key.get_ref().as_ref(), value.get_ref()) {
                 (key @ "show", value) => keys.push_str(&assignment(key, value)),
-                (key, _) if NOT_SETTINGS.contains(&key) => {}
+                (key, _) if NOT_SETTINGS.contains(&key) && key != "bad" => {}
                 (key, DeValue::Table(table)) => tables.push_str(&section(&format!("[{key}]"), table)),
                 (key, DeValue::Array(array)) if has_tables(array) => {
                     let entries = array.iter().filter_map(|entry| entry.get_ref().as_table());

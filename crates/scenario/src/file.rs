@@ -11,6 +11,7 @@ use replicarium_engine::world::{BackupSettings, CONTENTS_LIMIT_BYTES, Command, W
 use serde::Deserialize;
 
 use super::backup::{self, BackupForm};
+use super::bad_value::{BadValueForm, bad_values};
 use super::client::ClientForm;
 use super::cluster::{ClusterForm, DiskForm, FileForm, NetworkForm, ServiceForm};
 use super::document::{Document, Override};
@@ -103,6 +104,9 @@ struct ScenarioForm {
     /// The expectations to check.
     #[serde(default)]
     expect: Vec<ExpectForm>,
+    /// The values that are bad for the application. The stage marks them, and they don't change the run.
+    #[serde(default)]
+    bad: Vec<BadValueForm>,
     /// The steps of the story, which the reader follows one at a time.
     #[serde(default)]
     step: Vec<StepForm>,
@@ -330,7 +334,9 @@ impl ScenarioForm {
         check::check(&scenario, &fields, &expect, &of_this_run)
             .map_err(|problem| Problem::new(problem.field, names.apply(problem.message)))?;
         let steps = if overrides.is_empty() { steps } else { Vec::new() };
-        Ok((scenario, Presentation { names, steps, show: self.show.clone() }))
+        // An override may take a file away.
+        let bad = bad_values(&self.bad, overrides.is_empty().then_some(&scenario))?;
+        Ok((scenario, Presentation { names, steps, show: self.show.clone(), bad }))
     }
 
     fn scenario(

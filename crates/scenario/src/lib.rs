@@ -5,6 +5,7 @@
 mod acks;
 mod asked;
 mod backup;
+mod bad_value;
 mod built_in;
 mod chaos;
 mod check;
@@ -54,6 +55,7 @@ mod written;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+pub use bad_value::{BadValue, ValueTest};
 pub use chaos::{CHAOS_COMMANDS_LIMIT, Chaos, ChaosError, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate};
 pub use condition::{Condition, Counted, Expectation, RecoveryMeasure};
 pub use document::Override;

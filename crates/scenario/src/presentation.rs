@@ -2,7 +2,7 @@
 
 use replicarium_engine::notation::Names;
 
-use super::{StagePart, StoryStep};
+use super::{BadValue, StagePart, StoryStep};
 
 /// The parts of a scenario that concern only its reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -14,4 +14,7 @@ pub struct Presentation {
     pub steps: Vec<StoryStep>,
     /// The optional parts that the stage draws.
     pub show: Vec<StagePart>,
+    /// The values that the stage marks as bad.
+    #[doc(hidden)]
+    pub bad: Vec<BadValue>,
 }

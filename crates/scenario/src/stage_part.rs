@@ -25,9 +25,13 @@ pub enum StagePart {
     Window,
     /// The servers that are in sync.
     InSyncSet,
+    /// The version vector of each value.
+    VersionVectors,
+    /// The logs of servers that elect their leader, as the largest part of the picture.
+    Logs,
 }
 
-const KEYWORDS: [(&str, StagePart); 9] = [
+const KEYWORDS: [(&str, StagePart); 11] = [
     ("zones", StagePart::Zones),
     ("coordinator", StagePart::Coordinator),
     ("contents", StagePart::Contents),
@@ -37,6 +41,8 @@ const KEYWORDS: [(&str, StagePart); 9] = [
     ("lease", StagePart::Lease),
     ("updates in flight", StagePart::Window),
     ("in-sync set", StagePart::InSyncSet),
+    ("version vectors", StagePart::VersionVectors),
+    ("logs", StagePart::Logs),
 ];
 
 impl<'de> Deserialize<'de> for StagePart {

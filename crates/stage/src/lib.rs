@@ -1,5 +1,6 @@
 //! The stage of every view: the [`scene`] says what is shown of a run, the [`layout`] where, and the [`view`] draws it.
 
+mod contents;
 pub mod export;
 pub mod flight;
 mod flows;

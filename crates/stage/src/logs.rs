@@ -1,10 +1,13 @@
 //! The logs of a group that elects its own leader, side by side.
 
-use replicarium_engine::notation::Names;
-use replicarium_engine::replication::ConsensusRole;
+use replicarium_engine::replication::{ConsensusRole, EntryKind};
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{ConsensusServerView, ConsensusView, LogEntryView, ServerStatus};
+use replicarium_scenario::StagePart;
+use replicarium_session::Session;
 use yew::prelude::*;
+
+use crate::contents::change_label;
 
 /// The style sheet of [`Logs::table`].
 pub const STYLES: &str = include_str!("logs.css");
@@ -26,6 +29,8 @@ pub enum Cell {
         is_committed: bool,
         /// What it does.
         label: String,
+        /// The same in a word or two: its text, or the number of voters.
+        summary: String,
     },
 }
 
@@ -57,20 +62,33 @@ pub struct Logs {
     pub first_index: u64,
     /// A row for each server.
     pub rows: Vec<Row>,
+    /// Whether the scenario is about them.
+    pub are_featured: bool,
 }
 
 fn entry_at(server: &ConsensusServerView, index: u64) -> Option<&LogEntryView> {
     server.log.get(usize::try_from(index.checked_sub(server.snapshot_index + 1)?).ok()?)
 }
 
-fn cell(view: &ConsensusView, server: &ConsensusServerView, index: u64) -> Cell {
+fn cell(view: &ConsensusView, server: &ConsensusServerView, index: u64, session: &Session) -> Cell {
     let Some(entry) = entry_at(server, index) else {
         return if index <= server.snapshot_index { Cell::Snapshot } else { Cell::Empty };
     };
     let has_committed = |other: &ConsensusServerView| {
         index <= other.commit_index && entry_at(other, index).is_some_and(|same| same.term == entry.term)
     };
-    Cell::Entry { term: entry.term.0, is_committed: view.servers.iter().any(has_committed), label: entry.label.clone() }
+    let summary = match entry.kind {
+        EntryKind::NoOp => entry.label.clone(),
+        EntryKind::Configuration { voters } => format!("{voters} voters"),
+        EntryKind::Update { write, version, .. } => change_label(session, write.operation, true, 20)
+            .map_or_else(|| version.to_string(), |text| text.replace(['“', '”'], "")),
+    };
+    Cell::Entry {
+        term: entry.term.0,
+        summary,
+        is_committed: view.servers.iter().any(has_committed),
+        label: entry.label.clone(),
+    }
 }
 
 fn state(server: &ConsensusServerView) -> String {
@@ -88,7 +106,8 @@ fn state(server: &ConsensusServerView) -> String {
 impl Logs {
     /// The last [`MOST_COLUMNS`] indices of a group.
     #[must_use]
-    pub fn of(view: &ConsensusView, names: &Names) -> Self {
+    pub fn of(view: &ConsensusView, session: &Session) -> Self {
+        let names = session.names();
         let last_of = |server: &ConsensusServerView| server.snapshot_index + server.log.len() as u64;
         let last = view.servers.iter().map(last_of).max().unwrap_or(0);
         let first_index = last.saturating_sub(MOST_COLUMNS as u64) + 1;
@@ -103,15 +122,20 @@ impl Logs {
                 votes: (is_up && is_asking).then_some((server.votes.len(), server.votes_needed)),
                 is_leader: is_up && server.role == Some(ConsensusRole::Leader),
                 can_time_out: is_up && server.timer.is_some(),
-                cells: (first_index..=last).map(|index| cell(view, server, index)).collect(),
+                cells: (first_index..=last).map(|index| cell(view, server, index, session)).collect(),
             }
         };
-        Self { first_index, rows: view.servers.iter().map(row).collect() }
+        let are_featured = session.presentation().show.contains(&StagePart::Logs);
+        Self { first_index, are_featured, rows: view.servers.iter().map(row).collect() }
     }
 
-    /// A table of the last `columns` indices.
-    pub fn table(&self, columns: usize) -> Html {
-        let length = self.rows.first().map_or(0, |row| row.cells.len());
+    pub(crate) fn length(&self) -> usize {
+        self.rows.first().map_or(0, |row| row.cells.len())
+    }
+
+    /// A table of the last `columns` indices. Large entries say what they do.
+    pub fn table(&self, columns: usize, is_large: bool) -> Html {
+        let length = self.length();
         let skipped = length.saturating_sub(columns);
         let indices = (self.first_index..).take(length).skip(skipped);
         let row = |row: &Row| {
@@ -119,13 +143,13 @@ impl Logs {
                 <tr class={row.is_leader.then_some("leading")} data-testid={format!("log-{}", row.server)}>
                     <th scope="row" dir="auto" title={row.name.clone()}>{ row.name.clone() }</th>
                     <td class="term">{ row.term }</td>
-                    { for row.cells[skipped..].iter().map(draw) }
+                    { for row.cells[skipped..].iter().map(|cell| draw(cell, is_large)) }
                 </tr>
             }
         };
         html! {
             <table class="raft-logs" data-testid="logs">
-                <caption>{ "Entries show terms. " }<span>{ "Solid: committed." }</span></caption>
+                <caption>{ if is_large { "Each row is a log. " } else { "Entries show terms. " } }<span>{ "Solid: committed." }</span></caption>
                 <thead>
                     <tr>
                         <td></td>
@@ -139,13 +163,17 @@ impl Logs {
     }
 }
 
-fn draw(cell: &Cell) -> Html {
+fn draw(cell: &Cell, is_large: bool) -> Html {
     let (class, text, label) = match cell {
         Cell::Empty => return html! { <td></td> },
-        Cell::Snapshot => (classes!("snapshot"), String::new(), "in the snapshot".to_owned()),
-        Cell::Entry { term, is_committed, label } => (
+        Cell::Snapshot => (classes!("snapshot"), Html::default(), "in the snapshot".to_owned()),
+        Cell::Entry { term, is_committed, label, summary } => (
             classes!(format!("term-{}", term % 6), is_committed.then_some("committed")),
-            term.to_string(),
+            if is_large {
+                html! { <><small>{ format!("term {term}") }</small><bdi>{ summary.clone() }</bdi></> }
+            } else {
+                term.to_string().into()
+            },
             format!("{label}, term {term}, {}", if *is_committed { "committed" } else { "not known to be committed" }),
         ),
     };

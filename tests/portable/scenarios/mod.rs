@@ -185,7 +185,7 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
 }
 
 /// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
-const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 67] = [
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 68] = [
     ("mysql-silent-fallback", &[("system.rpl_semi_sync_source_timeout", "4294967295")]),
     ("mongodb-arbiter", &[("system.members", "3"), ("system.arbiters", "0")]),
     ("updates-and-acks", &[("cluster.servers", "1")]),
@@ -214,6 +214,7 @@ const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 67] = [
     ("stale-reads", &[("at[1].link.slow_factor", "1")]),
     ("read-spread", &[("clients[1].read_from", "primary")]),
     ("ring-repair", &[("policy.repair_after", "1 min")]),
+    ("hash-ring", &[("cluster.servers", "3")]),
     ("add-server", &[("at[1].time", "4 s")]),
     ("zone-outage-repair", &[("cluster.zones", "[\"B\"]")]),
     ("lone-coordinator", &[("cluster.coordinators", "3")]),

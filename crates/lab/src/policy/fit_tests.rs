@@ -165,6 +165,10 @@ fn every_scenario_with_two_servers_switches_to_shards_that_are_chosen_to_fit_and
     for scenario in switchable().filter(|scenario| scenario.settings.servers.len() > 1) {
         let asked = copies(scenario, "", "");
         let shards = asked.first().map_or(scenario.settings.servers.len().min(6), |(_, count)| *count);
+        if shards == 1 {
+            // No code fits a file that must stay on one server.
+            continue;
+        }
         let mut changes = vec![(protocol::KEY.to_owned(), "erasure".to_owned())];
         let rules = [("data_shards", shards - 1), ("parity_shards", 1), ("extra_shards", 1)];
         changes.extend(rules.map(|(name, count)| (format!("protocol.{name}"), count.to_string())));

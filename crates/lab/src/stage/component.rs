@@ -163,7 +163,7 @@ impl Component for LabStage {
                     onpointerup={link.callback(Message::PointerUp)} onpointercancel={link.callback(|_| Message::PointerCancel)}>
                     { stage.draw(scene, &controls) }
                     if let Some(logs) = scene.logs.as_ref().filter(|_| scene.topology == Topology::Crowd) {
-                        <div class="crowd-logs" role="group" aria-label="Logs" tabindex="0">{ logs.table(MOST_COLUMNS) }</div>
+                        <div class="crowd-logs" role="group" aria-label="Logs" tabindex="0">{ logs.table(MOST_COLUMNS, false) }</div>
                     }
                 </div>
                 if let Some(target) = open {

@@ -274,7 +274,7 @@ impl Run {
         }
         self.shown = Shown {
             scene,
-            tallies: view.ledger.rows.iter().map(|row| tally(row, view)).collect(),
+            tallies: view.ledger.rows.iter().map(|row| tally(row, session, view)).collect(),
             history: self.judge.map(|judge| judge(session, view, self.shown.history.take())),
         };
         self.keep_drawn(self.view.messages.clone());

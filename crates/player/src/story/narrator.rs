@@ -84,6 +84,8 @@ pub(crate) struct Narrator {
     /// When the visitor ended the script.
     takeover: Option<Time>,
     own_writes: OwnWrites,
+    /// A variation follows a story, whose reader knows the writes by their values.
+    variation: Option<usize>,
 }
 
 impl Narrator {
@@ -110,6 +112,7 @@ impl Narrator {
             elections: session.consensus_view().map(|_| Elections::default()),
             tracker: session.description().has(Property::AnyMemberServes).then(QuorumTracker::default),
             takeover: None,
+            variation: session.scenario().variation,
             own_writes: OwnWrites::default(),
         };
         narrator.read(session);
@@ -211,7 +214,8 @@ impl Narrator {
             return;
         };
         let known = self.operations.iter_mut().find(|one| one.id == operation);
-        self.own_writes.add(file, version, operation, known.as_ref().is_some_and(|one| one.origin == Origin::Visitor));
+        let is_own = self.variation.is_some() || known.as_ref().is_some_and(|one| one.origin == Origin::Visitor);
+        self.own_writes.add(file, version, operation, is_own);
         if let Some(known) = known {
             // The card of a peer shows only what is on its disk.
             known.has_arrived |= self.tracker.is_none() || matches!(event.kind, EventKind::UpdateOnDisk { .. });
@@ -227,7 +231,11 @@ impl Narrator {
     pub(crate) fn with_texts(&self, caption: Caption, session: &Session) -> Caption {
         let is_of_update = matches!(self.beat, Beat::Update { .. } | Beat::Ack { .. } | Beat::Confirmed { .. });
         let followed = self.followed.as_ref().filter(|_| is_of_update).map(|followed| followed.operation);
-        if self.takeover.is_some() { self.own_writes.name(caption, &self.beat, followed, session) } else { caption }
+        if self.takeover.is_some() || self.variation.is_some() {
+            self.own_writes.name(caption, &self.beat, followed, session)
+        } else {
+            caption
+        }
     }
 
     /// The same for any sentence about the run.
@@ -509,6 +517,11 @@ impl Narrator {
             EventKind::Suspected { server } => Beat::Suspected(server),
             EventKind::NoCandidate { .. } => Beat::NoCandidate,
             EventKind::WaitsForOperator { .. } => Beat::WaitsForOperator,
+            EventKind::SteppedDown { group, .. } | EventKind::Fenced { group, .. }
+                if is_rebalancing(group, session) =>
+            {
+                return None;
+            }
             EventKind::SteppedDown { server, .. } if !session.concerns_nobody(event) => Beat::SteppedDown(server),
             EventKind::Fenced { server, from: from @ NodeId::Server(_), .. } => Beat::Fenced { server, from },
             EventKind::Truncated { server, count, .. } => Beat::Discarded(server, count),
@@ -561,4 +574,10 @@ fn is_commanded(session: &Session, at: Time) -> bool {
     let clock = Time::ZERO + at.since(session.start());
     is_given(session, at)
         || session.scenario().plan.iter().any(|timed| timed.at == clock && is_operation(&timed.command))
+}
+
+/// Without any suspicion, a group of the ring changes its primary only because its files move.
+fn is_rebalancing(group: GroupId, session: &Session) -> bool {
+    group != MAIN_GROUP
+        && !session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::Suspected { .. }))
 }

@@ -4,8 +4,7 @@ use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, OperationId};
 use replicarium_engine::world::OperationKind;
 use replicarium_session::Session;
-use replicarium_stage::scene::short_text;
-use replicarium_stage::words::shortened;
+use replicarium_stage::scene::change_label;
 
 use super::Caption;
 use super::beat::{Beat, Request};
@@ -71,7 +70,7 @@ impl OwnWrites {
 }
 
 pub(super) fn quoted(write: OperationId, session: &Session) -> Option<String> {
-    Some(format!("“{}”", shortened(&short_text(session.written_by(write)?)?, TEXT_CHARACTERS)))
+    change_label(session, write, session.description().data_type().is_some(), TEXT_CHARACTERS)
 }
 
 /// Replaces whole words in one pass, so that nothing in a visitor's text is replaced again.

@@ -5,6 +5,7 @@ use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Duty, OperationKind, ServerStatus, View};
 use replicarium_session::Session;
+use replicarium_stage::scene::loss;
 
 use super::words::{list, short_name};
 use super::{Caption, Claim, Tone, own_writes, takeover_time};
@@ -118,7 +119,8 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
             }
         }
         _ => {
-            caption.sentence(Tone::Bad, &format!("Acknowledged writes to {files} are lost."));
+            let verb = if lost.iter().any(|row| loss::is_pending(session, row.file)) { "will be" } else { "are" };
+            caption.sentence(Tone::Bad, &format!("Acknowledged writes to {files} {verb} lost."));
         }
     }
 }
@@ -161,7 +163,10 @@ fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str
         None => format!("A write of {name}"),
     };
     let has_room = caption.text().len() < SHORT_SENTENCE;
-    caption.sentence(Tone::Bad, &format!("{write} is lost")).then(", although it was acknowledged.");
+    let is_held = lost.is_some_and(|lost| session.is_write_held(file, lost.operation));
+    caption
+        .sentence(Tone::Bad, &format!("{write} {} lost", if is_held { "will be" } else { "is" }))
+        .then(", although it was acknowledged.");
     // Without this, the copies that are still on the stage would contradict the caption.
     if let [lacks @ check::Claim::Lacks(_), .., holders @ check::Claim::Holders(_)] =
         reason.claims().collect::<Vec<_>>()[..]

@@ -33,7 +33,7 @@ fn assert_says(visit: &Visit, expected: &str, wrong: &str) {
 
 #[test]
 fn the_lost_version_is_the_one_that_was_dropped() {
-    assert_says(&watched(scenario("quorum-cart", Some(1))), "cart.txt v2 is lost", "v3 is lost");
+    assert_says(&watched(scenario("quorum-cart", Some(1))), "“milk, eggs” is lost", "“milk, bread” is lost");
 }
 
 #[test]

@@ -135,3 +135,23 @@ fn the_narrated_picture_waits_for_its_caption() {
         }
     }
 }
+
+#[test]
+fn a_variation_has_its_own_opening_and_answer_and_names_writes_by_their_values() {
+    for (slug, number, value) in
+        [("sites-counter", 2, "+3"), ("sites-lost-update", 1, "“Friday”"), ("split-brain", 1, "“12A: Bob”")]
+    {
+        let scenario = Arc::new(Scenario::by_slug(slug).unwrap().varied(Some(number)).unwrap());
+        let (tried, mut visit) = (scenario.tried().unwrap(), Visit::of(&scenario));
+        assert!(visit.run.caption().text().contains(&tried.title));
+        while !visit.run.is_over() {
+            visit.frame();
+        }
+        assert_eq!(visit.run.caption().text(), tried.answer);
+        assert!(visit.transcript().contains(value), "{}", visit.transcript());
+    }
+    // The simple view doesn't show the question.
+    for tried in gallery().flat_map(|scenario| &scenario.tries) {
+        assert!(!["Yes.", "No."].iter().any(|word| tried.answer.starts_with(word)), "{}", tried.answer);
+    }
+}

@@ -311,7 +311,8 @@ fn below_client(mut builder: Builder<'_>) -> Arrangement {
 pub(super) fn two_columns(input: &Input, bounds: Rect, metrics: Metrics) -> Arrangement {
     let mut builder = Builder::new(input, bounds, metrics);
     let (count, area) = (input.servers.len(), builder.area);
-    let (rows, all) = (count.div_ceil(2), (0..count).collect::<Vec<usize>>());
+    // Two servers keep their places when a third joins.
+    let (rows, all) = (count.div_ceil(2).max(count.min(2)), (0..count).collect::<Vec<usize>>());
     let (width, height) = (metrics.width(area.width * 0.3), builder.tallest(&all, rows));
     for server in all {
         let x = if server < rows { area.x + width / 2.0 } else { area.right() - width / 2.0 };

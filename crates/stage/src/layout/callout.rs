@@ -23,7 +23,7 @@ pub struct Callout {
 }
 
 impl Callout {
-    /// Whether the status has a second line.
+    /// Whether its texts have room for more lines.
     pub(crate) fn wraps(&self, outcome: &Outcome) -> bool {
         self.rect.height > size(outcome, self.is_large).1
     }
@@ -38,30 +38,25 @@ impl Layout {
         if self.file_text.is_some() || scene.clients.iter().all(|client| client.outcome.is_none()) {
             return callouts;
         }
-        // The corners of a circle's box are empty.
-        let is_circle = |rect: &Rect| self.logs.is_some() && (rect.width - rect.height).abs() < 0.5;
-        let bodies = self.taken().map(|rect| if is_circle(&rect) { rect.grown(-rect.width * 0.08) } else { rect });
-        let mut taken: Vec<Rect> = bodies.chain(self.buttons.iter().map(|(.., rect)| *rect)).chain(reserved).collect();
-        let mut points: Vec<Point> = Vec::new();
-        for way in
-            scene.links.iter().filter(|link| link.state != "walled").filter_map(|link| self.way(link.from, link.to))
-        {
-            points.extend(way.samples().map(|(_, at)| at));
-        }
-        let hides_wall =
-            |rect: &Rect| walls.iter().flat_map(|wall| wall.windows(2)).any(|two| rect.is_crossed_by(two[0], two[1]));
+        let (mut taken, points) = self.obstacles(scene);
+        taken.extend(reserved);
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {
             let Some(node) = self.node(NodeId::Client(client)) else { continue };
             let place = |(is_large, widest, distance, may_wrap): (bool, f64, f64, bool)| {
                 let (width, height) = size(outcome, is_large);
-                let wraps = may_wrap && marked_width(&outcome.status) + 12.0 > widest;
-                let height = if wraps { height + LINE_HEIGHT } else { height };
+                let widths = [
+                    subject_width(&outcome.subject),
+                    marked_width(&outcome.status),
+                    outcome.earlier_loss.as_deref().map_or(0.0, marked_width),
+                ];
+                let more_lines = |width: &f64| ((width / (widest - 12.0)).ceil() - 1.0).max(0.0);
+                let height =
+                    height + if may_wrap { LINE_HEIGHT * widths.iter().map(more_lines).sum::<f64>() } else { 0.0 };
                 let places = around(node.rect.grown(distance), (width.min(widest), height))
                     .map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
                 let free =
                     places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
-                let covered = |rect: &Rect| points.iter().filter(|point| rect.grown(4.0).contains(**point)).count();
-                let rect = free.min_by_key(|rect| (hides_wall(rect), covered(rect)))?;
+                let rect = free.min_by_key(|rect| covered(rect, walls, &points))?;
                 Some(Callout { client, rect, is_large })
             };
             let whole = [(self.is_roomy(), f64::MAX, 0.0, false), (false, f64::MAX, 0.0, false)];
@@ -80,15 +75,39 @@ impl Layout {
         }
         callouts
     }
+
+    /// The boxes that a label must not cover, and points along the links.
+    pub(super) fn obstacles(&self, scene: &Scene) -> (Vec<Rect>, Vec<Point>) {
+        // The corners of a circle's box are empty.
+        let is_circle = |rect: &Rect| self.logs.is_some() && (rect.width - rect.height).abs() < 0.5;
+        let bodies = self.taken().map(|rect| if is_circle(&rect) { rect.grown(-rect.width * 0.08) } else { rect });
+        let taken: Vec<Rect> = bodies.chain(self.buttons.iter().map(|(.., rect)| *rect)).collect();
+        let mut points: Vec<Point> = Vec::new();
+        for way in
+            scene.links.iter().filter(|link| link.state != "walled").filter_map(|link| self.way(link.from, link.to))
+        {
+            points.extend(way.samples().map(|(_, at)| at));
+        }
+        (taken, points)
+    }
+}
+
+/// Whether a box covers a wall, and how many of the links' points.
+pub(super) fn covered(rect: &Rect, walls: &[Vec<Point>], points: &[Point]) -> (bool, usize) {
+    let hides_wall = walls.iter().flat_map(|wall| wall.windows(2)).any(|two| rect.is_crossed_by(two[0], two[1]));
+    (hides_wall, points.iter().filter(|point| rect.grown(4.0).contains(**point)).count())
 }
 
 /// As `stage.css` draws it.
 fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool) -> (f64, f64) {
-    let width =
-        (text_width(subject) * 1.16).max(marked_width(status)).max(earlier_loss.as_deref().map_or(0.0, marked_width));
+    let width = subject_width(subject).max(marked_width(status)).max(earlier_loss.as_deref().map_or(0.0, marked_width));
     let height = 35.0 + LINE_HEIGHT * number(usize::from(earlier_loss.is_some()));
     let scale = if is_large { 1.35 } else { 1.0 };
     (((width + 12.0) * scale).ceil(), (height * scale).ceil())
+}
+
+fn subject_width(text: &str) -> f64 {
+    text_width(text) * 1.16
 }
 
 fn marked_width(text: &str) -> f64 {
@@ -96,7 +115,7 @@ fn marked_width(text: &str) -> f64 {
 }
 
 /// The places around a box, the preferred one first.
-fn around(of: Rect, (width, height): (f64, f64)) -> [Rect; 12] {
+pub(super) fn around(of: Rect, (width, height): (f64, f64)) -> [Rect; 12] {
     let (left, middle, right) = (of.x, of.centre().x - width / 2.0, of.right() - width);
     let (below, above, level) = (of.bottom() + GAP, of.y - GAP - height, of.centre().y - height / 2.0);
     let (before, after) = (of.x - GAP - width, of.right() + GAP);

@@ -6,6 +6,7 @@ use super::arrangements::{self, Arrangement, Metrics};
 use super::node::{Input, MOST_ROWS, Node, Server, Style, number};
 use super::route;
 use crate::geometry::Rect;
+use crate::scene::Topology;
 
 /// A stage of this width can name so many copies on a line, each in this width.
 const WIDE: f64 = 900.0;
@@ -30,7 +31,9 @@ pub(super) fn has_names(node: &Node, copies: usize) -> bool {
 }
 
 fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> {
-    let long_enough = (bounds.width * 0.2).max(bounds.height * 0.15).clamp(62.0, 135.0);
+    // A small mesh is about which files its cards have.
+    let longest = if input.topology == Topology::Mesh && input.servers.len() <= 3 { 30.0 } else { 135.0 };
+    let long_enough = (bounds.width * 0.2).max(bounds.height * 0.15).max(62.0).min(longest);
     // All cards are judged as tall as the tallest, so that the arrangement stays while a copy spreads.
     let copies = input.servers.iter().map(|server| server.copies).max().unwrap_or(0).max(1);
     let full =

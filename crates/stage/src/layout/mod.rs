@@ -1,6 +1,7 @@
 //! Where everything is on the stage. The whole cluster always fits: cards get smaller before links get short, and the
 //! stage is scaled down last.
 
+mod annotations;
 mod arrangements;
 mod boundary;
 mod callout;
@@ -36,6 +37,11 @@ use crate::scene::Topology;
 const COORDINATOR_CLEARANCE: f64 = 30.0;
 /// The smallest scale that is tried; any cluster fits a stage of a usable size long before.
 const SMALLEST_SCALE: f64 = 0.05;
+
+/// Up to three servers are enlarged by the first of these factors that loses no detail.
+const ZOOMS: [f64; 2] = [1.3, 1.15];
+/// They fill a narrower stage anyway.
+const ZOOMED_WIDTH: f64 = 760.0;
 
 /// How links find their ways.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -78,11 +84,12 @@ impl Layout {
     #[must_use]
     pub fn new(input: &Input) -> Self {
         let panels::Split { panels, cluster: (width, height) } = panels::split(input);
-        // A few sites leave room to show their contents larger.
-        let zoom =
-            if input.topology == Topology::Sites && input.servers.len() <= 3 && !input.is_lab { 1.3 } else { 1.0 };
-        let largest = (zoom * (input.width / 1_300.0).min(input.height / 470.0)).clamp(1.0, 1.8);
-        let mut layout = Self::of_cluster(&Input { width, height, ..input.clone() }, largest);
+        let cluster = Input { width, height, ..input.clone() };
+        let mut layout = Self::of_cluster(&cluster, (input.width / 1_300.0).min(input.height / 470.0).clamp(1.0, 1.8));
+        if input.may_zoom && input.servers.len() <= 3 && input.width > ZOOMED_WIDTH {
+            let mut zoomed = ZOOMS.into_iter().map(|zoom| Self::of_cluster(&cluster, layout.scale * zoom));
+            layout = zoomed.find(|zoomed| zoomed.shows_as_much_as(&layout)).unwrap_or(layout);
+        }
         let scale = layout.scale;
         let in_units = |Rect { x, y, width, height }| Rect {
             x: x / scale,
@@ -93,6 +100,13 @@ impl Layout {
         layout.panels = panels.into_iter().map(in_units).collect();
         layout.bounds = Rect { x: 0.0, y: 0.0, width: input.width / scale, height: input.height / scale };
         layout
+    }
+
+    fn shows_as_much_as(&self, other: &Self) -> bool {
+        let keeps = |(own, other): (&Node, &Node)| {
+            own.style == other.style && own.rect.width >= (other.rect.width * 0.9).min(240.0)
+        };
+        self.scale > other.scale && self.logs.is_none() && self.nodes.iter().zip(&other.nodes).all(keeps)
     }
 
     fn of_cluster(input: &Input, mut scale: f64) -> Self {

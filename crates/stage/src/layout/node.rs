@@ -116,6 +116,10 @@ pub struct Input {
     /// The sizes of the panels.
     pub(super) panels: Vec<(f64, f64)>,
     pub(super) is_lab: bool,
+    /// False where the room is kept for menus, or for copies that are yet to come.
+    pub(super) may_zoom: bool,
+    /// The share of the stage's width that logs beside a ring may take.
+    pub(super) logs_share: f64,
 }
 
 impl Input {
@@ -126,7 +130,7 @@ impl Input {
         let all = scene.cards.iter().map(|card| Server {
             id: card.id,
             zone: card.zone,
-            copies: card.chips.len().max(adjustments.reserved_copies),
+            copies: (card.chips.len() + card.changes.len().min(1)).max(adjustments.reserved_copies),
         });
         let servers = if scene.topology == Topology::Ring {
             in_ring(all.collect(), scene)
@@ -164,6 +168,12 @@ impl Input {
             is_heat_map: adjustments.is_heat_map(scene.cards.len()),
             panels: scene.panels.iter().map(Panel::size).collect(),
             is_lab: scene.detail.is_full,
+            may_zoom: !scene.detail.is_full && adjustments.reserved_copies == 0,
+            logs_share: if scene.logs.as_ref().is_some_and(|logs| logs.are_featured) && !scene.detail.is_full {
+                0.5
+            } else {
+                0.39
+            },
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::node::Input;
 use crate::geometry::Rect;
+use crate::scene::Topology;
 
 const MARGIN: f64 = 6.0;
 /// The largest share of the stage's width or height that the strip takes.
@@ -11,6 +12,8 @@ const TALLEST_SHARE: f64 = 0.54;
 const SMALLEST_SCALE: f64 = 0.78;
 /// The room that the lab's cluster keeps for its zones and menus.
 const LAB_CLUSTER: (f64, f64) = (420.0, 340.0);
+/// The room in which three or more sites can still show their values.
+const SITES_CLUSTER: (f64, f64) = (600.0, 480.0);
 
 /// The places of the panels and the size that is left for the cluster, in CSS pixels.
 pub(super) struct Split {
@@ -29,7 +32,13 @@ fn place(input: &Input, sizes: &[(f64, f64)]) -> Option<Split> {
     let widest = sizes.iter().map(|size| size.0).fold(0.0, f64::max);
     let stacked: f64 = sizes.iter().map(|size| size.1 + MARGIN).sum();
     let largest = (width / 1_000.0).min(height / 320.0).clamp(1.0, 2.2);
-    let kept = if input.is_lab { LAB_CLUSTER } else { (0.0, 0.0) };
+    let kept = if input.topology == Topology::Sites && input.servers.len() > 2 {
+        SITES_CLUSTER
+    } else if input.is_lab {
+        LAB_CLUSTER
+    } else {
+        (0.0, 0.0)
+    };
     let strip = ((width * WIDEST_SHARE).min(width - kept.0), (height * TALLEST_SHARE).min(height - kept.1));
     let beside = ((strip.0 - MARGIN) / widest).min(height / stacked).min(largest);
     let below = ((width - MARGIN) / widest).min(strip.1 / stacked).min(largest);

@@ -37,8 +37,10 @@ pub(crate) fn log_text_height(width: f64) -> f64 {
 /// The nodes, and the place of the logs; none if there is no room for the names of the zones.
 pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> {
     let count = f64::from(u16::try_from(input.servers.len()).unwrap_or(u16::MAX));
-    let (area, logs) = areas(count, bounds);
-    let diameter = (area.width.min(area.height) * 0.27 * (5.0 / count).min(1.0)).clamp(30.0, 104.0);
+    let (area, logs) = areas(count, input.logs_share, bounds);
+    // Larger logs leave less room for the circles.
+    let diameter =
+        (area.width.min(area.height) * (0.465 - input.logs_share / 2.0) * (5.0 / count).min(1.0)).clamp(30.0, 104.0);
     let style = if diameter >= ROOMY { Style::Roomy(0) } else { Style::Tight(0) };
     // An odd ring has no server at its lowest point.
     let lowest = -(TAU * (count / 2.0).floor() / count).cos();
@@ -67,19 +69,19 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> 
     has_room.then(|| (servers.chain(clients).collect(), logs))
 }
 
-fn areas(servers: f64, bounds: Rect) -> (Rect, Rect) {
+fn areas(servers: f64, share: f64, bounds: Rect) -> (Rect, Rect) {
     let is_narrow = bounds.width < NARROW.0 && bounds.height >= NARROW.1;
     if bounds.width > bounds.height * 1.15 && !is_narrow {
-        let width = (bounds.width * 0.39).min(480.0);
+        let width = bounds.width.min(1_230.0) * share;
         let ring_width = (bounds.width - width - 6.0).min(bounds.height * 1.6);
         let gap = ((bounds.width - width - ring_width) / 2.0).clamp(6.0, 40.0);
         let x = (bounds.width - width - ring_width - gap) / 2.0;
-        let height = (servers * 38.0 + log_text_height(width)).min(bounds.height);
+        let height = (servers * (width * 0.125).max(38.0) + log_text_height(width)).min(bounds.height);
         let logs = Rect { x: x + ring_width + gap, y: (bounds.height - height) / 2.0, width, height };
         (Rect { x, width: ring_width, ..bounds }, logs)
     } else {
         let text = log_text_height(bounds.width);
-        let row = ((bounds.height * 0.36 - text) / servers).clamp(16.0, 24.0);
+        let row = ((bounds.height * (share - 0.03) - text) / servers).clamp(16.0, share * 80.0);
         let height = (servers * row + text).min(bounds.height * 0.45);
         let logs = Rect { y: bounds.height - height, height, ..bounds };
         (Rect { height: logs.y, ..bounds }, logs)

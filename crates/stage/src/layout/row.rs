@@ -12,6 +12,7 @@ const NARROWEST: f64 = 340.0;
 const LOWEST: [f64; 2] = [270.0, 360.0];
 /// The width of the text beside the file.
 const TEXT_WIDTH: f64 = 260.0;
+const TEXT_HEIGHT: f64 = 100.0;
 
 fn columns(input: &Input) -> usize {
     let count = input.servers.len().max(1);
@@ -35,8 +36,10 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> (Vec<Node>, Rect) {
     let whole = bounds.height.min(520.0) - 14.0;
     let (top, free) = ((bounds.height - whole) / 2.0 - 5.0, whole - rows * height);
     // Above the row is room for the arcs between its servers.
-    let (arcs, file_height) = (free * 0.2 / rows, (free * 0.47).min(bounds.width * 0.46 / 1.5).clamp(80.0, 170.0));
-    let gap = (free - rows * arcs - file_height) / rows;
+    let (arcs, file_height) = (free * 0.2 / rows, (free * 0.56).min(bounds.width * 0.36).clamp(96.0, 190.0));
+    // On a phone the slices need the whole width, so the text goes below them.
+    let below = if bounds.width < 500.0 && columns == count && free > 300.0 { TEXT_HEIGHT } else { 0.0 };
+    let gap = (free - rows * arcs - file_height - below) / rows;
     let file_y = top + arcs + height + gap;
     let style = Style::Upright { is_roomy };
     let servers = input.servers.iter().enumerate().map(|(index, server)| {
@@ -47,12 +50,17 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> (Vec<Node>, Rect) {
         let x = bounds.centre().x + (number(place) - (number(of) - 1.0) / 2.0) * pitch - width / 2.0;
         Node { id: server.id.into(), rect: Rect { x, y, width, height }, style }
     });
-    let file_width = (file_height * 1.5).min(bounds.width * 0.46);
-    let text_width = TEXT_WIDTH.min(bounds.width * 0.46);
+    let text_width = if below > 0.0 { 0.0 } else { TEXT_WIDTH.min(bounds.width * 0.42) };
+    let file_width = (file_height * 2.25).min(bounds.width - text_width - 24.0);
     let x = (bounds.centre().x - file_width / 2.0).min(bounds.width - text_width - file_width - 14.0);
     let file = Rect { x, y: file_y, width: file_width, height: file_height };
     let client = input.clients.first().map(|id| Node { id: *id, rect: file, style });
-    (servers.chain(client).collect(), Rect { x: file.right() + 12.0, width: text_width, ..file })
+    let text = if below > 0.0 {
+        Rect { y: file.bottom() + 4.0, height: below - 4.0, ..file }
+    } else {
+        Rect { x: file.right() + 12.0, width: text_width, ..file }
+    };
+    (servers.chain(client).collect(), text)
 }
 
 /// A straight line to the file or to the other row, or an arc on the outer side of a row.
@@ -69,7 +77,7 @@ pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
         let Point { x, y } = node.rect.centre();
         // The lines arrive at the file side by side.
         let most = if matches!(node.id, NodeId::Client(_)) { node.rect.width / 2.0 - 10.0 } else { 0.0 };
-        let x = x + ((other.centre().x - x) * 0.2).clamp(-most, most);
+        let x = x + ((other.centre().x - x) * 0.5).clamp(-most, most);
         Point { x, y: if other.y < y { node.rect.y } else { node.rect.bottom() } }
     };
     Way::straight(port(from, b), port(to, a))

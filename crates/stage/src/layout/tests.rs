@@ -25,6 +25,8 @@ fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, heig
         is_heat_map: false,
         panels: Vec::new(),
         is_lab: false,
+        may_zoom: false,
+        logs_share: 0.39,
     }
 }
 

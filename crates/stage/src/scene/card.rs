@@ -5,15 +5,18 @@ use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{AckWhen, Contract, Property, Roles, Version};
 use replicarium_engine::sim::{FileId, NodeId, ServerId, Span, ZoneId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{CopyView, Duty, EventKind, FileDescription, Role, ServerStatus, ServerView, View};
+use replicarium_engine::world::{
+    CopyView, Duty, EventKind, FileDescription, OperationView, Role, ServerStatus, ServerView, View,
+};
 use replicarium_session::{Session, Subject};
 
-use super::chip::Chip;
+use super::chip::{AppliedChange, Chip};
 use super::detail::Detail;
-use super::holders;
 use super::topology::{Topology, has_several_groups};
 use super::values::{self, Value};
 use super::zones::status_word;
+use super::{holders, loss};
+use crate::contents::short_text;
 use crate::media::media_type;
 use crate::words::short_name;
 
@@ -45,6 +48,8 @@ pub struct Card {
     pub notes: Vec<String>,
     /// The newest last.
     pub chips: Vec<Chip>,
+    /// The last changes that reached it, of the file that was edited last.
+    pub changes: Vec<AppliedChange>,
     /// How many more copies it has.
     pub more: usize,
     /// In a crowd, how many updates it is behind the newest running server.
@@ -128,9 +133,15 @@ impl<'a> Cards<'a> {
             None => self.copies(server),
         };
         for chip in chips.iter_mut().filter(|chip| !chip.versions.is_empty() && self.lost.contains(&chip.file)) {
-            chip.anomaly = self.loss(server, chip);
+            loss::mark(chip, server.id, self.session);
         }
         for chip in chips.iter_mut().filter(|chip| chip.anomaly.is_none()) {
+            // A write that is yet to be acknowledged is newer than the last one that was.
+            let is_held =
+                |one: &OperationView| one.ended.is_none() && self.session.holds_write(server.id, chip.file, one.id);
+            if chip.state == "stale" && self.view.operations.iter().any(is_held) {
+                chip.state = "behind";
+            }
             let difference = self.session.site_difference(chip.file);
             let has_diverged = difference.is_some_and(|one| one.has_same_updates && one.sites.contains(&server.id));
             chip.anomaly = has_diverged.then(|| "diverged".to_owned());
@@ -145,10 +156,15 @@ impl<'a> Cards<'a> {
         if self.featured.is_none() && server.status != ServerStatus::Killed && !self.detail.is_full && !is_crowd {
             let is_gone = |row: &&LedgerRow| {
                 let is_missing = row.copies.contains(&(server.id, CopyHealth::Missing));
-                row.verdict == Verdict::LostAcknowledged && !row.is_deletion && is_missing
+                row.verdict == Verdict::LostAcknowledged
+                    && !row.is_deletion
+                    && is_missing
+                    && !loss::is_pending(self.session, row.file)
+                    && chips.iter().all(|chip| chip.file != row.file)
             };
             let gone = self.view.ledger.rows.iter().filter(is_gone).take(MOST_CHIPS.saturating_sub(chips.len()));
-            chips.extend(gone.map(|row| Chip::new(row.file, short_name(&row.name), "lost")));
+            let gone: Vec<Chip> = gone.map(|row| Chip::new(row.file, short_name(&row.name), "lost")).collect();
+            chips.extend(gone);
         }
         if self.topology != Topology::Pair && !is_crowd {
             chips.extend(self.instances(server.id));
@@ -169,6 +185,7 @@ impl<'a> Cards<'a> {
             epoch: epoch.map(|roles| format!("{} {}", roles.epoch, server.epoch)),
             notes: self.notes(server, &chips),
             chips,
+            changes: Vec::new(),
             more,
             has_shards: self.view.policy.description().splits_files(),
             lag: if is_crowd && !role.is_empty() { self.newest_index.saturating_sub(server.last_index) } else { 0 },
@@ -266,19 +283,6 @@ impl<'a> Cards<'a> {
         }
     }
 
-    /// The last lost write of a chip's file. After a failover, another write may have the same version.
-    fn loss(&self, server: &ServerView, chip: &Chip) -> Option<String> {
-        let lost = self.session.lost_writes(chip.file).pop()?;
-        let is_it =
-            |copy: &CopyView| copy.file == chip.file && Some(&copy.content) == self.session.written_by(lost.operation);
-        Some(match () {
-            () if lost.deletes => "deletion lost".to_owned(),
-            () if !chip.versions.contains(&lost.version.0) => format!("{} lost", lost.version),
-            () if server.copies.iter().any(is_it) => "write lost".to_owned(),
-            () => "a write lost".to_owned(),
-        })
-    }
-
     /// The sequence number of its last update where links lose messages, or else its epoch where failovers are shown.
     fn position(&self, server: &ServerView) -> Option<String> {
         let roles = self.view.policy.description().roles()?;
@@ -297,9 +301,8 @@ impl<'a> Cards<'a> {
             return None;
         }
         let durable = self.session.durable_copy(server.id, copy.file);
-        let text = durable
-            .and_then(|copy| copy.content.as_ref())
-            .map_or_else(|| Some("nothing".to_owned()), values::short_text);
+        let text =
+            durable.and_then(|copy| copy.content.as_ref()).map_or_else(|| Some("nothing".to_owned()), short_text);
         Some(Value { version: durable.map_or(Version(0), |copy| copy.version), text, is_list: false, timestamp: None })
     }
 
@@ -336,7 +339,7 @@ impl<'a> Cards<'a> {
             CopyHealth::Fresh if is_shard() => ("", Some("shard")),
             CopyHealth::Fresh if is_unapplied() => ("pending", Some("not applied")),
             CopyHealth::Fresh if self.detail.is_full && !copy.on_disk => ("pending", Some("arriving")),
-            CopyHealth::Fresh if self.detail.is_full && copy.is_dirty => ("pending", Some("dirty")),
+            CopyHealth::Fresh if copy.is_dirty => ("pending", Some("dirty")),
             CopyHealth::Fresh if self.detail.is_full && self.topology == Topology::Mesh && copy.is_primary => {
                 ("leading", leader)
             }

@@ -1,6 +1,7 @@
 //! A chip on a server's card.
 
-use replicarium_engine::sim::{Content, FileId};
+use replicarium_engine::replication::Version;
+use replicarium_engine::sim::{Content, FileId, OperationId};
 
 use super::values::Value;
 
@@ -26,6 +27,10 @@ pub struct Chip {
     pub on_disk: Option<Value>,
     /// What went wrong with a write of its file, as "v2 lost".
     pub anomaly: Option<String>,
+    /// Whether that write is still on this server, and so is not lost yet.
+    pub is_doomed: bool,
+    /// Whether the anomaly is about the value, and not about a loss.
+    pub(super) is_wrong_value: bool,
     pub is_highlighted: bool,
 }
 
@@ -41,6 +46,13 @@ impl Chip {
         }
     }
 
+    /// Marks its value as wrong, unless it has the mark of a loss.
+    pub(super) fn mark_value(&mut self, label: &str) {
+        if self.anomaly.is_none() || self.is_wrong_value {
+            (self.anomaly, self.is_wrong_value) = (Some(label.to_owned()), true);
+        }
+    }
+
     pub(super) fn new(file: FileId, name: String, state: &'static str) -> Self {
         Self {
             file,
@@ -53,7 +65,20 @@ impl Chip {
             values: Vec::new(),
             on_disk: None,
             anomaly: None,
+            is_doomed: false,
+            is_wrong_value: false,
             is_highlighted: false,
         }
     }
+}
+
+/// A change that has reached a server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AppliedChange {
+    /// An edit such as "+3", or a whole value such as "= 13".
+    pub label: String,
+    /// Empty, or `ignored` or `again` for a duplicate.
+    pub fate: &'static str,
+    pub(super) operation: OperationId,
+    pub(super) version: Version,
 }

@@ -27,6 +27,8 @@ pub struct Link {
     pub to: NodeId,
     /// `live`, `idle`, `bad`, `cut`, `walled` if a wall shows that it is cut, or `spare` if it carries no data.
     pub state: &'static str,
+    /// `lossy`, `slow`, `duplicates` or `reorders` for a bad link.
+    pub fault: &'static str,
     /// The sender whose messages are lost, if it is cut in one direction only.
     pub cut_from: Option<NodeId>,
 }
@@ -116,7 +118,14 @@ impl Links<'_> {
             _ => healthy,
         };
         let cut_from = link.and_then(|link| link.cut_from);
-        self.all.push(Link { from, to, state, cut_from });
+        let fault = match link.map(|link| link.quality).unwrap_or_default() {
+            LinkQuality { loss_per_mille: 1.., .. } => "lossy",
+            LinkQuality { slow_factor: 2.., .. } => "slow",
+            LinkQuality { duplicate_per_mille: 1.., .. } => "duplicates",
+            LinkQuality { reorder_per_mille: 1.., .. } => "reorders",
+            _ => "",
+        };
+        self.all.push(Link { from, to, state, fault, cut_from });
     }
 
     fn add_all(&mut self, ones: &[NodeId], others: &[NodeId]) {
@@ -228,13 +237,13 @@ impl Links<'_> {
         }
     }
 
-    /// Adds a line from each shard to the file; it is solid if the shard was decoded.
+    /// Adds a line from each shard to the file; it is solid if the picture has that shard.
     fn add_shards(&mut self, rebuilt: &Rebuilt, file: &FileDescription) {
         let Some(client) = self.view.clients.first().filter(|_| rebuilt.reading != Reading::BeingWritten) else {
             return;
         };
         for holder in &file.holders {
-            let state = if rebuilt.sources().contains(&holder.server) { "live" } else { "idle" };
+            let state = if rebuilt.uses(holder.server) { "live" } else { "idle" };
             self.add(holder.server.into(), NodeId::Client(client.id), state);
         }
     }

@@ -1,12 +1,19 @@
 //! What the stage shows of one moment of a run, in the words of its protocol.
 
+mod annotations;
+mod bad_values;
 mod card;
 mod chip;
 mod coordinator;
 mod detail;
+mod edits;
 pub mod featured;
 mod holders;
 mod links;
+pub mod loss;
+#[cfg(test)]
+mod mechanism_tests;
+pub mod mechanisms;
 mod outcome;
 pub mod panels;
 pub mod partition;
@@ -21,13 +28,14 @@ mod zones;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Description, ElectionTimer};
-use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
-use replicarium_engine::world::{MessageKind, MessageView, OperationView, Role, ServerStatus, ServerView, View};
+use replicarium_engine::sim::{ClientId, FileId, MessageId, NodeId, ServerId};
+use replicarium_engine::world::{MessageKind, MessageView, Placement, Role, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
+pub use self::annotations::Annotation;
 use self::card::Cards;
 pub use self::card::{Card, duty_word, successor};
-pub use self::chip::Chip;
+pub use self::chip::{AppliedChange, Chip};
 pub use self::coordinator::Coordinator;
 pub use self::detail::Detail;
 use self::featured::{Sets, followed};
@@ -37,15 +45,14 @@ use self::panels::Panel;
 use self::partition::{CUT_OFF, Partition};
 use self::rebuilt::Rebuilt;
 pub use self::topology::{Topology, is_service};
-pub use self::values::{Value, short_text};
+pub use self::values::Value;
 pub use self::zones::Zone;
+pub use crate::contents::{change_label, short_text};
 use crate::logs::Logs;
 use crate::words::{client_name, list};
 
 /// The last box of so many stands for all further clients too.
 const MOST_CLIENTS: usize = 3;
-/// The texts of so many of the last operations label their requests.
-const MOST_WRITES: usize = 8;
 
 /// A client's box.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -82,8 +89,10 @@ pub struct Scene {
     pub links: Vec<Link>,
     /// Those that are drawn as walls.
     pub partitions: Vec<Partition>,
-    /// What the clients' pending writes store, if it is a short text.
-    pub writes: Vec<(ClientId, FileId, String)>,
+    /// The edits and short texts that messages carry.
+    pub payloads: Vec<(MessageId, String)>,
+    /// What nodes have just done, or can't do, where their cards don't show it.
+    pub annotations: Vec<Annotation>,
     /// Which server waits for what.
     pub waiting: Option<(ServerId, String)>,
     /// The terms and logs, where the servers elect their leader.
@@ -107,23 +116,20 @@ impl Scene {
     /// arrangement while every server is down.
     #[must_use]
     pub fn of(session: &Session, view: &View, detail: Detail, before: Option<&Self>) -> Self {
-        let topology = Topology::of(view, before.map(|before| before.topology));
+        // No copy shows that a file without replicas is placed by the ring.
+        let is_sharded =
+            session.scenario().files.iter().any(|(.., placement)| *placement == Placement::Ring { factor: 1 });
+        let topology =
+            Topology::of(view, if is_sharded { Some(Topology::Mesh) } else { before.map(|before| before.topology) });
         let is_crowd = topology == Topology::Crowd;
         let file = followed(session, view, before.and_then(|before| before.featured)).filter(|_| !is_crowd);
-        let rebuilt = before.and_then(|before| before.rebuilt.clone());
-        let rebuilt = file.as_ref().and_then(|file| Rebuilt::of(session, view, file, rebuilt));
         let leading = view.servers.iter().filter(|server| server.role == Role::Primary);
         let hub = leading.max_by_key(|server| server.epoch).map(|server| server.id);
         let hub = hub.or(view.coordinator.primary).or(before.and_then(|before| before.hub));
-        let group = session.consensus_view().filter(|_| !is_crowd || !topology::has_several_groups(view));
-        let timers = group.iter().flat_map(|group| &group.servers);
         let coordinators = if detail.coordinator { Coordinator::all(view, detail) } else { Vec::new() };
         let shown = Detail { coordinator: !coordinators.is_empty(), ..detail };
         let cards = Cards::new(session, view, topology, shown, file.as_ref());
         let names = session.names();
-        let pending_write = |one: &OperationView| {
-            Some((one.client, one.file, short_text(session.written_by(one.id).filter(|_| one.ended.is_none())?)?))
-        };
         let mut scene = Self {
             protocol: session.description(),
             topology,
@@ -136,21 +142,14 @@ impl Scene {
             zones: if detail.zones || is_crowd { Zone::all(view, is_crowd) } else { Vec::new() },
             links: Vec::new(),
             partitions: if is_crowd { Vec::new() } else { partition::partitions(view) },
-            writes: view.operations.iter().rev().take(MOST_WRITES).filter_map(pending_write).collect(),
-            waiting: view
-                .servers
-                .iter()
-                .find_map(|server| waiting(server, session))
-                .filter(|_| group.is_none() && !is_crowd),
-            logs: group.as_ref().map(|group| Logs::of(group, &names)),
-            sets: file.as_ref().filter(|_| topology == Topology::Column).map(|file| Sets::of(file, view)),
-            panels: if is_crowd {
-                Vec::new()
-            } else {
-                Panel::all(session, view, before.map_or(&[], |one| &one.panels))
-            },
-            rebuilt,
-            timers: timers.filter(|_| !is_crowd).filter_map(|server| Some((server.id, server.timer?))).collect(),
+            payloads: edits::payloads(session, view),
+            annotations: Vec::new(),
+            waiting: view.servers.iter().find_map(|server| waiting(server, session)).filter(|_| !is_crowd),
+            logs: None,
+            sets: None,
+            panels: Vec::new(),
+            rebuilt: None,
+            timers: Vec::new(),
             highlighted: Vec::new(),
             featured: file.as_ref().map(|file| file.file),
             names,
@@ -178,11 +177,13 @@ impl Scene {
         }
         for (file, version) in scene.clients.iter().filter_map(|client| client.outcome.as_ref()?.duplicate) {
             for chip in scene.cards.iter_mut().flat_map(|card| &mut card.chips) {
-                if chip.file == file && chip.versions.contains(&version.0) {
-                    chip.anomaly.get_or_insert_with(|| DUPLICATE.to_owned());
+                // Of sites that differ, only some have applied it again.
+                if chip.file == file && chip.versions.contains(&version.0) && session.site_difference(file).is_none() {
+                    chip.mark_value(DUPLICATE);
                 }
             }
         }
+        mechanisms::add(&mut scene, session, view, file.as_ref(), before);
         scene.links = links::all(&scene, session, view, file.as_ref());
         scene
     }
@@ -223,13 +224,14 @@ impl Scene {
 
     /// Leaves open which results are wrong, for a reader who is asked just that.
     pub fn hide_anomalies(&mut self) {
+        self.annotations.clear();
         // A caption tells of a loss anyway, and a doomed copy must not look healthy beside it.
         for chip in self.cards.iter_mut().flat_map(|card| &mut card.chips) {
-            chip.anomaly.take_if(|anomaly| anomaly == DUPLICATE);
+            chip.anomaly.take_if(|_| chip.is_wrong_value);
         }
         for outcome in self.clients.iter_mut().filter_map(|client| client.outcome.as_mut()) {
             outcome.earlier_loss = None;
-            if ["good", "bad"].contains(&outcome.tone) {
+            if ["good", "bad", "doomed"].contains(&outcome.tone) {
                 (outcome.status, outcome.tone) = (outcome.as_told.clone(), "unjudged");
             }
         }
@@ -238,6 +240,7 @@ impl Scene {
     /// Leaves out which server leads.
     pub fn hide_roles(&mut self) {
         self.panels.retain(|panel| !panel.shows_roles());
+        self.annotations.clear();
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
             (card.role, card.is_leader, card.is_notable) = ("", false, false);
         }
@@ -245,7 +248,7 @@ impl Scene {
 }
 
 /// The mark of a copy that a retry has added.
-const DUPLICATE: &str = "twice";
+const DUPLICATE: &str = "duplicate";
 
 fn carries_data(message: &MessageView) -> bool {
     match message.kind {
@@ -299,7 +302,8 @@ fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, n
 fn waiting(server: &ServerView, session: &Session) -> Option<(ServerId, String)> {
     let waiting = server.waiting.as_ref().filter(|_| server.status == ServerStatus::Up && server.station.is_none())?;
     let needed = waiting.acks_needed.checked_sub(waiting.acks).filter(|needed| *needed > 0)?;
-    let more = if needed == 1 { "one more ack".to_owned() } else { format!("{needed} more acks") };
+    let more = if waiting.acks > 0 { " more" } else { "" };
+    let more = if needed == 1 { format!("one{more} ack") } else { format!("{needed}{more} acks") };
     let acks = match waiting.missing.as_slice() {
         [] => format!("{more}, but none can come"),
         few if few.len() < needed => format!("{more}, but only {} can come", few.len()),

@@ -1,20 +1,24 @@
 //! What a client was told last, and what is wrong with it.
 
 use replicarium_engine::replication::Version;
-use replicarium_engine::sim::{ClientId, FileId, Span};
+use replicarium_engine::sim::{ClientId, FileId, OperationId, Span};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, OperationView, OutcomeView, View};
 use replicarium_session::{Anomaly, Session};
 
 use super::detail::Detail;
-use super::values::short_text;
+use super::loss;
+use crate::contents::{edit_label, short_text};
 use crate::words::{short_name, shortened};
 
 /// Under a workload, an operation counts as waiting only after this long. Otherwise no result would stay in sight.
 const NOTICEABLE_WAIT: Span = Span::from_millis(150);
 /// An earlier loss is looked for among so many writes to files that have lost one.
 const MOST_WRITES: usize = 20;
-const VALUE_CHARACTERS: usize = 18;
+const VALUE_CHARACTERS: usize = 26;
+
+/// A write can be repeated more than once.
+pub(super) const APPLIED_AGAIN: &str = "applied again";
 
 /// The result of an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,10 +27,11 @@ pub struct Outcome {
     pub subject: String,
     /// What became of it: "write ok", "stale read".
     pub status: String,
-    /// `good`, `bad` for an anomaly, `unsuccessful`, `waiting`, or `unjudged`.
+    /// `good`, `bad` for an anomaly, `doomed`, `unsuccessful`, `waiting`, or `unjudged`.
     pub tone: &'static str,
-    /// An earlier write of the same client that is lost.
+    /// An earlier write of the same client that is lost or doomed.
     pub earlier_loss: Option<String>,
+    pub(super) operation: OperationId,
     /// The status as far as the client knows.
     pub(super) as_told: String,
     /// The version that a retry added.
@@ -58,16 +63,26 @@ impl Outcome {
         let mut writes =
             own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(MOST_WRITES);
         let earlier = writes.find(|one| session.anomaly(one) == Some(Anomaly::Lost)).filter(|one| one.id != last.id);
-        let (as_told, (status, tone)) = (status(last, None).0, status(last, anomaly));
+        let pending = |write: &OperationView| loss::pending(session, write.file, write.id);
+        let as_told = status(last, None).0;
+        let (status, tone) = match (anomaly == Some(Anomaly::Lost)).then(|| pending(last)).flatten() {
+            Some(word) => (format!("ok, but {word}"), "doomed"),
+            None => status(last, anomaly),
+        };
         let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };
         Some(Self {
             subject: subject(last, session),
             status,
             tone,
             as_told,
-            earlier_loss: earlier.map(|write| match write.kind {
-                OperationKind::Delete => "the deletion is lost".to_owned(),
-                _ => format!("{} is lost", subject(write, session)),
+            operation: last.id,
+            earlier_loss: earlier.map(|write| {
+                let what = if write.kind == OperationKind::Delete {
+                    "the deletion".to_owned()
+                } else {
+                    subject(write, session)
+                };
+                format!("{what} {}", pending(write).unwrap_or("is lost"))
             }),
             duplicate: version.filter(|_| anomaly == Some(Anomaly::AppliedTwice)).map(|version| (last.file, version)),
         })
@@ -79,6 +94,9 @@ fn subject(operation: &OperationView, session: &Session) -> String {
         OutcomeView::Ok { version, content } => (*version, content.as_ref()),
         _ => (None, None),
     };
+    if let Some(edit) = session.edit_of(operation.id) {
+        return edit_label(edit);
+    }
     let name = short_name(&operation.name);
     match (read.or_else(|| session.written_by(operation.id)).and_then(short_text), version) {
         _ if operation.siblings.len() > 1 => format!("{} siblings", operation.siblings.len()),
@@ -105,7 +123,7 @@ fn status(operation: &OperationView, anomaly: Option<Anomaly>) -> (String, &'sta
         (_, None) => (format!("{noun} ok"), "good"),
         (_, Some(Anomaly::Stale)) => ("stale read".to_owned(), "bad"),
         (_, Some(Anomaly::Corrupt)) => ("corrupt read".to_owned(), "bad"),
-        (_, Some(Anomaly::AppliedTwice)) => ("applied twice".to_owned(), "bad"),
+        (_, Some(Anomaly::AppliedTwice)) => (APPLIED_AGAIN.to_owned(), "bad"),
         (_, Some(_)) => (format!("{noun} ok, but lost"), "bad"),
     }
 }

@@ -2,11 +2,11 @@
 
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::client::Outcome;
-use replicarium_engine::replication::Version;
+use replicarium_engine::replication::{Importance, Version};
 use replicarium_engine::sim::{ClientId, Content, NodeId, ServerId, Span};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{
-    Command, EventKind, FileDescription, FileRequest, OperationKind, ReadFrom, ServerStatus, View,
+    Command, EventKind, FileDescription, FileRequest, OperationKind, OutcomeView, ReadFrom, ServerStatus, View,
 };
 use replicarium_session::Session;
 
@@ -39,6 +39,15 @@ struct Basis {
     is_changing: bool,
 }
 
+/// One slice of the file's picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shard {
+    /// The server that should have it.
+    pub server: Option<ServerId>,
+    /// Empty if a read can use it, or else `gone`, `offline`, `corrupt`, `stale` or `missing`.
+    pub fault: &'static str,
+}
+
 /// The file below a row of shards.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
@@ -49,12 +58,18 @@ pub struct Rebuilt {
     pub code: (usize, usize),
     /// The client that reads, if it is cut off from some server and is not the only client.
     pub cut_reader: Option<ClientId>,
+    /// The data shards, and then the parity shards.
+    pub shards: Vec<Shard>,
+    /// The servers from whose shards a client has just read the file. Until then, the picture is in slices.
+    pub joined_from: Option<Vec<ServerId>>,
+    /// What that client got, or else what was written.
+    pub picture: Option<Content>,
     basis: Basis,
 }
 
 impl Rebuilt {
     /// None unless the file is erasure-coded.
-    pub(super) fn of(session: &Session, view: &View, file: &FileDescription, before: Option<Self>) -> Option<Self> {
+    pub(super) fn of(session: &Session, view: &View, file: &FileDescription, before: Option<&Self>) -> Option<Self> {
         let (data, all) = file.protocol.shards_needed().zip(file.protocol.servers())?;
         let name = session.file_name(file.file);
         let row = view.ledger.rows.iter().find(|row| row.file == file.file);
@@ -72,10 +87,9 @@ impl Rebuilt {
                 .collect(),
             is_changing: open.any(|operation| operation.kind != OperationKind::Read),
         };
-        if let Some(before) = before.filter(|before| before.name == name && before.basis == basis) {
-            return Some(before);
-        }
-        let reading = if basis.is_changing {
+        let reading = if let Some(before) = before.filter(|before| before.name == name && before.basis == basis) {
+            before.reading.clone()
+        } else if basis.is_changing {
             Reading::BeingWritten
         } else {
             let decoded = basis.running.iter().find_map(|server| read(session, view, name, *server));
@@ -87,13 +101,45 @@ impl Rebuilt {
         };
         let is_cut = |id: &ClientId| view.client_cuts.iter().any(|link| link.second == NodeId::Client(*id));
         let cut_reader = view.clients.first().map(|client| client.id).filter(|id| view.clients.len() > 1 && is_cut(id));
-        Some(Self { cut_reader, name: name.to_owned(), reading, code: (data, all.saturating_sub(data)), basis })
+        let (joined_from, read) = last_read(session, view, file).unzip();
+        let written = || {
+            let newest =
+                file.holders.iter().filter_map(|holder| holder.copies.last()).max_by_key(|copy| copy.version)?;
+            session.written_by(newest.write.operation)
+        };
+        let decoded = if let Reading::Decoded { content, .. } = &reading { Some(content) } else { None };
+        let picture = read.or_else(written).or(decoded).cloned();
+        let shards = (0..all).map(|index| shard(index, file, view)).collect();
+        Some(Self {
+            cut_reader,
+            shards,
+            joined_from,
+            picture,
+            name: name.to_owned(),
+            reading,
+            code: (data, all.saturating_sub(data)),
+            basis,
+        })
     }
 
-    /// The servers whose shards were decoded.
-    #[must_use]
-    pub fn sources(&self) -> &[ServerId] {
-        if let Reading::Decoded { servers, .. } = &self.reading { servers } else { &[] }
+    /// Whether the picture has this server's shard.
+    pub(crate) fn uses(&self, server: ServerId) -> bool {
+        match &self.joined_from {
+            Some(sources) => sources.contains(&server),
+            None => self.shards.contains(&Shard { server: Some(server), fault: "" }),
+        }
+    }
+
+    /// "4 of 6 usable, 4 needed"
+    pub(crate) fn count(&self) -> String {
+        let usable = self.shards.iter().filter(|shard| shard.fault.is_empty()).count();
+        if self.joined_from.is_some() && matches!(self.reading, Reading::Decoded { is_corrupt: true, .. }) {
+            return "a corrupt shard was used".to_owned();
+        }
+        if usable >= self.code.0 && self.reading == Reading::Unavailable {
+            return "too few can be reached".to_owned();
+        }
+        format!("{usable} of {} usable, {} needed", self.shards.len(), self.code.0)
     }
 
     /// What the code stores, beside the full copies that survive as many failures.
@@ -111,6 +157,35 @@ impl Rebuilt {
         };
         format!("Stored: {}×. {copies}: {}×.", factor.trim_end_matches('0').trim_end_matches('.'), parity + 1)
     }
+}
+
+fn shard(index: usize, file: &FileDescription, view: &View) -> Shard {
+    let holder = file.holders.iter().find(|holder| holder.shard.map(usize::from) == Some(index));
+    let server = holder.map(|holder| holder.server);
+    let status = view.servers.iter().find(|one| Some(one.id) == server).map(|one| one.status);
+    let fault = match holder.zip(status) {
+        None | Some((_, ServerStatus::Killed)) => "gone",
+        Some((holder, _)) if holder.copies.is_empty() => "missing",
+        Some((_, ServerStatus::Crashed | ServerStatus::Paused)) => "offline",
+        Some((holder, _)) => match holder.health {
+            CopyHealth::Fresh => "",
+            CopyHealth::Corrupt => "corrupt",
+            _ => "stale",
+        },
+    };
+    Shard { server, fault }
+}
+
+/// The sources and the result of the file's last operation, if that was a read and no fault has struck since.
+fn last_read<'a>(session: &Session, view: &'a View, file: &FileDescription) -> Option<(Vec<ServerId>, &'a Content)> {
+    let last = view.operations.iter().rfind(|one| one.file == file.file)?;
+    let quorum = file.last_read.as_ref().filter(|quorum| quorum.operation == last.id)?;
+    let OutcomeView::Ok { content: Some(content), .. } = &last.outcome else { return None };
+    let since = session.events().within(last.ended?, view.now).incidents();
+    since
+        .iter()
+        .all(|event| event.importance() != Importance::Fault || matches!(event.kind, EventKind::Suspected { .. }))
+        .then(|| (quorum.servers.clone(), content))
 }
 
 fn read(session: &Session, view: &View, name: &str, via: ServerId) -> Option<Reading> {

@@ -1,9 +1,9 @@
 //! Every step of every built-in story, judged by its picture.
 
-use replicarium_engine::check::CopyHealth;
+use replicarium_engine::check::{CopyHealth, LostWrite};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{OperationKind, OutcomeView};
+use replicarium_engine::world::{OperationKind, OperationView, OutcomeView};
 use replicarium_scenario::{Condition, Highlight, Scenario, StoryStep};
 
 use super::tests::{at, story};
@@ -12,7 +12,7 @@ use crate::geometry::Rect;
 use crate::layout::{Adjustments, Input, Layout};
 
 /// The stage of a story at 1366×768, 700×450 and 390×844.
-const STAGES: [(f64, f64); 3] = [(1_342.0, 520.0), (688.0, 270.0), (378.0, 560.0)];
+pub(super) const STAGES: [(f64, f64); 3] = [(1_342.0, 520.0), (688.0, 270.0), (378.0, 560.0)];
 
 fn each_step(mut judge: impl FnMut(&str, &StoryStep, &Session, &Scene)) {
     for scenario in Scenario::all() {
@@ -60,7 +60,7 @@ fn is_visible(condition: &Condition, session: &Session, scene: &Scene) -> bool {
             .any(|one| one.status.contains("read") && one.tone != "waiting"),
         Condition::Verdict { file: Some(file), verdict: Verdict::LostAcknowledged } => {
             let mut chips = scene.cards.iter().filter_map(|card| chip(&card.id, file));
-            scene.rebuilt.is_some() || chips.any(|chip| chip.word().contains("lost"))
+            scene.rebuilt.is_some() || chips.any(|chip| chip.word().contains("lost") || chip.is_doomed)
         }
         Condition::Primary(Some(server)) => {
             card(server).is_leader
@@ -87,7 +87,13 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
             }
             // The corners of a circle's box are empty.
             let slack = if scene.topology == Topology::Ring { 0.15 } else { 0.01 };
-            let all: Vec<Rect> = layout.taken().chain(callouts.iter().map(|callout| callout.rect)).collect();
+            let results: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
+            let annotations = layout.annotations(scene, &results, &layout.walls(scene));
+            if stage == STAGES[0] && annotations.len() < scene.annotations.len() {
+                faults.push(format!("{place} has no room for an annotation"));
+            }
+            let all: Vec<Rect> =
+                layout.taken().chain(results).chain(annotations.iter().map(|(_, rect)| *rect)).collect();
             let all: Vec<Rect> = all.iter().map(|rect| rect.grown(-rect.height.min(rect.width) * slack)).collect();
             for (index, rect) in all.iter().enumerate() {
                 if rect.kept_in(&layout.bounds) != *rect || all[..index].iter().any(|other| other.overlaps(rect)) {
@@ -103,11 +109,32 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
 fn drawn_as_good(session: &Session, scene: &Scene) -> Option<String> {
     let view = session.view();
     for row in view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged) {
-        let mut chips = scene.cards.iter().flat_map(|card| &card.chips).filter(|chip| chip.file == row.file);
-        if let Some(chip) = chips.find(|chip| {
-            !chip.versions.is_empty() && !["lost", "corrupt"].iter().any(|word| chip.word().contains(word))
-        }) {
-            return Some(format!("{chip:?} hides a loss"));
+        let (lost, holders) = (session.lost_writes(row.file), session.describe(row.file).unwrap().holders);
+        let has = |server: &ServerView, lost: &LostWrite| {
+            let is_it = |version, content| version == lost.version && content == session.written_by(lost.operation);
+            let mut on_disk =
+                holders.iter().filter(|holder| holder.server == server.id).flat_map(|holder| &holder.copies);
+            server.copies.iter().any(|copy| copy.file == row.file && is_it(copy.version, Some(&copy.content)))
+                || on_disk.any(|copy| copy.write.operation == lost.operation)
+// A replaced primary still has it in its log, below its later writes.
+|| server.copies.iter().any(|copy| copy.file == row.file && copy.version > lost.version && copy.health == CopyHealth::Fresh && row.acknowledged == Some(lost.version))
+        };
+        let is_gone = lost.iter().any(|lost| !view.servers.iter().any(|server| has(server, lost)));
+        for (card, server) in scene.cards.iter().zip(&view.servers) {
+            for chip in card
+                .chips
+                .iter()
+                .filter(|chip| chip.file == row.file && !chip.versions.is_empty() && chip.state != "corrupt")
+            {
+                let says_doomed = ["diverged", "will be lost"].contains(&chip.word());
+                let says_lost = chip.word().contains("lost") && !says_doomed;
+                if says_lost && !is_gone {
+                    return Some(format!("{chip:?} is lost too early"));
+                }
+                if if lost.iter().any(|lost| has(server, lost)) { !says_doomed } else { is_gone && !says_lost } {
+                    return Some(format!("{chip:?} hides a loss"));
+                }
+            }
         }
     }
     let good = scene.clients.iter().filter(|client| client.outcome.as_ref().is_some_and(|one| one.status == "read ok"));
@@ -125,6 +152,43 @@ fn drawn_as_good(session: &Session, scene: &Scene) -> Option<String> {
         }
     }
     None
+}
+
+#[test]
+fn no_run_or_variation_hides_a_loss_or_shows_it_early() {
+    let mut doomed = 0;
+    for scenario in Scenario::all().iter().filter(|scenario| scenario.chaos.is_none()) {
+        for variation in std::iter::once(None).chain((1..=scenario.tries.len()).map(Some)) {
+            let mut session = Session::new(&scenario.varied(variation).unwrap().into(), scenario.seed);
+            for _ in 0..20 {
+                session.advance(session.now() + Span::from_micros(scenario.until.as_micros() / 20));
+                if session.ledger().rows.iter().any(|row| row.verdict == Verdict::LostAcknowledged) {
+                    let scene = story(&session);
+                    assert_eq!(
+                        drawn_as_good(&session, &scene),
+                        None,
+                        "{} {variation:?} at {}",
+                        scenario.slug,
+                        session.now()
+                    );
+                    doomed += scene.cards.iter().flat_map(|card| &card.chips).filter(|chip| chip.is_doomed).count();
+                }
+            }
+        }
+    }
+    assert!(doomed > 0);
+}
+
+#[test]
+fn the_judge_of_pictures_finds_an_early_loss_and_a_hidden_one() {
+    for (milliseconds, mark, fault) in
+        [(1_150, Some("write lost"), "too early"), (1_150, None, "hides"), (3_000, None, "hides")]
+    {
+        let session = at("split-brain", milliseconds);
+        let mut scene = story(&session);
+        scene.cards[0].chips[0].anomaly = mark.map(str::to_owned);
+        assert!(drawn_as_good(&session, &scene).unwrap().contains(fault));
+    }
 }
 
 #[test]
@@ -159,8 +223,8 @@ fn told(slug: &str, variation: Option<usize>) -> Vec<String> {
 #[test]
 fn each_anomaly_is_named_at_the_client_that_it_concerns() {
     assert_eq!(told("split-brain", None), ["“12A: Bob” read ok “12A: Ann” is lost", "“12A: Bob” write ok"]);
-    assert_eq!(told("twice", None), ["“Deposit $10” applied twice"]);
-    assert_eq!(told("twice", Some(1)), ["“Deposit $10” write ok"]);
+    assert_eq!(told("twice", None), ["+10 applied again"]);
+    assert_eq!(told("twice", Some(1)), ["+10 write ok"]);
     assert_eq!(told("rot-unseen", None), ["“Pay $500” corrupt read"]);
 }
 

@@ -52,7 +52,9 @@ fn quorums_and_shards_have_no_roles_epochs_or_coordinator() {
     assert!(!quorums.sets.expect("brackets").overlap().is_empty());
     let names: Vec<&str> = shards.cards.iter().map(|card| card.chips[0].name.as_str()).collect();
     assert_eq!(names, ["data 1", "data 2", "data 3", "data 4", "parity 1", "parity 2"]);
-    assert_eq!(shards.rebuilt.expect("the file").sources().len(), 4);
+    assert!(
+        matches!(shards.rebuilt.expect("the file").reading, rebuilt::Reading::Decoded { servers, .. } if servers.len() == 4)
+    );
 }
 
 #[test]

@@ -2,17 +2,14 @@
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{Content, FileId, ServerId, Time};
-use replicarium_engine::text::visible;
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
 
-use crate::words::{seconds, shortened};
+use crate::contents::{one_line, short_text};
+use crate::words::seconds;
 
 /// Only so much of a text is kept, from its end, where writes usually differ.
 const TEXT_LIMIT_BYTES: usize = 120;
-/// So much of a file's beginning decides whether it is a text.
-const SHORT_BYTES: usize = 500;
-const SHORT_CHARACTERS: usize = 60;
 
 /// A copy, or one of its siblings.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,27 +46,6 @@ impl Value {
         let timestamp = timestamp.map(|at| if is_initial() { "start".to_owned() } else { since_start(session, at) });
         (text.is_some() || timestamp.is_some()).then_some(Self { version, text, is_list, timestamp })
     }
-}
-
-/// The beginning of a text, on one line. A short one that is corrupt keeps what is left of it.
-#[must_use]
-pub fn short_text(content: &Content) -> Option<String> {
-    let (all, is_short) = (content.bytes(), content.bytes().len() <= SHORT_BYTES);
-    let starts_letter = |at: &usize| all[*at] & 0xc0 != 0x80;
-    let bytes = if is_short { all } else { &all[..(SHORT_BYTES - 3..=SHORT_BYTES).rfind(starts_letter)?] };
-    // Generated contents begin with four words of five letters, and mean nothing.
-    if bytes.iter().skip(5).step_by(6).take(4).eq(b"---\n") && bytes[..5].iter().all(u8::is_ascii_lowercase) {
-        return None;
-    }
-    let whole = String::from_utf8_lossy(bytes);
-    let is_text =
-        is_short && content.is_corrupt() || matches!(whole, std::borrow::Cow::Borrowed(_)) && !bytes.contains(&0);
-    is_text.then(|| shortened(&one_line(&whole), SHORT_CHARACTERS)).filter(|text| !text.is_empty())
-}
-
-fn one_line(text: &str) -> String {
-    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-    lines.map(|line| visible(line).to_string()).collect::<Vec<_>>().join(", ")
 }
 
 pub(super) fn text(content: &Content) -> Option<String> {

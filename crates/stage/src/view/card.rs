@@ -12,7 +12,7 @@ use super::values;
 use crate::hue::hue_index;
 use crate::layout::{Node, Side, Style, number};
 use crate::media::media_type;
-use crate::scene::{Card, Chip};
+use crate::scene::{AppliedChange, Card, Chip};
 use crate::words::text_width;
 
 /// The width of a copy without its name, with the gap after it.
@@ -216,7 +216,24 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
             </div>
             if rows > 0 && !small.is_empty() { { minis(props, small, room) } }
             { for named.iter().map(|one| chip(props, one, Some(room))) }
+            if rows > card.chips.len() && !card.changes.is_empty() { { changes(&card.changes, room, node.style) } }
         </>
+    }
+}
+
+/// As many of the last changes as fit, and five at most.
+fn changes(all: &[AppliedChange], room: f64, style: Style) -> Html {
+    let (mut left, type_size) = (room - 16.0, if style.is_roomy() { 1.5 } else { 1.25 });
+    let fitting = all.iter().rev().take(5).take_while(|change| {
+        left -= (text_width(&change.label) * type_size).max(text_width(change.fate) * 0.85) + 11.0 * type_size;
+        left >= 0.0
+    });
+    let (hidden, shown) = all.split_at(all.len() - fitting.count().max(1));
+    let change = |AppliedChange { label, fate, .. }: &AppliedChange| {
+        html! { <span class={*fate}><bdi>{ label.clone() }</bdi><small>{ *fate }</small></span> }
+    };
+    html! {
+        <div class="changes" title="The last changes that arrived here">{ if hidden.is_empty() { "" } else { "…" } }{ for shown.iter().map(change) }</div>
     }
 }
 
@@ -256,7 +273,7 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
         chip.state,
         chip.kind,
         (chip.versions.len() > 1).then_some("siblings"),
-        chip.anomaly.as_ref().map(|_| "wrong"),
+        chip.anomaly.as_ref().map(|_| if chip.is_doomed { "doomed" } else { "wrong" }),
         chip.on_disk.as_ref().map(|_| "apart"),
         chip.is_highlighted.then_some("highlighted"),
         format!("hue-{}", hue_index(chip.file))
@@ -290,7 +307,9 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
         }
         (None, _) => html! { if chip.picture.is_none() { <b>{ mark }</b> } },
         (Some(width), Some(on_disk)) if width >= VALUE_WIDTH => values::draw_apart(chip, on_disk),
-        (Some(width), _) if width >= VALUE_WIDTH && !chip.values.is_empty() => values::draw(chip, width),
+        (Some(width), _) if width >= VALUE_WIDTH && !chip.values.is_empty() => {
+            values::draw(chip, width, card.chips.len() + card.more == 1)
+        }
         _ => {
             // Without room for both, a lone copy shows its text.
             let name = match width {

@@ -7,16 +7,20 @@ use replicarium_engine::replication::SiteTopology;
 use replicarium_engine::sim::NodeId;
 use yew::prelude::*;
 
+use super::placed::data_box;
 use super::{brackets, panels, rebuilt, ring};
-use crate::geometry::{Point, px};
+use crate::geometry::{Point, Rect, px};
 use crate::layout::Layout;
 use crate::scene::partition::Partition;
-use crate::scene::{Card, Scene};
+use crate::scene::{Annotation, Card, Scene};
+
+/// Takes the boxes and the walls that annotations must avoid.
+type Draw = fn(&Scene, &Rc<Layout>, &[Rect], &[Vec<Point>]) -> Html;
 
 /// The functions that a view downloads.
 #[derive(Clone, Copy)]
 pub struct Diagrams {
-    pub(super) draw: fn(&Scene, &Rc<Layout>) -> Html,
+    pub(super) draw: Draw,
     pub(super) walls: fn(&Layout, &Scene) -> Vec<Vec<Point>>,
 }
 
@@ -26,7 +30,8 @@ pub const ALL: Diagrams = Diagrams { draw, walls: Layout::walls };
 /// Whether there is anything to draw.
 #[must_use]
 pub fn are_needed(scene: &Scene) -> bool {
-    let has_own = scene.sets.is_some() || scene.logs.is_some() || scene.rebuilt.is_some();
+    let has_own =
+        scene.sets.is_some() || scene.logs.is_some() || scene.rebuilt.is_some() || !scene.annotations.is_empty();
     has_own || is_ring_of_sites(scene) || !scene.panels.is_empty() || !scene.partitions.is_empty()
 }
 
@@ -54,8 +59,19 @@ fn directions(scene: &Scene, layout: &Layout) -> Html {
     }
 }
 
-/// The walls, the brackets of quorums, the logs, the rebuilt file and the panels.
-fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
+/// A box with a line to its node.
+fn annotation(Annotation { node, text }: &Annotation, place: Rect, layout: &Layout) -> Html {
+    let (from, to) = (place.centre(), layout.node(*node).map_or(place, |node| node.rect).centre());
+    html! {
+        <>
+            <svg class="directions" aria-hidden="true"><path class="pointer" d={panels::line(from, to)} /></svg>
+            <div class="annotation" data-testid={format!("annotation-{node}")} data-box={data_box(place)}>{ text.clone() }</div>
+        </>
+    }
+}
+
+/// The walls, the brackets of quorums, the logs, the rebuilt file, the panels and the annotations.
+fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &[Rect], walls: &[Vec<Point>]) -> Html {
     let client = scene.clients.first().and_then(|client| layout.node(NodeId::Client(client.id)));
     let file = scene.rebuilt.as_ref().zip(client).zip(layout.file_text);
     html! {
@@ -66,6 +82,7 @@ fn draw(scene: &Scene, layout: &Rc<Layout>) -> Html {
             { file.map(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)).unwrap_or_default() }
             if is_ring_of_sites(scene) { { directions(scene, layout) } }
             <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
+            <div>{ for layout.annotations(scene, reserved, walls).into_iter().map(|(one, place)| annotation(one, place, layout)) }</div>
         </>
     }
 }

@@ -6,13 +6,12 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
 
+use crate::contents::LABEL_CHARACTERS;
 use crate::geometry::{Rect, Way};
 use crate::layout::Layout;
 use crate::painter::{Extent, Surface};
 use crate::scene::{Scene, Topology};
 use crate::words::{short_name, shortened, text_width};
-
-const LABEL_CHARACTERS: usize = 14;
 
 /// A layout, with what the labels of messages need to know.
 pub struct Labelled<'a> {
@@ -28,23 +27,23 @@ impl<'a> Labelled<'a> {
         Self { layout, scene, view, waiting: super::waiting_note(scene, layout).map(|(_, place)| place) }
     }
 
-    /// The short text that a write, an update or the reply to a read carries.
-    fn text(&self, message: &MessageView, verb: &str) -> Option<&str> {
+    /// The short text that an update or the reply to a read carries.
+    fn text(&self, message: &MessageView) -> Option<&str> {
         match (message.kind, message.from) {
-            (MessageKind::Request, NodeId::Client(client)) if verb == "write" => {
-                let mut writes =
-                    self.scene.writes.iter().filter(|write| (write.0, Some(write.1)) == (client, message.file));
-                // Of two pending writes, nothing says which one this is.
-                writes.next().filter(|_| writes.next().is_none()).map(|write| write.2.as_str())
+            // The value of a CRDT stays on its server.
+            (MessageKind::Update, NodeId::Server(server)) if self.scene.protocol.data_type().is_none() => {
+                self.text_on(server, message.file?, &message.label)
             }
-            (MessageKind::Update, NodeId::Server(server)) => self.text_on(server, message.file?, &message.label),
             (MessageKind::Answer, NodeId::Server(server)) => {
                 // A reply doesn't name its file, so it has a text only if its client waits for just one read.
                 let operations = self.view.operations.iter();
                 let mut pending =
                     operations.filter(|one| NodeId::Client(one.client) == message.to && one.ended.is_none());
                 let read = pending.next().filter(|one| one.kind == OperationKind::Read && pending.next().is_none())?;
-                self.text_on(server, read.file, &message.label)
+                // The reply has all siblings, and not just the one that its label names.
+                let mut chips = self.scene.cards.iter().filter(|card| card.id == server).flat_map(|card| &card.chips);
+                let has_siblings = chips.any(|chip| chip.file == read.file && chip.versions.len() > 1);
+                if has_siblings { None } else { self.text_on(server, read.file, &message.label) }
             }
             _ => None,
         }
@@ -95,7 +94,12 @@ impl Surface for Labelled<'_> {
         };
         let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
         let (topology, has_data) = (self.scene.topology, !version.is_empty());
-        if let Some(text) = self.text(message, verb).filter(|_| !is_short) {
+        let payload = self.scene.payloads.iter().find(|(id, _)| *id == message.id).map(|(_, text)| text);
+        // An edit has no quotes, and is short enough for any link.
+        if let Some(text) = payload.filter(|text| !is_short || !text.starts_with('“')) {
+            return text.clone().into();
+        }
+        if let Some(text) = self.text(message).filter(|_| !is_short) {
             return format!("“{}”", shortened(text, LABEL_CHARACTERS)).into();
         }
         match message.kind {

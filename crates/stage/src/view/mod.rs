@@ -37,8 +37,11 @@ use crate::size::SizeObserver;
 pub use crate::words::text_width;
 
 /// The style sheets of the stage.
-pub const STYLES: [&str; 3] =
-    [concat!(include_str!("stage.css"), include_str!("panels.css")), include_str!("quorums.css"), crate::logs::STYLES];
+pub const STYLES: [&str; 3] = [
+    concat!(include_str!("stage.css"), include_str!("values.css"), include_str!("panels.css")),
+    include_str!("quorums.css"),
+    crate::logs::STYLES,
+];
 
 /// A click this close to a message hits it.
 const REACH: f64 = 26.0;
@@ -106,6 +109,8 @@ impl Stage {
             let waiting = waiting_note(scene, layout);
             let walls = controls.diagrams.map(|diagrams| (diagrams.walls)(layout, scene)).unwrap_or_default();
             let callouts = layout.callouts(scene, waiting.map(|(_, place)| place), &walls);
+let mut reserved: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
+reserved.extend(waiting.map(|(_, place)| place));
             let waiting = waiting.map(|(text, place)| {
                 html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> }
             });
@@ -119,7 +124,7 @@ impl Stage {
                     { parts::links(scene, layout, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    <div>{ controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout)) }</div>
+                    <div>{ controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout, &reserved, &walls)) }</div>
                     <div>{ outcomes::draw(scene, &callouts) }</div>
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }

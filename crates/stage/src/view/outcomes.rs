@@ -10,11 +10,13 @@ pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
     let draw = |callout: &Callout| {
         let client = scene.clients.iter().find(|client| client.id == callout.client)?;
         let outcome = client.outcome.as_ref()?;
+        let loss =
+            outcome.earlier_loss.as_ref().map(|loss| if loss.ends_with("is lost") { "has-loss" } else { "has-doomed" });
         Some(html! {
-            <div key={client.id.0} class={classes!("told", outcome.tone, outcome.earlier_loss.as_ref().map(|_| "has-loss"), callout.is_large.then_some("large"))}
+            <div key={client.id.0} class={classes!("told", outcome.tone, loss, callout.wraps(outcome).then_some("wraps"), callout.is_large.then_some("large"))}
                 data-testid={format!("told-{}", client.id)} data-box={data_box(callout.rect)}>
                 <b dir="auto">{ outcome.subject.clone() }</b>
-                <span class={callout.wraps(outcome).then_some("wraps")}>{ outcome.status.clone() }</span>
+                <span>{ outcome.status.clone() }</span>
                 if let Some(loss) = outcome.earlier_loss.clone() { <span class="loss">{ loss }</span> }
             </div>
         })

@@ -125,6 +125,9 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
                     <path class="cross" d={format!("M{} {}m-7 -7l14 14m0 -14l-14 14", px(at.x), px(at.y))} />
                     <text x={px(at.x)} y={px(at.y - 11.0)} aria-hidden="true">{ mark }</text>
                 }
+                if link.state == "bad" && !controls.has_menus {
+                    <text class="fault" x={px(at.x)} y={px(at.y + 4.0)}>{ link.fault }</text>
+                }
                 { handle }
             </g>
         })

@@ -1,4 +1,4 @@
-//! The file below a row of shards, as a read returns it.
+//! The file below a row of shards: in slices, until a read joins them.
 
 use gloo::file::{Blob, ObjectUrl};
 use replicarium_engine::notation::Names;
@@ -7,8 +7,10 @@ use yew::prelude::*;
 
 use super::placed::data_box;
 use crate::geometry::Rect;
+use crate::layout::number;
 use crate::media::media_type;
 use crate::scene::rebuilt::{Reading, Rebuilt};
+use crate::shard::shard_name;
 use crate::words::short_name;
 
 /// So much of a text is shown.
@@ -18,27 +20,48 @@ const TEXT_ENDINGS: [&str; 7] = ["txt", "md", "csv", "json", "log", "toml", "htm
 pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> Html {
     let Rebuilt { name, reading, .. } = rebuilt;
     let (state, class) = match reading {
-        Reading::BeingWritten => ("being written", "empty"),
+        Reading::BeingWritten => ("being written", "sliced"),
+        Reading::Decoded { .. } if rebuilt.joined_from.is_none() => ("in shards", "sliced"),
         Reading::Decoded { is_corrupt: false, .. } => ("rebuilt", ""),
         Reading::Decoded { is_corrupt: true, .. } => ("corrupt", "failed"),
-        Reading::Unavailable => ("unavailable", "empty failed"),
-        Reading::Lost => ("lost", "empty failed"),
+        Reading::Unavailable => ("unavailable", "sliced"),
+        Reading::Lost => ("lost", "sliced"),
         Reading::Absent => ("not stored", "empty"),
     };
     let content = if let Reading::Decoded { content, .. } = reading { Some(content) } else { None };
     let reader = rebuilt.cut_reader.filter(|_| *reading == Reading::Unavailable);
     let state = reader.map_or_else(|| state.to_owned(), |client| format!("{state} to {}", names.label(client)));
+    let width = file.width / number(rebuilt.shards.len());
+    let data = Rect { width: width * number(rebuilt.code.0), ..file };
+    let is_joined = class != "sliced";
+    let has_failed = matches!(reading, Reading::Unavailable | Reading::Lost) || class == "failed";
+    let slices = (0_u8..).zip(&rebuilt.shards).filter(|_| *reading != Reading::Absent).map(|(index, shard)| {
+        let (is_data, is_used) = (usize::from(index) < rebuilt.code.0, shard.server.is_some_and(|one| rebuilt.uses(one)));
+        let state = match (is_joined, is_data, is_used) {
+            (true, true, false) => "rebuilt",
+            (true, false, true) => "used",
+            (true, false, false) if shard.fault.is_empty() => "spare",
+            _ => shard.fault,
+        };
+        let kind = if is_data && is_joined { "joined" } else if is_data { "cut" } else { "cut parity" };
+        let place = Rect { x: file.x + width * f64::from(index), width, ..file };
+        html! {
+            <div class={format!("slice {kind}{}", if width < 60.0 { " thin" } else { "" })} data-state={state} data-box={data_box(place)} aria-hidden="true">
+                <span>{ shard_name(index, rebuilt.code.0) }</span><span>{ state }</span>
+            </div>
+        }
+    });
     html! {
         <>
-            <div class={classes!("rebuilt", class)} data-testid="rebuilt" data-box={data_box(file)}>
-                if let Some(content) = content {
+            <div class={classes!("rebuilt", class)} data-testid="rebuilt" data-box={data_box(data)}>
+                if let Some(content) = rebuilt.picture.as_ref().filter(|_| *reading != Reading::Absent) {
                     <Preview name={name.clone()} content={content.clone()} />
-                } else {
-                    <span aria-hidden="true">{ state.clone() }</span>
                 }
             </div>
-            <div class="rebuilt-text" data-box={data_box(text)}>
+            <div>{ for slices }</div>
+            <div class={classes!("rebuilt-text", has_failed.then_some("failed"))} data-box={data_box(text)}>
                 <b data-testid="rebuilt-state"><bdi>{ short_name(name) }</bdi>{ format!(", {state}") }</b>
+                <b data-testid="shard-count">{ rebuilt.count() }</b>
                 <span data-testid="cost">{ rebuilt.cost() }</span>
                 if let Some(content) = content { <Download name={name.clone()} content={content.clone()} /> }
             </div>
@@ -75,7 +98,7 @@ fn Preview(Props { name, content }: &Props) -> Html {
         };
         let (broken, content) = (broken.clone(), content.clone());
         let onerror = move |_| broken.set(Some(content.clone()));
-        return html! { <img {src} alt={format!("{}, as read", short_name(name))} draggable="false" {onload} {onerror} /> };
+        return html! { <img {src} alt={short_name(name)} draggable="false" {onload} {onerror} /> };
     }
     match std::str::from_utf8(content.bytes()) {
         Ok(text) if is_text && media_type.is_none() => {

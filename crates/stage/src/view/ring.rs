@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::placed::{data_box, set};
 use crate::flight::ratio;
 use crate::geometry::Rect;
-use crate::layout::{WIDE_LOGS, log_text_height};
+use crate::layout::{WIDE_LOGS, log_text_height, number};
 use crate::logs::Logs;
 use crate::scene::Scene;
 use crate::words::text_width;
@@ -25,22 +25,24 @@ fn name_width(logs: &Logs, area: Rect) -> f64 {
 
 /// The width that is left for the entries.
 fn entries_width(logs: &Logs, area: Rect) -> f64 {
-    area.width - name_width(logs, area) - TERM_WIDTH
+    // Wide logs have a larger type.
+    area.width - name_width(logs, area) - TERM_WIDTH.max(area.width * 0.11)
 }
 
 /// The height of a row of the logs, and the width of an entry.
 fn cell(logs: &Logs, area: Rect) -> (f64, f64) {
     let rows = f64::from(u16::try_from(logs.rows.len().max(1)).unwrap_or(u16::MAX));
     let height = ((area.height - log_text_height(area.width)) / rows).floor().max(12.0);
-    let width = (entries_width(logs, area) / 8.0).clamp(22.0, 44.0).floor();
+    let width = (entries_width(logs, area) / number(logs.length().clamp(3, 8))).clamp(22.0, 170.0).floor();
     (height.min(width + 2.0), width)
 }
 
 pub(super) fn logs(logs: &Logs, area: Rect) -> Html {
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a small count")]
     let columns = (entries_width(logs, area) / cell(logs, area).1).max(1.0) as usize;
+    let (height, width) = cell(logs, area);
     let class = classes!("ring-logs", (area.width >= WIDE_LOGS).then_some("wide"));
-    html! { <div {class} data-box={data_box(area)}>{ logs.table(columns) }</div> }
+    html! { <div {class} data-box={data_box(area)}>{ logs.table(columns, width >= 52.0 && height >= 28.0) }</div> }
 }
 
 pub(super) fn size_logs(room: &Element, logs: &Logs, area: Rect) {
@@ -48,7 +50,7 @@ pub(super) fn size_logs(room: &Element, logs: &Logs, area: Rect) {
     set(room, "--log-name", &format!("{}px", name_width(logs, area).max(32.0)));
     set(room, "--log-row", &format!("{height}px"));
     set(room, "--log-column", &format!("{width}px"));
-    set(room, "--log-font", &format!("{}px", (height * 0.55).clamp(10.0, 15.0).round()));
+    set(room, "--log-font", &format!("{}px", (height * 0.45).min(width * 0.16).clamp(11.0, 20.0).round()));
 }
 
 /// Shows what is left of each election timer.

@@ -7,23 +7,29 @@ use crate::scene::{Chip, Value};
 
 /// The width of a letter of the smallest type, about.
 const LETTER: f64 = 6.0;
+/// A text of this width fits any chip.
+const SHORT_TEXT: f64 = 9.0 * LETTER;
 
-/// The inside of a chip that is so wide.
-pub(super) fn draw(chip: &Chip, width: f64) -> Html {
+/// The inside of a chip that is so wide. The only file of a card can do without its name.
+pub(super) fn draw(chip: &Chip, width: f64, is_alone: bool) -> Html {
     let shown = &chip.values[chip.values.len().saturating_sub(2)..];
     let word = if shown.len() == 1 { chip.word() } else { chip.anomaly.as_deref().unwrap_or_default() };
     let line = |(index, Value { version, text, is_list, timestamp }): (usize, &Value)| {
         let room = width - 44.0 - if timestamp.is_some() { 54.0 } else { 0.0 };
         let text = text.as_deref().unwrap_or(&chip.name);
-        let is_long = *is_list && number(text.chars().count()) * LETTER * 1.6 > room;
+        let length = number(text.chars().count()) * LETTER;
+        // A text that is short of room gets the smallest type, then the version's place, and then a second line.
+        let is_dense = length > SHORT_TEXT && length * 1.5 > room;
+        let is_cramped = is_dense && length > room;
+        let room = if is_cramped { room + 30.0 } else { room };
+        let is_long = (*is_list || is_alone) && is_cramped && length > room && word.is_empty() && shown.len() == 1;
         // Wrapping wastes some of the first line.
-        let text =
-            if *is_list { ending(text, if shown.len() == 1 { room * 1.4 } else { room }) } else { text.to_owned() };
+        let text = if *is_list { ending(text, if is_long { room * 1.85 } else { room }) } else { text.to_owned() };
         let hidden = Some(chip.values.len() - shown.len()).filter(|hidden| *hidden > 0);
-        let word = hidden.map_or_else(|| word.to_owned(), |hidden| format!("+{hidden}"));
+        let word = hidden.map_or_else(|| word.to_owned(), |hidden| format!("{word} +{hidden}").trim_start().to_owned());
         let is_captioned = shown.len() == 1 && !is_long && text != chip.name;
         html! {
-            <div class={classes!("value", is_long.then_some("long"))}>
+            <div class={classes!("value", is_dense.then_some("dense"), is_cramped.then_some("cramped"), is_long.then_some("long"))}>
                 <span class="text" dir="auto">
                     if is_captioned { { captioned(&chip.name, word.clone(), text) } } else { { text } }
                 </span>

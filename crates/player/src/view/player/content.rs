@@ -111,7 +111,7 @@ impl Player {
                 { above }
                 { self.stage.draw(run.scene(), &controls) }
                 { history::HISTORY.get().map(|history| (history.draw)(run, Some(&ctx.link().callback(Message::SeekTime)))) }
-                <div class="notices" role="status">
+                <div class={classes!("notices", story.filter(|story| story.has_several_runs()).map(|_| "reruns"))} role="status">
                     if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>

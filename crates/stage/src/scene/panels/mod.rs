@@ -4,6 +4,7 @@ mod backups;
 mod hash_ring;
 #[cfg(test)]
 mod tests;
+mod vectors;
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId, Span};
@@ -13,6 +14,7 @@ use replicarium_session::Session;
 
 pub use self::backups::Backup;
 pub use self::hash_ring::{HashRing, Holding, RingFile};
+pub use self::vectors::{Tally, Vectors};
 use crate::words::short_name;
 
 /// So many of the last operations have their latency shown.
@@ -33,6 +35,8 @@ pub enum Panel {
     InSync(InSync),
     /// A backup.
     Backup(Backup),
+    /// The version vectors of one file.
+    Vectors(Vectors),
 }
 
 /// How long a client waited for an operation, or has been waiting.
@@ -101,10 +105,19 @@ impl Panel {
                 Some(Self::Window(window(session, view)))
             }
             StagePart::InSyncSet if has_roles => Some(Self::InSync(in_sync(session, view))),
+            StagePart::VersionVectors => Vectors::of(session, view).map(Self::Vectors),
             _ => None,
         };
         let backups = session.backups().into_iter().map(|backup| Self::Backup(Backup::of(session, &backup)));
-        backups.chain(parts.filter_map(panel)).collect()
+        let mut all: Vec<Self> = backups.chain(parts.filter_map(panel)).collect();
+        if !show.contains(&StagePart::VersionVectors) {
+            // They stay after a conflict, so that the stage doesn't jump back and forth.
+            let were_shown = before.iter().any(|panel| matches!(panel, Self::Vectors(_)));
+            all.extend(
+                Vectors::of(session, view).filter(|vectors| were_shown || vectors.has_conflict()).map(Self::Vectors),
+            );
+        }
+        all
     }
 
     /// Its width and height before it is scaled.
@@ -112,6 +125,9 @@ impl Panel {
     pub fn size(&self) -> (f64, f64) {
         match self {
             Self::HashRing(_) => (350.0, 256.0),
+            Self::Vectors(vectors) => {
+                (300.0, vectors.rows.iter().fold(30.0, |height, _| height + vectors.row_height()))
+            }
             Self::Latencies(_) => (290.0, 100.0),
             Self::Window(_) => (290.0, 92.0),
             Self::Leases(_) | Self::InSync(_) | Self::Backup(_) => (290.0, 72.0),

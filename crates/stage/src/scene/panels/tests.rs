@@ -10,8 +10,7 @@ fn panel(session: &Session) -> Panel {
 }
 
 fn ring(session: &Session) -> HashRing {
-    let Panel::HashRing(ring) = panel(session) else { panic!("no ring") };
-    ring
+    HashRing::of(session, &session.view(), None)
 }
 
 fn write(session: &mut Session, file: String, placement: Placement) {
@@ -24,7 +23,7 @@ fn run(text: &str) -> Session {
 
 #[test]
 fn the_ring_lists_the_servers_that_have_each_file() {
-    for slug in ["add-server", "ring-repair"] {
+    for slug in ["hash-ring", "add-server", "ring-repair"] {
         for milliseconds in [0, 400, 4_000] {
             let session = at(slug, milliseconds);
             let (view, ring) = (session.view(), ring(&session));
@@ -51,6 +50,30 @@ fn only_the_copies_of_a_new_server_are_marked_as_moved() {
     session.advance(session.now() + Span::from_millis(2_000));
     assert!(session.view().servers[5].copies.len() > moved);
     assert_eq!(ring(&session).count(Holding::Arrived), moved);
+}
+
+#[test]
+fn a_file_is_on_the_arc_of_its_server_and_only_those_on_the_new_arc_move() {
+    let Panel::HashRing(HashRing { ring, files, .. }) = panel(&at("hash-ring", 2_000)) else { panic!("no ring") };
+    for file in &files {
+        let (_, owner) = ring.virtual_nodes().min_by_key(|(end, _)| end.wrapping_sub(file.position)).unwrap();
+        assert_eq!((file.holders.last().unwrap().0, file.has_changed()), (owner, owner == ServerId(3)));
+    }
+}
+
+#[test]
+fn conflicting_values_bring_their_vectors_side_by_side() {
+    let counters = |session: &Session| {
+        let Panel::Vectors(Vectors { writers, rows, .. }) = panel(session) else { panic!("no vectors") };
+        rows[0].1.iter().map(|value| [value.count(writers[0]), value.count(writers[1])]).collect::<Vec<_>>()
+    };
+    let sites = [0, 850, 1_250].map(|milliseconds| counters(&at("sites-deleted-item", milliseconds)));
+    assert_eq!(sites, [vec![[1, 0]], vec![[2, 0], [1, 1]], vec![[3, 1]]]);
+    let unlisted = Scenario::by_slug("quorum-cart").unwrap().set("show", "[]").unwrap();
+    let mut session = Session::new(&unlisted.into(), 61);
+    assert_eq!(story(&session).panels, []);
+    session.advance(session.start() + Span::from_millis(400));
+    assert_eq!(counters(&session), [[2, 0], [1, 3]]);
 }
 
 #[test]

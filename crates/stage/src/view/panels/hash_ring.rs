@@ -1,21 +1,22 @@
-//! The hash ring: a tick for each position of a server, and a dot for each file, labelled with its holders.
+//! The hash ring: an arc for each position of a server, and a dot for each file, labelled with its holders.
 
 use std::f64::consts::TAU;
+use std::fmt::Write as _;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::ServerId;
 use yew::prelude::*;
 
-use super::{Drawing, LETTER, fitted};
+use super::{Drawing, LETTER, fitted, line};
 use crate::flight::ratio;
-use crate::geometry::{Point, px};
-use crate::hue::hue_index;
+use crate::geometry::{Point, Rect, px};
+use crate::hue::HUES;
 use crate::layout::number;
 use crate::scene::panels::{HashRing, Holding, RingFile};
-use crate::words::list;
 
 const CENTRE: Point = Point { x: 175.0, y: 118.0 };
-const RADIUS: f64 = 62.0;
+const ARC_RADIUS: f64 = 58.0;
+const DOT_RADIUS: f64 = 72.0;
 /// The distance of the labels from the centre, and their width.
 const LABEL_OFFSET: f64 = 84.0;
 const LABEL_WIDTH: f64 = 87.0;
@@ -23,41 +24,29 @@ const LABEL_WIDTH: f64 = 87.0;
 const LABELS_HEIGHT: f64 = 226.0;
 const MOST_LABELS: usize = 9;
 const MOST_DOTS: usize = 256;
-/// With no more positions than this, each has its server's name.
-const MOST_NAMED_POSITIONS: usize = 12;
+/// With no more arcs than this, each has its server's name.
+const MOST_NAMED_ARCS: usize = 24;
 
 fn at(position: u64, radius: f64) -> Point {
     let (sin, cos) = (TAU * ratio(position >> 48, 1 << 16)).sin_cos();
     Point { x: CENTRE.x + radius * sin, y: CENTRE.y - radius * cos }
 }
 
-fn line(from: Point, to: Point) -> String {
-    format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y))
-}
-
-fn path(drawing: &mut Drawing, class: &'static str, d: String) {
-    drawing.elements.push(html! { <path {class} {d} /> });
-}
-
-fn circle(drawing: &mut Drawing, class: String, centre: Point, radius: f64) {
-    drawing.elements.push(html! { <circle {class} cx={px(centre.x)} cy={px(centre.y)} r={px(radius)} /> });
-}
-
 pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
     drawing.description.push("Hash ring".to_owned());
-    circle(drawing, "rim".to_owned(), CENTRE, RADIUS);
-    positions(drawing, ring, names);
+    arcs(drawing, ring, names);
     let (right, left) = ring.files.split_at(ring.files.partition_point(|file| file.position < 1 << 63));
     labels(drawing, right.iter().collect(), 1.0, names);
     labels(drawing, left.iter().rev().collect(), -1.0, names);
     for file in ring.files.iter().step_by(ring.files.len() / MOST_DOTS + 1) {
         let radius = if file.has_changed() { 5.0 } else { 3.5 };
-        circle(drawing, format!("dot hue-{}", hue_index(file.file)), at(file.position, RADIUS + 6.0), radius);
+        let Point { x, y } = at(file.position, DOT_RADIUS);
+        drawing.elements.push(html! { <circle class="dot" cx={px(x)} cy={px(y)} r={px(radius)} /> });
     }
     let (kept, arrived) = (ring.count(Holding::Kept), ring.count(Holding::Arrived));
     let placed = kept + ring.count(Holding::Gone);
     let (count, what) = match arrived {
-        0 if placed == kept => (kept.to_string(), "copies"),
+        0 if placed == kept => (kept.to_string(), "copies in all"),
         0 => (format!("{} of {placed}", placed - kept), "copies gone"),
         _ => (format!("{arrived} of {placed}"), "copies moved"),
     };
@@ -66,29 +55,44 @@ pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
     drawing.text("middle muted", CENTRE.x, CENTRE.y + 14.0, what.to_owned());
 }
 
-fn positions(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing, names: &Names) {
-    let class = |server: ServerId| match () {
-        () if down.contains(&server) => "tick lost",
-        () if added.contains(&server) => "tick new",
-        () => "tick",
-    };
-    for (wanted, length) in [("tick", 6.0), ("tick new", 12.0), ("tick lost", 12.0)] {
-        let ticks = ring.virtual_nodes().filter(|(_, server)| class(*server) == wanted);
-        let ticks = ticks.map(|(position, _)| line(at(position, RADIUS), at(position, RADIUS - length)));
-        path(drawing, wanted, ticks.collect());
-    }
-    if ring.virtual_nodes().count() <= MOST_NAMED_POSITIONS {
-        for (position, server) in ring.virtual_nodes() {
-            let Point { x, y } = at(position, RADIUS - 19.0);
-            drawing.text("middle", x, y + 4.0, fitted(&names.label(server), 40.0));
+/// A server owns the arc that ends at its position.
+fn arcs(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing, names: &Names) {
+    let hue = |server: ServerId| usize::from(server.0 - 1) % HUES.len();
+    let (is_few, mut servers) = (ring.virtual_nodes().count() <= MOST_NAMED_ARCS, Vec::<(ServerId, String)>::new());
+    let mut start = ring.virtual_nodes().last().map_or(0, |(position, _)| position);
+    for (end, server) in ring.virtual_nodes() {
+        // The only position of a ring owns all of it.
+        let length = end.wrapping_sub(start).wrapping_sub(1);
+        let (middle, gap) = (start.wrapping_add(length / 2), (length / 8).min(1 << 56));
+        let place = servers.partition_point(|(known, _)| *known < server);
+        if servers.get(place).is_none_or(|(known, _)| *known != server) {
+            servers.insert(place, (server, String::new()));
         }
+        for (index, position) in [start.wrapping_add(gap), middle, end].into_iter().enumerate() {
+            let (Point { x, y }, d) = (at(position, ARC_RADIUS), &mut servers[place].1);
+            let _ = if index == 0 { write!(d, "M") } else { write!(d, "A{0} {0} 0 0 1 ", px(ARC_RADIUS)) };
+            let _ = write!(d, "{} {}", px(x), px(y));
+        }
+        if is_few && length > u64::MAX / 28 {
+            let Point { x, y } = at(middle, ARC_RADIUS);
+            drawing.text("middle title", x, y + 4.0, fitted(&names.label(server), 40.0));
+        }
+        start = end;
     }
-    let named = |servers: &[ServerId]| fitted(&names.apply(list(servers, 2, "servers")), 70.0);
-    let each = ring.settings().virtual_nodes;
-    drawing.text("muted", 10.0, 248.0, format!("Ticks: server positions, {each} each"));
-    let keys = [("end new", added), ("end lost", down)].into_iter().filter(|(_, servers)| !servers.is_empty());
-    for (index, (class, servers)) in keys.enumerate() {
-        drawing.text(class, 340.0 - 76.0 * number(index), 248.0, format!("| {}", named(servers)));
+    let pitch = (330.0 / number(servers.len())).min(110.0);
+    for (index, (server, d)) in servers.into_iter().enumerate() {
+        let state = if down.contains(&server) {
+            " down"
+        } else if added.contains(&server) {
+            " added"
+        } else {
+            ""
+        };
+        // The arcs go behind their labels, on top of the frame.
+        drawing.elements.insert(1, html! { <path class={format!("arc hue-{}{state}", hue(server))} {d} /> });
+        let key = Rect { x: 10.0 + pitch * number(index), y: 235.0, width: pitch - 3.0, height: 16.0 };
+        let label = names.label(server) + if pitch > 54.0 { state } else { "" };
+        drawing.token(&format!("update hue-{}", hue(server)), key, &label);
     }
 }
 
@@ -101,8 +105,8 @@ fn labels(drawing: &mut Drawing, mut files: Vec<&RingFile>, side: f64, names: &N
     let (x, anchor) = (CENTRE.x + side * LABEL_OFFSET, if side > 0.0 { "start" } else { "end" });
     for (index, file) in files.iter().enumerate() {
         let y = CENTRE.y + pitch * (number(index) - number(files.len() - 1) / 2.0);
-        let (dot, end) = (at(file.position, RADIUS + 6.0), Point { x: x - side * 3.0, y });
-        path(drawing, "leader", line(dot, end));
+        let (dot, end) = (at(file.position, DOT_RADIUS), Point { x: x - side * 3.0, y });
+        drawing.elements.push(html! { <path class="leader" d={line(dot, end)} /> });
         let class = match (file.has_changed(), side > 0.0) {
             (true, true) => "title",
             (true, false) => "title end",

@@ -1,6 +1,7 @@
 //! The panels beside the cluster. Each is an SVG of a fixed size, which the layout scales.
 
 mod hash_ring;
+mod vectors;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::ServerId;
@@ -9,7 +10,7 @@ use yew::prelude::*;
 
 use super::placed::data_box;
 use crate::flight::ratio;
-use crate::geometry::{Rect, px};
+use crate::geometry::{Point, Rect, px};
 use crate::hue::hue_index;
 use crate::layout::number;
 use crate::scene::panels::{Backup, InSync, Latency, Lease, MOST_LATENCIES, Panel, Update, Window};
@@ -57,6 +58,10 @@ impl Drawing {
     }
 }
 
+pub(super) fn line(from: Point, to: Point) -> String {
+    format!("M{} {}L{} {}", px(from.x), px(from.y), px(to.x), px(to.y))
+}
+
 fn fitted(text: &str, width: f64) -> String {
     if number(text.chars().count()) * LETTER <= width {
         return text.to_owned();
@@ -75,6 +80,7 @@ pub(super) fn draw(panel: &Panel, area: Rect, names: &Names) -> Html {
         Panel::Leases(all) => ("leases", leases(&mut drawing, all, names)),
         Panel::Window(one) => ("updates-in-flight", window(&mut drawing, one.as_ref(), names)),
         Panel::Backup(one) => ("backup", backup(&mut drawing, one)),
+        Panel::Vectors(all) => ("version-vectors", vectors::draw(&mut drawing, all, names)),
         Panel::InSync(set) => ("in-sync-set", in_sync(&mut drawing, set, names)),
     };
     html! {

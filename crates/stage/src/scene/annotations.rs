@@ -1,0 +1,237 @@
+//! A few words beside a node, for a decision or a cause that its copies don't show.
+
+use replicarium_engine::client::Refusal;
+use replicarium_engine::replication::{ConsensusRole, Describe as _, EntryKind, Roles};
+use replicarium_engine::sim::{Content, NodeId, ServerId, Span};
+use replicarium_engine::text::listed;
+use replicarium_engine::world::{
+    ConsensusServerView, ConsensusView, Event, EventKind, LossReason, MessageKind, OutcomeView, ServerStatus, View,
+};
+use replicarium_session::Session;
+
+use super::{Scene, Topology, successor};
+
+/// An event stays on the stage this long, if it is among so many of the latest.
+const LIFETIME: Span = Span::from_millis(500);
+const MOST_EVENTS: usize = 1_000;
+/// A shorter queue of requests comes and goes.
+const LONG_QUEUE: Span = Span::from_millis(100);
+/// More would hide the cluster.
+const MOST_ANNOTATIONS: usize = 3;
+
+/// A note beside a node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the names say it")]
+pub struct Annotation {
+    pub node: NodeId,
+    pub text: String,
+}
+
+/// One for a node at most: why it is stuck, or else what it did last.
+pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&ConsensusView>) -> Vec<Annotation> {
+    let mut all: Vec<Annotation> = Vec::new();
+    let mut add = |node: NodeId, text: String| {
+        let is_running = !matches!(node, NodeId::Server(_))
+            || view.servers.iter().any(|server| node == server.id.into() && server.status == ServerStatus::Up);
+        if is_running && all.len() < MOST_ANNOTATIONS && all.iter().all(|known| known.node != node) {
+            all.push(Annotation { node, text: scene.names.apply(text) });
+        }
+    };
+    let servers = group.map_or(&[][..], |group| &group.servers);
+    let leaders = || servers.iter().filter(|server| server.role == Some(ConsensusRole::Leader));
+    for leader in leaders() {
+        if let Some(text) = uncommitted(leader, servers) {
+            add(leader.id.into(), text);
+        }
+    }
+    let roles = scene.protocol.roles().unwrap_or(Roles::PRIMARY);
+    let recent = session.events().within(session.start(), view.now);
+    let recent = recent.iter().rev().take(MOST_EVENTS).take_while(|event| view.now.since(event.at) < LIFETIME);
+    let mut effects = Vec::new();
+    for event in recent {
+        // What was done to a server explains more than its reactions.
+        match cause(&event.kind) {
+            Some((server, text)) => add(server.into(), text.to_owned()),
+            None => {
+                effects.extend(at_server(&event.kind, roles, scene, view).or_else(|| {
+                    at_client(&event, scene, session, view).map(|(client, text)| (client, text.to_owned()))
+                }));
+            }
+        }
+    }
+    for (node, text) in effects {
+        add(node, text);
+    }
+    for leader in leaders().filter(|leader| has_new_voters(leader)) {
+        add(leader.id.into(), format!("its voters are {}", listed(&leader.voters)));
+    }
+    if let Some(server) = servers.iter().find(|server| server.role == Some(ConsensusRole::PreCandidate)) {
+        add(server.id.into(), "asks whether it could win, before it starts an election".to_owned());
+    }
+    for (server, card) in view.servers.iter().zip(&scene.cards) {
+        if let Some(new) = successor(server, view).filter(|_| scene.topology != Topology::Mesh) {
+            let has_lease = session.lease(server.id).is_some_and(|lease| Some(lease.end) > session.clock(server.id));
+            let text = if has_lease {
+                "replaced, but by its own clock it may still serve reads".to_owned()
+            } else {
+                format!("doesn't know that {new} took over")
+            };
+            add(server.id.into(), text);
+        }
+        if session.backlog(server.id) > Some(LONG_QUEUE) {
+            add(server.id.into(), "overloaded: requests wait in its queue".to_owned());
+        }
+        if !view.policy.control.checksums && card.chips.iter().any(|chip| chip.state == "corrupt") {
+            add(server.id.into(), "has no checksum to notice the damage".to_owned());
+        }
+    }
+    let running = view.coordinator.nodes.iter().filter(|node| node.is_up).count();
+    if let Some(first) = scene.coordinators.first().filter(|_| 2 * running <= view.coordinator.nodes.len()) {
+        add(NodeId::Coordinator(first.id), format!("nobody can choose a new {}", roles.leader));
+    }
+    all
+}
+
+fn has_new_voters(server: &ConsensusServerView) -> bool {
+    server.log.iter().any(|entry| matches!(entry.kind, EntryKind::Configuration { .. }))
+}
+
+/// Why a leader's last entry is not committed.
+fn uncommitted(leader: &ConsensusServerView, servers: &[ConsensusServerView]) -> Option<String> {
+    let last = leader.log.last()?;
+    let holders =
+        || servers.iter().filter(|server| server.log.iter().rfind(|entry| entry.index == last.index) == Some(last));
+    let (index, count) = (last.index, holders().filter(|server| leader.voters.contains(&server.id)).count());
+    let is_older = |voter: &ConsensusServerView| {
+        leader.votes.contains(&voter.id)
+            && voter.log.last().is_some_and(|own| own.index >= index && own.term < last.term)
+    };
+    match leader.votes_needed {
+        _ if holders().any(|server| server.commit_index >= index) => None,
+        // The first entry of a new leader is still on its way.
+        _ if last.kind == EntryKind::NoOp && count == 1 => None,
+        _ if last.term < leader.term && servers.iter().any(is_older) => {
+            Some(format!("won, as the term of its #{index} beats that of its voters"))
+        }
+        needed if count < needed && has_new_voters(leader) => {
+            Some(format!("#{index} needs {needed} of {}, and has {count}", listed(&leader.voters)))
+        }
+        needed if count < needed => {
+            Some(format!("#{index} is on {count} of {} voters, and needs {needed}", leader.voters.len()))
+        }
+        _ => (last.term < leader.term)
+            .then(|| format!("#{index} is on a majority, but that commits only entries of term {}", leader.term)),
+    }
+}
+
+fn cause(event: &EventKind) -> Option<(ServerId, &'static str)> {
+    match *event {
+        EventKind::DiskWiped { server } => Some((server, "its disk was wiped")),
+        EventKind::ServerLeaves { server } => Some((server, "an operator asked it to leave")),
+        EventKind::ServerResumed { server } => Some((server, "woke up, and acted on what it knew before")),
+        _ => None,
+    }
+}
+
+fn at_server(
+    event: &EventKind,
+    Roles { leader, epoch: term, .. }: Roles,
+    scene: &Scene,
+    view: &View,
+) -> Option<(NodeId, String)> {
+    let (server, text) = match *event {
+        // In a mesh, nothing would say which file's group is meant.
+        EventKind::Protocol { .. }
+        | EventKind::Fenced { .. }
+        | EventKind::SteppedDown { .. }
+        | EventKind::Truncated { .. }
+            if scene.topology == Topology::Mesh =>
+        {
+            return None;
+        }
+        // A replica that catches up is routine, unless its link loses messages.
+        EventKind::Protocol { .. }
+            if scene.topology == Topology::Fan && scene.links.iter().all(|link| link.fault != "lossy") =>
+        {
+            return None;
+        }
+        EventKind::Protocol { server, ref fact, .. } => (server, fact.annotation()?),
+        EventKind::Fenced { server, from, stale, .. } => (server, format!("rejected {from}: {term} {stale} is over")),
+        EventKind::SteppedDown { server, epoch, newer, .. } if newer > epoch => {
+            (server, format!("saw the newer {term} {newer}, and stepped down"))
+        }
+        EventKind::Truncated { server, .. } if scene.logs.is_none() => {
+            (server, format!("discarded what the {leader} lacks"))
+        }
+        EventKind::Promoted { server, by_hand: true, .. } => (server, "its promotion was forced".to_owned()),
+        EventKind::WentAsync { server, .. } => (server, "timed out, and stopped waiting for acks".to_owned()),
+        EventKind::RequestRepeated { server, .. } => (server, "recognized the retry, and only replied".to_owned()),
+        EventKind::RotFound { server, .. } => (server, "the checksum revealed the damage".to_owned()),
+        EventKind::BecameCandidate { server, epoch, .. } if scene.topology == Topology::Ring => {
+            (server, format!("started an election, which raised its {term} to {epoch}"))
+        }
+        EventKind::RepairStarted { server, .. }
+            if scene.topology == Topology::Mesh && view.servers.iter().any(|one| one.status != ServerStatus::Up) =>
+        {
+            (server, "was chosen to replace a missing copy".to_owned())
+        }
+        EventKind::GroupDropped { server, .. } => (server, "dropped a surplus copy".to_owned()),
+        EventKind::Promoted { server, .. } if scene.coordinators.len() > 1 => {
+            let node = view.coordinator.nodes.iter().find(|node| node.is_up && node.leads)?;
+            return Some((NodeId::Coordinator(node.id), format!("a majority agreed to promote {server}")));
+        }
+        EventKind::MessageLost { to: NodeId::Server(server), cargo, reason: LossReason::BadLink, .. }
+            if cargo.kind == MessageKind::Update =>
+        {
+            let (file, version) = (cargo.file?, cargo.version?);
+            let copies = &view.servers.iter().find(|one| one.id == server)?.copies;
+            let has_it = copies.iter().any(|copy| copy.file == file && copy.version >= version);
+            let order = if scene.protocol.has_leader() { ", and it may not skip an update" } else { "" };
+            (server, (!has_it).then(|| format!("{version} never arrived{order}"))?)
+        }
+        _ => return None,
+    };
+    Some((server.into(), text))
+}
+
+/// Only an event of the operation whose result is beside the client counts.
+fn at_client(event: &Event, scene: &Scene, session: &Session, view: &View) -> Option<(NodeId, &'static str)> {
+    let shown = |node: NodeId| {
+        let outcome = scene.clients.iter().find(|client| NodeId::Client(client.id) == node)?.outcome.as_ref()?;
+        view.operations.iter().find(|one| one.id == outcome.operation)
+    };
+    match event.kind {
+        EventKind::MessageLost { from: NodeId::Server(_), to, cargo, .. } if cargo.kind == MessageKind::Answer => {
+            (shown(to)?.outcome == OutcomeView::Pending && shown(to)?.started < event.at)
+                .then_some((to, "a reply never arrived"))
+        }
+        EventKind::OperationRetried { client, operation, .. } if shown(client)?.id == operation => {
+            Some((client, "sent the same request again"))
+        }
+        EventKind::OperationRefused { client, operation, refusal, .. } if shown(client)?.id == operation => {
+            match refusal {
+                Refusal::TooFewInSync => Some((client, "too few servers were in sync")),
+                Refusal::DiskFull => Some((client, "its server's disk was full")),
+                Refusal::SteppedDown => Some((client, "its server had been replaced")),
+                _ => None,
+            }
+        }
+        EventKind::SiblingsFound { client, operation, file, .. } => {
+            let last = shown(client).filter(|last| last.file == file)?;
+            if last.id == operation {
+                return Some((client, "got conflicting values, and must merge them"));
+            }
+            let merged = session.written_by(last.id)?;
+            let is_kept = |sibling: &Content| {
+                lines(sibling).all(|line| line.is_empty() || lines(merged).any(|kept| kept == line))
+            };
+            let is_union = session.siblings(operation).iter().all(|copy| copy.content.as_ref().is_none_or(is_kept));
+            is_union.then_some((client, "merged the values by keeping every item"))
+        }
+        _ => None,
+    }
+}
+
+fn lines(content: &Content) -> impl Iterator<Item = &[u8]> {
+    content.bytes().split(|byte| *byte == b'\n')
+}

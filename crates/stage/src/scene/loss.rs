@@ -1,0 +1,43 @@
+//! The ledger calls a write lost as soon as it is doomed. The stage waits until no server holds it.
+
+use replicarium_engine::check::LostWrite;
+use replicarium_engine::sim::{FileId, OperationId, ServerId};
+use replicarium_session::Session;
+
+use super::chip::Chip;
+
+/// Only so many of a file's latest losses are looked for on the servers.
+const MOST_LOSSES: usize = 8;
+
+/// Whether the last loss of a file is still to come.
+#[must_use]
+pub fn is_pending(session: &Session, file: FileId) -> bool {
+    session.lost_writes(file).last().is_some_and(|lost| session.is_write_held(file, lost.operation))
+}
+
+/// "diverged" or "will be lost" for a doomed write that some server still holds.
+pub(super) fn pending(session: &Session, file: FileId, write: OperationId) -> Option<&'static str> {
+    let lost = session.lost_writes(file).into_iter().find(|lost| lost.operation == write)?;
+    session.is_write_held(file, write).then(|| pending_word(session, &lost))
+}
+
+fn pending_word(session: &Session, lost: &LostWrite) -> &'static str {
+    let is_replaced = lost.by_restore || lost.outranked_by.or(lost.overwritten_by).or(lost.undone_by).is_some();
+    if session.description().has_leader() && !is_replaced { "diverged" } else { "will be lost" }
+}
+
+/// Marks a copy that is a doomed write, or else names the last write of its file that is gone.
+pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
+    let (file, all) = (chip.file, session.lost_writes(chip.file));
+    let latest = &all[all.len().saturating_sub(MOST_LOSSES)..];
+    if let Some(held) = latest.iter().find(|lost| session.holds_write(server, file, lost.operation)) {
+        (chip.anomaly, chip.is_doomed) = (Some(pending_word(session, held).to_owned()), true);
+    } else if let Some(lost) = latest.iter().rfind(|lost| !session.is_write_held(file, lost.operation)) {
+        chip.anomaly = Some(match () {
+            () if lost.deletes => "deletion lost".to_owned(),
+            // After a failover, another write may have the same version.
+            () if chip.versions.contains(&lost.version.0) => "a write lost".to_owned(),
+            () => format!("{} lost", lost.version),
+        });
+    }
+}
