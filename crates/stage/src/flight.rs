@@ -24,14 +24,16 @@ pub struct Flight {
 }
 
 impl Flight {
-    /// The message's position on its path at this time. With reduced motion it stays at the midpoint.
+    /// The message's position on its path at this time. With reduced motion it rests, an update past the midpoint so that
+    /// two sites' updates don't meet.
     #[must_use]
     pub fn of(message: &MessageView, way: &Way, now: Time, reduced_motion: bool) -> Self {
         let share = |from: Time, moment: Time| {
             let whole = message.arrives.since(from).as_micros();
             if whole == 0 { 1.0 } else { ratio(moment.since(from).as_micros().min(whole), whole) }
         };
-        let progress = if reduced_motion { 0.5 } else { share(message.sent, message.lost.unwrap_or(now).min(now)) };
+        let rest = if message.kind == MessageKind::Update { 0.8 } else { 0.5 };
+        let progress = if reduced_motion { rest } else { share(message.sent, message.lost.unwrap_or(now).min(now)) };
         let clearance = if message.kind == MessageKind::Heartbeat { HEARTBEAT_CLEARANCE } else { CLEARANCE };
         let margin = (clearance / way.length().max(1.0)).min(0.3);
         let (at, angle) = in_lane(way, margin + progress * (1.0 - 2.0 * margin));

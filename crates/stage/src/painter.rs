@@ -131,6 +131,7 @@ impl Painter {
             }
         }
         labels.retain(|(_, text)| !text.is_empty());
+        labels.dedup_by(|one, other| one.1 == other.1 && one.0.at == other.0.at);
         target.labels(surface, &labels);
     }
 

@@ -38,9 +38,7 @@ pub(crate) fn log_text_height(width: f64) -> f64 {
 pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Rect)> {
     let count = f64::from(u16::try_from(input.servers.len()).unwrap_or(u16::MAX));
     let (area, logs) = areas(count, input.logs_share, bounds);
-    // Larger logs leave less room for the circles.
-    let diameter =
-        (area.width.min(area.height) * (0.465 - input.logs_share / 2.0) * (5.0 / count).min(1.0)).clamp(30.0, 104.0);
+    let diameter = (area.width.min(area.height) * 0.27 * (5.0 / count).min(1.0)).clamp(30.0, 104.0);
     let style = if diameter >= ROOMY { Style::Roomy(0) } else { Style::Tight(0) };
     // An odd ring has no server at its lowest point.
     let lowest = -(TAU * (count / 2.0).floor() / count).cos();

@@ -111,7 +111,7 @@ fn uncommitted(leader: &ConsensusServerView, servers: &[ConsensusServerView]) ->
         // The first entry of a new leader is still on its way.
         _ if last.kind == EntryKind::NoOp && count == 1 => None,
         _ if last.term < leader.term && servers.iter().any(is_older) => {
-            Some(format!("won, as the term of its #{index} beats that of its voters"))
+            Some(format!("won: its #{index} has a higher term than a voter's"))
         }
         needed if count < needed && has_new_voters(leader) => {
             Some(format!("#{index} needs {needed} of {}, and has {count}", listed(&leader.voters)))
@@ -166,6 +166,9 @@ fn at_server(
         EventKind::Promoted { server, by_hand: true, .. } => (server, "its promotion was forced".to_owned()),
         EventKind::WentAsync { server, .. } => (server, "timed out, and stopped waiting for acks".to_owned()),
         EventKind::RequestRepeated { server, .. } => (server, "recognized the retry, and only replied".to_owned()),
+        EventKind::RotRepaired { server, .. } if scene.rebuilt.is_none() => {
+            (server, "repaired the copy that failed its checksum".to_owned())
+        }
         EventKind::RotFound { server, .. } => (server, "the checksum revealed the damage".to_owned()),
         EventKind::BecameCandidate { server, epoch, .. } if scene.topology == Topology::Ring => {
             (server, format!("started an election, which raised its {term} to {epoch}"))

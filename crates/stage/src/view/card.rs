@@ -223,7 +223,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
 
 /// As many of the last changes as fit, and five at most.
 fn changes(all: &[AppliedChange], room: f64, style: Style) -> Html {
-    let (mut left, type_size) = (room - 16.0, if style.is_roomy() { 1.5 } else { 1.25 });
+    let (mut left, type_size) = (room - 12.0, if style.is_roomy() { 1.5 } else { 1.25 });
     let fitting = all.iter().rev().take(5).take_while(|change| {
         left -= (text_width(&change.label) * type_size).max(text_width(change.fate) * 0.85) + 11.0 * type_size;
         left >= 0.0

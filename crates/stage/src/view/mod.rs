@@ -171,7 +171,7 @@ reserved.extend(waiting.map(|(_, place)| place));
         let layout = self.layout()?;
         let distance = |message: &'a MessageView| {
             let way = layout.way(message.from, message.to).filter(|_| message.lost.is_none())?;
-            // With reduced motion it rests in the middle of its link.
+            // With reduced motion it rests on its link.
             let from = |rests| Flight::of(message, &way, traffic.now, rests).at.distance(click);
             Some((from(false).min(from(true) + REACH / 2.0), message))
         };

@@ -59,7 +59,7 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
                 }
             </div>
             <div>{ for slices }</div>
-            <div class={classes!("rebuilt-text", has_failed.then_some("failed"))} data-box={data_box(text)}>
+            <div class={classes!("rebuilt-text", has_failed.then_some("unreadable"))} data-box={data_box(text)}>
                 <b data-testid="rebuilt-state"><bdi>{ short_name(name) }</bdi>{ format!(", {state}") }</b>
                 <b data-testid="shard-count">{ rebuilt.count() }</b>
                 <span data-testid="cost">{ rebuilt.cost() }</span>
