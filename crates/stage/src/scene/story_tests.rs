@@ -3,8 +3,9 @@
 use replicarium_engine::check::{CopyHealth, LostWrite};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{OperationKind, OperationView, OutcomeView};
+use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView};
 use replicarium_scenario::{Condition, Highlight, Scenario, StoryStep};
+use replicarium_session::Subject;
 
 use super::tests::{at, story};
 use super::*;
@@ -110,14 +111,16 @@ fn drawn_as_good(session: &Session, scene: &Scene) -> Option<String> {
     let view = session.view();
     for row in view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged) {
         let (lost, holders) = (session.lost_writes(row.file), session.describe(row.file).unwrap().holders);
+        let last = session.events().about(Subject::Acknowledged(row.file)).next_back().unwrap().kind;
         let has = |server: &ServerView, lost: &LostWrite| {
-            let is_it = |version, content| version == lost.version && content == session.written_by(lost.operation);
-            let mut on_disk =
-                holders.iter().filter(|holder| holder.server == server.id).flat_map(|holder| &holder.copies);
-            server.copies.iter().any(|copy| copy.file == row.file && is_it(copy.version, Some(&copy.content)))
-                || on_disk.any(|copy| copy.write.operation == lost.operation)
-// A replaced primary still has it in its log, below its later writes.
-|| server.copies.iter().any(|copy| copy.file == row.file && copy.version > lost.version && copy.health == CopyHealth::Fresh && row.acknowledged == Some(lost.version))
+            let is_last = matches!(last, EventKind::OperationDone { operation, .. } if operation == lost.operation);
+            let mut on_disk = holders.iter().filter(|one| one.server == server.id).flat_map(|one| &one.copies);
+            let in_memory = server.copies.iter().filter(|copy| copy.file == row.file).any(|copy| {
+                let is_it = copy.version == lost.version && Some(&copy.content) == session.written_by(lost.operation);
+                // A replaced primary still has it in its log, below its later writes.
+                is_it || is_last && copy.version > lost.version && copy.health == CopyHealth::Fresh
+            });
+            in_memory || on_disk.any(|copy| copy.write.operation == lost.operation)
         };
         let is_gone = lost.iter().any(|lost| !view.servers.iter().any(|server| has(server, lost)));
         for (card, server) in scene.cards.iter().zip(&view.servers) {
