@@ -78,8 +78,8 @@ const OPTIMIZATIONS: [&str; 6] = [
 const LAST_PASSES: [&str; 4] =
     ["--reorder-functions-by-name", "--strip-debug", "--strip-producers", "--strip-target-features"];
 
-/// Rebuilding the control flow saves half a percent and takes several times as long, so only the first download gets it.
-const FIRST_DOWNLOAD: [&str; 4] = ["--flatten", "--rereloop", "-Oz", "-Oz"];
+/// Rebuilding the control flow saves half a percent and takes several times as long, so only the simple view gets it.
+const NEW_CONTROL_FLOW: [&str; 4] = ["--flatten", "--rereloop", "-Oz", "-Oz"];
 
 /// The splitter's loader of parts.
 const PARTS_LOADER: &str = "__wasm_split.js";
@@ -113,8 +113,7 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
     }
     for name in files::below(&folder)?.iter().filter(|name| is_optimized && files::has_extension(name, "wasm")) {
         let wasm = folder.join(name);
-        let is_first_download = program.has_parts && name.ends_with("_bg.wasm");
-        let more = FIRST_DOWNLOAD.into_iter().filter(|_| is_first_download);
+        let more = NEW_CONTROL_FLOW.into_iter().filter(|_| program.has_parts);
         quietly(command("wasm-opt").args(OPTIMIZATIONS).args(more).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm))
             .with_context(|| format!("{} can't be optimized", program.title))?;
     }

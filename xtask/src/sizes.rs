@@ -20,7 +20,7 @@ struct Download {
 }
 
 const DOWNLOADS: [Download; 5] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 838_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 840_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &["figure/figure.js", "figure/program-", "figure/wasm_split-", "figure/split_stories-", "figure/chunk_"],
@@ -29,7 +29,7 @@ const DOWNLOADS: [Download; 5] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 952_000,
+        budget: 950_000,
     },
     Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_500_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 132_000 },
