@@ -23,6 +23,11 @@ impl Response {
         Self { status: "200 OK", headers: Vec::new(), body }.with_header("Content-Type", content_type)
     }
 
+    /// A successful response without a body.
+    pub fn no_content() -> Self {
+        Self { status: "204 No Content", headers: Vec::new(), body: Vec::new() }
+    }
+
     /// A response with a status such as `404 Not Found`, and a line that explains it.
     pub fn status(status: &'static str, text: &str) -> Self {
         Self { status, ..Self::ok("text/plain; charset=utf-8", format!("{text}\n").into_bytes()) }

@@ -40,6 +40,10 @@ impl Site {
         let is_building = Arc::new(AtomicBool::new(false));
         let (building, below) = (Arc::clone(&is_building), prefix.to_owned());
         let answer = move |target: &str| {
+            // A browser asks for this by itself when it shows a file that names no icon, and logs a 404 as an error.
+            if target == "/favicon.ico" {
+                return Response::no_content();
+            }
             while building.load(Ordering::Acquire) && file_for(target, &folder, &below).is_none() {
                 thread::sleep(POLL_INTERVAL);
             }
@@ -186,6 +190,7 @@ mod tests {
             let answer = get(&site, &format!("GET {missing}"));
             assert!(answer.starts_with("HTTP/1.1 404"), "{missing}: {answer}");
         }
+        assert!(get(&site, "GET /favicon.ico").starts_with("HTTP/1.1 204"));
         assert!(get(&site, "POST /some/sub/path/").starts_with("HTTP/1.1 405"));
         assert!(get(&site, "GET /a space").starts_with("HTTP/1.1 400"));
         let head = get(&site, "HEAD /some/sub/path/");
