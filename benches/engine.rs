@@ -1,4 +1,4 @@
-//! The engine's benchmarks, natively: `cargo bench --no-default-features --bench engine`.
+//! The engine's benchmarks, natively: `cargo bench -p replicarium --no-default-features --bench engine`.
 
 mod work;
 

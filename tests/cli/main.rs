@@ -1,4 +1,5 @@
 //! Runs the command-line program, and checks its output and exit codes.
+#![cfg(not(target_arch = "wasm32"))]
 
 mod authoring;
 mod check;

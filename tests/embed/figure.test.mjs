@@ -276,7 +276,7 @@ test("the figures of every protocol share one download, and play as they were to
   await close(page);
 });
 
-test("a variation that counts broken invariants ends with its answer, though this program checks none", async () => {
+test("a variation that counts broken invariants ends with its answer", async () => {
   const page = await article(figure('scenario="raft-figure-8" variation="1"'));
   await page.getByTestId("timeline").press("End");
   await hasSaid(page.getByTestId("caption"), /^S1 commits and applies the entry/);

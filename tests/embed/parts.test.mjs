@@ -10,7 +10,7 @@ import { assertAccessible, navigate } from "./simple.mjs";
 
 const files = folder(dist);
 const isSplit = readdirSync(join(dist, "figure")).some((name) => name.startsWith("split_"));
-const options = { skip: !isSplit && "the quick site is not split: run `cargo xtask test platforms --full`" };
+const options = { skip: !isSplit && "the quick site is not split: run `cargo xtask test smoke`" };
 
 /** Serves the site and a page with a figure. Requests for parts wait, until `answerWith` says how they end. */
 async function gatedSite() {
@@ -65,7 +65,6 @@ test("the front page plays without any part, and a click waits visibly for its o
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
   assert.deepEqual([...new Set(site.named())], ["stories", "databases"]);
-  // The first download writes its links without deflate.
   await page.goto(link);
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
   await page.context().close();

@@ -25,7 +25,7 @@ pub fn path(trial: &impl Trial) -> PathBuf {
 
 /// The command that runs such a file.
 pub fn command(path: &Path) -> String {
-    format!("cargo run --no-default-features --features cli -- run {}", path.display())
+    format!("cargo run -p replicarium --no-default-features --features cli -- run {}", path.display())
 }
 
 /// Writes a failing run to its file.

@@ -44,7 +44,7 @@ pub trait Trial: Clone + 'static {
     /// The shell command that repeats it.
     fn repeat(&self) -> String {
         let (seed, family) = (self.seed(), self.name());
-        format!("REPLICARIUM_SEED={seed} cargo test --no-default-features --test random {family} -- --exact")
+        format!("REPLICARIUM_SEED={seed} cargo test --test random {family} -- --exact")
     }
 }
 

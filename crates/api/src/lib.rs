@@ -4,6 +4,9 @@
 //! to the engine, and returns the types of [`replicarium_report`]. Invalid input throws an `Error` with the engine's
 //! message.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod command;
 mod consistency;
 mod convert;

@@ -3,6 +3,9 @@
 //! This crate works on bytes. It has no file system, threads or clock of its own and gets what it needs from a
 //! [`Host`], so the native program and the npm package run the same code.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod command;
 mod exercises;
 mod export;

@@ -7,7 +7,6 @@ use crate::history::{History, Operation, TimeUnit};
 use crate::problem::{Action, NEVER, Problem};
 use crate::register::{Effect, State};
 use crate::report::{Anomaly, AnomalyKind};
-use crate::sort::{sorted, sorted_by_key};
 use crate::wording::{after, count, duration, noun, past, shown};
 
 /// The writes that could have supplied a read. The initial value starts and ends at 0.
@@ -54,7 +53,8 @@ pub(crate) fn find(history: &History, problem: &Problem) -> Vec<Anomaly> {
     let last_read = finder.sources.iter().rposition(Option::is_some);
     let mut sessions = vec![Session::default(); actions.len()];
     let mut acknowledged = Acknowledged(vec![(0, usize::MAX); actions.len() + 1]);
-    let by_end = sorted_by_key(actions.len(), &|index| actions[index].end.into());
+    let mut by_end: Vec<usize> = (0..actions.len()).collect();
+    by_end.sort_by_key(|&index| actions[index].end);
     let mut ended = 0;
     for (index, action) in actions.iter().enumerate() {
         let Effect::Read(state) = action.effect else { continue };
@@ -134,7 +134,8 @@ impl<'a> Finder<'a> {
         let (mut clients, mut repeated) = (vec![0; actions.len()], vec![None; actions.len()]);
         let mut left: Vec<Option<[usize; 2]>> = vec![None; slots];
         let name = |index: usize| &self.operation(index).client;
-        let by_client = sorted(actions.len(), &|a, b| name(a).cmp(name(b)));
+        let mut by_client: Vec<usize> = (0..actions.len()).collect();
+        by_client.sort_by_key(|&index| name(index));
         for (client, own) in by_client.chunk_by(|&a, &b| name(a) == name(b)).enumerate() {
             let mut previous: Option<(usize, State)> = None;
             for &index in own {

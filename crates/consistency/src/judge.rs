@@ -7,7 +7,6 @@ use crate::history::{History, Moment};
 use crate::linearizability::{Checker, Decision};
 use crate::problem::Problem;
 use crate::report::{Anomaly, AnomalyKind, KeyReport, LinearizationPoint, Report, Verdict};
-use crate::sort::sorted;
 use crate::{anomalies, blame, edits};
 
 /// Preparing an operation takes about as long as this many steps of the search.
@@ -101,7 +100,8 @@ struct CurrentKey {
 impl Work {
     fn new(history: &History, budget: Budget) -> Self {
         let all = history.operations();
-        let by_key = sorted(all.len(), &|a, b| (&all[a].key, all[a].invoked).cmp(&(&all[b].key, all[b].invoked)));
+        let mut by_key: Vec<usize> = (0..all.len()).collect();
+        by_key.sort_by_key(|&index| (&all[index].key, all[index].invoked));
         Self { budget, by_key, done: 0, current: None, report: Report::default() }
     }
 

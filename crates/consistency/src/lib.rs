@@ -14,6 +14,9 @@
 //! # Ok::<(), replicarium_consistency::InvalidOperation>(())
 //! ```
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod anomalies;
 mod blame;
 mod budget;
@@ -29,7 +32,6 @@ pub mod picture;
 mod problem;
 mod register;
 mod report;
-mod sort;
 mod text;
 mod wording;
 

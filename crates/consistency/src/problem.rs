@@ -3,7 +3,6 @@
 use crate::edits::Model;
 use crate::history::{Call, History, Operation, Outcome, Value};
 use crate::register::{Effect, Register, State};
-use crate::sort::{sorted, sorted_by_key};
 
 /// The end of an operation of unknown outcome.
 pub(crate) const NEVER: u32 = u32::MAX;
@@ -47,7 +46,9 @@ impl Problem {
             Model::of(&operations, exists).map_or_else(|| Register::new(&observed, has_appends), Register::edited);
         let ranks = ranks(&operations);
         let (mut actions, mut failed) = (Vec::new(), Vec::new());
-        for index in sorted_by_key(ids.len(), &|index| ranks[2 * index].into()) {
+        let mut by_start: Vec<usize> = (0..ids.len()).collect();
+        by_start.sort_by_key(|&index| ranks[2 * index]);
+        for index in by_start {
             let operation = operations[index];
             let Some(effect) = effect(operation, &mut register) else { continue };
             let optional = operation.outcome.moment().is_none();
@@ -79,7 +80,9 @@ fn ranks(operations: &[&Operation]) -> Vec<u32> {
     }
     let mut ranks = vec![0; moments.len()];
     let (mut rank, mut previous) = (0, None);
-    for index in sorted(moments.len(), &|a, b| moments[a].cmp(&moments[b])) {
+    let mut in_order: Vec<usize> = (0..moments.len()).collect();
+    in_order.sort_by_key(|&index| moments[index]);
+    for index in in_order {
         rank += u32::from(previous != Some(moments[index]));
         previous = Some(moments[index]);
         ranks[index] = rank;

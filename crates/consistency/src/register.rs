@@ -4,7 +4,6 @@ use std::sync::{Mutex, MutexGuard};
 
 use crate::edits::Model;
 use crate::history::{Edit, Value};
-use crate::sort::sorted;
 
 /// A count or an index as the search stores it. No history that fits in memory reaches the maximum.
 pub(crate) fn narrow(number: usize) -> u32 {
@@ -78,12 +77,10 @@ pub(crate) struct Register {
 
 impl Register {
     pub fn new(values: &[&str], has_appends: bool) -> Self {
-        let mut observed: Vec<Vec<u8>> = Vec::new();
-        for index in sorted(values.len(), &|a, b| values[a].cmp(values[b])) {
-            if observed.last().is_none_or(|last| last != values[index].as_bytes()) {
-                observed.push(values[index].into());
-            }
-        }
+        let mut values = values.to_vec();
+        values.sort_unstable();
+        values.dedup();
+        let observed = values.into_iter().map(Vec::from).collect();
         Self { observed, suffixes: Vec::new(), has_appends, model: None }
     }
 

@@ -1,4 +1,5 @@
 //! Reading and writing files. The fixture is frozen: every later version must read it the same way.
+#![cfg(not(target_arch = "wasm32"))]
 
 #[path = "formats/jepsen.rs"]
 mod jepsen;

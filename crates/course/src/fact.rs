@@ -2,7 +2,6 @@
 
 use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::Span;
-use replicarium_engine::sort;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{OperationKind, OutcomeView, Role};
 use replicarium_scenario::{Condition, Counted, Expectation};
@@ -62,7 +61,7 @@ impl Fact {
         let facts = conditions.into_iter().zip(here.into_iter().zip(there));
         let mut facts: Vec<Self> =
             facts.map(|(condition, (is_so, is_so_anyway))| Self { condition, is_so, is_so_anyway }).collect();
-        sort::by_key(&mut facts, |fact| (!fact.is_so, fact.is_so_anyway));
+        facts.sort_by_key(|fact| (!fact.is_so, fact.is_so_anyway));
         facts
     }
 }

@@ -1,6 +1,5 @@
 //! Builds a course from a folder of exercises, with or without an index file.
 
-use replicarium_engine::sort;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::{ScenarioError, ScenarioPlace};
 
@@ -26,7 +25,7 @@ impl Course {
             ExerciseError::from(ScenarioError { file, place: ScenarioPlace::Whole, field: String::new(), message })
         };
         let mut texts: Vec<&(String, String)> = files.iter().filter(|(name, _)| name != COURSE_FILE).collect();
-        sort::by_key(&mut texts, |text| *text);
+        texts.sort_unstable();
         let size: usize = files.iter().map(|(_, text)| text.len()).sum();
         if size > COURSE_SIZE_LIMIT_BYTES {
             return Err(ExerciseError::TooBig { file: folder.to_owned(), size, limit: COURSE_SIZE_LIMIT_BYTES });

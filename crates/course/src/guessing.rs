@@ -2,8 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use replicarium_engine::sort::InsertAll as _;
-
 use super::deciding::Deciding;
 use super::draw::Choices;
 use super::error::ExerciseError;
@@ -73,7 +71,7 @@ impl Exercise {
     fn balanced_seeds(&self) -> Vec<u64> {
         let choices = Choices::of(&self.file, &self.source);
         let mut candidates: BTreeMap<u64, _> =
-            (0..CANDIDATES).map(|seed| (seed, (choices.drawn(self.variant(seed)), 0))).insert_all();
+            (0..CANDIDATES).map(|seed| (seed, (choices.drawn(self.variant(seed)), 0))).collect();
         let mut seeds = Vec::new();
         while seeds.len() < SAMPLE {
             let least = candidates.iter().min_by_key(|(_, (_, overlap))| *overlap).map(|(seed, _)| *seed);

@@ -4,6 +4,9 @@
 //! answer states what would be true if it were right, and the engine checks that in the variant drawn from the
 //! learner's seed. A grade depends only on the exercise and the submission, so anyone with both can reproduce it.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod ablation;
 mod allowed;
 mod allowed_names;

@@ -4,7 +4,6 @@
 use std::collections::BTreeSet;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::quoted;
 use replicarium_session::analysis::Progress;
 
@@ -294,7 +293,7 @@ fn combinations(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
     if drawn(exercise.seed).len() < 2 {
         return Vec::new();
     }
-    let mut covered: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).insert_all();
+    let mut covered: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
     (0..SEEDS_TRIED).filter(|seed| covered.insert(drawn(*seed))).take(MAX_COMBINATIONS).collect()
 }
 

@@ -1,7 +1,6 @@
 //! The moments at which a criterion's commands are tried, as delays after the first.
 
 use replicarium_engine::sim::Span;
-use replicarium_engine::sort;
 use replicarium_engine::world::EventKind;
 use replicarium_scenario::{Condition, RecoveryMeasure, Scenario};
 use replicarium_session::Session;
@@ -47,7 +46,7 @@ pub(super) fn with_critical(mut delays: Vec<Span>, criterion: &Criterion, run: &
         .filter(|delay| (Span::from_micros(1)..cycle).contains(delay))
         .collect();
     delays.extend(critical.iter().step_by(critical.len().div_ceil(CRITICAL_LIMIT).max(1)));
-    sort::by_key(&mut delays, |delay| *delay);
+    delays.sort_unstable();
     delays.dedup();
     delays
 }

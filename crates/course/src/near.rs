@@ -2,7 +2,6 @@
 //! they miss show which typical mistakes a challenge detects.
 
 use replicarium_engine::sim::{ServerId, Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::world::Command;
 use replicarium_scenario::TimedCommand;
 use replicarium_session::command_label;
@@ -70,6 +69,6 @@ fn shifted(solution: &Trial, to: impl Fn(Time) -> Time) -> Vec<TimedCommand> {
     for timed in commands.iter_mut().filter(|timed| timed.command.is_fault()) {
         timed.at = to(timed.at);
     }
-    sort::by_key(&mut commands, |timed| timed.at);
+    commands.sort_by_key(|timed| timed.at);
     commands
 }

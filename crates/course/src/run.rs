@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort;
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_session::{RunIsFull, Session};
 
@@ -37,7 +36,7 @@ impl Running {
         let until = scenario.until;
         let mut commands: Vec<TimedCommand> =
             commands.iter().filter(|timed| timed.at.since(Time::ZERO) <= until).cloned().collect();
-        sort::by_key(&mut commands, |timed| timed.at);
+        commands.sort_by_key(|timed| timed.at);
         commands.reverse();
         Self { attempt, until, commands }
     }

@@ -4,7 +4,6 @@ use std::ops::ControlFlow;
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ClientId, Content, ServerId, Span, ZoneId};
-use replicarium_engine::sort;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, FileRequest, OutcomeView, ServerStatus};
 use replicarium_scenario::embedding::Problem;
@@ -168,7 +167,7 @@ impl Tolerance {
     fn failures(&self, session: &Session) -> Vec<Failure> {
         let servers = session.view().servers;
         let mut zones: Vec<ZoneId> = servers.iter().map(|server| server.zone).collect();
-        sort::by_key(&mut zones, |zone| *zone);
+        zones.sort_unstable();
         zones.dedup();
         let in_zone = |zone: ZoneId| servers.iter().filter(|one| one.zone == zone).map(|one| one.id).collect();
         let units: Vec<Failure> = if self.is_of_zones {

@@ -14,6 +14,9 @@
 //! # Ok::<(), replicarium_durability::InputError>(())
 //! ```
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod availability;
 mod cause;
 pub mod chart;

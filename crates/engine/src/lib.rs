@@ -3,12 +3,14 @@
 //! The modules are layers, lowest first: [`sort`], [`text`], [`sim`], [`notation`], [`replication`], [`client`],
 //! [`event`], [`check`], [`world`]. Each uses only those before it.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 pub mod check;
 pub mod client;
 pub mod event;
 pub mod notation;
 pub mod replication;
 pub mod sim;
-pub mod sort;
 pub mod text;
 pub mod world;

@@ -1,7 +1,6 @@
 //! Glossary terms that show their definition in a tooltip.
 
 pub(crate) use replicarium_course::glossary::{entries, meaning};
-use replicarium_engine::sort;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -47,7 +46,7 @@ fn Explained(ExplainedProps { text, most }: &ExplainedProps) -> Html {
 
 fn parts(text: &str, most: usize) -> Vec<Part<'_>> {
     let mut terms: Vec<&'static str> = entries().map(|(term, _)| term).collect();
-    sort::by_key(&mut terms, |term| core::cmp::Reverse(term.len()));
+    terms.sort_by_key(|term| core::cmp::Reverse(term.len()));
     let (mut parts, mut plain_from, mut at) = (Vec::new(), 0, 0);
     let mut left = most;
     while at < text.len() && left > 0 {

@@ -1,5 +1,8 @@
 //! The Yew page. It renders a session's views and turns user input into commands.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod act;
 mod broken;
 mod browser;

@@ -2,6 +2,8 @@
 //!
 //! Everything but [`view`] and `program` is free of the browser, and tested natively.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
 #![cfg_attr(not(feature = "program"), allow(dead_code, reason = "much of it is reached only from `program`"))]
 
 pub mod action;

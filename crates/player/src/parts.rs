@@ -38,19 +38,12 @@ impl<T: Copy> Part<T> {
 /// Makes a part bring what any scenario but the front page's needs.
 pub(crate) fn with_reader<T>(table: T) -> T {
     replicarium_session::load_reader_and_judge();
-    replicarium_stage::scene::mechanisms::load();
     table
 }
 
 /// The same, with the protocols that the first download lacks: all but primary–replica.
 pub(crate) fn with_protocols<T>(table: T) -> T {
     replicarium_engine::replication::load_protocols();
-    with_reader(table)
-}
-
-/// The same as [`with_reader`], with the invariants that a search can look for.
-pub(crate) fn with_invariants<T>(table: T) -> T {
-    replicarium_session::load_invariants();
     with_reader(table)
 }
 

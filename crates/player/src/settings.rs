@@ -1,7 +1,6 @@
 //! The protocol's key settings as selectors, and the scenarios that a visitor's choices lead to.
 
 use replicarium_engine::replication::offered::Offered;
-use replicarium_engine::sort;
 use replicarium_scenario::{Override, Scenario, ScenarioError};
 
 /// One list of values. It has only those that go with the cluster and with the other settings.
@@ -25,7 +24,7 @@ pub(crate) fn selectors(scenario: &Scenario) -> Vec<Selector> {
     let values = |key: &Offered| {
         let mut values: Vec<String> = key.choice.values().iter().map(|(value, _)| (*value).to_owned()).collect();
         values.push(current(key));
-        sort::by_key(&mut values, |value| value.parse::<usize>().ok());
+        values.sort_by_key(|value| value.parse::<usize>().ok());
         values.dedup();
         values
     };

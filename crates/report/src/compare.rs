@@ -1,6 +1,5 @@
 //! A comparison of two runs.
 
-use replicarium_engine::sort;
 use replicarium_session::analysis::{
     Comparison, Contrast, FirstDifference, Happening, Measure, OutcomeRow, Parting, Shared, Side, Situation,
 };
@@ -220,7 +219,7 @@ fn differences(comparison: &Comparison) -> (Vec<DifferenceReport>, bool) {
         told.map(move |happening| (side, happening))
     };
     let mut all: Vec<(Side, &Happening)> = Side::BOTH.into_iter().flat_map(of).collect();
-    sort::by_key(&mut all, |(side, happening)| (happening.at, *side));
+    all.sort_by_key(|(side, happening)| (happening.at, *side));
     let more = all.len() > DIFFERENCES_LIMIT || Side::BOTH.into_iter().any(|side| comparison.is_cut(side));
     let report = |(side, happening): &(Side, &Happening)| DifferenceReport {
         at_ms: span_milliseconds(happening.at),

@@ -3,6 +3,9 @@
 //! Times are milliseconds of virtual time since the world began, with up to three decimals, since the engine counts
 //! whole microseconds. Nodes have the names that scenarios use: `S1`, `coordinator 2`, `client 1`.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod audit;
 mod backup;
 mod compare;

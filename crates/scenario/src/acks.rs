@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use replicarium_engine::replication::{Policy, PolicyChange};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, FileRequest, Placement};
 
 use super::Scenario;
@@ -59,7 +58,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
             ring(format!("clients[{number}].copies"), factor)?;
         }
     }
-    let mut known: BTreeSet<&str> = scenario.files.iter().map(|(name, _, _)| name.as_str()).insert_all();
+    let mut known: BTreeSet<&str> = scenario.files.iter().map(|(name, _, _)| name.as_str()).collect();
     for (field, timed) in plan.iter().zip(&scenario.plan) {
         let (Command::Write { file, placement, .. }
         | Command::ByClient { request: FileRequest::Write { file, placement, .. }, .. }

@@ -16,7 +16,6 @@ mod draw;
 mod tests;
 
 use replicarium_engine::sim::Span;
-use replicarium_engine::sort;
 use replicarium_engine::world::WorldSettings;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
@@ -185,7 +184,7 @@ impl Chaos {
         let faults = self.faults(settings, files, seed);
         let mut commands: Vec<TimedCommand> =
             faults.into_iter().flat_map(|(begin, end)| core::iter::once(begin).chain(end)).collect();
-        sort::by_key(&mut commands, |timed| timed.at);
+        commands.sort_by_key(|timed| timed.at);
         commands
     }
 

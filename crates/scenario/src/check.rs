@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Time, ZoneId};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{
     CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, Placement, ReadFrom, World,
@@ -41,7 +40,7 @@ pub(super) fn check(
     let mut known = Known {
         scenario,
         servers: settings.servers.len(),
-        zones: settings.servers.iter().copied().insert_all(),
+        zones: settings.servers.iter().copied().collect(),
         files: scenario.files.iter().map(|(name, _, _)| name.as_str()).collect(),
     };
     let mut before = Time::ZERO;
@@ -88,7 +87,7 @@ fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
         if service.name.trim().is_empty() || !names.insert(&service.name) {
             return Err(Problem::new(format!("{field}.name"), "expected a unique service name"));
         }
-        let unique: BTreeSet<&ServerId> = service.servers.iter().insert_all();
+        let unique: BTreeSet<&ServerId> = service.servers.iter().collect();
         if service.servers.is_empty() || unique.len() < service.servers.len() {
             return Err(Problem::new(format!("{field}.servers"), "expected one or more servers, without duplicates"));
         }

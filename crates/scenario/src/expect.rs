@@ -252,7 +252,7 @@ impl ExpectForm {
         }
         if let Some(servers) = &self.in_sync {
             let mut servers: Vec<ServerId> = servers.iter().map(|server| server.0).collect();
-            replicarium_engine::sort::ascending(&mut servers);
+            servers.sort_unstable();
             conditions.push(Condition::InSync(servers));
         }
         if let Some(status) = self.status {

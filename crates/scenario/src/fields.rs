@@ -146,7 +146,7 @@ fn section(header: &str, table: &DeTable<'_>) -> String {
     let mut entries: Vec<_> = table.iter().collect();
     if header == "[system]" {
         // Of the names of one setting, the last one wins.
-        replicarium_engine::sort::by_key(&mut entries, |(_, value)| value.span().start);
+        entries.sort_by_key(|(_, value)| value.span().start);
     }
     let lines = entries.into_iter().map(|(key, value)| assignment(key.get_ref(), value.get_ref()));
     core::iter::once(format!("\n{header}\n")).chain(lines).collect()

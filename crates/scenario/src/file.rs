@@ -6,7 +6,6 @@ use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::{Duration, Names, Natural, Whole};
 use replicarium_engine::replication::{CLIENTS_WITH_OPTIONS_LIMIT, ControlForm, ProtocolForm};
 use replicarium_engine::sim::{ClientId, NodeId, Span};
-use replicarium_engine::sort;
 use replicarium_engine::world::{BackupSettings, CONTENTS_LIMIT_BYTES, Command, WorldSettings};
 use serde::Deserialize;
 
@@ -402,7 +401,7 @@ impl ScenarioForm {
         if let Some((number, form)) = varied {
             form.check_names(number, &self.at)?;
             plan.extend(form.added(number, self.at.len())?);
-            sort::by_key(&mut plan, |(_, timed)| timed.at);
+            plan.sort_by_key(|(_, timed)| timed.at);
         }
         if self.at.len() <= PLAN_LIMIT && varied.is_none() && plan.len() > PLAN_LIMIT {
             return Err(Problem::new("at", format!("expected at most {PLAN_LIMIT} commands, not {}", plan.len())));

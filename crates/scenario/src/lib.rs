@@ -2,6 +2,9 @@
 //!
 //! A scenario is a TOML file, documented for authors in `docs/scenarios.md`.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod acks;
 mod asked;
 mod backup;

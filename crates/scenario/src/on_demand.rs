@@ -1,7 +1,7 @@
 //! Lets a split Wasm program leave the reader of scenarios out of its first download.
 //!
 //! Until [`load_reader`] is called, such a program has only [`Scenario::first_look`]. That scenario has no names, steps,
-//! backups or workloads, so nothing is missing from it.
+//! backups or workloads, so nothing is missing from it. Asking about any other scenario panics.
 
 use std::sync::OnceLock;
 
@@ -33,11 +33,11 @@ const WHOLE: Reader = Reader {
 
 const NOT_LOADED: Reader = Reader {
     parse: parse_first_look,
-    presentation: |_| Presentation::default(),
-    names: |_| Names::default(),
-    backups: |_| Vec::new(),
-    workload_files: |_| Vec::new(),
-    engine_notice: |_| None,
+    presentation: |scenario| empty_in_first_look(&scenario.source),
+    names: |scenario| empty_in_first_look(&scenario.source),
+    backups: |scenario| empty_in_first_look(&scenario.source),
+    workload_files: |scenario| empty_in_first_look(&scenario.source),
+    engine_notice: empty_in_first_look,
 };
 
 static LOADED: OnceLock<Reader> = OnceLock::new();
@@ -50,6 +50,11 @@ pub fn load_reader() {
 
 pub(super) fn reader() -> Reader {
     if IS_SPLIT { LOADED.get().copied().unwrap_or(NOT_LOADED) } else { WHOLE }
+}
+
+fn empty_in_first_look<T: Default>(source: &str) -> T {
+    assert!(source == Scenario::FIRST_LOOK, "the part that reads scenarios must be loaded first");
+    T::default()
 }
 
 fn parse_first_look(file_name: &str, source: &str, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
@@ -68,6 +73,12 @@ fn parse_first_look(file_name: &str, source: &str, overrides: &[Override]) -> Re
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[should_panic(expected = "must be loaded first")]
+    fn another_scenario_does_not_lose_its_backups_in_silence() {
+        (NOT_LOADED.backups)(Scenario::by_slug("gitlab-2017").expect("it is built in"));
+    }
 
     #[test]
     fn the_front_pages_scenario_is_the_same_without_the_reader_and_no_other_is_accepted() {

@@ -166,9 +166,9 @@ impl Item<'_, '_> {
                     _ => Err(ReadError::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
                 }
             }
-            DeValue::Float(number) => match replicarium_systems::decimal(number.as_str()) {
-                Some(number) => visitor.visit_f64(number),
-                None => Err(ReadError::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
+            DeValue::Float(number) => match number.as_str().parse() {
+                Ok(number) => visitor.visit_f64(number),
+                Err(_) => Err(ReadError::invalid_value(Unexpected::Other("a number that is too big"), &visitor)),
             },
             DeValue::Datetime(_) => Err(ReadError::invalid_type(Unexpected::Other("date or time"), &visitor)),
             DeValue::Array(array) => {

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 use std::ops::Range;
 
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_systems::{Configuration, SettingError, System, Words};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -52,7 +51,7 @@ pub(super) fn configuration(root: &DeTable<'_>) -> Result<Option<Configuration>,
         Configuration::new(system.ok_or_else(|| problem("name", format!("expected one of \"{}\"", names())))?);
     // A setting can have several names. The last one wins, and overrides come last.
     let mut entries: Vec<_> = table.iter().filter(|(key, _)| key.get_ref() != "name").collect();
-    replicarium_engine::sort::by_key(&mut entries, |(_, value)| value.span().start);
+    entries.sort_by_key(|(_, value)| value.span().start);
     for (key, value) in entries {
         let name = key.get_ref();
         let text = match value.get_ref() {
@@ -128,10 +127,7 @@ fn fill<'a>(own: &mut DeValue<'a>, defaults: &DeValue<'a>) {
 }
 
 fn moved_table<'a>(table: DeTable<'a>, span: &Range<usize>) -> DeTable<'a> {
-    table
-        .into_iter()
-        .map(|(key, value)| (Spanned::new(span.clone(), key.into_inner()), moved(value, span)))
-        .insert_all()
+    table.into_iter().map(|(key, value)| (Spanned::new(span.clone(), key.into_inner()), moved(value, span))).collect()
 }
 
 fn moved<'a>(value: Spanned<DeValue<'a>>, span: &Range<usize>) -> Spanned<DeValue<'a>> {

@@ -3,14 +3,17 @@
 //! [`analysis`] is a layer above the session, which never imports it. The two share a crate because
 //! [`Session::why`] is a method, and Rust allows methods only in the crate of their type.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 pub mod analysis;
 mod session;
 
+#[doc(hidden)]
+pub use session::load_reader_and_judge;
 pub use session::{
     Anomaly, BRANCHES_LIMIT, Begun, Branch, BranchError, BranchId, Branches, ChaosTally, ConsistencyPromise, Doing,
     ENGINE_VERSION, EVENTS_LIMIT, EventIter, EventList, ExpectationResult, Fork, Fulfilment, HistoryRecorder,
     JudgedHistory, LINK_LIMIT_CHARACTERS, LinkError, Opened, Opening, OpeningError, Run, RunIsFull,
     STAND_IN_ABOVE_BYTES, Session, StepResult, Stop, StoredBranches, StoredError, Subject, Turn, Visit, command_label,
 };
-#[doc(hidden)]
-pub use session::{load_invariants, load_reader_and_judge};

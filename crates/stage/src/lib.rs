@@ -1,5 +1,8 @@
 //! The stage of every view: the [`scene`] says what is shown of a run, the [`layout`] where, and the [`view`] draws it.
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod contents;
 pub mod export;
 pub mod flight;

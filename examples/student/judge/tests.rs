@@ -26,7 +26,7 @@ fn saved(name: &str, scenario: &str) -> String {
     let folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("broken");
     std::fs::create_dir_all(&folder).expect("the folder can be written to");
     std::fs::write(folder.join(format!("{name}.toml")), scenario).expect("the folder can be written to");
-    let command = "cargo run --no-default-features --features cli,student -- run";
+    let command = "cargo run -p replicarium --no-default-features --features cli,student -- run";
     format!("The run was saved. To replay it:\n\n    {command} examples/student/broken/{name}.toml\n")
 }
 
@@ -37,31 +37,37 @@ fn saved(_: &str, _: &str) -> String {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(feature = "ignore-tests", ignore = "run `cargo test -p student`")]
 fn story_1_nothing_fails() {
     judge(1);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(feature = "ignore-tests", ignore = "run `cargo test -p student`")]
 fn story_2_servers_crash() {
     judge(2);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(feature = "ignore-tests", ignore = "run `cargo test -p student`")]
 fn story_3_the_power_fails() {
     judge(3);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(feature = "ignore-tests", ignore = "run `cargo test -p student`")]
 fn story_4_messages_get_lost() {
     judge(4);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(feature = "ignore-tests", ignore = "run `cargo test -p student`")]
 fn story_5_the_network_splits() {
     judge(5);
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(feature = "ignore-tests", ignore = "run `cargo test -p student`")]
 fn story_6_storm() {
     judge(6);
 }

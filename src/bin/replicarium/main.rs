@@ -1,5 +1,9 @@
 //! The command line: runs scenarios without a page, many of them at once, and explains what happened.
 
+// `wasm-pack test` builds every program of the workspace, and this one is empty there.
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
+
 mod audit;
 mod check;
 mod compare;

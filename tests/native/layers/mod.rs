@@ -16,11 +16,10 @@ use arrows::{Arrows, arrows};
 use source::Source;
 
 /// The layers, each of which may use only those before it.
-const LAYERS: [&str; 24] = [
+const LAYERS: [&str; 23] = [
     "consistency",
     "systems",
     "durability",
-    "sort",
     "text",
     "sim",
     "notation",

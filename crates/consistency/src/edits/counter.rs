@@ -4,7 +4,6 @@ use super::model::counted;
 use super::{CANDIDATES_MAX, Key, anomaly};
 use crate::history::{Edit, Moment};
 use crate::report::{Anomaly, AnomalyKind};
-use crate::sort::sorted;
 use crate::wording::{after, count, noun, past};
 
 pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
@@ -14,7 +13,8 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
         steps.push((*by).into());
     }
     let end = |index: usize| key.edits[index].1.outcome.moment().unwrap_or(Moment::new(u64::MAX, u64::MAX));
-    let by_end = sorted(steps.len(), &|a, b| end(a).cmp(&end(b)));
+    let mut by_end: Vec<usize> = (0..steps.len()).collect();
+    by_end.sort_by_key(|&index| end(index));
     let by_start: Vec<usize> = (0..steps.len()).collect();
     let (ended_sums, begun_sums) = (sums(&steps, &by_end), sums(&steps, &by_start));
     let initial = i128::from(counted(key.initial));
@@ -100,7 +100,9 @@ fn highest_reads(key: &Key<'_>) -> Vec<(Moment, i128, usize)> {
         highest = highest.max((counted(text).into(), id));
         (end, highest.0, highest.1)
     };
-    sorted(key.reads.len(), &|a, b| key.reads[a].2.cmp(&key.reads[b].2)).into_iter().map(next).collect()
+    let mut by_end: Vec<usize> = (0..key.reads.len()).collect();
+    by_end.sort_by_key(|&index| key.reads[index].2);
+    by_end.into_iter().map(next).collect()
 }
 
 /// For each prefix of an order, the sum of its negative steps and that of its positive ones.

@@ -11,7 +11,6 @@ mod table;
 pub(crate) use self::model::Model;
 use crate::history::{Call, Edit, History, Moment, Operation, Outcome, TimeUnit};
 use crate::report::{Anomaly, AnomalyKind, Blame, BlameKind};
-use crate::sort::{sorted, sorted_by_key};
 use crate::wording::noun;
 
 /// How many edits before a read are tried as its explanation.
@@ -46,14 +45,12 @@ pub(crate) fn anomalies(history: &History, ids: &[usize]) -> Option<Vec<Anomaly>
             _ => return None,
         }
     }
-    let found = match key.edits.first().or(key.failed.first())?.2 {
+    let mut found = match key.edits.first().or(key.failed.first())?.2 {
         Edit::Increment(_) => counter::anomalies(&key),
         _ => set::anomalies(&key),
     }?;
-    let is_stale = |index: usize| matches!(found[index].kind, AnomalyKind::StaleRead { .. });
-    Some(
-        sorted_by_key(found.len(), &|index| is_stale(index).into()).into_iter().map(|one| found[one].clone()).collect(),
-    )
+    found.sort_by_key(|anomaly| matches!(anomaly.kind, AnomalyKind::StaleRead { .. }));
+    Some(found)
 }
 
 /// An anomaly of an edited key is a proof.
@@ -64,9 +61,8 @@ pub(crate) fn blame(history: &History, anomaly: &Anomaly) -> Blame {
         AnomalyKind::UnwrittenValue | AnomalyKind::RolledBackRead => BlameKind::UnwrittenValue,
         _ => BlameKind::StaleRead,
     };
-    let (ids, invoked) = (&anomaly.operations, |id: usize| history.operations()[id].invoked);
-    let order = sorted(ids.len(), &|a, b| invoked(ids[a]).cmp(&invoked(ids[b])));
-    let core: Vec<usize> = order.into_iter().map(|index| ids[index]).collect();
+    let mut core = anomaly.operations.clone();
+    core.sort_by_key(|&id| history.operations()[id].invoked);
     Blame { kind, operations: core.clone(), core, minimal: true, sentence: anomaly.sentence.clone() }
 }
 

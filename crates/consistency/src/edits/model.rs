@@ -40,9 +40,9 @@ impl Model {
         let is_small = |edit: &Edit| matches!(edit, Edit::Add(_) | Edit::Increment(0..=0xffff_ffff));
         Some(Self {
             edits: Vec::new(),
-            edit_numbers: Table::new(operations.len()),
-            items: is_set.then(|| Table::new(operations.len())),
-            values: Table::new(16 * operations.len()),
+            edit_numbers: Table::default(),
+            items: is_set.then(Table::default),
+            values: Table::default(),
             commutes,
             grows: commutes && edits().all(is_small),
             absent_is_empty: is_only_edited && !exists,

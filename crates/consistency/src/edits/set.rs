@@ -5,7 +5,6 @@ use super::table::Table;
 use super::{Key, anomaly};
 use crate::history::{Call, Edit, Moment};
 use crate::report::{Anomaly, AnomalyKind};
-use crate::sort::sorted;
 use crate::wording::{count, noun, shown};
 
 #[derive(Clone, Copy, Default)]
@@ -36,7 +35,7 @@ impl<'a> Items<'a> {
 }
 
 pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
-    let mut items = Items { numbers: Table::new(key.edits.len() + key.initial.len()), all: Vec::new() };
+    let mut items = Items { numbers: Table::default(), all: Vec::new() };
     lines(key.initial).for_each(|line| items.get(line).is_initial = true);
     let earlier = |known: Option<(Moment, usize)>, new| Some(known.map_or(new, |known| known.min(new)));
     for &(id, operation, edit) in &key.edits {
@@ -84,7 +83,8 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
 fn find_missing<'a>(key: &Key<'a>, items: &mut Items<'a>, found: &mut Vec<Anomaly>) {
     let since = |item: &Item<'_>| if item.is_initial { None } else { item.known };
     let is_kept = |item: &Item<'_>| !item.is_removed && (item.is_initial || item.known.is_some());
-    let mut order = sorted(items.all.len(), &|a, b| since(&items.all[a]).cmp(&since(&items.all[b])));
+    let mut order: Vec<usize> = (0..items.all.len()).collect();
+    order.sort_by_key(|&index| since(&items.all[index]));
     order.retain(|&number| is_kept(&items.all[number]));
     items.all.iter_mut().for_each(|item| item.read_by = None);
     for (place, &(id, read, _, text)) in key.reads.iter().enumerate() {

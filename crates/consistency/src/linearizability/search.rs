@@ -3,7 +3,6 @@
 use super::visited::{Configuration, Insertion, Visited};
 use crate::problem::{Action, NEVER, Problem};
 use crate::register::{Effect, Register, State, narrow};
-use crate::sort::sorted;
 
 pub(super) enum Searched {
     /// Indices into the history.
@@ -61,7 +60,9 @@ impl Search {
             }
         }
         let mut previous_equal = vec![None; unknown.len()];
-        for pair in sorted(unknown.len(), &|a, b| unknown[a].effect.cmp(&unknown[b].effect)).windows(2) {
+        let mut by_effect: Vec<usize> = (0..unknown.len()).collect();
+        by_effect.sort_by_key(|&index| unknown[index].effect);
+        for pair in by_effect.windows(2) {
             previous_equal[pair[1]] = (unknown[pair[0]].effect == unknown[pair[1]].effect).then_some(pair[0]);
         }
         let appends = unknown.iter().any(|action| matches!(action.effect, Effect::Append(_)));

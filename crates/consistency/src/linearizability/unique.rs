@@ -6,7 +6,6 @@
 
 use crate::problem::Problem;
 use crate::register::Effect;
-use crate::sort::sorted_by_key;
 
 /// A valid order as indices into the history, or the indices of a few actions that have none.
 /// `None` if the method doesn't apply.
@@ -49,8 +48,8 @@ pub(super) fn decide(problem: &Problem) -> Option<Result<Vec<usize>, Vec<usize>>
     let mut latest = initial_reads.last().map(|&read| (read, read));
     let sum =
         |cluster: &Cluster| u64::from(actions[cluster.ends_first].end) + u64::from(actions[cluster.starts_last].start);
-    for index in sorted_by_key(clusters.len(), &|index| sum(&clusters[index])) {
-        let Cluster { write, reads, ends_first, starts_last } = clusters[index];
+    clusters.sort_by_key(sum);
+    for Cluster { write, reads, ends_first, starts_last } in clusters {
         if let Some((late, early)) = latest
             && actions[ends_first].end < actions[late].start
         {

@@ -3,7 +3,6 @@
 use super::model::{Bar, Picture, Point, Row, Scale, Status, View};
 use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit};
 use crate::report::{KeyReport, Level, Verdict};
-use crate::sort::sorted;
 use crate::wording::{count, duration, label, place, shown};
 
 impl Picture {
@@ -33,7 +32,8 @@ impl Picture {
         let ids = choose(all, key, marked, window, view.bars_max);
         let axis = Axis::new(all, &ids, window, view.scale);
         let name = |index: usize| (all[ids[index]].client.len(), &all[ids[index]].client);
-        let by_client = sorted(ids.len(), &|a, b| name(a).cmp(&name(b)));
+        let mut by_client: Vec<usize> = (0..ids.len()).collect();
+        by_client.sort_by_key(|&index| name(index));
         let mut rows = Vec::new();
         for own in by_client.chunk_by(|&a, &b| name(a) == name(b)) {
             let (mut bars, mut lane_ends) = (Vec::new(), Vec::new());
@@ -92,7 +92,9 @@ fn choose(all: &[Operation], key: &KeyReport, marked: &[usize], window: (u64, u6
     let distance: Vec<_> =
         ids.iter().enumerate().map(|(index, id)| (!marked.contains(id), index.abs_diff(centre))).collect();
     let mut kept = vec![false; ids.len()];
-    for index in sorted(ids.len(), &|a, b| distance[a].cmp(&distance[b])).into_iter().take(bars_max) {
+    let mut nearest: Vec<usize> = (0..ids.len()).collect();
+    nearest.sort_by_key(|&index| distance[index]);
+    for index in nearest.into_iter().take(bars_max) {
         kept[index] = true;
     }
     (0..ids.len()).filter(|&index| kept[index]).map(|index| ids[index]).collect()
@@ -130,9 +132,8 @@ struct Axis {
 impl Axis {
     fn new(all: &[Operation], ids: &[usize], window: (u64, u64), scale: Scale) -> Self {
         let ends = ids.iter().flat_map(|&id| [all[id].invoked, last_moment(&all[id])]);
-        let ends: Vec<Moment> = ends.filter(|moment| (window.0..=window.1).contains(&moment.time)).collect();
-        let mut moments: Vec<Moment> =
-            sorted(ends.len(), &|a, b| ends[a].cmp(&ends[b])).iter().map(|&index| ends[index]).collect();
+        let mut moments: Vec<Moment> = ends.filter(|moment| (window.0..=window.1).contains(&moment.time)).collect();
+        moments.sort_unstable();
         moments.dedup();
         Self { window, scale, moments }
     }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::{ExpectForm, Problem};
@@ -194,7 +193,7 @@ fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Resu
     check_id(field, &form.id)?;
     check_text(&format!("{field}.label"), &form.label, TITLE_LIMIT_CHARACTERS)?;
     let mut commands = commands(&format!("{field}.at"), &form.at)?;
-    sort::by_key(&mut commands, |timed| timed.at);
+    commands.sort_by_key(|timed| timed.at);
     let last = commands.last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
     let planned = design.as_ref().filter(|_| commands.is_empty()).map(|scenario| scenario.until);
     let runs = form.runs.map(|runs| runs.0).or(planned).unwrap_or(last + SETTLE_TIME);

@@ -5,7 +5,6 @@
 
 mod write;
 
-use replicarium_engine::sort;
 use replicarium_scenario::embedding::Document;
 use toml::de::{DeTable, DeValue};
 
@@ -122,7 +121,7 @@ impl Field {
             .iter()
             .map(|(key, value)| (key.span().start, (key.get_ref().to_string(), Self::of(value.get_ref()))))
             .collect();
-        sort::by_key(&mut fields, |(place, _)| *place);
+        fields.sort_by_key(|(place, _)| *place);
         Self::Table(fields.into_iter().map(|(_, field)| field).collect())
     }
 }

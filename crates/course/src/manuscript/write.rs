@@ -2,7 +2,6 @@
 
 use core::fmt::Write as _;
 
-use replicarium_engine::sort;
 use replicarium_scenario::toml_string;
 
 use super::Field;
@@ -88,8 +87,8 @@ pub(super) fn file(root: &Field) -> String {
 fn section(name: &str, field: &Field, text: &mut String) {
     let Field::Table(fields) = field else { return };
     let (mut parts, mut own): (Vec<_>, Vec<_>) = fields.iter().partition(|(key, of)| is_section(name, key, of));
-    sort::by_key(&mut own, |(key, _)| rank(&ORDER, key));
-    sort::by_key(&mut parts, |(key, _)| rank(&SECTIONS, key));
+    own.sort_by_key(|(key, _)| rank(&ORDER, key));
+    parts.sort_by_key(|(key, _)| rank(&SECTIONS, key));
     for (key, of) in own {
         // Writing to a `String` can't fail.
         let _ = writeln!(text, "{} = {}", key_text(key), value(of));

@@ -1,4 +1,5 @@
 //! Checks the model against formulas, published figures and plain simulation.
+#![cfg(not(target_arch = "wasm32"))]
 
 mod availability;
 mod formulas;

@@ -7,7 +7,6 @@ use super::{CopyHealth, Obstacle};
 use crate::notation::exact;
 use crate::replication::{Version, Wait, counted};
 use crate::sim::{EventId, NodeId, ServerId, Span};
-use crate::sort::InsertAll as _;
 use crate::text::listed;
 
 /// One fact about a file, its servers or an operation on it. "The data" is what was acknowledged last.
@@ -275,7 +274,7 @@ fn write_wait(formatter: &mut fmt::Formatter<'_>, server: ServerId, wait: &Wait)
             write!(
                 formatter,
                 ", waiting for {}",
-                listed(&Vec::from_iter(missing.iter().insert_all::<BTreeSet<&ServerId>>()))
+                listed(&Vec::from_iter(missing.iter().collect::<BTreeSet<&ServerId>>()))
             )
         }
     }

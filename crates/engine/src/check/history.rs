@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder};
 use crate::sim::{FileId, OperationId, SharedMap, Time};
-use crate::sort::InsertAll as _;
 
 /// A write that a server has logged.
 #[derive(Clone, Debug)]
@@ -135,7 +134,7 @@ impl WriteHistory {
     pub fn on_coordinated(&mut self, update: &Update) {
         if let Some(written) = self.file(update.file).written.get_mut(&update.revision()) {
             let all: BTreeSet<_> =
-                [&written.replaces, &update.replaces].into_iter().flat_map(Revisions::as_slice).copied().insert_all();
+                [&written.replaces, &update.replaces].into_iter().flat_map(Revisions::as_slice).copied().collect();
             written.replaces = all.into_iter().collect();
         }
     }
@@ -478,7 +477,7 @@ impl FileHistory {
     /// operation is pruned too, because the operation is done and its acknowledgement may still arrive.
     fn forget_ancestors(&mut self, revision: Revision) {
         let same = |revision: Revision| (revision.version, revision.write.operation);
-        let ancestors: BTreeSet<(Version, OperationId)> = self.lineage(revision).skip(1).map(same).insert_all();
+        let ancestors: BTreeSet<(Version, OperationId)> = self.lineage(revision).skip(1).map(same).collect();
         self.written.retain(|member, _| !ancestors.contains(&same(*member)));
     }
 }

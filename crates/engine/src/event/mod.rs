@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use crate::sim::{EventId, Time};
 
 /// Something that happened.
-#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Event {
     /// Its ID. IDs are consecutive.
     pub id: EventId,
@@ -32,12 +32,4 @@ pub struct Event {
     pub cause: Option<EventId>,
     /// What happened.
     pub kind: EventKind,
-}
-
-// A derived `clone` is compiled again in each crate that calls it, at 2 kB of Wasm each.
-impl Clone for Event {
-    #[inline(never)]
-    fn clone(&self) -> Self {
-        Self { kind: self.kind.clone(), ..*self }
-    }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use super::{Change, Copy, Epoch, Position, Revisions, Update, Version, WriteId};
 use crate::sim::{ClientId, FileId, OperationId};
-use crate::sort;
 
 /// For each client, the newest of its writes of one file that is known.
 ///
@@ -38,7 +37,7 @@ impl VersionVector {
     #[must_use]
     pub fn merged(&self, other: &Self) -> Self {
         let mut entries: Vec<_> = self.0.iter().chain(other.0.iter()).copied().collect();
-        sort::by_key(&mut entries, |(client, version)| (*client, core::cmp::Reverse(*version)));
+        entries.sort_by_key(|(client, version)| (*client, core::cmp::Reverse(*version)));
         entries.dedup_by_key(|(client, _)| *client);
         Self(entries.into())
     }

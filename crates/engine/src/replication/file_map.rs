@@ -6,7 +6,6 @@ use std::sync::OnceLock;
 
 use super::{Copy, Files};
 use crate::sim::{FileId, SharedMap};
-use crate::sort::InsertAll as _;
 
 /// The files on one server. Unlike [`Files`], a clone shares every copy that has not changed.
 #[derive(Default)]
@@ -50,7 +49,7 @@ impl FileMap {
     }
 
     pub(super) fn to_files(&self) -> Files {
-        self.iter().map(|(file, copy)| (*file, copy.clone())).insert_all()
+        self.iter().map(|(file, copy)| (*file, copy.clone())).collect()
     }
 
     /// The first call after a change copies the whole map.

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use super::{Copy, Revision};
-use crate::sort::InsertAll as _;
 
 /// What a server has of a file on its disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,5 +72,5 @@ impl<'a> Held<'a> {
 /// How many different intact shards of one revision there are.
 pub fn intact_shards<'a>(held: impl Iterator<Item = Held<'a>>, revision: Revision) -> usize {
     let intact = held.filter(|held| held.has_intact(revision));
-    intact.filter_map(|held| Some(held.shard()?.0)).insert_all::<BTreeSet<u8>>().len()
+    intact.filter_map(|held| Some(held.shard()?.0)).collect::<BTreeSet<u8>>().len()
 }

@@ -7,7 +7,6 @@ use serde::{Deserialize, Serialize};
 use super::Epoch;
 use super::mutation::{Mutation, broken};
 use crate::sim::{ServerId, mixed};
-use crate::sort::InsertAll as _;
 
 /// A server's disk and start count. A new disk has no record of the old one's promises, and a restart loses what was in
 /// memory.
@@ -125,7 +124,7 @@ impl Membership {
     /// How many servers can have an acknowledged update, or had it before they lost their disk.
     #[must_use]
     pub fn holders(&self) -> usize {
-        let mut holders = self.in_sync.iter().insert_all::<BTreeSet<ServerId>>();
+        let mut holders = self.in_sync.iter().collect::<BTreeSet<ServerId>>();
         if !broken(Mutation::ForgetForgetful) {
             holders.extend(&self.forgetful);
         }

@@ -22,7 +22,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::sim::{ServerId, ZoneId};
-use crate::sort::InsertAll as _;
 
 /// The domain separator for file hashes.
 const FILE_CONTEXT: &str = "replicarium 2026 ring: the shard of a file";
@@ -90,13 +89,13 @@ impl Ring {
     #[must_use]
     pub fn with_servers(&self, servers: impl IntoIterator<Item = (ServerId, ZoneId)>) -> Self {
         let settings = self.settings;
-        let servers: BTreeMap<ServerId, ZoneId> = servers.into_iter().insert_all();
+        let servers: BTreeMap<ServerId, ZoneId> = servers.into_iter().collect();
         let stay = self.virtual_nodes.iter().copied().filter(|(_, server)| servers.contains_key(server));
         let new = servers.keys().copied().filter(|server| !self.servers.contains_key(server)).flat_map(|server| {
             (0..settings.virtual_nodes.max(1)).map(move |index| (virtual_node(server, index), server))
         });
         let mut new: Vec<(u64, ServerId)> = new.collect();
-        crate::sort::ascending(&mut new);
+        new.sort_unstable();
         // Those that stay are in order, so a merge is enough.
         let (mut virtual_nodes, mut rest) = (Vec::new(), &new[..]);
         for node in stay {

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use replicarium_course::Exercise;
 use replicarium_engine::sim::ZoneId;
-use replicarium_engine::sort;
 use replicarium_scenario::Scenario;
 
 use crate::labels;
@@ -29,7 +28,7 @@ pub(super) fn settings(exercise: &Exercise, scenario: &Scenario) -> Vec<Setting>
     let all = rows::sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings);
     let mut own: Vec<Setting> = all.filter(|setting| exercise.allowed.allows_setting(&setting.key)).collect();
     // In the author's order. Another protocol is rarely the answer, unless the author names that setting.
-    sort::by_key(&mut own, |setting| {
+    own.sort_by_key(|setting| {
         let place = exercise.allowed.settings.iter().position(|key| setting.key == *key);
         (place.unwrap_or(usize::MAX), setting.key == protocol::KEY)
     });

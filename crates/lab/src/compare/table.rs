@@ -1,7 +1,6 @@
 //! The table that compares the outcomes of the two runs.
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort;
 use replicarium_session::analysis::{Judgement, Measure, OutcomeRow, Side};
 use yew::prelude::*;
 
@@ -69,7 +68,7 @@ fn arrange(rows: &[OutcomeRow]) -> (Vec<&OutcomeRow>, Vec<&OutcomeRow>) {
     let applies = |measure: Measure| !matches!(measure, Measure::Missing | Measure::Of(_, 0));
     let (mut different, same): (Vec<_>, Vec<_>) =
         rows.iter().filter(|row| applies(row.a) || applies(row.b)).partition(|row| differs(row));
-    sort::by_key(&mut different, |row| match row.judgement {
+    different.sort_by_key(|row| match row.judgement {
         Judgement::Better | Judgement::Worse => 0,
         Judgement::Same => 1,
         Judgement::Neither => 2,

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use replicarium_course::{Exercise, ExerciseError, Field, Kind, Manuscript, Trial, name_of};
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand, command_text, exact_span};
 
@@ -353,7 +352,7 @@ fn planned(scenario: &Scenario, commands: &[TimedCommand]) -> Result<Vec<String>
         );
     }
     let mut all: Vec<&TimedCommand> = scenario.plan.iter().chain(commands).collect();
-    sort::by_key(&mut all, |timed| timed.at);
+    all.sort_by_key(|timed| timed.at);
     let same = all.iter().zip(&scenario.plan).take_while(|(one, other)| **one == *other).count();
     let entries = all.iter().enumerate().skip(same).map(|(index, timed)| {
         let at = exact_span(timed.at.since(Time::ZERO));

@@ -3,7 +3,6 @@
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{SERVERS_LIMIT, ZoneId};
-use replicarium_engine::sort;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::Command;
 use replicarium_scenario::embedding::without_entry;
@@ -121,7 +120,7 @@ impl Adjustments {
         }
         let mut zones = self.base.settings.servers.clone();
         let mut used = zones.clone();
-        sort::by_key(&mut used, |zone| *zone);
+        used.sort_unstable();
         used.dedup();
         let unused: Vec<ZoneId> =
             (0..26).map(ZoneId).filter(|zone| used.len() == zones.len() && !used.contains(zone)).collect();

@@ -3,7 +3,6 @@
 use std::fmt::Write as _;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::world::MessageKind;
 use replicarium_session::analysis::{Absence, Fate, Loss};
 use yew::prelude::*;
@@ -58,7 +57,7 @@ pub(crate) fn highlights(picture: &Picture, trace: &Trace, preview: bool) -> Htm
     });
     let mut arrows: Vec<(Rank, &DrawnArrow)> =
         picture.arrows.iter().filter_map(|drawn| Some((trace.rank_of(drawn)?, drawn))).collect();
-    sort::by_key(&mut arrows, |(rank, _)| *rank);
+    arrows.sort_by_key(|(rank, _)| *rank);
     let marks = picture.marks.iter().filter_map(|mark| {
         let rank = mark.events.iter().filter_map(|event| trace.rank(*event)).max()?;
         Some(html! {

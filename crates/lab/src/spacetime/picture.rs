@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use replicarium_engine::sim::{EventId, NodeId, Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::world::{Importance, LossReason, MessageKind};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Arrow, Diagram, Fate, Quiet, Sort};
@@ -158,7 +157,7 @@ fn nearest<T>(mut items: Vec<T>, most: usize, anchor: Time, at: impl Fn(&T) -> T
     if left > 0 {
         let far = |item: &T| at(item).since(anchor).as_micros().max(anchor.since(at(item)).as_micros());
         let mut distances: Vec<u64> = items.iter().map(&far).collect();
-        sort::by_key(&mut distances, |distance| *distance);
+        distances.sort_unstable();
         let limit = distances[most - 1];
         items.retain(|item| far(item) <= limit);
         items.truncate(most);
@@ -250,7 +249,7 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
     }
     let mut labels = Vec::new();
     let mut named: Vec<&Mark> = marks.iter().filter(|mark| !mark.label.is_empty()).collect();
-    sort::by_key(&mut named, |mark| (std::cmp::Reverse(mark.importance), mark.at));
+    named.sort_by_key(|mark| (std::cmp::Reverse(mark.importance), mark.at));
     for mark in named {
         if let Some(spot) = places.find(&mark.label, &around(frame.way, mark.x, mark.y)) {
             let (text, event, importance) = (mark.label.clone(), mark.event, mark.importance);

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use replicarium_engine::sim::{EventId, NodeId};
-use replicarium_engine::sort;
 use replicarium_session::Session;
 use replicarium_session::analysis::{Causality, Cone, Fate, Heartbeats};
 
@@ -125,7 +124,7 @@ impl Trace {
             }
         }
         // The causal chain is drawn on top.
-        sort::by_key(&mut stretches, |stretch| stretch.rank);
+        stretches.sort_by_key(|stretch| stretch.rank);
         stretches
     }
 }

@@ -314,7 +314,7 @@ impl Run {
     }
 
     /// Whether this is a built-in scenario or variation under its own seed. The tests check all expectations of those,
-    /// also the ones on invariants and bytes, which this program can't measure.
+    /// so the front page needs no download to check them.
     fn is_built_in_run(&self) -> bool {
         let scenario = self.session.scenario();
         let built_in = scenario.as_written().ok().filter(Scenario::is_built_in);

@@ -85,7 +85,7 @@ fn wins(caption: &mut Caption, (server, id, term): (ServerId, GroupId, Epoch), g
     let winner = leaders().find(|one| one.id == server && one.term == term);
     let mut voters = winner.map(|winner| winner.votes.clone()).unwrap_or_default();
     voters.retain(|voter| *voter != server);
-    replicarium_engine::sort::ascending(&mut voters);
+    voters.sort_unstable();
     let by = if voters.is_empty() {
         String::new()
     } else {

@@ -6,8 +6,6 @@ use replicarium_engine::sim::{
     ClientId, CoordinatorId, DiskCondition, Latency, LinkQuality, NodeId, Purpose, ServerId, Span, Stream, Streams,
     Time, ZoneId,
 };
-use replicarium_engine::sort;
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, Direction, WorldSettings};
 
 use super::{CHAOS_COMMANDS_LIMIT, Chaos, FaultRate};
@@ -60,7 +58,7 @@ struct Targets<'a> {
 pub(super) fn kinds(chaos: &Chaos, settings: &WorldSettings) -> Vec<FaultSpec> {
     let servers: Vec<u64> = (1..).zip(&settings.servers).map(|(number, _)| number).collect();
     let mut zones: Vec<u64> = settings.servers.iter().map(|zone| u64::from(zone.0)).collect();
-    sort::by_key(&mut zones, |zone| *zone);
+    zones.sort_unstable();
     zones.dedup();
     let coordinators = (1..=u64::from(settings.coordinators)).collect();
     let of_servers = |what, fault| FaultSpec { what, fault, owners: servers.clone() };
@@ -110,7 +108,7 @@ fn wait_for_power(faults: &mut [Fault], zones: &[ZoneId]) {
         Command::ZoneOutage { zone } => Some(((zone, begin.at), end.as_ref()?.at)),
         _ => None,
     };
-    let outages: BTreeMap<(ZoneId, Time), Time> = faults.iter().filter_map(outage).insert_all();
+    let outages: BTreeMap<(ZoneId, Time), Time> = faults.iter().filter_map(outage).collect();
     for (begin, end) in faults {
         let (Command::Crash { server } | Command::Kill { server } | Command::RemoveServer { server }) = begin.command
         else {

@@ -2,7 +2,6 @@
 
 use replicarium_engine::notation::{CoordinatorName, NodeName, ServerName, ZoneName, server};
 use replicarium_engine::sim::{CoordinatorId, ServerId};
-use replicarium_engine::sort;
 use serde::Deserialize;
 use serde::de::value::{SeqAccessDeserializer, StrDeserializer};
 use serde::de::{Deserializer, Error, SeqAccess};
@@ -70,7 +69,7 @@ impl Shorthand for PartitionForm {
         if groups.iter().all(|group| !group.is_list) {
             return Ok(Self { side: groups.into_iter().flat_map(|group| group.names).collect(), direction: None });
         }
-        sort::by_key(&mut groups, |group| group.names.len());
+        groups.sort_by_key(|group| group.names.len());
         let problem = match &groups[..] {
             [minority, majority] if minority.names.iter().any(|node| majority.names.contains(node)) => {
                 "a node is on both sides"

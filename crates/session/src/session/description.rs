@@ -123,8 +123,7 @@ impl Session {
     /// The acknowledged version that a read missed, if it was stale.
     #[must_use]
     pub fn missed_by(&self, read: OperationId) -> Option<Version> {
-        let meter = self.observer.meter.as_ref();
-        meter.map_or_else(|| self.observer.stale_reads.missed_by(read), |meter| meter.missed_by(read))
+        self.observer.meter.as_ref()?.missed_by(read)
     }
 
     /// Why an operation failed, as a clause about the time at which it ended; none if it did not fail or is not among

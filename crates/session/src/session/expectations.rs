@@ -10,7 +10,6 @@ use replicarium_engine::event::refusal_sentence;
 use replicarium_engine::notation::shown;
 use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::sim::{OperationId, ServerId, Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Recovery, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
@@ -18,7 +17,6 @@ use replicarium_scenario::{Condition, Counted, Expectation, Health, RecoveryMeas
 
 use super::expectation_text::{self as text, Fact};
 use super::modelled::{self, is_modelled};
-use super::observer::HAS_CHECKS;
 use crate::session::{EventList, Session};
 
 /// Whether an expectation was met.
@@ -57,10 +55,8 @@ impl Session {
     #[must_use]
     pub fn judge(&self, expectations: &[Expectation]) -> Vec<ExpectationResult> {
         let mut order: Vec<(usize, &Expectation)> = expectations.iter().enumerate().collect();
-        sort::by_key(&mut order, |(index, expectation)| (expectation.at, *index));
+        order.sort_by_key(|(index, expectation)| (expectation.at, *index));
         let mut past: Option<Self> = None;
-        let judge =
-            if IS_SPLIT { JUDGE.get().copied().unwrap_or(|_, _| (Fulfilment::Open, String::new())) } else { judge };
         let mut results: BTreeMap<usize, ExpectationResult> = BTreeMap::new();
         for (index, expectation) in order {
             let at = self.start() + expectation.at;
@@ -69,11 +65,11 @@ impl Session {
                     let (moment, expected) = (shown(expectation.at), describe(&expectation.condition));
                     (Fulfilment::Open, format!("The run has not reached {moment}, when it checks that {expected}."))
                 }
-                Ordering::Equal => judge(self, expectation),
+                Ordering::Equal => loaded_judge()(self, expectation),
                 Ordering::Less => {
                     let past = past.get_or_insert_with(|| self.clone());
                     past.seek(at);
-                    judge(past, expectation)
+                    loaded_judge()(past, expectation)
                 }
             };
             let sentence = if self.settings().policy.role_words.is_some()
@@ -99,25 +95,16 @@ pub(super) fn load_judge() {
     JUDGE.get_or_init(|| judge);
 }
 
+fn loaded_judge() -> Judge {
+    if IS_SPLIT { *JUDGE.get().expect("the part that checks expectations must be loaded first") } else { judge }
+}
+
 fn judge(session: &Session, expectation: &Expectation) -> (Fulfilment, String) {
-    let counts_invariants =
-        matches!(expectation.condition, Condition::Count { counted: Counted::BrokenInvariants, .. });
-    if !HAS_CHECKS && needs_checks(&expectation.condition)
-        || IS_SPLIT && session.observer.skips_checks && counts_invariants
-    {
-        return (Fulfilment::Open, String::new());
-    }
     let (is_met, fact) = examine(session, &session.view(), &expectation.condition);
     let fulfilment = if is_met { Fulfilment::Met } else { Fulfilment::Failed };
     // A check at the end of the run needs no time.
     let at = (expectation.at != session.scenario().until).then_some(expectation.at);
     (fulfilment, text::result(&expectation.condition, is_met, fact, at))
-}
-
-fn needs_checks(condition: &Condition) -> bool {
-    use Counted::{SentBytes, StoredBytes};
-    matches!(condition, Condition::Count { counted: SentBytes | StoredBytes, .. })
-        || matches!(condition, Condition::Count { counted, .. } if is_modelled(*counted))
 }
 
 /// Whether a condition holds now, and what was observed.
@@ -206,7 +193,7 @@ fn examine(session: &Session, view: &View, condition: &Condition) -> (bool, Fact
             examine_latency(session, *kind, usize::from(*percentile), *least, *most)
         }
         Condition::Consistency { file, level, holds } => examine_consistency(session, file.as_deref(), *level, *holds),
-        Condition::Count { counted, least, most } if HAS_CHECKS && is_modelled(*counted) => {
+        Condition::Count { counted, least, most } if is_modelled(*counted) => {
             examine_model(session, *counted, *least, *most)
         }
         Condition::Restorable { file, version } => examine_restorable(session, file, *version),
@@ -352,7 +339,7 @@ fn examine_latency(
     most: Option<Span>,
 ) -> (bool, Fact) {
     let mut latencies = latencies(measured_events(session), kind);
-    sort::by_key(&mut latencies, |latency| *latency);
+    latencies.sort_unstable();
     let rank = (latencies.len() * percentile).div_ceil(100).max(1) - 1;
     let found = latencies.get(rank).copied();
     (found.is_some_and(|found| is_within(found, least, most)), text::latency(kind, percentile, found, latencies.len()))
@@ -461,8 +448,6 @@ fn count(session: &Session, view: &View, counted: Counted) -> u64 {
         Counted::LostByRestore => last_recovery(session).map_or(0, |(recovery, _)| recovery.lost_writes),
         Counted::RefusedCommands => session.refused() as u64,
         Counted::BrokenInvariants => session.violations().len() as u64,
-        // `judge` doesn't ask for these then, and the linker can drop the meter.
-        Counted::SentBytes | Counted::StoredBytes if !HAS_CHECKS => 0,
         Counted::SentBytes => session.metrics().sent_bytes,
         Counted::StoredBytes => session.metrics().stored_bytes,
         // `examine` asks the model for these.

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use replicarium_engine::sim::Time;
-use replicarium_engine::sort;
 use replicarium_engine::world::{Command, Event, EventKind};
 use replicarium_scenario::TimedCommand;
 
@@ -17,7 +16,7 @@ impl Session {
             !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan)
         };
         let mut all: Vec<TimedCommand> = all.filter(is_plain).cloned().collect();
-        sort::by_key(&mut all, |timed| timed.at);
+        all.sort_by_key(|timed| timed.at);
         all
     }
 

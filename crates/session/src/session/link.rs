@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
 use super::recording::{ENGINE_VERSION, RecordedBy};
-use super::{RunIsFull, Session, on_demand};
+use super::{RunIsFull, Session};
 
 /// In a link, a file larger than this many bytes is replaced by placeholder content of the same size.
 pub const STAND_IN_ABOVE_BYTES: u64 = 8 * 1024;
@@ -217,7 +217,7 @@ pub(super) fn limit_exceeded(full: RunIsFull) -> LinkError {
 /// Adds a checksum, compresses, and encodes as URL-safe Base64.
 fn encode(bytes: &[u8]) -> String {
     let mut checked = crc32fast::hash(bytes).to_le_bytes().to_vec();
-    checked.extend(on_demand::deflate(bytes, 9));
+    checked.extend(miniz_oxide::deflate::compress_to_vec(bytes, 9));
     format!("{PREFIX}{}", URL_SAFE_NO_PAD.encode(checked))
 }
 

@@ -7,7 +7,6 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{ServerId, Span, Time, ZoneId};
-use replicarium_engine::sort;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, RandomFault, RandomFaultKind, World};
 use replicarium_scenario::TimedCommand;
@@ -44,7 +43,7 @@ impl ChaosTally {
             return "No faults have occurred yet.".to_owned();
         }
         let mut struck = self.struck.clone();
-        sort::by_key(&mut struck, |(kind, count)| (core::cmp::Reverse(*count), *kind));
+        struck.sort_by_key(|(kind, count)| (core::cmp::Reverse(*count), *kind));
         let kinds: Vec<String> = struck
             .iter()
             .map(|(kind, count)| {
@@ -169,7 +168,7 @@ impl LiveChaos {
                 number += 1;
             }
         }
-        sort::by_key(&mut schedule, |entry| entry.timed.at);
+        schedule.sort_by_key(|entry| entry.timed.at);
         self.schedule = Arc::from(schedule);
         self.done = 0;
     }

@@ -15,7 +15,6 @@ mod modelled;
 mod names;
 mod observation;
 mod observer;
-mod on_demand;
 mod opening;
 pub(crate) mod patience;
 mod plan;
@@ -45,14 +44,11 @@ pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};
 pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES};
 pub use live_chaos::ChaosTally;
-pub use on_demand::load_invariants;
 pub use opening::{Doing, Opened, Opening, OpeningError};
 pub use promise::ConsistencyPromise;
 pub use recording::ENGINE_VERSION;
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{OperationId, Span, Time};
-use replicarium_engine::sort;
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, CommandError, World, WorldSettings};
 use replicarium_scenario::{Expectation, Presentation, Scenario, TimedCommand};
 pub use run::{Run, StoredError};
@@ -73,13 +69,12 @@ const LIMIT_CHECK_INTERVAL: Span = Span::from_millis(1_000);
 /// Worlds are saved only at multiples of this interval.
 const SAVE_INTERVAL: Span = Span::from_millis(20);
 
-/// Gives a split Wasm program what any scenario but the front page's needs: the reader of scenarios, the judge of
-/// expectations, and deflate.
+/// Gives a split Wasm program what any scenario but the front page's needs: the reader of scenarios and the judge of
+/// expectations.
 #[doc(hidden)]
 pub fn load_reader_and_judge() {
     replicarium_scenario::load_reader();
     expectations::load_judge();
-    on_demand::load_deflate();
 }
 
 /// Commands with the same time are applied in this order.
@@ -168,7 +163,7 @@ impl Session {
         for timed in &mut plan {
             timed.at = start + timed.at.since(Time::ZERO);
         }
-        sort::by_key(&mut plan, |timed| timed.at);
+        plan.sort_by_key(|timed| timed.at);
         let saved = SavedWorlds::for_cluster(scenario.settings.servers.len());
         let mut session = Self {
             scenario,
@@ -299,7 +294,7 @@ impl Session {
         let before = |expectation: &Expectation| {
             next_multiple(self.start, self.start + expectation.at, SAVE_INTERVAL) - SAVE_INTERVAL
         };
-        let times = self.scenario.expectations.iter().map(before).insert_all();
+        let times = self.scenario.expectations.iter().map(before).collect();
         self.saved.save_only_at(times);
     }
 

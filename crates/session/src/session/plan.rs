@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use replicarium_engine::replication::{Describe as _, counted};
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::{Command, Event, EventKind};
 use replicarium_scenario::command_text;
@@ -27,7 +26,7 @@ impl Session {
     /// A one-line notice if one of the scenario's initial files was not acknowledged before the run began.
     #[must_use]
     pub fn opening_notice(&self) -> Option<String> {
-        let mut missing: BTreeSet<&str> = self.scenario.files.iter().map(|(name, ..)| name.as_str()).insert_all();
+        let mut missing: BTreeSet<&str> = self.scenario.files.iter().map(|(name, ..)| name.as_str()).collect();
         for event in self.events().first(self.opening_events) {
             if let EventKind::OperationDone { file, .. } = event.kind {
                 missing.remove(self.file_name(file));

@@ -45,7 +45,7 @@ impl<'a> Values<'a> {
             Some(DataType::Counter) => text = text.trim_ascii().parse::<i64>().map_or(text, |count| count.to_string()),
             Some(DataType::Set) => {
                 let mut items: Vec<&str> = text.split('\n').filter(|line| !line.is_empty()).collect();
-                replicarium_engine::sort::by_key(&mut items, |item| *item);
+                items.sort_unstable();
                 items.dedup();
                 text = items.join("\n");
             }

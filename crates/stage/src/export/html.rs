@@ -2,7 +2,6 @@
 
 use std::fmt::Write as _;
 
-use replicarium_systems::decimal;
 use wasm_bindgen::JsCast as _;
 use web_sys::{DomRect, Element, HtmlElement, HtmlImageElement, Node};
 
@@ -21,7 +20,7 @@ pub(crate) fn drawing(stage: &Element, messages: &str, surroundings: &Surroundin
     let frame = parts.iter().fold(inner, |frame, part| frame.union(&bounds(part))).grown(margin);
     let mut writer = Writer { origin: (frame.x, frame.y), omitted, scale: 1.0, layers: <_>::default() };
     for part in std::iter::once(stage).chain(parts) {
-        writer.scale = decimal(&computed(&style_of(part)?, "--scale")).unwrap_or(1.0);
+        writer.scale = computed(&style_of(part)?, "--scale").parse().unwrap_or(1.0);
         writer.element(part, 0, 1.0)?;
     }
     let (x, y) = (inner.x - frame.x, inner.y - frame.y);
@@ -63,7 +62,7 @@ impl Writer<'_> {
             return Some(());
         }
         let layer = value("z-index").parse().unwrap_or(layer).min(self.layers.len() - 1);
-        let opacity = opacity * decimal(&value("opacity")).unwrap_or(1.0);
+        let opacity = opacity * value("opacity").parse::<f64>().unwrap_or(1.0);
         let faded = if opacity < 1.0 { format!(r#" opacity="{opacity:.2}""#) } else { String::new() };
         let place = self.place(&rect) + &faded;
         if !element.is_instance_of::<HtmlElement>() {
@@ -79,7 +78,8 @@ impl Writer<'_> {
         if let Some(image) = element.dyn_ref::<HtmlImageElement>() {
             return write!(self.layers[layer], r#"<image {place} href="{}"/>"#, data_url(image)?).ok();
         }
-        let length = |name: &str| decimal(value(name).trim_end_matches("px")).map(|length| length * self.scale);
+        let length =
+            |name: &str| value(name).trim_end_matches("px").parse::<f64>().ok().map(|length| length * self.scale);
         let (fill, border) = (value("background-color"), length("border-top-width").unwrap_or(0.0));
         if fill != "rgba(0, 0, 0, 0)" || border > 0.0 {
             let radius = length("border-top-left-radius").unwrap_or(f64::MAX).min(rect.height() / 2.0);

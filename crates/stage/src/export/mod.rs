@@ -111,7 +111,7 @@ fn attribute(value: &str) -> String {
     let Some(channels) = value.strip_prefix("color(srgb ").and_then(|rest| rest.strip_suffix(')')) else {
         return escaped(&value.replace('"', "'"));
     };
-    let mut numbers = channels.split(' ').filter_map(replicarium_systems::decimal);
+    let mut numbers = channels.split(' ').filter_map(|number| number.parse::<f64>().ok());
     let [red, green, blue, alpha] = [255.0, 255.0, 255.0, 1.0].map(|most| numbers.next().unwrap_or(1.0) * most);
     format!("rgba({red:.0}, {green:.0}, {blue:.0}, {alpha:.2})")
 }

@@ -2,7 +2,6 @@
 
 use replicarium_engine::notation::Named;
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
-use replicarium_engine::sort;
 
 use crate::geometry::{Point, Rect};
 use crate::scene::panels::Panel;
@@ -199,7 +198,7 @@ fn in_ring(mut servers: Vec<Server>, scene: &Scene) -> Vec<Server> {
     let borders = servers.iter().zip(servers.iter().cycle().skip(1)).filter(|(one, next)| side(one) != side(next));
     if borders.count() > scene.partitions.len() + 1 {
         let first = servers.first().map(side);
-        sort::by_key(&mut servers, |server| (Some(side(server)) != first, side(server)));
+        servers.sort_by_key(|server| (Some(side(server)) != first, side(server)));
     }
     servers
 }

@@ -74,7 +74,7 @@ fn is_on_screen(quorum: &QuorumView, file: FileId, view: &View) -> bool {
 #[must_use]
 pub fn sorted(servers: &[ServerId]) -> Vec<ServerId> {
     let mut servers = servers.to_vec();
-    replicarium_engine::sort::ascending(&mut servers);
+    servers.sort_unstable();
     servers
 }
 
@@ -84,7 +84,7 @@ pub fn shards_online(file: &FileDescription, view: &View) -> usize {
     let is_up = |id: ServerId| view.servers.iter().any(|server| server.id == id && server.status == ServerStatus::Up);
     let usable = file.holders.iter().filter(|holder| holder.health == CopyHealth::Fresh && is_up(holder.server));
     let mut shards: Vec<u8> = usable.filter_map(|holder| holder.shard).collect();
-    replicarium_engine::sort::by_key(&mut shards, |shard| *shard);
+    shards.sort_unstable();
     shards.dedup();
     shards.len()
 }

@@ -1,8 +1,5 @@
-//! The parts of a scene that the front page's own story doesn't need. A split program has them only after [`load`].
+//! The parts of a scene that show how a protocol works: logs, quorums, shards, panels and notes.
 
-use std::sync::OnceLock;
-
-use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::world::{FileDescription, View};
 use replicarium_session::Session;
 
@@ -13,28 +10,7 @@ use super::topology::{Topology, has_several_groups};
 use super::{Scene, annotations, bad_values, edits};
 use crate::logs::Logs;
 
-type Add = fn(&mut Scene, &Session, &View, Option<&FileDescription>, Option<&Scene>);
-
-static LOADED: OnceLock<Add> = OnceLock::new();
-
-/// Gives them to the scenes that are made from now on.
-pub fn load() {
-    LOADED.get_or_init(|| add_all);
-}
-
 pub(super) fn add(
-    scene: &mut Scene,
-    session: &Session,
-    view: &View,
-    featured: Option<&FileDescription>,
-    before: Option<&Scene>,
-) {
-    if let Some(add) = if IS_SPLIT { LOADED.get().copied() } else { Some(add_all as Add) } {
-        add(scene, session, view, featured, before);
-    }
-}
-
-fn add_all(
     scene: &mut Scene,
     session: &Session,
     view: &View,

@@ -13,7 +13,7 @@ mod links;
 pub mod loss;
 #[cfg(test)]
 mod mechanism_tests;
-pub mod mechanisms;
+mod mechanisms;
 mod outcome;
 pub mod panels;
 pub mod partition;

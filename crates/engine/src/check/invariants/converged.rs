@@ -6,7 +6,6 @@ use super::{Invariant, Violation};
 use crate::check::Oracle;
 use crate::replication::{Copy, Held};
 use crate::sim::{Content, FileId, GroupId, ServerId, Time};
-use crate::sort::InsertAll as _;
 
 /// Checks that in each group that stores data, every member is running and has the same copies as the others: in
 /// memory, on disk and for readers. The copies must be intact if checksums and scrubbing are on. Shards must belong to
@@ -68,7 +67,7 @@ fn difference(world: &impl Oracle, group: GroupId) -> Option<String> {
     if world.description(group).waits_for_quorums() {
         let files = members.iter().flat_map(|server| world.copies_in_memory(*server, group)).map(|(file, _)| file);
         let differs = |file| difference_on_disks(world, &members, group, file, is_repaired);
-        return files.insert_all::<BTreeSet<FileId>>().into_iter().find_map(differs);
+        return files.collect::<BTreeSet<FileId>>().into_iter().find_map(differs);
     }
     let expected = world.copies_in_memory(reference, group);
     for server in &members {

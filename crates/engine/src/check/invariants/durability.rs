@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use crate::check::Oracle;
 use crate::replication::{Copy, Epoch, Keeps, Revision, Version, WriteId};
 use crate::sim::{Content, EventId, FileId, GroupId, OperationId, ServerId, SharedMap};
-use crate::sort::InsertAll as _;
 
 /// The lowest possible revision.
 const FIRST: Revision =
@@ -214,7 +213,7 @@ impl Durability {
 
     /// A server installed a full copy, which may contain corrupt files.
     pub fn on_full_copy(&mut self, world: &impl Oracle, event: EventId, server: ServerId, group: GroupId) {
-        let files: BTreeSet<FileId> = self.damages.iter().map(|(.., file)| *file).insert_all();
+        let files: BTreeSet<FileId> = self.damages.iter().map(|(.., file)| *file).collect();
         for file in files {
             if world.copy_in_memory(server, group, file).is_some_and(is_corrupt) {
                 self.taints.push((event, server, file));

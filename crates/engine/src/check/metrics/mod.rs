@@ -17,7 +17,6 @@ pub use meter::Meter;
 pub use operations::Operations;
 pub use repair::Repairs;
 pub use rows::Row;
-pub use stale_reads::StaleReads;
 pub use times::Times;
 
 use serde::Serialize;

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use crate::replication::{Detector, HeartbeatHistory, Incarnation};
 use crate::sim::{ServerId, Span, Time};
-use crate::sort::InsertAll as _;
 
 #[derive(Clone, Debug)]
 struct DetectedStatus {
@@ -42,7 +41,7 @@ impl FailureDetection {
             incarnation,
             suspected_since: None,
         };
-        let servers = servers.map(|(server, incarnation)| (server, seen(incarnation))).insert_all();
+        let servers = servers.map(|(server, incarnation)| (server, seen(incarnation))).collect();
         Self { servers }
     }
 

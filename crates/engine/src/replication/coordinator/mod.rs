@@ -44,7 +44,6 @@ use super::{
     RingSettings, Timing,
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
-use crate::sort::InsertAll as _;
 
 /// An effect that a coordinator node asks the simulation to perform.
 #[derive(Clone, Debug)]
@@ -122,7 +121,7 @@ impl Coordinator {
         servers: impl IntoIterator<Item = (ServerId, ZoneId)>,
     ) -> Self {
         let servers =
-            servers.into_iter().map(|(server, zone)| (server, ServerConfig { zone, draining: false })).insert_all();
+            servers.into_iter().map(|(server, zone)| (server, ServerConfig { zone, draining: false })).collect();
         let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
         let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
         let node = Self {
@@ -351,7 +350,7 @@ impl Coordinator {
         out.note(None, CoordinatorNote::CoordinatorElected { term: self.consensus.term() });
         self.controller = Some(Controller::new(&self.configuration, now, &decided.memberships));
         // Decisions that an earlier leader committed may never have reached the servers.
-        self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).insert_all();
+        self.unpublished = decided.memberships.keys().map(|group| (*group, decided.number)).collect();
         self.with_controller(out, |controller, configuration, out| {
             controller.resume(configuration, now, out);
         });

@@ -20,7 +20,7 @@ pub fn load_protocols() {
 }
 
 impl ProtocolKind {
-    /// Whether a world can run it now. If not, its servers do nothing.
+    /// Whether a world can run it now.
     pub(crate) fn is_loaded(self) -> bool {
         !IS_SPLIT || matches!(self, Self::PrimaryReplica(()) | Self::OneCopy(())) || ANY_PROTOCOL.get().is_some()
     }
@@ -36,9 +36,8 @@ impl Instance {
             Self::PrimaryReplica(member) => member.step(step),
             Self::OneCopy(member) => member.step(step),
             _ => {
-                if let Some(any_protocol) = ANY_PROTOCOL.get() {
-                    any_protocol(self, step);
-                }
+                let any_protocol = ANY_PROTOCOL.get().expect("the part with the protocols must be loaded first");
+                any_protocol(self, step);
             }
         }
     }

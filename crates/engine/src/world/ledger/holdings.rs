@@ -6,7 +6,6 @@ use super::evidence::{Holding, Share};
 use crate::check::{CopyHealth, Oracle as _};
 use crate::replication::{Copy, Held, Packet, Payload as _, Property, Revision, intact_shards};
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
-use crate::sort::InsertAll as _;
 use crate::world::engine::World;
 
 impl World {
@@ -88,7 +87,7 @@ impl World {
         };
         let is_whole = |write: &Revision| {
             let pieces = stored.iter().chain(moving.iter().map(|(_, piece)| piece));
-            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).insert_all::<BTreeSet<u8>>().len()
+            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).collect::<BTreeSet<u8>>().len()
                 >= needed
         };
         let useful = moving.iter().filter(|(_, (_, copy))| writes.iter().any(|write| is_of(copy, *write)));

@@ -11,7 +11,6 @@ use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::{Instance, Property};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
-use crate::sort::InsertAll as _;
 use crate::world::engine::World;
 use crate::world::state::ledger_model::LedgerModel;
 
@@ -25,7 +24,7 @@ impl World {
                 instances.entry(group).or_default().push(id);
             }
         }
-        let under_way: BTreeSet<FileId> = self.files_under_way().insert_all();
+        let under_way: BTreeSet<FileId> = self.files_under_way().collect();
         let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
         let row = |file| {
             let group = self.group_of_row(file);

@@ -6,10 +6,10 @@ use super::verdict::{Assessment, Judgement};
 use crate::check::{Claim, CopyHealth, LostWrite, Oracle as _, Statement};
 use crate::event::OperationKind;
 use crate::replication::{Copy, Description, Redundancy, Roles, Version, WriteOrder};
+use crate::say;
 use crate::sim::{ClientId, FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::state::operations::Requester;
-use crate::{say, sort};
 
 impl World {
     pub(super) fn assess_quorums(
@@ -76,7 +76,7 @@ impl World {
             };
             let all = members.iter().chain(self.catalogue.fallbacks(group)).copied();
             let mut asked: Vec<ServerId> = all.filter(answers).take(members.len() + 1).collect();
-            sort::by_key(&mut asked, |server| *server != coordinator);
+            asked.sort_by_key(|server| *server != coordinator);
             asked
         };
         members

@@ -39,7 +39,7 @@ impl World {
         let mut holders = self.catalogue.members(group).to_vec();
         if holders.is_empty() {
             holders = ring.iter().copied().take(shards).collect();
-            crate::sort::ascending(&mut holders);
+            holders.sort_unstable();
         }
         let zone = |server: ServerId| self.servers.get(server).map(Server::zone);
         let has_disk =

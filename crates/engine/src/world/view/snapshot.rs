@@ -14,8 +14,6 @@ use crate::replication::{
     ProtocolKind, Revision,
 };
 use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
-use crate::sort;
-use crate::sort::InsertAll as _;
 use crate::world::engine::{CLIENT, World};
 use crate::world::settings::ServiceSettings;
 use crate::world::state::envelope::Envelope;
@@ -157,7 +155,7 @@ impl World {
                 });
             }
         }
-        sort::by_key(&mut views, |view| view.file);
+        views.sort_by_key(|view| view.file);
         views
     }
 
@@ -256,7 +254,7 @@ impl World {
     fn client_cuts(&self) -> Vec<LinkView> {
         let is_client = |node: &NodeId| matches!(node, NodeId::Client(_));
         let with_client = self.network.cuts().filter(|(from, to)| is_client(from) || is_client(to));
-        let pairs: BTreeSet<(NodeId, NodeId)> = with_client.map(|(from, to)| (from.min(to), from.max(to))).insert_all();
+        let pairs: BTreeSet<(NodeId, NodeId)> = with_client.map(|(from, to)| (from.min(to), from.max(to))).collect();
         pairs.into_iter().map(|(first, second)| self.link_view(first, second)).collect()
     }
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use replicarium_engine::sim::NodeId;
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, View};
 
 /// Words that mean all of them.
@@ -76,7 +75,7 @@ fn servers(view: &View) -> Vec<String> {
 }
 
 fn zones(view: &View) -> Vec<String> {
-    let zones: BTreeSet<String> = view.servers.iter().map(|server| server.zone.to_string()).insert_all();
+    let zones: BTreeSet<String> = view.servers.iter().map(|server| server.zone.to_string()).collect();
     zones.into_iter().collect()
 }
 

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use replicarium_course::{Deciding, Exercise, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session};
@@ -118,7 +117,7 @@ fn resume(opened: &Opened, attempt: Option<Submission>) -> (Opening, Option<Comm
     let scenario = Scenario::parse_with(&own.file_name(), &own.source, &all).map_or_else(|_| Arc::clone(own), Arc::new);
     // Commands after the end don't count, and could be years away.
     submission.commands.retain(|timed| timed.at.since(Time::ZERO) <= own.until);
-    sort::by_key(&mut submission.commands, |timed| timed.at);
+    submission.commands.sort_by_key(|timed| timed.at);
     let last = submission.commands.pop();
     let until = last.as_ref().map(|timed| timed.at.since(Time::ZERO)).max(starts_at).unwrap_or(Span::ZERO);
     let opening = Opening::like_until(&scenario, exercise.seed, submission.commands, until);

@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use super::{Message, Notice, Player};
 use crate::options::Source;
-use crate::parts::{part, with_invariants};
+use crate::parts::{part, with_reader};
 use crate::settings;
 use crate::view::dialog::Dialog;
 use crate::view::loading;
@@ -23,7 +23,7 @@ struct Analyses {
     why: fn(SharedRun, String) -> Html,
 }
 
-part!(ANALYSES: Analyses in analyses = with_invariants(Analyses {
+part!(ANALYSES: Analyses in analyses = with_reader(Analyses {
     search: |searched, link| html! { <SearchPanel {searched} watch={link.callback(Message::Watch)} fix={link.callback(Message::Adopt)} /> },
     why: |run, file| html! { <Why {run} {file} /> },
 }));

@@ -3,7 +3,6 @@
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ClientId, NodeId};
-use replicarium_engine::sort;
 use replicarium_engine::world::World;
 
 /// The maximum number of clients that are tested separately in one case.
@@ -36,7 +35,7 @@ impl ProbeClient {
 pub(super) fn probe_clients(world: &World, hit: &[ClientId]) -> Vec<ProbeClient> {
     let (mut separate, alike): (Vec<ProbeClient>, Vec<ProbeClient>) =
         world.clients().map(|client| ProbeClient::new(world, client)).partition(|asker| asker.is_separate);
-    sort::by_key(&mut separate, |asker| !hit.contains(&asker.client));
+    separate.sort_by_key(|asker| !hit.contains(&asker.client));
     separate.truncate(SEPARATE_LIMIT);
     alike.into_iter().take(1).chain(separate).collect()
 }

@@ -5,7 +5,6 @@ use std::ops::ControlFlow;
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{MAIN_GROUP, Placement, World};
 
 use super::fault::{Fault, Topology};
@@ -96,7 +95,7 @@ impl DuringCase {
         let commands = self.faulty.commands(1..usize::MAX).map(|timed| (timed.at.since(self.at), timed.command));
         ControlFlow::Break(
             (!lost.is_empty())
-                .then(|| (WritesInFlight::after(self.at, commands.collect()), lost.iter().map(harmed).insert_all())),
+                .then(|| (WritesInFlight::after(self.at, commands.collect()), lost.iter().map(harmed).collect())),
         )
     }
 }

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use replicarium_engine::client::{ClientSettings, ReadTarget};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, Span, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
@@ -149,7 +148,7 @@ impl Examination {
                 }
             }
             NextRequests::Write => {
-                let failed: BTreeMap<String, String> = failed.into_iter().insert_all();
+                let failed: BTreeMap<String, String> = failed.into_iter().collect();
                 for files in self.groups.values() {
                     let Some(reason) = failed.get(first(files)) else { continue };
                     for subject in files {

@@ -1,7 +1,6 @@
 //! The single faults that an audit tries, and which of them subsume others.
 
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, ZoneId};
-use replicarium_engine::sort;
 use replicarium_engine::world::{Command, View, World};
 use serde::Serialize;
 
@@ -84,7 +83,7 @@ impl Topology {
     /// The zones with more than one server. For any other zone, a zone fault equals a fault of its only server.
     pub(super) fn shared_zones(&self) -> Vec<ZoneId> {
         let mut zones: Vec<ZoneId> = self.servers.iter().map(|(_, zone)| *zone).collect();
-        sort::by_key(&mut zones, |zone| *zone);
+        zones.sort_unstable();
         zones.dedup();
         zones.retain(|zone| self.in_zone(*zone).len() > 1);
         zones

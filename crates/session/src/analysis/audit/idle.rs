@@ -7,7 +7,6 @@ use std::sync::Arc;
 use replicarium_engine::check::{Claim, CopyHealth, Statement};
 use replicarium_engine::say;
 use replicarium_engine::sim::{ClientId, ServerId, Span};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::World;
 use replicarium_engine::world::ledger::LedgerRow;
 
@@ -96,7 +95,7 @@ impl IdleCase {
                 let begin = || Box::new((settled.clone(), Examination::new(settled, &initial.subjects, asker.clone())));
                 let (world, examination) = &mut **current.get_or_insert_with(begin);
                 if let Some(outcome) = examination.step(world) {
-                    let known: BTreeSet<Harmed> = harms.keys().cloned().insert_all();
+                    let known: BTreeSet<Harmed> = harms.keys().cloned().collect();
                     let stopped = stopped(&outcome, asker.is_separate.then_some(asker.client));
                     harms.extend(stopped.filter(|(harmed, _)| !harmed.is_known(&known)));
                     probe_clients.pop_front();
@@ -126,7 +125,7 @@ fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Ve
             own.map_or_else(|| report::as_clause(&reason), |own| own.to_string()),
         )
     });
-    (losses.insert_all(), destroyed)
+    (losses.collect(), destroyed)
 }
 
 /// Why a file is lost, if the faults hit every server with a fresh copy.

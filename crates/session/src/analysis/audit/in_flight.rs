@@ -5,7 +5,6 @@ use std::cmp::Reverse;
 use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::{Keeps, Property};
 use replicarium_engine::sim::{ClientId, FileId, ServerId, Span, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Event, EventKind, World};
@@ -155,7 +154,7 @@ impl InFlightCase {
         let commands = trial.commands(onset).map(|timed| timed.command).collect();
         Some((
             WritesInFlight { commands, awaited, acked_at, repairs },
-            harms.map(|harmed| (harmed, reason.clone())).insert_all(),
+            harms.map(|harmed| (harmed, reason.clone())).collect(),
         ))
     }
 }

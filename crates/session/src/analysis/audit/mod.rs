@@ -30,7 +30,6 @@ use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Property, counted};
 use replicarium_engine::sim::Span;
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{OperationKind, OperationView, World};
@@ -289,7 +288,7 @@ impl Audit {
             return;
         };
         if let (Some(case), Some(mut harms)) = (self.waiting.pop(), harms) {
-            let already: BTreeSet<Harmed> = already.keys().cloned().insert_all();
+            let already: BTreeSet<Harmed> = already.keys().cloned().collect();
             harms.retain(|harmed, _| !harmed.is_known(&already));
             self.tried.insert(case, harms);
         }
@@ -358,7 +357,7 @@ impl Audit {
     fn finding(&self, case: Case, harms: &Harms) -> Option<Finding> {
         let covered = self.covered(case);
         let own = harms.iter().filter(|(harmed, _)| !harmed.is_known(&covered));
-        let own: Harms = own.map(|(harmed, reason)| (harmed.clone(), reason.clone())).insert_all();
+        let own: Harms = own.map(|(harmed, reason)| (harmed.clone(), reason.clone())).collect();
         (!own.is_empty()).then(|| self.described(case, &own))
     }
 
@@ -392,7 +391,7 @@ impl Audit {
     /// The harms that smaller or weaker cases cause.
     fn covered(&self, case: Case) -> BTreeSet<Harmed> {
         let weaker = self.weaker_cases(case).into_iter();
-        weaker.filter_map(|case| self.tried.get(&case)).flat_map(BTreeMap::keys).cloned().insert_all()
+        weaker.filter_map(|case| self.tried.get(&case)).flat_map(BTreeMap::keys).cloned().collect()
     }
 
     fn weaker_cases(&self, (first, second): Case) -> Vec<Case> {
@@ -414,8 +413,7 @@ impl Audit {
 
 /// Notes on what a survived fault may still harm.
 fn blind_spots(session: &Session, rows: &[LedgerRow]) -> impl Iterator<Item = String> {
-    let acknowledged: BTreeSet<_> =
-        rows.iter().filter(|row| row.acknowledged.is_some()).map(|row| row.file).insert_all();
+    let acknowledged: BTreeSet<_> = rows.iter().filter(|row| row.acknowledged.is_some()).map(|row| row.file).collect();
     let unacknowledged: Vec<_> = session.world.files().filter(|file| !acknowledged.contains(file)).collect();
     let is_writing =
         |one: &OperationView| one.ended.is_none() && matches!(one.kind, OperationKind::Write | OperationKind::Delete);

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, GroupId};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{MAIN_GROUP, World};
 
@@ -61,5 +60,5 @@ impl Subjects {
 /// The lost files of a world, each with the reason.
 pub(crate) fn losses(world: &World) -> BTreeMap<String, String> {
     let rows = world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
-    rows.map(|row| (row.name, row.reason)).insert_all()
+    rows.map(|row| (row.name, row.reason)).collect()
 }

@@ -5,8 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use replicarium_engine::event::{cargo_label, label};
 use replicarium_engine::replication::{Describe as _, Epoch, Topic};
 use replicarium_engine::sim::{EventId, GroupId, MessageId, NodeId, Span, Time};
-use replicarium_engine::sort;
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Cargo, Event, EventKind, Importance, LossReason, MessageKind};
 
 use super::Causality;
@@ -202,7 +200,7 @@ impl Diagram {
     }
 
     fn sort_arrows(&mut self) {
-        sort::by_key(&mut self.arrows, |arrow| (arrow.sent, arrow.message));
+        self.arrows.sort_by_key(|arrow| (arrow.sent, arrow.message));
     }
 }
 
@@ -235,9 +233,9 @@ fn narrowed(known: Known<'_>, from: Time, to: Time, anchor: Time, most: usize) -
 fn lanes(session: &Session, diagram: &Diagram) -> Vec<NodeId> {
     let ends = diagram.arrows.iter().flat_map(|arrow| [arrow.from, arrow.to]);
     let on = diagram.points.iter().filter_map(|point| point.place);
-    let all: BTreeSet<NodeId> = session.world.servers().map(NodeId::Server).chain(ends).chain(on).insert_all();
+    let all: BTreeSet<NodeId> = session.world.servers().map(NodeId::Server).chain(ends).chain(on).collect();
     let mut lanes: Vec<NodeId> = all.into_iter().collect();
-    sort::by_key(&mut lanes, |node| lane_order(*node));
+    lanes.sort_by_key(|node| lane_order(*node));
     lanes
 }
 
@@ -248,7 +246,7 @@ fn quiet(points: &[Point], arrows: &[Arrow], from: Time, to: Time) -> Vec<Quiet>
     let on_arrows =
         arrows.iter().filter(|arrow| is_not_heartbeat(&arrow.cargo)).map(|arrow| (arrow.sent_at, arrow.ended_at));
     let mut busy: Vec<(Time, Time)> = on_points.chain(on_arrows).collect();
-    sort::by_key(&mut busy, |span| *span);
+    busy.sort_unstable();
     let mut quiet = Vec::new();
     let mut since = from;
     for (begins, ends) in busy.into_iter().chain([(to, to)]) {

@@ -4,8 +4,6 @@ use std::collections::BTreeSet;
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
-use replicarium_engine::sort;
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Event, EventKind, MessageKind, OperationKind};
 
@@ -148,9 +146,8 @@ impl FindingSearch<'_> {
             wanted.map(|(server, _)| NodeId::Server(*server)).collect()
         };
         let disks_in_past = others(&disks, true);
-        let memories_in_past: BTreeSet<NodeId> =
-            others(&memories, true).difference(&disks_in_past).copied().insert_all();
-        let had: BTreeSet<NodeId> = others(&disks, false).union(&others(&memories, false)).copied().insert_all();
+        let memories_in_past: BTreeSet<NodeId> = others(&memories, true).difference(&disks_in_past).copied().collect();
+        let had: BTreeSet<NodeId> = others(&disks, false).union(&others(&memories, false)).copied().collect();
         match (disks_in_past.len(), memories_in_past.len(), had.len()) {
             (0, 0, 0) if unclear => None,
             (0, 0, 0) => Some(format!("No replica had {version} when {client} received the ack.")),
@@ -270,7 +267,7 @@ impl FindingSearch<'_> {
 
 fn list<'n>(nodes: impl Iterator<Item = &'n NodeId>) -> String {
     let mut nodes: Vec<&NodeId> = nodes.collect();
-    sort::by_key(&mut nodes, |node| lane_order(**node));
+    nodes.sort_by_key(|node| lane_order(**node));
     if nodes.is_empty() { "no node".to_owned() } else { listed(&nodes) }
 }
 

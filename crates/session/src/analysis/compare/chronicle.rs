@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Event, EventKind, Importance};
 
@@ -88,7 +87,7 @@ impl Timeline {
         }
         self.read = session.events().len();
         found.extend(self.losses(world, &suspects, signatures));
-        sort::by_key(&mut found, |(at, ..)| *at);
+        found.sort_by_key(|(at, ..)| *at);
         for (at, sentence, importance, landmark, signature) in found {
             self.record(Happening { at, sentence, importance, landmark, signature, occurrence: 0 });
         }
@@ -110,7 +109,7 @@ impl Timeline {
             .filter(|(from, ..)| *from <= until)
             .map(|(from, _, to)| (from.as_micros(), to.unwrap_or(until).min(until).as_micros()))
             .collect();
-        sort::by_key(&mut stretches, |stretch| *stretch);
+        stretches.sort_unstable();
         for (from, to) in stretches {
             total += to.saturating_sub(from.max(covered));
             covered = covered.max(to);

@@ -7,7 +7,6 @@ use replicarium_engine::replication::{
     Acks, ControlRemedy, DataType, OperationOptions, Policy, PolicyChange, PolicyRemedy, Price, Property, Standbys,
 };
 use replicarium_engine::sim::{ServerId, ZoneId};
-use replicarium_engine::sort;
 use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings};
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_systems::Safeguard;
@@ -120,7 +119,7 @@ impl RemedyChange {
                     .map(Self::Setting),
             );
         }
-        sort::by_key(&mut found, |change| change.price());
+        found.sort_by_key(|change| change.price());
         found
     }
 
@@ -376,7 +375,7 @@ pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
         .take(PAIRS_LIMIT)
         .map(Vec::from);
     let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).chain(pairs).collect();
-    sort::by_key(&mut sets, |set| set.iter().rev().map(|change| change.price()).collect::<Vec<_>>());
+    sets.sort_by_key(|set| set.iter().rev().map(|change| change.price()).collect::<Vec<_>>());
     sets
 }
 

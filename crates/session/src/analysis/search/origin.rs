@@ -4,7 +4,6 @@ use replicarium_consistency::Verdict as Linearizable;
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::{Property, ReadsForward};
 use replicarium_engine::sim::{Content, FileId, GroupId, ServerId, Span, ZoneId};
-use replicarium_engine::sort;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, World};
 use replicarium_scenario::Scenario;
@@ -93,7 +92,7 @@ impl Origin {
         let names = choose_names(&mut session, settings.file.as_deref(), planned, &mut notes)?;
         let mut targets: Vec<Target> = names.into_iter().filter_map(|name| Target::new(&session.world, name)).collect();
         // The one with the fewest copies is the most likely to fail.
-        sort::by_key(&mut targets, |target| target.roles.members.len());
+        targets.sort_by_key(|target| target.roles.members.len());
         let mut history = HistoryRecorder::default();
         history.read(&session, usize::MAX);
         history.retain(|file| targets.iter().any(|target| target.file == Some(file)));

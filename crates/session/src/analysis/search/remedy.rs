@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{EventId, Span};
-use replicarium_engine::sort;
 use replicarium_engine::world::Placement;
 use replicarium_scenario::{Override, Scenario};
 
@@ -88,7 +87,7 @@ impl RemedySearch {
         let copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
         let since = found.session.events().last_id().unwrap_or(EventId(0));
         let mut sets = helpful(&found.session, &found.failed_target(origin).name, trouble, copies, since);
-        sort::by_key(&mut sets, |changes| changes.iter().any(|change| change.is_speculative()));
+        sets.sort_by_key(|changes| changes.iter().any(|change| change.is_speculative()));
         let mut selection = Selection::new(sets);
         // All single faults are tried again. A rarer failure may stay hidden just because the timing has shifted.
         let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use replicarium_engine::check::Claim;
 use replicarium_engine::sim::{EventId, OperationId, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, Event, EventKind};
 use replicarium_scenario::{Scenario, TimedCommand};
 
@@ -162,7 +161,7 @@ impl Reruns {
             session: session.clone(),
             file: explanation.file.clone(),
             symptom,
-            steps: explanation.steps.iter().map(|step| step.event).insert_all(),
+            steps: explanation.steps.iter().map(|step| step.event).collect(),
             history: session.command_history(),
             horizon,
             end,
@@ -263,13 +262,13 @@ impl Reruns {
         }
         let faults = || self.faults.iter().enumerate();
         let suspected =
-            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(index, _)| index).insert_all();
+            faults().filter(|(_, fault)| self.steps.contains(&fault.event)).map(|(index, _)| index).collect();
         let findings = minimal::search(self.faults.len(), &suspected, &self.results);
         let next = findings.next.clone();
         self.findings = Some(findings);
         let Some(kept) = next else { return Some(SearchEnd::Complete) };
         let omitted: BTreeSet<usize> =
-            faults().filter(|(index, _)| !kept.contains(index)).map(|(_, fault)| fault.command).insert_all();
+            faults().filter(|(index, _)| !kept.contains(index)).map(|(_, fault)| fault.command).collect();
         let first = omitted.first().copied().unwrap_or(0);
         let Some(checkpoint) = self.checkpoints.iter().rfind(|checkpoint| checkpoint.next_index() <= first) else {
             return Some(SearchEnd::NotReproduced);
@@ -280,7 +279,7 @@ impl Reruns {
 
     fn explain(&self, end: SearchEnd) -> Account {
         let events =
-            |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).insert_all::<BTreeSet<EventId>>();
+            |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).collect::<BTreeSet<EventId>>();
         let is_by_operator = |timed: &TimedCommand| {
             timed.at <= self.end && matches!(timed.command, Command::Promote { .. } | Command::SetPolicy { .. })
         };
@@ -294,7 +293,7 @@ impl Reruns {
         if let Some(findings) = &self.findings {
             (attribution.sufficient, attribution.replaceable) =
                 (events(&findings.sufficient), events(&findings.replaceable));
-            attribution.irrelevant = &events(&(0..self.faults.len()).insert_all()) - &attribution.sufficient;
+            attribution.irrelevant = &events(&(0..self.faults.len()).collect()) - &attribution.sufficient;
         }
         let mut account = mechanism::explain(&self.session, &self.file, &self.symptom, &attribution);
         let mut causes = attribution.causes(self.symptom.kind().noun());

@@ -2,7 +2,6 @@
 //!
 //! The search is a pure function of the reruns made so far. It either ends, or names the next rerun.
 
-use replicarium_engine::sort::InsertAll as _;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A set of indices into a run's faults.
@@ -28,7 +27,7 @@ pub(super) struct Findings {
 /// earlier.
 pub(super) fn search(count: usize, suspected: &Faults, results: &Results) -> Findings {
     let mut search =
-        DeltaDebugging { results, findings: Findings { sufficient: (0..count).insert_all(), ..Findings::default() } };
+        DeltaDebugging { results, findings: Findings { sufficient: (0..count).collect(), ..Findings::default() } };
     search.findings.next = search.run(count, suspected).err();
     search.findings
 }
@@ -57,7 +56,7 @@ impl DeltaDebugging<'_> {
             }
         }
         for fault in self.findings.sufficient.clone() {
-            if self.produces((0..count).filter(|other| *other != fault).insert_all())? {
+            if self.produces((0..count).filter(|other| *other != fault).collect())? {
                 self.findings.replaceable.insert(fault);
             }
         }

@@ -6,7 +6,6 @@ use replicarium_engine::check::{Claim, Oracle as _, Statement};
 use replicarium_engine::replication::{Describe as _, Description, Epoch, Property, Version};
 use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId};
-use replicarium_engine::sort;
 use replicarium_engine::world::{Event, EventKind, MessageKind, OperationKind};
 
 use crate::session::{EventList, Session, Subject};
@@ -109,7 +108,7 @@ impl Trace {
         let copies = since.about(Subject::Version(file, version));
         let of_it = since.about(Subject::Operation(operation)).chain(copies);
         let mut all: Vec<Event> = of_it.chain(since.incidents().iter().cloned()).collect();
-        sort::by_key(&mut all, |event| event.id);
+        all.sort_by_key(|event| event.id);
         all.dedup_by_key(|event| event.id);
         for event in &all {
             trace.follow(events, event);

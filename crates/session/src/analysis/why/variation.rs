@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::replication::Timing;
 use replicarium_engine::sim::{CoordinatorId, FileId, NodeId, ServerId, Span, Time, ZoneId};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
@@ -91,8 +90,7 @@ impl OriginalFailure {
         }
         let zones = session.scenario().settings.servers.clone();
         let added = commands.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
-        let mut hits: BTreeMap<ServerId, usize> =
-            (1..).take(zones.len() + added).map(|id| (ServerId(id), 0)).insert_all();
+        let mut hits: BTreeMap<ServerId, usize> = (1..).take(zones.len() + added).map(|id| (ServerId(id), 0)).collect();
         let faults = commands.iter().filter(|timed| is_fault(&timed.command));
         for server in faults.flat_map(|timed| servers_hit(&timed.command, &zones)) {
             hits.entry(server).and_modify(|count| *count += 1);
@@ -241,7 +239,7 @@ impl OriginalFailure {
         let mut sentences = vec![format!("It also works with {} other seeds.", self.further_seeds)];
         if !layout.holders.is_empty() {
             let mut holders = layout.holders.clone();
-            replicarium_engine::sort::ascending(&mut holders);
+            holders.sort_unstable();
             sentences.push(format!("It still works when the faults target the copies on {}.", listed(&holders)));
         }
         let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;

@@ -29,7 +29,7 @@ impl Branches {
         debug_assert!(!bytes.is_empty(), "branches have an encoding");
         let mut checked = crc32fast::hash(&bytes).to_le_bytes().to_vec();
         let level = if bytes.len() > COMPRESSED_UP_TO_BYTES { 0 } else { 6 };
-        checked.extend(crate::session::on_demand::deflate(&bytes, level));
+        checked.extend(miniz_oxide::deflate::compress_to_vec(&bytes, level));
         checked
     }
 

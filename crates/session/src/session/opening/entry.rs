@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::sort::InsertAll as _;
 use replicarium_engine::world::{Command, World};
 use replicarium_scenario::{RUN_LIMIT, Scenario};
 
@@ -64,7 +63,7 @@ impl Entry {
             world: World::new(scenario.settings.clone(), seed)
                 .with_backups(scenario.backups())
                 .with_workload_files(scenario.workload_files()),
-            observer: Observer::new(),
+            observer: Observer::default(),
             written: 0,
             next: Next::Settle,
             stride: Stride::default(),
@@ -166,7 +165,7 @@ impl Entry {
     /// Whether all submitted writes are acknowledged.
     fn is_acknowledged(&self) -> bool {
         let names: BTreeSet<&str> =
-            self.scenario.files.iter().take(self.written).map(|(name, ..)| name.as_str()).insert_all();
+            self.scenario.files.iter().take(self.written).map(|(name, ..)| name.as_str()).collect();
         let world = &self.world;
         let done = world.files().filter(|file| names.contains(world.file_name(*file)));
         done.filter(|file| world.acknowledged(*file).is_some()).count() == self.written

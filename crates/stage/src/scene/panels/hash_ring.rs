@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use replicarium_engine::replication::{GroupPlacement, Ring};
 use replicarium_engine::sim::{FileId, ServerId};
-use replicarium_engine::sort;
 use replicarium_engine::world::{Event, EventKind, FileDescription, ServerStatus, View};
 use replicarium_session::{Session, Subject};
 
@@ -81,7 +80,7 @@ impl HashRing {
         };
         let described = view.ledger.rows.iter().filter_map(|row| session.describe(row.file));
         let mut files: Vec<RingFile> = described.filter_map(on_ring).collect();
-        sort::by_key(&mut files, |file| file.position);
+        files.sort_by_key(|file| file.position);
         let ids = view.servers.iter().map(|server| server.id);
         let down = view.servers.iter().filter(|one| matches!(one.status, ServerStatus::Crashed | ServerStatus::Killed));
         Self {
@@ -120,6 +119,6 @@ fn holders(file: &FileDescription, first: Option<&[ServerId]>) -> Vec<(ServerId,
     let new = members.filter(|server| !first.contains(server));
     let new = new.map(|server| (server, if has_copy(server) { Holding::Arrived } else { Holding::Arriving }));
     let mut all: Vec<_> = old.chain(new).collect();
-    sort::by_key(&mut all, |(server, holding)| (*holding, *server));
+    all.sort_by_key(|(server, holding)| (*holding, *server));
     all
 }

@@ -8,7 +8,6 @@
 use std::collections::BTreeMap;
 
 use crate::sim::{ServerId, Time};
-use crate::sort::InsertAll as _;
 
 /// A server's heartbeat, as a request for a lease.
 #[derive(Clone, Copy, Debug)]
@@ -35,7 +34,7 @@ pub(super) struct Leases {
 impl Leases {
     /// Assumes that each server holds a lease from an earlier leader until `inherited_until`.
     pub fn new(servers: impl Iterator<Item = ServerId>, inherited_until: Time) -> Self {
-        Self { until: servers.map(|server| (server, inherited_until)).insert_all(), inherited_until }
+        Self { until: servers.map(|server| (server, inherited_until)).collect(), inherited_until }
     }
 
     pub fn grant(&mut self, server: ServerId, until: Time) {

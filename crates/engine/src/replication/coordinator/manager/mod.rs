@@ -26,7 +26,6 @@ use super::note::CoordinatorNote;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{ControlMessage, Epoch, MemberReport, Membership};
 use crate::sim::{GroupId, ServerId, Span, Time};
-use crate::sort::InsertAll as _;
 
 /// A group as its manager sees it.
 #[derive(Clone, Debug)]
@@ -98,7 +97,7 @@ impl Manager {
         let lease = if broken(Mutation::ForgetLeases) { None } else { cluster.policy().read_lease };
         let group = |membership: &Arc<Membership>| ManagedGroup::new((**membership).clone());
         let mut manager = Self {
-            groups: decided.iter().map(|(id, membership)| (*id, group(membership))).insert_all(),
+            groups: decided.iter().map(|(id, membership)| (*id, group(membership))).collect(),
             leases: Leases::new(cluster.servers(), cluster.now + lease.unwrap_or(Span::ZERO)),
             plan_due: decided.keys().copied().collect(),
             drained: BTreeSet::new(),
@@ -299,7 +298,7 @@ impl Manager {
         );
         let members = in_sync.iter().chain(joining);
         membership.incarnations =
-            members.filter_map(|server| Some((*server, cluster.reported_incarnation(*server)?))).insert_all();
+            members.filter_map(|server| Some((*server, cluster.reported_incarnation(*server)?))).collect();
         self.changed.insert(group);
     }
 }

@@ -8,7 +8,6 @@ use super::{Ask, Erasure, Fact, Reply, Timer};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Answer, Copy, Note, Out, RequestId, Wait};
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId};
-use crate::sort::InsertAll as _;
 
 /// Who gets the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,7 +101,7 @@ impl Erasure {
                         .iter()
                         .filter(|(_, (_, shards))| has_committed(shards))
                         .map(|(index, _)| *index)
-                        .insert_all();
+                        .collect();
                     (decoded, committed)
                 });
             }
@@ -161,7 +160,7 @@ impl Erasure {
         let used = || self.usable(read, stripe.round).take(needed);
         let content = if shard.content.is_some() {
             let shards =
-                used().filter_map(|(index, _, shard)| Some((usize::from(index), shard.content.as_ref()?))).insert_all();
+                used().filter_map(|(index, _, shard)| Some((usize::from(index), shard.content.as_ref()?))).collect();
             let bytes = self.code().decode(&shards, stripe.size)?;
             let known = self
                 .decoded
@@ -171,14 +170,14 @@ impl Erasure {
         } else {
             None
         };
-        let sources = used().map(|(index, server, _)| (index, server)).insert_all();
+        let sources = used().map(|(index, server, _)| (index, server)).collect();
         Some(Decoded { whole: Copy { content, ..shard.clone() }, stripe: Arc::clone(stripe), sources })
     }
 
     fn finish_read(&mut self, read: &Read, decoded: Option<Decoded>, out: &mut Out<Self>) {
         let file = read.file;
         let Reader::Client(client, operation) = read.reader else { return self.finish_rebuild(file, decoded, out) };
-        let repliers = || read.replies.iter().map(|(index, (server, _))| (*index, *server)).insert_all();
+        let repliers = || read.replies.iter().map(|(index, (server, _))| (*index, *server)).collect();
         let (whole, sources) =
             decoded.map_or_else(|| (None, repliers()), |decoded| (Some(decoded.whole), decoded.sources));
         let value = whole.as_ref().filter(|whole| whole.content.is_some());

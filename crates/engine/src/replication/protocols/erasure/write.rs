@@ -245,7 +245,7 @@ impl Erasure {
             return;
         };
         let (version, acks) = (update.version, servers.len() - 1);
-        crate::sort::ascending(&mut servers);
+        servers.sort_unstable();
         out.note(Note::QuorumReached {
             file,
             operation: id.operation,

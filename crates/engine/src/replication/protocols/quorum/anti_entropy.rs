@@ -8,7 +8,6 @@ use super::{Fact, Message, Quorum};
 use crate::replication::Out;
 use crate::replication::mutation::{Mutation, broken};
 use crate::sim::{FileId, ServerId};
-use crate::sort::InsertAll as _;
 
 impl Quorum {
     fn digests(&self) -> impl Iterator<Item = (FileId, u64)> + '_ {
@@ -51,9 +50,9 @@ impl Quorum {
     /// A digest doesn't say which side is newer, so each sends what it has.
     pub(super) fn on_digests(&self, other: ServerId, leaves: &[Node], theirs: Vec<(FileId, u64)>, out: &mut Out<Self>) {
         let (own, theirs): (BTreeMap<_, _>, BTreeMap<_, _>) =
-            (self.digests_under(leaves).insert_all(), theirs.into_iter().insert_all());
+            (self.digests_under(leaves).collect(), theirs.into_iter().collect());
         let differs = |file: &FileId| own.get(file) != theirs.get(file);
-        let files: BTreeSet<FileId> = own.keys().chain(theirs.keys()).copied().filter(differs).insert_all();
+        let files: BTreeSet<FileId> = own.keys().chain(theirs.keys()).copied().filter(differs).collect();
         if !files.is_empty() {
             out.fact(Fact::TreesDiffer { other, files: files.len() });
         }

@@ -107,7 +107,7 @@ impl Coordination {
 
     pub(super) fn quorum(&self) -> Note {
         let mut servers: Vec<ServerId> = self.replies.iter().map(|(server, _)| *server).collect();
-        crate::sort::ascending(&mut servers);
+        servers.sort_unstable();
         let is_write = self.update.is_some();
         let version = self.value.newest().filter(|copy| is_write || copy.content.is_some()).map(|copy| copy.version);
         Note::QuorumReached { file: self.file, operation: self.operation, is_write, version, servers }

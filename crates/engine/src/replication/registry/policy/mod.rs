@@ -12,7 +12,6 @@ use crate::replication::{
     SaferSetting as _, Settings,
 };
 use crate::sim::Span;
-use crate::sort;
 
 macro_rules! policies {
     ($($(#[$on:meta])* $field:ident: $name:ident,)+) => {
@@ -217,7 +216,7 @@ macro_rules! policies {
                         }
                     )+
                 }
-                sort::by_key(&mut remedies, |remedy| remedy.price());
+                remedies.sort_by_key(|remedy| remedy.price());
                 remedies
             }
 

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use super::{CommandError, check_slow_factor};
 use crate::event::{Direction, EventKind, LossReason};
 use crate::sim::{LinkQuality, MessageId, NodeId};
-use crate::sort::InsertAll as _;
 use crate::world::command::Command;
 use crate::world::engine::World;
 
@@ -45,7 +44,7 @@ impl World {
         if let Some(unknown) = side.iter().find(|node| !self.network.has(**node)) {
             return Err(CommandError::NoSuchNode(*unknown));
         }
-        let inside: BTreeSet<NodeId> = side.iter().copied().insert_all();
+        let inside: BTreeSet<NodeId> = side.iter().copied().collect();
         let outside: Vec<NodeId> = self.network.nodes().filter(|node| !inside.contains(node)).collect();
         if inside.is_empty() || outside.is_empty() {
             return Err(CommandError::OneSided);

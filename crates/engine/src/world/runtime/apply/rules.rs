@@ -11,7 +11,6 @@ use crate::client::Workload;
 use crate::event::{EventKind, RandomFaultKind};
 use crate::replication::{GroupPlacement, GroupSpec, Input, Policy, PolicyChange};
 use crate::sim::{ClientId, ServerId, Span};
-use crate::sort;
 use crate::world::engine::World;
 use crate::world::random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 use crate::world::state::due::Due;
@@ -80,7 +79,7 @@ impl World {
 
     pub(super) fn begin_chaos(&mut self, faults: &[RandomFault], span: Span) -> Result<(), CommandError> {
         let mut kinds: Vec<RandomFaultKind> = faults.iter().map(|fault| fault.kind).collect();
-        sort::by_key(&mut kinds, |kind| *kind);
+        kinds.sort_unstable();
         kinds.dedup();
         let is_possible = |fault: &RandomFault| {
             (1..=RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS).contains(&fault.per_minute_hundredths)

@@ -7,7 +7,6 @@ use crate::check::Oracle as _;
 use crate::event::EventKind;
 use crate::replication::{Coordinator, Instance};
 use crate::sim::{FileId, GroupId, NodeId, ServerId, ZoneId};
-use crate::sort::InsertAll as _;
 use crate::world::command::Placement;
 use crate::world::engine::World;
 use crate::world::status::ServerStatus;
@@ -31,7 +30,7 @@ impl World {
     /// all its servers were removed.
     fn emptiest_zone(&self) -> ZoneId {
         let at_first = self.settings.servers.iter().copied();
-        let zones: BTreeSet<ZoneId> = at_first.chain(self.servers.iter().map(|(_, server)| server.zone())).insert_all();
+        let zones: BTreeSet<ZoneId> = at_first.chain(self.servers.iter().map(|(_, server)| server.zone())).collect();
         let population = |zone: ZoneId| self.servers.iter().filter(|(_, server)| server.zone() == zone).count();
         zones
             .into_iter()

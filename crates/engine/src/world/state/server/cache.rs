@@ -28,7 +28,7 @@ impl Server {
             }
         }
         self.cache.is_dirty |= is_cached && !groups.is_empty();
-        crate::sort::ascending(&mut groups);
+        groups.sort_unstable();
         groups.dedup();
         groups
     }

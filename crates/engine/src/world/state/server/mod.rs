@@ -228,7 +228,7 @@ impl Server {
                 instance.sync_one();
             }
         }
-        crate::sort::ascending(&mut groups);
+        groups.sort_unstable();
         groups.dedup();
         groups
     }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{NodeId, ServerId, Span, Time};
-use replicarium_engine::sort;
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::{STEPS_LIMIT, Scenario, TimedCommand, toml_string};
@@ -114,7 +113,7 @@ pub(super) fn scenario(
         };
         told.push((event.at, text, server));
     }
-    sort::by_key(&mut told, |(at, ..)| *at);
+    told.sort_by_key(|(at, ..)| *at);
     let (mut steps, mut before) = (Vec::new(), None);
     for (at, text, server) in told.into_iter().take(STEPS_LIMIT - 1) {
         let gap = at.since(before.replace(at).unwrap_or(at));

@@ -5,7 +5,6 @@ use replicarium_engine::notation::shown;
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::say;
 use replicarium_engine::sim::{FileId, ServerId};
-use replicarium_engine::sort;
 use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Event, EventKind, Importance};
 
@@ -65,7 +64,7 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Sta
     if events.is_empty() {
         events.extend(last_at(None));
     }
-    sort::by_key(&mut events, |event| event.id);
+    events.sort_by_key(|event| event.id);
     steps.list_all(events.iter().map(|event| event.id));
     let start = say![Statement::quote(session.file_name(file)), " has diverged: ", difference.statement()];
     Some(events.iter().fold(start, |all, event| {

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::check::{Claim, LostWrite, Statement};
 use replicarium_engine::replication::{Describe as _, Roles};
+use replicarium_engine::say;
 use replicarium_engine::sim::{EventId, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Event, EventKind, OperationKind, World};
-use replicarium_engine::{say, sort};
 
 use super::ending::troubles;
 use super::{Kind, Sought, row_of};
@@ -285,7 +285,7 @@ impl Cause {
     }
 
     fn clause(self, trace: &Trace, mut losses: Vec<(ServerId, EventId)>) -> Statement {
-        sort::by_key(&mut losses, |loss| *loss);
+        losses.sort_unstable();
         let number = |one, many| if losses.len() == 1 { one } else { many };
         let (servers, write) = (Claim::LostAt(losses.clone()), trace.name());
         match self {
@@ -306,7 +306,7 @@ impl Cause {
 fn list_end(steps: &mut Steps<'_>, session: &Session, trace: &Trace, attribution: &Attribution) -> Option<Statement> {
     let events = session.events();
     let mut losses: Vec<(ServerId, EventId)> = trace.taken.iter().map(|(server, event)| (*server, *event)).collect();
-    sort::by_key(&mut losses, |(server, event)| (*event, *server));
+    losses.sort_by_key(|(server, event)| (*event, *server));
     // Once a leader without the write has taken over, what becomes of the other copies no longer matters.
     if trace.promoted.is_some() {
         losses.retain(|(_, event)| !attribution.irrelevant.contains(event));
@@ -325,7 +325,7 @@ fn list_end(steps: &mut Steps<'_>, session: &Session, trace: &Trace, attribution
     if let Some(replaced) = trace.replaced {
         steps.explain(replaced, say!["This write replaced the lost ", Claim::Written(trace.version), "."]);
     }
-    sort::by_key(&mut clauses, |(event, _)| *event);
+    clauses.sort_by_key(|(event, _)| *event);
     (!clauses.is_empty()).then(|| Statement::joined(clauses.into_iter().map(|(_, clause)| clause).collect()))
 }
 
