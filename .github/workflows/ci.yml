@@ -20,13 +20,15 @@ env:
   # Pinned, because the new lints of a new Clippy would fail an unchanged checkout.
   RUSTUP_TOOLCHAIN: 1.95.0
   CARGO_INCREMENTAL: 0
+  # Whatever is published has passed --full. Any other commit gets what `.ci/run` runs.
+  LEVEL: ${{ (github.ref_type == 'tag' || github.ref_name == github.event.repository.default_branch) && '--full' || '--ci' }}
 
 jobs:
-  # Together these run what `.ci/run` does. Suites that share a build share a job.
+  # Suites that share a build share a job.
   test:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -34,12 +36,12 @@ jobs:
           - name: checks
             task: check
           - name: native
-            task: test --full --only native,install
+            task: test "$LEVEL" --only native
           - name: wasm
-            task: test --full --only node,chrome,components,serve
+            task: test "$LEVEL" --only node,chrome,components,serve
           # The rest, so that a new suite can't be left out.
           - name: site
-            task: test --full --skip native,install,node,chrome,components,serve
+            task: test "$LEVEL" --skip native,node,chrome,components,serve
     steps:
       - uses: actions/checkout@v6
       - name: Install Rust

@@ -4,7 +4,8 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::process::{command, find, output, stream};
+use crate::process::{command, find, output, quietly};
+use crate::root::Root;
 
 /// Installs packages, unless all of them are already installed.
 pub fn install(packages: &[&str]) -> Result<()> {
@@ -14,31 +15,19 @@ pub fn install(packages: &[&str]) -> Result<()> {
     if are_installed(packages) {
         return Ok(());
     }
-    update()?;
-    let install = || stream(apt_get()?.args(["install", "-y"]).args(packages), None);
+    let root = Root::request(&format!("sudo apt-get update && sudo apt-get install {}", packages.join(" ")))?;
+    quietly(apt_get(root).arg("update"), None)?;
+    let install = || quietly(apt_get(root).args(["install", "-y"]).args(packages), None);
     install().or_else(|error| {
         // An interrupted install leaves unconfigured packages, and apt-get refuses to run until they are configured.
-        stream(privileged("dpkg")?.args(["--configure", "-a"]), None)?;
+        quietly(root.command("dpkg").args(["--configure", "-a"]), None)?;
         install().context(error)
     })
 }
 
 /// Refreshes the package lists.
 pub fn update() -> Result<()> {
-    stream(apt_get()?.arg("update"), None)
-}
-
-/// A command with root privileges: direct for root, and otherwise through a passwordless `sudo`.
-pub fn privileged(program: &str) -> Result<Command> {
-    if output(command("id").arg("-u")).as_deref() == Some("0") {
-        return Ok(command(program));
-    }
-    if output(command("sudo").args(["-n", "true"])).is_none() {
-        bail!("this needs root, or a sudo that asks for no password");
-    }
-    let mut sudo = command("sudo");
-    sudo.args(["-n", program]);
-    Ok(sudo)
+    quietly(apt_get(Root::request("sudo apt-get update")?).arg("update"), None)
 }
 
 /// The LLVM version that a package depends on, such as 22 for `llvm-22`.
@@ -48,11 +37,11 @@ pub fn llvm_of(package: &str) -> Result<u32> {
     llvm_number(&depends).with_context(|| format!("the package {package} names no llvm-NN among its dependencies"))
 }
 
-fn apt_get() -> Result<Command> {
-    let mut command = privileged("env")?;
+fn apt_get(root: Root) -> Command {
+    let mut command = root.command("env");
     // Concurrent setups wait for the lock instead of failing.
     command.args(["DEBIAN_FRONTEND=noninteractive", "apt-get", "-o", "DPkg::Lock::Timeout=300"]);
-    Ok(command)
+    command
 }
 
 fn are_installed(packages: &[&str]) -> bool {

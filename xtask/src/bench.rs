@@ -61,7 +61,17 @@ pub fn bench(project: &Project) -> Result<bool> {
 pub fn search(project: &Project) -> Result<bool> {
     let ready = setup::setup(project, Scope::Everything)?;
     let mut cargo = wasm(project, &ready);
-    cargo.args(["--profile", "release-fast", "--no-default-features", "--bench", "search", "--", "--nocapture"]);
+    cargo.args([
+        "--profile",
+        "release-fast",
+        "--package",
+        "replicarium",
+        "--no-default-features",
+        "--bench",
+        "search",
+        "--",
+        "--nocapture",
+    ]);
     Ok(tee(&mut cargo, |_| {})?.success())
 }
 
@@ -78,7 +88,17 @@ pub fn durability(project: &Project) -> Result<bool> {
 }
 
 fn rates_of(cargo: &mut Command) -> &mut Command {
-    cargo.args(["--profile", "release-fast", "--no-default-features", "--bench", "rates", "--", "--nocapture"])
+    cargo.args([
+        "--profile",
+        "release-fast",
+        "--package",
+        "replicarium",
+        "--no-default-features",
+        "--bench",
+        "rates",
+        "--",
+        "--nocapture",
+    ])
 }
 
 fn rates(cargo: &mut Command) -> Result<Vec<Rate>> {

@@ -10,6 +10,7 @@ use crate::process::{command, find as find_program, output};
 use crate::project::Project;
 
 /// A browser and a driver of the same major version.
+#[derive(Clone)]
 pub struct Browser {
     /// Chrome or Chromium.
     pub chrome: PathBuf,
@@ -20,9 +21,9 @@ pub struct Browser {
 }
 
 /// The headless shell has no user interface to start for each window, and so takes half the processor time.
+const HEADLESS_SHELLS: &[&str] = &["chromium-headless-shell", "chrome-headless-shell"];
+
 const CHROMES: &[&str] = &[
-    "chromium-headless-shell",
-    "chrome-headless-shell",
     "chromium",
     "google-chrome",
     "google-chrome-stable",
@@ -35,8 +36,10 @@ const CHROMES: &[&str] = &[
 const DRIVERS: &[&str] = &["chromedriver", "/usr/lib/chromium-browser/chromedriver"];
 
 /// Finds a browser and a driver that match; a driver refuses a browser of another major version.
+///
+/// It prefers an ordinary browser, because that is what visitors have.
 pub fn find() -> Result<Browser> {
-    let chromes = candidates("CHROME", CHROMES);
+    let chromes = candidates("CHROME", &[CHROMES, HEADLESS_SHELLS].concat());
     let drivers = candidates("CHROMEDRIVER", DRIVERS);
     if chromes.is_empty() {
         bail!("{}", not_found_message("CHROME", "neither Chrome nor Chromium is found"));
@@ -56,6 +59,16 @@ pub fn find() -> Result<Browser> {
 }
 
 impl Browser {
+    /// The headless shell of the same version, if it is installed and the user has named no browser.
+    pub fn fastest(&self) -> Self {
+        let shell = candidates("CHROME", HEADLESS_SHELLS).into_iter().find(|(_, major)| *major == self.major);
+        shell.map_or_else(|| self.clone(), |(chrome, _)| Self { chrome, ..self.clone() })
+    }
+
+    pub fn is_headless_shell(&self) -> bool {
+        self.chrome.file_name().is_some_and(|name| name.to_string_lossy().contains("headless"))
+    }
+
     /// Writes the capabilities for wasm-bindgen's test runner: the project's own, plus this browser's path.
     pub fn capabilities(&self, project: &Project) -> Result<PathBuf> {
         let path = project.root().join("webdriver.json");

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 
 use crate::headings::under;
-use crate::process::{command, find, run, stream};
+use crate::process::{command, find, quietly, run};
 use crate::project::Project;
 use crate::{javascript, setup, shell};
 
@@ -52,18 +52,22 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
             "lints, everything",
             &["clippy", "--workspace", "--all-targets", "--test", "page", "--all-features", "--", "-D", "warnings"],
         ),
-        ("lints, engine only", &["clippy", "--lib", "--no-default-features", "--", "-D", "warnings"]),
+        (
+            "lints, engine only",
+            &["clippy", "--package", "replicarium", "--lib", "--no-default-features", "--", "-D", "warnings"],
+        ),
         // With the examples, the dependencies have the features that the lints have just compiled them with.
         ("docs", &["doc", "--no-deps", "--workspace", "--all-features", "--lib", "--examples"]),
     ];
     for (name, arguments) in checks {
         note(name, under(name, || cargo(project, arguments)).0, failed);
     }
+    note("Wasm tests", under("Wasm tests", || check_wasm_tests(project)).0, failed);
     if find("cargo-deny").is_some() {
         let deny = &["deny", "check", "licenses", "bans", "sources"];
         note("licences", under("licences", || cargo(project, deny)).0, failed);
         // The advisory database needs the network, and an offline machine must not fail the check.
-        let fetch = || stream(command("cargo").current_dir(project.root()).args(DATABASE), Some(DATABASE_LIMIT));
+        let fetch = || quietly(command("cargo").current_dir(project.root()).args(DATABASE), Some(DATABASE_LIMIT));
         if under("advisory database", fetch).0.is_err() {
             println!("advisories are not checked: their database can't be fetched");
         } else {
@@ -73,6 +77,14 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
     } else {
         println!("\nlicences and advisories are not checked: cargo-deny is not installed");
     }
+}
+
+/// Checks that everything compiles that `wasm-pack test` builds.
+fn check_wasm_tests(project: &Project) -> Result<()> {
+    let mut cargo = command("cargo");
+    cargo.current_dir(project.root()).args(["check", "--tests", "--examples", "--bins", "--target", setup::TARGET]);
+    setup::wasm_toolchain()?.choose_for(&mut cargo, project);
+    run(&mut cargo).context("`wasm-pack test` would not compile")
 }
 
 fn note<'a>(name: &'a str, result: Result<()>, failed: &mut Vec<&'a str>) {

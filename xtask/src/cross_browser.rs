@@ -5,6 +5,7 @@ use std::path::Path;
 use anyhow::{Result, ensure};
 
 use crate::project::Project;
+use crate::selection::Selection;
 use crate::serve::Site;
 use crate::tally::Tally;
 use crate::{node, setup, test_files};
@@ -14,7 +15,7 @@ pub fn test(project: &Project, dist: &Path) -> Result<Tally> {
     ensure!(dist.join("index.html").is_file(), "{} has no built site; run `cargo xtask build`", dist.display());
     let browsers = setup::other_browsers()?;
     let site = Site::serve(dist, "/some/path/", 0)?;
-    let mut node = test_files::node(&project.root().join(test_files::BROWSERS), None)?;
+    let mut node = test_files::node(&project.root().join(test_files::BROWSERS), &Selection::ALL)?;
     node.env("PLAYGROUND_URL", site.url())
         .env("NPM_PACKAGES", node::folder())
         .env("FIREFOX_BINARY", browsers.firefox)

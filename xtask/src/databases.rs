@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::process::{command, find, output, stream};
+use crate::process::{command, find, output, quietly};
 use crate::project::{self, Project};
 use crate::tally::Tally;
 use crate::{apt, setup};
@@ -55,10 +55,10 @@ fn install() -> Result<PathBuf> {
     }
     find("micromamba").context("the database servers come from conda-forge; install micromamba first")?;
     setup::conda_install(&environment, &PACKAGES)?;
-    stream(command(programs.join("python")).args(["-m", "pip", "install", "--quiet", PATRONI]), None)?;
+    quietly(command(programs.join("python")).args(["-m", "pip", "install", "--quiet", PATRONI]), None)?;
     let mut npm = command("npm");
     npm.args(["install", "--global", "--no-audit", "--no-fund", "--ignore-scripts", MONGOSH, "--prefix"]);
-    stream(npm.arg(&environment), None)?;
+    quietly(npm.arg(&environment), None)?;
     fs::write(&marker, wanted).with_context(|| format!("{} can't be written", marker.display()))?;
     Ok(programs)
 }

@@ -9,23 +9,31 @@ use anyhow::{Context as _, Result};
 use crate::browser::Browser;
 use crate::process::{command, run};
 use crate::project::Project;
+use crate::selection::{SMOKE, Selection};
 use crate::{native, setup, test_files};
 
 /// The SCORM packages that the tests use, with their exercises: one lesson, and the whole course.
 const PACKAGES: [(&str, &[&str]); 2] = [("lesson", &["waiting-for-some"]), ("course", &[])];
 
 /// The tests of the built site.
-pub fn platforms(project: &Project, browser: &Browser, filter: Option<&str>) -> Result<Command> {
+pub fn platforms(project: &Project, browser: &Browser, selection: &Selection) -> Result<Command> {
     let scorm = project.target().join("embed-test");
     package(project, &scorm)?;
-    let mut node = node(project, browser, test_files::PLATFORMS, filter)?;
+    let mut node = node(project, browser, test_files::PLATFORMS, selection)?;
     node.env("SITE", project.dist()).env("SCORM_PACKAGES", &scorm);
+    Ok(node)
+}
+
+/// The tests of a site that has only the optimized front page.
+pub fn smoke(project: &Project, browser: &Browser) -> Result<Command> {
+    let mut node = node(project, browser, test_files::PLATFORMS, &Selection::Only(SMOKE))?;
+    node.env("SITE", project.dist());
     Ok(node)
 }
 
 /// The test that starts this program's `serve`.
 pub fn serve(project: &Project, browser: &Browser) -> Result<Command> {
-    let mut node = node(project, browser, test_files::SERVE, None)?;
+    let mut node = node(project, browser, test_files::SERVE, &Selection::ALL)?;
     node.env("XTASK", env::current_exe().context("this program can't find itself")?);
     node.env("CARGO_TARGET_DIR", project.target());
     Ok(node)
@@ -34,15 +42,15 @@ pub fn serve(project: &Project, browser: &Browser) -> Result<Command> {
 /// The tests that start Trunk, which finds the programs of the built site ready.
 pub fn trunk(project: &Project, browser: &Browser, is_optimized: bool) -> Result<Command> {
     setup::trunk()?;
-    let mut node = node(project, browser, test_files::TRUNK, None)?;
+    let mut node = node(project, browser, test_files::TRUNK, &Selection::ALL)?;
     node.env("SITE", project.dist()).env("CARGO_TARGET_DIR", project.target());
     node.env("TRUNK_BUILD_RELEASE", is_optimized.to_string());
     Ok(node)
 }
 
-fn node(project: &Project, browser: &Browser, folder: &str, filter: Option<&str>) -> Result<Command> {
+fn node(project: &Project, browser: &Browser, folder: &str, selection: &Selection) -> Result<Command> {
     let packages = setup::platform_packages().context("the platforms to test with are there no longer")?;
-    let mut node = test_files::node(&project.root().join(folder), filter)?;
+    let mut node = test_files::node(&project.root().join(folder), selection)?;
     node.env("NPM_PACKAGES", packages).env("CHROME_BINARY", &browser.chrome);
     Ok(node)
 }

@@ -110,7 +110,16 @@ pub fn fuzz(project: &Project, filter: &str, seconds: u32) -> Result<bool> {
     let mut cargo = native::cargo_test(project);
     cargo
         .args(["--config", OPTIMIZED])
-        .args(["--no-default-features", "--test", "fuzz", "--target", &host, "--target-dir"])
+        .args([
+            "--package",
+            "replicarium",
+            "--no-default-features",
+            "--test",
+            "fuzz",
+            "--target",
+            &host,
+            "--target-dir",
+        ])
         .arg(project.target().join("fuzz"))
         .args(["--", "--nocapture", "--test-threads", "1", "--skip", "corpus::"])
         .env("RUSTFLAGS", FLAGS)

@@ -89,9 +89,13 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     );
     let clone = folder.join("clone");
     run(command("git").args(["clone", "--quiet"]).arg(project.root()).arg(&clone))?;
-    run(cargo(folder).current_dir(clone).args(INSTALL.split(' ')).args(["--debug", "--root"]).arg(folder))?;
+    run(cargo(folder)
+        .current_dir(clone)
+        .args(INSTALL.split(' '))
+        .args(["--profile", "unoptimized", "--root"])
+        .arg(folder))?;
 
-    let compiled = fs::read_dir(folder.join("target/debug/deps"))?.flatten();
+    let compiled = fs::read_dir(folder.join("target/unoptimized/deps"))?.flatten();
     let compiled: Vec<_> = compiled.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
     let has = |name: &str| compiled.iter().any(|file| file.contains(name));
     ensure!(has("replicarium_engine") && !has("replicarium_lab") && !has("yew"), "it compiled the page");

@@ -3,6 +3,10 @@
 //! It installs only the tools that are missing, and runs every build and test in the same way on a laptop, on a build
 //! server and on a machine that reaches only package registries.
 
+// `wasm-pack test` builds every program of the workspace, and this one is empty there.
+#![cfg_attr(target_arch = "wasm32", no_main)]
+#![cfg(not(target_arch = "wasm32"))]
+
 mod animation;
 mod apt;
 mod bench;
@@ -19,7 +23,6 @@ mod files;
 mod fuzz;
 mod headings;
 mod http;
-mod import_names;
 mod install;
 mod javascript;
 mod manual;
@@ -32,8 +35,10 @@ mod process;
 mod programs;
 mod project;
 mod request_path;
+mod root;
 mod rustc_wrapper;
 mod scorm;
+mod selection;
 mod serve;
 mod setup;
 mod shell;
@@ -59,6 +64,7 @@ use clap::{Parser, Subcommand};
 
 use crate::build::How;
 use crate::project::Project;
+use crate::selection::Selection;
 use crate::setup::Scope;
 use crate::suite::{Level, Suite};
 
@@ -114,7 +120,7 @@ enum Task {
         /// What is assigned: built-in exercises, or files in TOML; without any, the whole course.
         exercises: Vec<String>,
     },
-    /// Run the tests: native, as Wasm in Node and Chrome, and the page in a real browser.
+    /// Run the tests: native, as Wasm in Node and Chrome, and journeys through the site in a real browser.
     Test {
         /// Only this suite.
         suite: Option<Suite>,
@@ -129,7 +135,10 @@ enum Task {
         /// Accepted for earlier scripts: the quick site is tested unless --full or --deep is given.
         #[arg(long, hide = true)]
         quick: bool,
-        /// Test the optimized site, its sizes, `serve`, the npm package and the installation too.
+        /// Also the other browser tests except layout matrices, a short npm suite, and the optimized front page.
+        #[arg(long)]
+        ci: bool,
+        /// Like --ci, on the whole optimized site, with layout matrices, all npm tests, wasm-pack and the installation.
         #[arg(long, conflicts_with = "quick")]
         full: bool,
         /// Like --full, with whole matrices, new random seeds for this many seconds, other browsers, a real Slurm,
@@ -225,7 +234,7 @@ fn run(task: Task) -> Result<ExitCode> {
             build::build(&project, ready.toolchain, How::Small)?;
             let package = npm::build(&project, ready.toolchain, npm::Purpose::Release)?;
             sizes::print(&package)?;
-            !test || npm::test::test(&project, &package)?.failed == 0
+            !test || npm::test::test(&project, &package, &Selection::ALL)?.failed == 0
         }
         Task::Scorm { exercises } => {
             let ready = How::Small.set_up(&project, Scope::Build)?;
@@ -233,8 +242,13 @@ fn run(task: Task) -> Result<ExitCode> {
             scorm::package(&project, &exercises)?;
             true
         }
-        Task::Test { suite, filter, mut only, skip, quick: _, full, deep } => {
-            let level = deep.map_or(if full { Level::Full } else { Level::Usual }, Level::Deep);
+        Task::Test { suite, filter, mut only, skip, quick: _, ci, full, deep } => {
+            let level = match deep {
+                Some(seconds) => Level::Deep(seconds),
+                None if full => Level::Full,
+                None if ci => Level::Ci,
+                None => Level::Usual,
+            };
             only.extend(suite);
             test::test(&project, &Suite::chosen(&only, &skip, level), filter.as_deref(), level)
         }

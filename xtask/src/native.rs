@@ -10,11 +10,6 @@ use crate::process::{command, run};
 use crate::project::Project;
 use crate::rustc_wrapper;
 
-/// The cargo arguments of all native tests, so that each crate is compiled once. `student` is excluded, because its
-/// tests fail until the blanks are filled.
-pub const ONE_BUILD: [&str; 6] =
-    ["--workspace", "--exclude", "student", "--exclude", "replicarium-bindgen", "--all-features"];
-
 /// `cargo test` for this machine.
 pub fn cargo_test(project: &Project) -> Command {
     let mut cargo = command("cargo");
@@ -23,10 +18,10 @@ pub fn cargo_test(project: &Project) -> Command {
     cargo
 }
 
-/// `cargo test` in the one native build.
+/// `cargo test` with the packages and features that a plain `cargo test` has, so that the two share their build.
 pub fn tests(project: &Project) -> Command {
     let mut cargo = cargo_test(project);
-    rustc_wrapper::install(cargo.args(ONE_BUILD));
+    rustc_wrapper::install(&mut cargo);
     cargo
 }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::process::{command, find, output, stream};
+use crate::process::{command, find, output, quietly};
 use crate::{apt, project};
 
 /// The folder whose `node_modules` has the cached npm packages.
@@ -45,7 +45,7 @@ pub fn install(name: &str, version: &str) -> Result<()> {
     let folder = folder();
     fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
     let package = format!("{name}@{version}");
-    stream(
+    quietly(
         command("npm").current_dir(&folder).args(["install", "--no-audit", "--no-fund", "--prefix", "."]).arg(package),
         None,
     )

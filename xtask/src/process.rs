@@ -17,7 +17,7 @@ use crate::headings::{flush, human};
 use crate::project;
 
 /// How many of a failed child's last lines its error shows.
-const LAST_LINES: usize = 12;
+const LAST_LINES: usize = 30;
 
 /// A command with the user's own environment, without what `cargo run` added for this tool.
 ///
@@ -65,26 +65,14 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs a command whose warnings don't concern the user. The error for a failure includes them.
-pub fn quietly(command: &mut Command) -> Result<()> {
-    let what = describe(command);
-    let output = command.stdin(Stdio::null()).output().with_context(|| format!("`{what}` can't be started"))?;
-    if !output.status.success() {
-        bail!("`{what}` failed ({})\n{}", output.status, String::from_utf8_lossy(&output.stderr));
-    }
-    Ok(())
-}
-
-/// Runs a command and prints its output indented. The error for a failure includes the last lines.
+/// Runs a command without showing it or its output. The error for a failure has the command and its last lines.
 ///
 /// With a `limit` the command is stopped once it has taken that long.
-pub fn stream(command: &mut Command, limit: Option<Duration>) -> Result<()> {
-    println!("      $ {}", describe(command));
-    flush();
+pub fn quietly(command: &mut Command, limit: Option<Duration>) -> Result<()> {
     Beside::start(command)?.finish(limit)
 }
 
-/// A command that runs in the background. Its output is buffered until [`Self::finish`].
+/// A command that runs in the background. Its output is buffered until it is asked for.
 ///
 /// Dropping it kills the process.
 pub struct Beside {
@@ -123,7 +111,7 @@ impl Beside {
         self.child.wait().with_context(|| format!("the end of `{}` can't be awaited", self.what))
     }
 
-    /// Prints its output, indented, until it exits. The error for a failure includes the last lines.
+    /// Waits until it exits. The error for a failure includes the last lines.
     ///
     /// With a `limit`, it is killed once that much more time has passed.
     pub fn finish(mut self, limit: Option<Duration>) -> Result<()> {
@@ -134,8 +122,6 @@ impl Beside {
             let wait = deadline.map_or(Duration::from_secs(3600), |end| end.saturating_duration_since(Instant::now()));
             match self.lines.recv_timeout(wait) {
                 Ok(line) => {
-                    println!("      {line}");
-                    flush();
                     if last.len() == LAST_LINES {
                         last.pop_front();
                     }
@@ -287,10 +273,10 @@ mod tests {
     #[test]
     fn a_failed_command_reports_its_last_lines() {
         let mut shell = command("sh");
-        shell.args(["-c", "for n in $(seq 20); do echo line $n; done; exit 3"]);
+        shell.args(["-c", "for n in $(seq 38); do echo line $n; done; exit 3"]);
         let error = Beside::start(&mut shell).unwrap().finish(None).unwrap_err().to_string();
         assert!(error.contains("exit status: 3"), "{error}");
-        assert!(error.contains("line 20") && error.contains("line 9"), "{error}");
+        assert!(error.contains("line 38") && error.contains("line 9"), "{error}");
         assert!(!error.contains("line 8\n"), "{error}");
     }
 
@@ -309,7 +295,7 @@ mod tests {
     #[test]
     fn a_command_that_takes_too_long_is_stopped() {
         let limit = Duration::from_millis(50);
-        let error = stream(command("sleep").arg("600"), Some(limit)).unwrap_err().to_string();
+        let error = quietly(command("sleep").arg("600"), Some(limit)).unwrap_err().to_string();
         assert!(error.contains("was stopped"), "{error}");
     }
 

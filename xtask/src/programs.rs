@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::process::{command, quietly, run};
 use crate::project::Project;
-use crate::{files, import_names, setup};
+use crate::{files, setup};
 
 /// A Wasm program with its scripts.
 pub struct Program {
@@ -47,7 +47,7 @@ pub const LAB: Program = Program {
     stem: "playground",
     scripts: &[],
     target: ["--bin", "playground"],
-    alone: &["--no-default-features", "--features", "playground"],
+    alone: &["--package", "replicarium", "--no-default-features", "--features", "playground"],
     built: "playground.wasm",
     has_parts: false,
 };
@@ -77,9 +77,6 @@ const OPTIMIZATIONS: [&str; 6] = [
 ];
 const LAST_PASSES: [&str; 4] =
     ["--reorder-functions-by-name", "--strip-debug", "--strip-producers", "--strip-target-features"];
-
-/// Rebuilding the control flow saves half a percent and takes several times as long, so only the simple view gets it.
-const NEW_CONTROL_FLOW: [&str; 4] = ["--flatten", "--rereloop", "-Oz", "-Oz"];
 
 /// The splitter's loader of parts.
 const PARTS_LOADER: &str = "__wasm_split.js";
@@ -113,16 +110,8 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
     }
     for name in files::below(&folder)?.iter().filter(|name| is_optimized && files::has_extension(name, "wasm")) {
         let wasm = folder.join(name);
-        let more = NEW_CONTROL_FLOW.into_iter().filter(|_| program.has_parts);
-        quietly(command("wasm-opt").args(OPTIMIZATIONS).args(more).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm))
+        quietly(command("wasm-opt").args(OPTIMIZATIONS).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm), None)
             .with_context(|| format!("{} can't be optimized", program.title))?;
-    }
-    if is_optimized {
-        let paths = [".js", "_bg.wasm"].map(|ending| folder.join(format!("{}{ending}", program.stem)));
-        let (mut script, mut wasm) = (files::read(&paths[0])?, files::read(&paths[1])?);
-        import_names::renumber(&mut script, &mut wasm);
-        files::write(&paths[0], script)?;
-        files::write(&paths[1], wasm)?;
     }
     files::write(&stamp, source)
 }

@@ -30,6 +30,11 @@ impl Project {
         Self { root: self.root.clone(), dist: self.target().join("site"), site_name: "site" }
     }
 
+    /// The same checkout with a site for the optimized front page alone. It shares that program with `dist/`.
+    pub fn with_smoke_site(&self) -> Self {
+        Self { root: self.root.clone(), dist: self.target().join("smoke-site"), site_name: "dist" }
+    }
+
     /// The same site in another folder. Its programs are not made again.
     pub fn with_site_in(&self, dist: PathBuf) -> Self {
         Self { root: self.root.clone(), dist, site_name: self.site_name }

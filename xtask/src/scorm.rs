@@ -10,7 +10,7 @@ use crate::project::Project;
 
 /// The cargo arguments that run the command line. Packaging is quick, so the build is not optimized.
 const REPLICARIUM: [&str; 9] =
-    ["run", "--quiet", "--no-default-features", "--features", "cli", "--bin", "replicarium", "--", "package"];
+    ["run", "--quiet", "--no-default-features", "--features", "cli", "--package", "replicarium", "--", "package"];
 
 /// The SCORM versions.
 const VERSIONS: [&str; 2] = ["1.2", "2004"];

@@ -27,12 +27,12 @@ pub fn begin(project: &Project) -> Result<()> {
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
     student_copies::replace_exercises(&site.join("exercises"))?;
-    let styles = compacted(&inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?);
+    let styles = inline(&sources, &files::read_text(&sources.join("lab.css"))?, &mut Vec::new())?;
     let styles_name = with_checksum("lab.css", &checksum([styles.as_bytes()]));
     files::write(&site.join(&styles_name), styles)?;
     let source = files::read_text(&project.root().join("index.html"))?;
     let page: String = source.split_inclusive('\n').filter(|line| !line.contains("data-trunk")).collect();
-    let page = compacted(&inline(&sources, &page, &mut Vec::new())?);
+    let page = inline(&sources, &page, &mut Vec::new())?;
     files::write(&site.join("index.html"), page.replace("./lab.css", &format!("./{styles_name}")))?;
     stories::write_previews(project.root(), &site)?;
     for path in ARTICLES.into_iter().chain(["index.html"]) {
@@ -74,7 +74,7 @@ pub fn add(project: &Project, program: &Program) -> Result<Vec<(String, String)>
     for (old, name) in &names {
         let content = files::read(&built.join(old))?;
         if files::has_extension(name, "js") {
-            files::write(&folder.join(name), renamed(&compacted(&String::from_utf8(content)?), &names))?;
+            files::write(&folder.join(name), renamed(&String::from_utf8(content)?, &names))?;
         } else {
             files::write(&folder.join(name), content)?;
         }
@@ -140,28 +140,9 @@ fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String>
     text.split_inclusive('\n').map(inlined).collect()
 }
 
-/// A text without its indentation, and without the comments that fill whole lines. No string in it may have several lines.
-fn compacted(text: &str) -> String {
-    let mut is_in_block = false;
-    let is_code = |line: &&str| {
-        let line = line.trim();
-        let ends_within = line.find("*/").is_some_and(|end| end + 2 < line.len());
-        let is_comment = is_in_block || line.starts_with("/*") && !ends_within;
-        is_in_block = is_comment && !line.ends_with("*/");
-        !is_comment && !line.starts_with("//")
-    };
-    text.split_inclusive('\n').filter(is_code).map(|line| line.trim_start_matches(' ')).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_lines_that_are_all_comment_are_left_out() {
-        let code = "/** @type {A} */ (a).b();\nc(); // d\n* { e: f }\n";
-        assert_eq!(compacted(&format!("// g\n/**\n * h\n */\n  {code}  /* i */\n")), code);
-    }
 
     #[test]
     fn each_imported_file_is_inlined_once() {

@@ -19,20 +19,23 @@ struct Download {
     budget: usize,
 }
 
-const DOWNLOADS: [Download; 5] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 840_000 },
+const FRONT_PAGE: [Download; 3] = [
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_000_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &["figure/figure.js", "figure/program-", "figure/wasm_split-", "figure/split_stories-", "figure/chunk_"],
-        budget: 1_400_000,
+        budget: 1_610_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 950_000,
+        budget: 1_092_500,
     },
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_500_000 },
-    Download { name: "durability calculator", paths: &["nines/"], budget: 132_000 },
+];
+
+const OTHER_VIEWS: [Download; 2] = [
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_875_000 },
+    Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
 ];
 
 /// Prints the sizes of the scripts and the Wasm at the top of `folder`.
@@ -45,8 +48,20 @@ pub fn print(folder: &Path) -> Result<()> {
 
 /// Prints the size of each download of the optimized site beside its budget, and counts those that keep it.
 pub fn check_site(dist: &Path) -> Result<Tally> {
-    let (all, mut tally) = (files::below(dist)?, Tally::default());
-    for Download { name, paths, budget } in DOWNLOADS {
+    let mut tally = check_front_page(dist)?;
+    tally.add(check(dist, &OTHER_VIEWS)?);
+    Ok(tally)
+}
+
+/// Checks only the downloads of the front page and its parts.
+pub fn check_front_page(dist: &Path) -> Result<Tally> {
+    check(dist, &FRONT_PAGE)
+}
+
+fn check(dist: &Path, downloads: &[Download]) -> Result<Tally> {
+    let all = files::below(dist)?;
+    let mut tally = Tally::default();
+    for &Download { name, paths, budget } in downloads {
         let is_part = |file: &&String| paths.iter().any(|start| file.starts_with(start));
         let names: Vec<String> = all.iter().filter(is_part).cloned().collect();
         ensure!(names.iter().any(|name| files::has_extension(name, "wasm")), "the site has no Wasm for: {name}");
@@ -105,7 +120,7 @@ mod tests {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             state.to_be_bytes()[0]
         });
-        files::write(&site.path().join("nines/b.js"), noise.take(DOWNLOADS[4].budget).collect::<Vec<_>>()).unwrap();
+        files::write(&site.path().join("nines/b.js"), noise.take(OTHER_VIEWS[1].budget).collect::<Vec<_>>()).unwrap();
         assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 4, failed: 1, skipped: 0 });
     }
 

@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::process::tee;
 use crate::project::Project;
+use crate::root::Root;
 use crate::tally::Tally;
 use crate::{apt, native};
 
@@ -29,7 +30,9 @@ pub fn test(project: &Project) -> Result<Tally> {
     apt::install(&PACKAGES).context("Debian's Slurm can't be installed")?;
     let program = native::command_line(project)?;
     let scripts = ["cluster.sh", "array.sh"].map(|name| project.root().join("tests/slurm").join(name));
-    let mut cluster = apt::privileged("timeout")?;
+    let [start, test] = scripts.each_ref().map(|script| script.display());
+    let typed = format!("sudo {} {start} {test} {}", UNSHARE.join(" "), program.display());
+    let mut cluster = Root::request(&typed)?.command("timeout");
     cluster.args(TIMEOUT).args(UNSHARE).args(scripts).arg(program);
     let mut tally = Tally::default();
     let status = tee(&mut cluster, |line| tally.passed += u64::from(line.starts_with("ok ")))?;

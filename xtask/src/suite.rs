@@ -1,7 +1,5 @@
 //! The suites of tests, and which of them a command runs.
 
-use std::time::Duration;
-
 use clap::ValueEnum;
 
 use crate::setup::Scope;
@@ -9,9 +7,11 @@ use crate::setup::Scope;
 /// How much is tested. Each level includes the one before.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// Every kind of test, with the site that `serve` builds.
+    /// The native and Wasm tests, and a journey through each view of the site that `serve` builds.
     Usual,
-    /// With the optimized site, and with the suites that test what is published. CI runs this.
+    /// With the other browser tests except layout matrices, a short npm suite, and the optimized front page.
+    Ci,
+    /// With the rest, on the whole optimized site.
     Full,
     /// With whole matrices, new random seeds for this many seconds, other browsers and real servers.
     Deep(u32),
@@ -28,18 +28,24 @@ pub enum Suite {
     Components,
     /// Unit tests, the engine's suites, random runs and the command line.
     Native,
-    /// The built page, end to end.
+    /// About 40 tests of `page` and `platforms`, through every view, in an ordinary browser.
+    Journeys,
+    /// The lab and the course, end to end (--ci).
     Page,
-    /// The front page, figures in other pages, and the course inside learning platforms.
+    /// The front page, figures in other pages, and the course inside learning platforms (--ci).
     Platforms,
+    /// `cargo xtask serve` as a newcomer uses it (--ci).
+    Serve,
+    /// `trunk build` and `trunk serve` (--ci).
+    Trunk,
+    /// The npm package, installed (--ci).
+    Npm,
+    /// The optimized front page and its parts, and their sizes (--ci).
+    Smoke,
     /// The sizes of the optimized site's downloads (--full).
     Downloads,
-    /// `cargo xtask serve` as a newcomer uses it (--full).
-    Serve,
-    /// `trunk build` and `trunk serve` (--full).
-    Trunk,
-    /// The npm package, installed (--full).
-    Npm,
+    /// `wasm-pack test`, in Node and in Chrome (--full).
+    WasmPack,
     /// `cargo package`, and `cargo install` of the last commit (--full).
     Install,
     /// The solution of the students' protocol as Wasm in Node (--deep).
@@ -62,8 +68,9 @@ impl Suite {
     /// The lowest level that runs it.
     fn level(self) -> Level {
         match self {
-            Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Page | Self::Platforms => Level::Usual,
-            Self::Downloads | Self::Serve | Self::Trunk | Self::Npm | Self::Install => Level::Full,
+            Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Journeys => Level::Usual,
+            Self::Page | Self::Platforms | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => Level::Ci,
+            Self::Downloads | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
     }
@@ -75,7 +82,10 @@ impl Suite {
             Self::Node => "engine in Node",
             Self::Chrome => "engine in headless Chrome",
             Self::Components => "components in headless Chrome",
-            Self::Page => "the built page, end to end",
+            Self::Journeys => "journeys through every view",
+            Self::Smoke => "the optimized front page",
+            Self::WasmPack => "wasm-pack test",
+            Self::Page => "the lab and the course",
             Self::Platforms => "front page, figures, platforms",
             Self::Downloads => "the sizes of downloads",
             Self::Serve => "cargo xtask serve",
@@ -89,22 +99,6 @@ impl Suite {
         }
     }
 
-    /// Its share of CI's time on two cores, with its build. The time is only reported, since machines differ.
-    pub fn budget(self) -> Option<Duration> {
-        let seconds = match self {
-            Self::Native => 600,
-            Self::Node => 210,
-            Self::Chrome | Self::Components | Self::Serve | Self::Trunk => 30,
-            Self::Page => 300,
-            Self::Platforms => 240,
-            Self::Downloads => 5,
-            Self::Npm => 150,
-            Self::Install => 120,
-            Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => return None,
-        };
-        Some(Duration::from_secs(seconds))
-    }
-
     /// The tools that it needs in addition to Rust.
     pub fn scope(self) -> Option<Scope> {
         (!matches!(self, Self::Native | Self::Install | Self::Slurm | Self::Databases)).then_some(Scope::Everything)
@@ -112,6 +106,9 @@ impl Suite {
 
     /// Whether it tests the built site.
     pub fn needs_site(self) -> bool {
-        matches!(self, Self::Page | Self::Platforms | Self::Downloads | Self::Trunk | Self::Npm | Self::Browsers)
+        matches!(
+            self,
+            Self::Journeys | Self::Page | Self::Platforms | Self::Downloads | Self::Trunk | Self::Npm | Self::Browsers
+        )
     }
 }

@@ -1,4 +1,4 @@
-//! The table at the end of the tests: each step's counts, and its time beside its budget.
+//! The table at the end of the tests: each step's counts and its time.
 
 use std::time::Duration;
 
@@ -18,7 +18,6 @@ pub struct Row {
     pub name: &'static str,
     pub outcome: Outcome,
     pub took: Duration,
-    pub budget: Option<Duration>,
 }
 
 impl Row {
@@ -30,9 +29,7 @@ impl Row {
             }
             Outcome::NotRun => "could not be run".to_owned(),
         };
-        let over = |budget| if self.took > budget { ", exceeded" } else { "" };
-        let budget = self.budget.map(|budget| format!("  budget {}{}", human(budget), over(budget)));
-        format!("{:<35}{counts:>35}{:>13}{}\n", self.name, human(self.took), budget.unwrap_or_default())
+        format!("{:<35}{counts:>35}{:>13}\n", self.name, human(self.took))
     }
 }
 
@@ -61,7 +58,7 @@ mod tests {
 
     fn row(name: &'static str, counts: Option<(u64, u64, u64)>) -> Row {
         let tested = |(passed, failed, skipped)| Outcome::Tested(Tally { passed, failed, skipped });
-        Row { name, outcome: counts.map_or(Outcome::NotRun, tested), took: Duration::from_secs(2), budget: None }
+        Row { name, outcome: counts.map_or(Outcome::NotRun, tested), took: Duration::from_secs(2) }
     }
 
     #[test]
@@ -79,16 +76,5 @@ mod tests {
         let (lines, clean) = summary(&[row("native", Some((3, 0, 0))), row("Node", None), row("page", None)]);
         assert!(!clean);
         assert_eq!(lines.lines().last(), Some("3 passed, 0 failed, 0 skipped; not run: Node; page"));
-    }
-
-    #[test]
-    fn a_time_stands_beside_its_budget_and_fails_nothing() {
-        let within = |seconds| Row { budget: Some(Duration::from_secs(seconds)), ..row("native", Some((1, 0, 0))) };
-        let (lines, clean) = summary(&[within(3), within(1)]);
-        assert!(clean);
-        assert!(
-            lines.contains("2.0 s  budget 3.0 s\n") && lines.contains("2.0 s  budget 1.0 s, exceeded\n"),
-            "{lines}"
-        );
     }
 }

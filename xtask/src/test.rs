@@ -2,23 +2,25 @@
 
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::browser::Browser;
-use crate::build::{How, QUICK_BUILD};
+use crate::build::{Build, How, QUICK_BUILD};
 use crate::headings::under;
 use crate::install::Packages;
-use crate::process::Beside;
+use crate::process::{Beside, command};
+use crate::programs::SIMPLE_VIEW;
 use crate::project::Project;
+use crate::selection::{self, BrowserTests, Selection};
 use crate::serve::Site;
 use crate::setup::{self, Ready, TARGET};
 use crate::suite::{Level, Suite};
 use crate::summary::{Outcome, Row, summary};
 use crate::tally::Tally;
 use crate::webdriver::Driver;
-use crate::{build, cross_browser, databases, embed, install, native, npm, sizes, slurm};
+use crate::{build, cross_browser, databases, embed, install, native, npm, site, sizes, slurm};
 
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
@@ -35,36 +37,20 @@ const NOT_PAGE_TESTS: [&str; 4] = ["--skip", "shots", "--skip", "speed_of"];
 /// Makes the tests run their whole matrices, and all their seeds.
 const DEEP: &str = "REPLICARIUM_DEEP";
 
-/// The shares of CI's time that belong to no suite, and the sum that CI is to stay within.
-const SET_UP_BUDGET: Duration = Duration::from_secs(300);
-const SITE_BUDGET: Duration = Duration::from_secs(420);
-const FULL_BUDGET: Duration = Duration::from_secs(35 * 60);
-
 const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
 
 /// How many browsers test the page at once. Each spends part of its time waiting for the simulated clock.
 const PAGE_WORKERS: &str = "--test-threads=3";
-
-/// Seconds that the tests of one Wasm file may take. They block the page, so `webdriver.json` has the same script timeout.
-const BROWSER_TEST_SECONDS: &str = "300";
-
-/// Seconds that the driver may take to start. The runner's own limit of five is too short on a busy machine.
-const DRIVER_START_SECONDS: &str = "60";
 
 /// Sets up and runs the suites, and continues when one fails. Returns whether all passed.
 ///
 /// If the setup fails, the suites whose tools are installed still run.
 pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Level) -> bool {
     let start = Instant::now();
-    let is_optimized = level > Level::Usual || suites.contains(&Suite::Downloads) || suites.contains(&Suite::Npm);
+    let is_optimized = level >= Level::Full || suites.contains(&Suite::Downloads);
     let (how, project) = if is_optimized { (How::Small, project) } else { (How::Quick, &project.with_quick_site()) };
     let mut rows = Vec::new();
-    let row = |name, outcome, took, budget: Option<_>| Row {
-        name,
-        outcome,
-        took,
-        budget: budget.filter(|_| level == Level::Full),
-    };
+    let row = |name, outcome, took| Row { name, outcome, took };
     // The steps before the native tests mostly use one core or wait for a server, so those run beside them.
     let has_company = suites.iter().any(|suite| suite.scope().is_some());
     let mut native = (has_company && suites.contains(&Suite::Native)).then(|| {
@@ -78,9 +64,10 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
                 .inspect_err(|error| eprintln!("error: {error:#}"))
                 .or_else(|_| setup::present(scope))
         });
-        rows.push(row("set up", Outcome::Prepared, took, Some(SET_UP_BUDGET)));
+        rows.push(row("set up", Outcome::Prepared, took));
         ready.ok()
     });
+    let runner = Runner { project, suites, filter, level, ready: ready.as_ref(), is_optimized };
     let mut site: Option<Result<()>> = None;
     for &suite in suites {
         let is_site_next = suite == Suite::Native && suites.iter().any(|suite| suite.needs_site());
@@ -88,70 +75,162 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
             let begun = Instant::now();
             site =
                 Some(ready.as_ref().context(NOT_SET_UP).and_then(|ready| build::build(project, ready.toolchain, how)));
-            rows.push(row("build the site", Outcome::Prepared, begun.elapsed(), Some(SITE_BUDGET)));
+            rows.push(row("build the site", Outcome::Prepared, begun.elapsed()));
         }
         let started = native.take_if(|_| suite == Suite::Native);
         let (tally, took) = under(suite.title(), || match (started, &site) {
-            (Some(runner), _) => Tally::of_beside(runner?),
+            (Some(started), _) => Tally::of_beside(started?),
             (_, Some(Err(error))) if suite.needs_site() => bail!("{error:#}"),
-            _ => run_suite(project, suite, filter, ready.as_ref(), level, is_optimized),
+            _ => runner.run(suite),
         });
         let outcome = tally.inspect_err(|error| eprintln!("error: {error:#}")).map_or(Outcome::NotRun, Outcome::Tested);
-        rows.push(row(suite.title(), outcome, took, suite.budget()));
+        rows.push(row(suite.title(), outcome, took));
     }
-    rows.push(row("everything", Outcome::Prepared, start.elapsed(), Some(FULL_BUDGET)));
+    rows.push(row("everything", Outcome::Prepared, start.elapsed()));
     let (lines, clean) = summary(&rows);
     println!("\n{lines}");
     clean
 }
 
-fn run_suite(
-    project: &Project,
-    suite: Suite,
-    filter: Option<&str>,
-    ready: Option<&Ready>,
+/// What the suites of one command share.
+struct Runner<'a> {
+    project: &'a Project,
+    suites: &'a [Suite],
+    filter: Option<&'a str>,
     level: Level,
+    ready: Option<&'a Ready>,
     is_optimized: bool,
-) -> Result<Tally> {
-    let ready = || ready.context(NOT_SET_UP);
-    let browser = || ready()?.browser.as_ref().context("there is no browser with its driver");
-    let is_deep = matches!(level, Level::Deep(_));
-    let count = |runner: &mut Command| Tally::of_command(runner.envs(is_deep.then_some((DEEP, "1"))));
-    let wasm_tests = |program: &str, filter: Option<&str>| -> Result<Command> {
-        let mut cargo = wasm(project, ready()?);
-        cargo.args(QUICK_BUILD).args(["--test", program]).args(filter);
+}
+
+impl Runner<'_> {
+    fn run(&self, suite: Suite) -> Result<Tally> {
+        let Self { project, filter, .. } = *self;
+        match suite {
+            Suite::Native => Tally::of_command(&mut native_tests(project, filter, self.level)),
+            Suite::Node if self.is_deep() || filter.is_some() => self.count(&mut self.wasm_tests("portable")?),
+            Suite::Node => self.count(self.wasm_tests("portable")?.args(NOT_IN_NODE)),
+            Suite::Chrome if self.is_deep() || filter.is_some() => self.in_chrome(&mut self.wasm_tests("portable")?),
+            Suite::Chrome => self.in_chrome(self.wasm_tests("portable")?.arg(IN_CHROME)),
+            Suite::Components => self.in_chrome(&mut self.wasm_tests("components")?),
+            Suite::Journeys => self.journeys(),
+            Suite::Page => self.page(&self.browser()?.fastest(), &self.rest_of(&selection::PAGE)),
+            Suite::Platforms => self.platforms(&self.browser()?.fastest(), &self.rest_of(&selection::PLATFORMS)),
+            Suite::Serve => self.count(&mut embed::serve(project, self.browser()?)?),
+            Suite::Trunk => self.count(&mut embed::trunk(project, self.browser()?, self.is_optimized)?),
+            Suite::Npm => self.npm(),
+            Suite::Smoke => self.smoke(),
+            Suite::Downloads => sizes::check_site(&project.dist()),
+            Suite::WasmPack => self.wasm_pack(),
+            Suite::Install => {
+                install::test(project, if self.is_deep() { Packages::Compiled } else { Packages::Listed })
+            }
+            Suite::Solution => {
+                let mut cargo = wasm(project, self.ready()?);
+                self.count(cargo.args(["--package", "solution", "--test", "solution"]).args(filter))
+            }
+            Suite::Browsers => cross_browser::test(project, &project.dist()),
+            Suite::Slurm => slurm::test(project),
+            Suite::Databases => databases::test(project, filter),
+        }
+    }
+
+    fn is_deep(&self) -> bool {
+        matches!(self.level, Level::Deep(_))
+    }
+
+    fn ready(&self) -> Result<&Ready> {
+        self.ready.context(NOT_SET_UP)
+    }
+
+    fn browser(&self) -> Result<&Browser> {
+        self.ready()?.browser.as_ref().context("there is no browser with its driver")
+    }
+
+    fn count(&self, runner: &mut Command) -> Result<Tally> {
+        Tally::of_command(runner.envs(self.is_deep().then_some((DEEP, "1"))))
+    }
+
+    fn wasm_tests(&self, program: &str) -> Result<Command> {
+        let mut cargo = wasm(self.project, self.ready()?);
+        cargo.args(QUICK_BUILD).args(["--test", program]).args(self.filter);
         Ok(cargo)
-    };
-    let in_chrome = |program: &str, filter: Option<&str>| {
-        let mut cargo = wasm_tests(program, filter)?;
-        in_browser(&mut cargo, project, browser()?)?;
-        count(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))
-    };
-    match suite {
-        Suite::Native => Tally::of_command(&mut native_tests(project, filter, level)),
-        Suite::Node if is_deep || filter.is_some() => count(&mut wasm_tests("portable", filter)?),
-        Suite::Node => count(wasm_tests("portable", None)?.args(NOT_IN_NODE)),
-        Suite::Chrome => in_chrome("portable", filter.or((!is_deep).then_some(IN_CHROME))),
-        Suite::Components => in_chrome("components", filter),
-        Suite::Page => {
-            let arguments: Vec<&str> = NOT_PAGE_TESTS.into_iter().chain([PAGE_WORKERS]).chain(filter).collect();
-            count(&mut page_command(project, browser()?, &arguments)?.command)
+    }
+
+    fn in_chrome(&self, cargo: &mut Command) -> Result<Tally> {
+        in_browser(cargo, self.project, self.browser()?)?;
+        self.count(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))
+    }
+
+    fn journeys(&self) -> Result<Tally> {
+        ensure!(self.filter.is_none(), "to run one journey, give its name to the suite `page` or `platforms`");
+        let browser = self.browser()?;
+        ensure!(
+            self.level != Level::Ci || !browser.is_headless_shell(),
+            "--ci needs an ordinary Chrome or Chromium, but {} is a headless shell",
+            browser.chrome.display()
+        );
+        let mut tally = self.page(browser, &Selection::Only(selection::PAGE.journeys))?;
+        tally.add(self.platforms(browser, &Selection::Only(selection::PLATFORMS.journeys))?);
+        Ok(tally)
+    }
+
+    /// The tests of a browser suite that belong to this level and have not run as journeys.
+    fn rest_of(&self, tests: &BrowserTests) -> Selection<'_> {
+        if let Some(filter) = self.filter {
+            return Selection::Matching(filter);
         }
-        Suite::Platforms => count(&mut embed::platforms(project, browser()?, filter)?),
-        Suite::Downloads => sizes::check_site(&project.dist()),
-        Suite::Serve => count(&mut embed::serve(project, browser()?)?),
-        Suite::Trunk => count(&mut embed::trunk(project, browser()?, is_optimized)?),
-        Suite::Npm => {
-            let purpose = if is_deep { npm::Purpose::Release } else { npm::Purpose::Tests };
-            npm::test::test(project, &npm::build(project, ready()?.toolchain, purpose)?)
+        let mut left_out = Vec::new();
+        if self.suites.contains(&Suite::Journeys) {
+            left_out.extend(tests.journeys);
         }
-        Suite::Install => install::test(project, if is_deep { Packages::Compiled } else { Packages::Listed }),
-        Suite::Solution => {
-            count(wasm(project, ready()?).args(["--package", "solution", "--test", "solution"]).args(filter))
+        if self.level == Level::Ci {
+            left_out.extend(tests.layout_matrices);
         }
-        Suite::Browsers => cross_browser::test(project, &project.dist()),
-        Suite::Slurm => slurm::test(project),
-        Suite::Databases => databases::test(project, filter),
+        Selection::Except(left_out)
+    }
+
+    fn page(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
+        let mut page = page_command(self.project, browser, &NOT_PAGE_TESTS)?;
+        self.count(page.command.arg(PAGE_WORKERS).args(selection.rust_arguments()))
+    }
+
+    fn platforms(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
+        self.count(&mut embed::platforms(self.project, browser, selection)?)
+    }
+
+    fn npm(&self) -> Result<Tally> {
+        let purpose = if self.is_deep() { npm::Purpose::Release } else { npm::Purpose::Tests };
+        let package = npm::build(self.project, self.ready()?.toolchain, purpose)?;
+        let selection = match self.filter {
+            Some(filter) => Selection::Matching(filter),
+            None if self.level == Level::Ci => Selection::Except(selection::SLOW_NPM.to_vec()),
+            None => Selection::ALL,
+        };
+        npm::test::test(self.project, &package, &selection)
+    }
+
+    fn smoke(&self) -> Result<Tally> {
+        let project = self.project.with_smoke_site();
+        setup::optimizers()?;
+        let build = Build::new(&project, self.ready()?.toolchain, How::Small);
+        under("build the optimized front page", || build.program(&SIMPLE_VIEW)).0?;
+        site::begin(&project)?;
+        let mut tally = sizes::check_front_page(&project.dist())?;
+        tally.add(self.count(&mut embed::smoke(&project, self.browser()?)?)?);
+        Ok(tally)
+    }
+
+    fn wasm_pack(&self) -> Result<Tally> {
+        setup::wasm_pack()?;
+        let mut tally = Tally::default();
+        for place in [&["--node"][..], &["--headless", "--chrome"]] {
+            let mut wasm_pack = command("wasm-pack");
+            wasm_pack.current_dir(self.project.root()).arg("test").args(place);
+            self.ready()?.toolchain.choose_for(&mut wasm_pack, self.project);
+            in_browser(&mut wasm_pack, self.project, self.browser()?)?;
+            tally.add(self.count(&mut wasm_pack)?);
+        }
+        Ok(tally)
     }
 }
 
@@ -162,7 +241,7 @@ fn native_tests(project: &Project, filter: Option<&str>, level: Level) -> Comman
         // With all seeds, the tests' own models are worth optimizing.
         cargo.args(["--config", "profile.test.package.replicarium.opt-level=1"]);
         // Without `--tests`, the examples in the docs that are not meant to compile would be included too.
-        cargo.args(["--tests", "--", "--include-ignored"]);
+        cargo.args(["--workspace", "--exclude", "student", "--tests", "--", "--include-ignored"]);
         cargo.env(DEEP, "1").env("REPLICARIUM_DEEP_SECONDS", seconds.to_string());
     }
     cargo
@@ -220,10 +299,7 @@ pub fn page_command(project: &Project, browser: &Browser, filter: &[&str]) -> Re
 /// `cargo test` for Wasm in Node.
 pub fn wasm(project: &Project, ready: &Ready) -> Command {
     let mut cargo = native::cargo_test(project);
-    cargo
-        .args(["--target", TARGET])
-        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", "wasm-bindgen-test-runner")
-        .env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_TEST_SECONDS);
+    cargo.args(["--target", TARGET]);
     ready.toolchain.choose_for(&mut cargo, project);
     cargo
 }
@@ -235,6 +311,5 @@ fn in_browser(cargo: &mut Command, project: &Project, browser: &Browser) -> Resu
         cargo.env_remove(name).env_remove(format!("{name}_REMOTE"));
     }
     cargo.env("CHROMEDRIVER", &browser.driver).env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", browser.capabilities(project)?);
-    cargo.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_START_SECONDS);
     Ok(())
 }

@@ -7,6 +7,7 @@ use anyhow::{Result, ensure};
 
 use crate::files;
 use crate::process::command;
+use crate::selection::Selection;
 
 /// The folders whose JavaScript tests are run, each by one suite.
 pub const PLATFORMS: &str = "tests/embed";
@@ -19,14 +20,14 @@ fn is_javascript_test(name: &str) -> bool {
     [".test.mjs", ".test.cjs", ".test.js"].iter().any(|ending| name.ends_with(ending))
 }
 
-/// Node's test runner with every test file in a folder and below it. Only tests with `filter` in their names run.
-pub fn node(folder: &Path, filter: Option<&str>) -> Result<Command> {
+/// Node's test runner with the selected tests in a folder and below it.
+pub fn node(folder: &Path, selection: &Selection) -> Result<Command> {
     let mut names = files::below(folder)?;
-    names.retain(|name| is_javascript_test(name) && !name.starts_with("node_modules/"));
+    names.retain(|name| is_javascript_test(name) && !name.starts_with("node_modules/") && selection.needs_file(name));
     ensure!(!names.is_empty(), "there are no tests in {}", folder.display());
     let mut node = command("node");
     node.current_dir(folder).args(["--test", "--test-reporter=tap", "--test-concurrency=3"]);
-    node.args(filter.map(|filter| format!("--test-name-pattern={filter}"))).args(names);
+    node.args(selection.node_pattern().map(|pattern| format!("--test-name-pattern={pattern}"))).args(names);
     Ok(node)
 }
 

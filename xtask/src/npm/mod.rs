@@ -36,7 +36,7 @@ fn compile(project: &Project, toolchain: Toolchain, purpose: Purpose) -> Result<
     let built = match purpose {
         Purpose::Release => {
             cargo.args(["rustc", "--lib", "--crate-type", "cdylib", "--release"]);
-            cargo.args(["--no-default-features", "--features", "api"]);
+            cargo.args(["--package", "replicarium", "--no-default-features", "--features", "api"]);
             "release/replicarium.wasm"
         }
         Purpose::Tests => {

@@ -6,13 +6,14 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 
 use crate::files::write;
-use crate::process::{command, stream, tee};
+use crate::process::{command, quietly, tee};
 use crate::project::Project;
+use crate::selection::Selection;
 use crate::tally::Tally;
 use crate::{files, native, setup, test_files};
 
 /// Installs the package as a user would, and tests what was installed.
-pub fn test(project: &Project, package: &Path) -> Result<Tally> {
+pub fn test(project: &Project, package: &Path, selection: &Selection) -> Result<Tally> {
     // Install outside the checkout, so that nothing works only because the sources are nearby.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path().to_owned();
@@ -20,7 +21,7 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
     write(&folder.join("package.json"), "{ \"name\": \"user\", \"private\": true, \"type\": \"module\" }\n")?;
     let mut npm = command("npm");
     npm.current_dir(&folder).args(["install", "--offline", "--no-audit", "--no-fund"]).arg(&tarball);
-    stream(&mut npm, None)?;
+    quietly(&mut npm, None)?;
 
     let native = folder.join("native.json");
     let program = native::command_line(project)?;
@@ -28,7 +29,7 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
     let tests = project.root().join(test_files::NPM);
     files::copy_folder(&tests, &folder)?;
     files::copy_folder(&project.root().join("tests/fixtures/released"), &folder.join("released"))?;
-    let mut node = test_files::node(&folder, None)?;
+    let mut node = test_files::node(&folder, selection)?;
     node.env("REPLICARIUM_NATIVE", &native)
         .env("REPLICARIUM_PROGRAM", &program)
         .env("REPLICARIUM_SITE", project.dist());
@@ -43,7 +44,7 @@ pub fn test(project: &Project, package: &Path) -> Result<Tally> {
 fn pack(package: &Path, folder: &Path) -> Result<PathBuf> {
     let mut npm = command("npm");
     npm.current_dir(package).args(["pack", "--pack-destination"]).arg(folder);
-    stream(&mut npm, None)?;
+    quietly(&mut npm, None)?;
     let entries = fs::read_dir(folder).with_context(|| format!("{} can't be read", folder.display()))?;
     let mut paths = entries.filter_map(|entry| entry.ok().map(|entry| entry.path()));
     paths.find(|path| path.extension().is_some_and(|extension| extension == "tgz")).context("npm packed no tarball")

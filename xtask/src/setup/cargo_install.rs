@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Result, bail};
 
-use crate::process::{command, find, stream};
+use crate::process::{command, find, quietly};
 use crate::project;
 use crate::setup::conda;
 use crate::setup::release::Release;
@@ -48,7 +48,7 @@ pub fn prebuilt(tool: &Tool) -> Vec<Way> {
     if find("cargo-binstall").is_some() {
         let package = format!("{}@{}", tool.package, tool.version);
         let options = ["binstall", "--no-confirm", "--force", "--disable-strategies", "compile"];
-        let binstall = move || stream(command("cargo").args(options).arg(&package), Some(BINSTALL_LIMIT));
+        let binstall = move || quietly(command("cargo").args(options).arg(&package), Some(BINSTALL_LIMIT));
         ways.push(Way::new("cargo binstall", binstall));
     }
     ways
@@ -78,7 +78,7 @@ pub fn install(name: &str, select: impl Fn(&mut Command) -> &mut Command) -> Res
     let build = project::cache().join("build").join(name);
     let mut cargo = command("cargo");
     cargo.args(["install", "--quiet", "--force"]).env("CARGO_TARGET_DIR", &build).envs(FAST_BUILD_PROFILE);
-    stream(select(&mut cargo), None)?;
+    quietly(select(&mut cargo), None)?;
     // The tool is installed, so its intermediate files are no longer needed.
     let _ = fs::remove_dir_all(&build);
     Ok(())

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 
-use crate::process::{command, find, stream};
+use crate::process::{command, find, quietly};
 use crate::project;
 use crate::setup::step::Way;
 
@@ -28,5 +28,5 @@ pub fn install(environment: &Path, wanted: &[&str]) -> Result<()> {
     fs::create_dir_all(&root).with_context(|| format!("{} can't be created", root.display()))?;
     let mut micromamba = command("micromamba");
     micromamba.args([task, "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]).args(wanted);
-    stream(micromamba.arg("--root-prefix").arg(root).arg("--prefix").arg(environment), Some(LIMIT))
+    quietly(micromamba.arg("--root-prefix").arg(root).arg("--prefix").arg(environment), Some(LIMIT))
 }

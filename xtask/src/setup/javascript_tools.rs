@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, stream};
+use crate::process::{command, quietly};
 use crate::project;
 use crate::setup::Library;
 use crate::setup::step::{Step, Way};
@@ -44,7 +44,7 @@ fn install() -> Result<()> {
     let staging = tempfile::tempdir_in(&cache).with_context(|| format!("{} can't be written", cache.display()))?;
     let mut npm = command("npm");
     npm.current_dir(&staging).args(["install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix", "."]);
-    stream(npm.args(packages()), None)?;
+    quietly(npm.args(packages()), None)?;
     match fs::rename(&staging, folder()) {
         // Another check has finished the same installation first.
         Err(_) if modules().is_dir() => Ok(()),

@@ -18,6 +18,7 @@ mod trunk;
 mod typescript;
 mod wasm_bindgen;
 mod wasm_opt;
+mod wasm_pack;
 mod wasm_std;
 mod wasm_target;
 
@@ -51,42 +52,46 @@ pub fn has_splitter() -> bool {
 
 /// Gets the tools that only an optimized build uses.
 pub fn optimizers() -> Result<()> {
-    let steps: [Box<dyn Step>; 2] = [Box::new(wasm_opt::WasmOpt), Box::new(splitter::Splitter)];
-    step::run_range(&steps, 0..steps.len())
+    step::run(&[Box::new(wasm_opt::WasmOpt), Box::new(splitter::Splitter)])
 }
 
 /// Gets mdBook, and returns whether it is installed. It is in no [`Scope`], so that the front page never waits for it.
 pub fn mdbook() -> Result<bool> {
-    let steps: [Box<dyn Step>; 1] = [Box::new(mdbook::MdBook)];
-    step::run_range(&steps, 0..steps.len())?;
+    step::run(&[Box::new(mdbook::MdBook)])?;
     Ok(mdbook::MdBook.detect().is_ok())
 }
 
 /// Gets Trunk. It is in no [`Scope`], because only its own suite needs it.
 pub fn trunk() -> Result<()> {
-    let steps: [Box<dyn Step>; 1] = [Box::new(trunk::Trunk)];
-    step::run_range(&steps, 0..steps.len())
+    step::run(&[Box::new(trunk::Trunk)])
+}
+
+/// Gets only a toolchain that builds for Wasm.
+pub fn wasm_toolchain() -> Result<Toolchain> {
+    step::run(&[Box::new(wasm_target::WasmTarget)])?;
+    Toolchain::find()
+}
+
+/// Gets wasm-pack, which only its own suite needs.
+pub fn wasm_pack() -> Result<()> {
+    step::run(&[Box::new(wasm_pack::WasmPack)])
 }
 
 /// Gets the workshop's libraries, and returns whether they are there. The front page never waits for them either.
 pub fn libraries() -> Result<bool> {
-    let steps: [Box<dyn Step>; 1] = [Box::new(libraries::Libraries)];
-    step::run_range(&steps, 0..steps.len())?;
+    step::run(&[Box::new(libraries::Libraries)])?;
     Ok(libraries::Libraries.detect().is_ok())
 }
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.
 pub fn javascript_tools() -> Result<PathBuf> {
-    let steps: [Box<dyn Step>; 2] = [Box::new(node_step::Node), Box::new(javascript_tools::JavaScriptTools)];
-    step::run_range(&steps, 0..steps.len())?;
+    step::run(&[Box::new(node_step::Node), Box::new(javascript_tools::JavaScriptTools)])?;
     Ok(javascript_tools::modules())
 }
 
 /// Installs Node, Firefox and WebKit if they are missing. They are in no [`Scope`], because CI doesn't need them.
 pub fn other_browsers() -> Result<OtherBrowsers> {
-    let steps: [Box<dyn Step>; 4] =
-        [Box::new(node_step::Node), Box::new(Firefox), Box::new(Puppeteer), Box::new(WebKit)];
-    step::run_range(&steps, 0..steps.len())?;
+    step::run(&[Box::new(node_step::Node), Box::new(Firefox), Box::new(Puppeteer), Box::new(WebKit)])?;
     OtherBrowsers::find()
 }
 
@@ -144,14 +149,13 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
     step::run_range(&steps, 0..1)?;
     let beside = match work {
         Some(work) if steps.iter().any(|step| step.without().is_none() && step.detect().is_err()) => {
-            println!("      the front page is compiled beside the next steps");
             Some(work(Toolchain::find()?)?)
         }
         _ => None,
     };
     step::run_range(&steps, 1..steps.len())?;
     if let Some(beside) = beside {
-        println!("      waiting for the front page");
+        println!("Waiting for the front page, which has been compiling beside these steps.");
         beside.finish(None).context("the page can't be compiled")?;
     }
     let ready = present(scope)?;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, output, stream};
+use crate::process::{command, output, quietly};
 use crate::project;
 
 /// The seconds that a server may take to connect, or may stall. It is short, so that an offline machine fails quickly.
@@ -109,7 +109,7 @@ fn unpack_verified(address: &str, expected: &str, folder: &Path, silence_seconds
     if found != expected {
         bail!("{name} has the checksum {found}, but {expected} is expected: it is not used");
     }
-    stream(command("tar").arg("-xf").arg(&archive).arg("-C").arg(folder), None)
+    quietly(command("tar").arg("-xf").arg(&archive).arg("-C").arg(folder), None)
 }
 
 /// Finds a program at the top of an unpacked archive or one folder down, and checks that it starts.
@@ -144,7 +144,7 @@ fn download(address: &str, to: &Path, silence_seconds_max: u32) -> Result<()> {
     curl.args(["--fail", "--silent", "--show-error", "--location", "--proto"]).arg(format!("={scheme}"));
     // Less than one byte per second for that long counts as a stall.
     curl.args(["--connect-timeout", &silence, "--speed-limit", "1", "--speed-time", &silence]);
-    stream(curl.arg("--output").arg(to).arg(address), Some(DOWNLOAD_LIMIT))
+    quietly(curl.arg("--output").arg(to).arg(address), Some(DOWNLOAD_LIMIT))
 }
 
 /// The SHA-256 at the beginning of a checksum file, alone or followed by a name.
@@ -188,7 +188,7 @@ mod tests {
         fs::write(inside.join(program), script).unwrap();
         fs::set_permissions(inside.join(program), fs::Permissions::from_mode(0o755)).unwrap();
         let path = folder.join("tool.tar.gz");
-        stream(command("tar").arg("-czf").arg(&path).arg("-C").arg(folder).arg("tool-1.0"), None).unwrap();
+        quietly(command("tar").arg("-czf").arg(&path).arg("-C").arg(folder).arg("tool-1.0"), None).unwrap();
         fs::read(path).unwrap()
     }
 

@@ -45,6 +45,11 @@ impl Way {
     }
 }
 
+/// Runs all steps, and stops at the first that fails.
+pub fn run(steps: &[Box<dyn Step>]) -> Result<()> {
+    run_range(steps, 0..steps.len())
+}
+
 /// Runs the steps in a range of indices, and stops at the first that fails.
 pub fn run_range(steps: &[Box<dyn Step>], range: Range<usize>) -> Result<()> {
     for (index, step) in steps.iter().enumerate().take(range.end).skip(range.start) {
@@ -65,24 +70,21 @@ fn take(step: &dyn Step, number: &str) -> Result<()> {
         }
         Err(reason) => vec![format!("at first: {reason:#}")],
     };
-    println!("usually {}", step.usual_duration());
+    print!("installing (usually {}) … ", step.usual_duration());
+    flush();
     for way in step.ways() {
-        println!("    by {}", way.name);
-        flush();
         let outcome = (way.install)().and_then(|()| step.detect());
         match outcome {
             Ok(found) => {
-                println!("    done in {} ({found})", human(start.elapsed()));
+                println!("done in {} ({found})", human(start.elapsed()));
                 return Ok(());
             }
-            Err(reason) => {
-                println!("    {} did not work", way.name);
-                reasons.push(format!("by {}: {reason:#}", way.name));
-            }
+            Err(reason) => reasons.push(format!("by {}: {reason:#}", way.name)),
         }
     }
+    println!("failed");
     if let Some(consequence) = step.without() {
-        println!("    {consequence}\n    to get it: {}", step.manual_instructions());
+        println!("  {}\n  {consequence}\n  to get it: {}", reasons.join("\n  "), step.manual_instructions());
         return Ok(());
     }
     bail!(

@@ -46,8 +46,8 @@ fn tool(version: &str) -> Tool {
         package: "wasm-bindgen-cli",
         version: version.to_owned(),
         // No `--locked`, because a registry mirror can lag behind the package's lock file. No TLS, because the tests'
-        // driver is local.
-        options: &["--no-default-features", "--bin", TEST_RUNNER],
+        // driver is local. wasm-pack looks for the runner beside `wasm-bindgen`, so both are installed.
+        options: &["--no-default-features", "--bin", BINDGEN, "--bin", TEST_RUNNER],
         release: release::platform("musl").map(|platform| Release {
             archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
             checksum: release::Checksum::Published(".sha256sum"),

@@ -2,31 +2,32 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::process::{command, find, output, stream};
+use crate::process::{command, find, output, quietly};
 use crate::setup::toolchain::{LINKED, TARGET};
-use crate::{apt, project};
+use crate::{apt, files, project};
 
 /// The compiler that the system's packages install.
 const RUSTC: &str = "/usr/bin/rustc";
 
-/// The cargo that comes with it.
+/// The programs that come with it.
 const CARGO: &str = "/usr/bin/cargo";
+const RUSTDOC: &str = "/usr/bin/rustdoc";
 
 /// Where that compiler looks for the standard libraries of its targets.
 const TARGETS: &str = "/usr/lib/rustlib";
 
 /// Installs the system's Rust, builds its standard library for Wasm once, and links the toolchain into rustup.
+///
+/// The library goes into the project's cache, so no folder of the system is changed.
 pub fn install() -> Result<()> {
+    find("rustup").context("there is no rustup")?;
     install_packages()?;
     let built = build()?;
-    install_atomically(&built.join("target").join(TARGET).join("release").join("deps"))?;
-    if find("rustup").is_some() {
-        stream(command("rustup").args(["toolchain", "link", LINKED, "/usr"]), None)?;
-    }
+    let toolchain = assemble(&built.join("target").join(TARGET).join("release").join("deps"))?;
+    quietly(command("rustup").args(["toolchain", "link", LINKED]).arg(toolchain), None)?;
     // The library is installed, so its build folder is no longer needed.
     let _ = fs::remove_dir_all(&built);
     Ok(())
@@ -52,11 +53,11 @@ fn build() -> Result<PathBuf> {
     let folder = project::cache().join(format!("wasm-std-{number}"));
     let source = folder.join("src");
     fs::create_dir_all(&source).with_context(|| format!("{} can't be created", source.display()))?;
-    write(
+    files::write(
         &folder.join("Cargo.toml"),
         "[package]\nname = \"empty\"\nversion = \"0.0.0\"\nedition = \"2021\"\n\n[workspace]\n",
     )?;
-    write(&source.join("lib.rs"), "")?;
+    files::write(&source.join("lib.rs"), "")?;
     let mut cargo = command(CARGO);
     cargo
         .current_dir(&folder)
@@ -66,32 +67,36 @@ fn build() -> Result<PathBuf> {
         // Link-time optimization of the page finds no bitcode in the standard library otherwise.
         .env("RUSTFLAGS", "-Cembed-bitcode=yes")
         .args(["build", "--release", "--target", TARGET, "-Zbuild-std=std,panic_abort,panic_unwind,test"]);
-    stream(&mut cargo, None)?;
+    quietly(&mut cargo, None)?;
     Ok(folder)
 }
 
-/// Copies the libraries into a temporary folder and then renames it, so that a partial copy is never used.
-fn install_atomically(built: &Path) -> Result<()> {
+/// Makes a toolchain's folder from the built libraries and from links to the system's Rust, and returns it.
+///
+/// A rustc that is started through a link looks for its libraries beside that link.
+fn assemble(built: &Path) -> Result<PathBuf> {
     let libraries = libraries(built)?;
     if libraries.is_empty() {
         bail!("the build of the standard library left no libraries in {}", built.display());
     }
-    let place = format!("{TARGETS}/{TARGET}");
-    let (part, old) = (format!("{place}.part"), format!("{place}.old"));
-    let as_root =
-        |program: &str, arguments: &[&str]| -> Result<()> { stream(apt::privileged(program)?.args(arguments), None) };
-    as_root("rm", &["-rf", &part, &old])?;
-    as_root("mkdir", &["-p", &format!("{part}/lib")])?;
-    let mut copy: Command = apt::privileged("cp")?;
-    copy.args(&libraries).arg(format!("{part}/lib/"));
-    if !copy.status().context("cp can't be started")?.success() {
-        bail!("the standard library can't be copied to {part}");
+    let toolchain = project::cache().join("toolchain");
+    files::empty(&toolchain)?;
+    let targets = toolchain.join("lib/rustlib");
+    for library in libraries {
+        let name = library.file_name().context("a library has no name")?;
+        files::copy(&library, &targets.join(TARGET).join("lib").join(name))?;
     }
-    if Path::new(&place).exists() {
-        as_root("mv", &[&place, &old])?;
+    for entry in fs::read_dir(TARGETS).with_context(|| format!("{TARGETS} can't be read"))? {
+        let path = entry?.path();
+        if !path.ends_with(TARGET) {
+            quietly(command("ln").arg("-s").arg(path).arg(&targets), None)?;
+        }
     }
-    as_root("mv", &[&part, &place])?;
-    as_root("rm", &["-rf", &old])
+    // The programs come last, so that a partial toolchain is never used.
+    let programs = toolchain.join("bin");
+    files::empty(&programs)?;
+    quietly(command("ln").args(["-s", CARGO, RUSTDOC, RUSTC]).arg(programs), None)?;
+    Ok(toolchain)
 }
 
 fn libraries(built: &Path) -> Result<Vec<PathBuf>> {
@@ -102,8 +107,4 @@ fn libraries(built: &Path) -> Result<Vec<PathBuf>> {
         .filter(|path| path.extension().is_some_and(|extension| extension == "rlib" || extension == "rmeta"))
         .filter(|path| !path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("libempty-")))
         .collect())
-}
-
-fn write(path: &Path, text: &str) -> Result<()> {
-    fs::write(path, text).with_context(|| format!("{} can't be written", path.display()))
 }

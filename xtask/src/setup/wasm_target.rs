@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Result, bail};
 
-use crate::process::{command, find, stream};
+use crate::process::{command, find, quietly};
 use crate::setup::step::{Step, Way};
 use crate::setup::toolchain::{TARGET, Toolchain};
 use crate::setup::wasm_std;
@@ -41,5 +41,5 @@ fn add_by_rustup() -> Result<()> {
     if find("rustup").is_none() {
         bail!("there is no rustup");
     }
-    stream(command("rustup").args(["target", "add", TARGET]), Some(RUSTUP_LIMIT))
+    quietly(command("rustup").args(["target", "add", TARGET]), Some(RUSTUP_LIMIT))
 }

@@ -1,0 +1,34 @@
+//! Step: wasm-pack, which only its own suite needs.
+
+use anyhow::{Context as _, Result};
+
+use crate::process::{command, output};
+use crate::setup::cargo_install::{self, Tool};
+use crate::setup::step::{Step, Way};
+
+const VERSION: &str = "0.14.0";
+
+pub struct WasmPack;
+
+impl Step for WasmPack {
+    fn name(&self) -> String {
+        "wasm-pack".into()
+    }
+
+    fn usual_duration(&self) -> &'static str {
+        "10 s, or 3 min from source"
+    }
+
+    fn detect(&self) -> Result<String> {
+        output(command("wasm-pack").arg("--version")).context("wasm-pack is not installed")
+    }
+
+    fn ways(&self) -> Vec<Way> {
+        let tool = Tool { package: "wasm-pack", version: VERSION.into(), options: &["--locked"], release: None };
+        cargo_install::ways_with_conda(&tool)
+    }
+
+    fn manual_instructions(&self) -> String {
+        format!("run `cargo install wasm-pack@{VERSION} --locked`")
+    }
+}
