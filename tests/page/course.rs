@@ -8,7 +8,7 @@ use crate::wait::eventually;
 
 /// The built-in course.
 pub fn course() -> Course {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/exercises/course.toml");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../exercises/course.toml");
     let text = std::fs::read_to_string(path).expect("the course can be read");
     Course::read("course.toml", &text).expect("the course is well formed")
 }
@@ -132,7 +132,7 @@ fn an_unknown_exercise_shows_an_error_and_the_map() {
 fn a_dropped_folder_opens_as_a_course() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/exercises");
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../exercises");
         for kind in ["dragEnter", "dragOver", "drop"] {
             let data = json!({ "items": [], "files": [folder], "dragOperationsMask": 1 });
             let event = json!({ "type": kind, "x": 500, "y": 400, "data": data });

@@ -121,9 +121,7 @@ fn grade(name: &str, exercise: &str, submission: &str) {
     let (own, handed_in) = (folder.join(name), folder.join("handed-in"));
     std::fs::write(&own, exercise).expect("the exercise can be written");
     std::fs::write(&handed_in, submission).expect("the submission can be written");
-    let Some(program) = option_env!("CARGO_BIN_EXE_replicarium") else {
-        panic!("the command line is to be built with these tests");
-    };
+    let program = &crate::pool::environment("REPLICARIUM_PROGRAM");
     let run = |arguments: &[&std::ffi::OsStr]| {
         let ended = Command::new(program).args(arguments).output().expect("it runs");
         let stdout = String::from_utf8_lossy(&ended.stdout).into_owned();

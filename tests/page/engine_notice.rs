@@ -6,7 +6,7 @@ use crate::scenario_file::choose;
 
 /// The fragment of a link that an earlier release made.
 fn released_fragment() -> String {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/released/f00cbcb/links/split-brain.txt");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/released/f00cbcb/links/split-brain.txt");
     let link = std::fs::read_to_string(path).expect("the fixture can be read");
     format!("#{}", link.trim().rsplit('#').next().expect("a link"))
 }

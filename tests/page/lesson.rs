@@ -15,7 +15,7 @@ const STAGE: &str = "document.querySelector('.lesson-stage').shadowRoot";
 const ENTER: &str = "\u{e007}";
 
 fn lesson(id: &str) -> Exercise {
-    let path = format!("{}/exercises/{id}.toml", env!("CARGO_MANIFEST_DIR"));
+    let path = format!("{}/../../exercises/{id}.toml", env!("CARGO_MANIFEST_DIR"));
     Exercise::parse(&format!("{id}.toml"), &std::fs::read_to_string(path).expect("it is built in"))
         .expect("it reads well")
 }

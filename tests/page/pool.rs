@@ -73,7 +73,7 @@ impl Browser {
 }
 
 fn capabilities(is_traced: bool) -> serde_json::Map<String, Value> {
-    let settings = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/webdriver.json"));
+    let settings = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../webdriver.json"));
     let mut capabilities: serde_json::Map<String, Value> =
         serde_json::from_str(&settings.expect("webdriver.json")).expect("webdriver.json is JSON");
     let options = &mut capabilities["goog:chromeOptions"];

@@ -30,6 +30,8 @@ pub enum Suite {
     Native,
     /// About 40 tests of `page` and `platforms`, through every view, in an ordinary browser.
     Journeys,
+    /// Our Raft against that of TiKV (--ci).
+    Tikv,
     /// The lab and the course, end to end (--ci).
     Page,
     /// The front page, figures in other pages, and the course inside learning platforms (--ci).
@@ -69,7 +71,9 @@ impl Suite {
     fn level(self) -> Level {
         match self {
             Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Journeys => Level::Usual,
-            Self::Page | Self::Platforms | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => Level::Ci,
+            Self::Tikv | Self::Page | Self::Platforms | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => {
+                Level::Ci
+            }
             Self::Downloads | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
@@ -83,6 +87,7 @@ impl Suite {
             Self::Chrome => "engine in headless Chrome",
             Self::Components => "components in headless Chrome",
             Self::Journeys => "journeys through every view",
+            Self::Tikv => "Raft against TiKV",
             Self::Smoke => "the optimized front page",
             Self::WasmPack => "wasm-pack test",
             Self::Page => "the lab and the course",
@@ -101,7 +106,8 @@ impl Suite {
 
     /// The tools that it needs in addition to Rust.
     pub fn scope(self) -> Option<Scope> {
-        (!matches!(self, Self::Native | Self::Install | Self::Slurm | Self::Databases)).then_some(Scope::Everything)
+        (!matches!(self, Self::Native | Self::Tikv | Self::Install | Self::Slurm | Self::Databases))
+            .then_some(Scope::Everything)
     }
 
     /// Whether it tests the built site.

@@ -112,6 +112,9 @@ impl Runner<'_> {
             Suite::Chrome if self.is_deep() || filter.is_some() => self.in_chrome(&mut self.wasm_tests("portable")?),
             Suite::Chrome => self.in_chrome(self.wasm_tests("portable")?.arg(IN_CHROME)),
             Suite::Components => self.in_chrome(&mut self.wasm_tests("components")?),
+            // The compiler of TiKV's messages is not available for every system.
+            Suite::Tikv if !cfg!(target_os = "linux") => Ok(Tally { skipped: 1, ..Tally::default() }),
+            Suite::Tikv => self.count(native::tests(project).args(["--test", "tikv"])),
             Suite::Journeys => self.journeys(),
             Suite::Page => self.page(&self.browser()?.fastest(), &self.rest_of(&selection::PAGE)),
             Suite::Platforms => self.platforms(&self.browser()?.fastest(), &self.rest_of(&selection::PLATFORMS)),
@@ -292,6 +295,7 @@ pub fn page_command(project: &Project, browser: &Browser, filter: &[&str]) -> Re
         .env("PLAYGROUND_URL", site.url())
         .env("WEBDRIVER_URL", driver.url())
         .env("CHROME_BINARY", &browser.chrome)
+        .env("REPLICARIUM_PROGRAM", native::command_line(project)?)
         .env("AXE_CORE", axe);
     Ok(PageCommand { command: cargo, _site: site, _driver: driver })
 }

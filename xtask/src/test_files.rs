@@ -54,6 +54,7 @@ mod tests {
             known != path
                 && lines
                     .filter_map(|line| line.split('"').nth(1))
+                    .filter(|named| named.contains('/') || Path::new(known).parent() == Path::new(path).parent())
                     .any(|named| path.ends_with(named.trim_start_matches("../")))
         };
         path.ends_with("src/lib.rs")
@@ -102,6 +103,19 @@ mod tests {
         let read = |path: &str| Some((path.to_owned(), files::read_text(&project.root().join(path)).ok()?));
         let all: Vec<_> = paths.lines().filter_map(read).collect();
         assert_eq!(left_out(&all), [""; 0], "declare it with `mod`, or move it into the folder of a suite");
+    }
+
+    #[test]
+    fn the_root_manifest_lists_each_of_its_test_programs() {
+        let root = Project::find().unwrap().root().to_owned();
+        let manifest = files::read_text(&root.join("Cargo.toml")).unwrap();
+        for path in std::fs::read_dir(root.join("tests")).unwrap().map(|entry| entry.unwrap().path()) {
+            let is_file = path.extension().is_some_and(|extension| extension == "rs");
+            if is_file || (path.join("main.rs").exists() && !path.join("Cargo.toml").exists()) {
+                let entry = format!("[[test]]\nname = \"{}\"", path.file_stem().unwrap().display());
+                assert!(manifest.contains(&entry), "Cargo.toml lacks {entry}");
+            }
+        }
     }
 
     #[test]

@@ -22,7 +22,7 @@
 mod cluster;
 mod ours;
 mod script;
-#[path = "../../examples/elections/server.rs"]
+#[path = "../../crates/engine/examples/elections/server.rs"]
 mod server;
 mod theirs;
 
