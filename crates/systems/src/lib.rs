@@ -13,7 +13,6 @@ mod advice;
 mod catalog;
 mod configuration;
 mod constraints;
-mod decimal;
 #[cfg(feature = "files")]
 mod files;
 mod manager;
@@ -25,7 +24,6 @@ mod system;
 mod value;
 
 pub use configuration::{Configuration, SettingError};
-pub use decimal::decimal;
 #[cfg(feature = "files")]
 pub use files::{FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
 pub use preset::{Preset, Words};

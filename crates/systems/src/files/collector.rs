@@ -309,11 +309,8 @@ impl<'a> Collector<'a> {
         let written = written.map(|entry| (entry.name, entry.place.file.priority.origin()));
         let origins = self.given.iter().copied().chain(written).collect();
         let lacks_binary_log = self.system() == System::MariaDb && !self.configuration.flag("log_bin");
-        // Insertion adds less Wasm than the standard sort, and the keys are few.
-        let mut keys: Vec<(usize, Key)> = Vec::new();
-        for (index, key) in self.keys {
-            keys.insert(keys.partition_point(|other| (other.0, other.1.line) <= (index, key.line)), (index, key));
-        }
+        let mut keys = self.keys;
+        keys.sort_by_key(|(file, key)| (*file, key.line));
         let keys = keys.into_iter().map(|(_, key)| key).collect();
         let (notes, gaps) = (self.notes, self.gaps);
         let mut reading =

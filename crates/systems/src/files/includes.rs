@@ -136,8 +136,9 @@ pub(super) fn resolve(place: Place, path: &str, files: &[&File]) -> Result<Vec<u
             && !name(index).starts_with('.')
             && name(index).strip_prefix(prefix).is_some_and(|rest| rest.ends_with(suffix))
         {
-            found.insert(found.partition_point(|other| name(*other) < name(index)), index);
+            found.push(index);
         }
     }
+    found.sort_by_key(|index| name(*index));
     Ok(found)
 }

@@ -70,7 +70,7 @@ fn postgresql(text: &str, unit: Option<i64>) -> Option<i64> {
     let mut number: f64 = if suffix.starts_with(['.', 'e', 'E']) {
         let decimal = unsigned.trim_end_matches(|letter: char| letter.is_ascii_alphabetic()).trim_ascii_end();
         suffix = &unsigned[decimal.len()..];
-        crate::decimal::decimal(decimal)?
+        decimal.parse().ok()?
     } else {
         i64::from_str_radix(digits, radix).ok()? as f64
     };

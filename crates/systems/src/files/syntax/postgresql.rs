@@ -33,7 +33,7 @@ fn is_number(text: &str) -> bool {
     let (digits, radix) = text.strip_prefix("0x").map_or((text, 10), |digits| (digits, 16));
     let unit = digits.trim_start_matches(|digit: char| digit.is_digit(radix));
     let is_whole = unit.len() < digits.len() && unit.bytes().all(|letter| letter.is_ascii_alphabetic());
-    is_whole || (text.contains('.') && crate::decimal::decimal(text).is_some())
+    is_whole || (text.contains('.') && text.parse::<f64>().is_ok())
 }
 
 /// The name and the value, or nothing for a comment.
