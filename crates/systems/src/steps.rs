@@ -2,7 +2,7 @@
 
 use crate::advice::SERVER_COUNTS;
 use crate::configuration::Configuration;
-use crate::manager::{CLOUD_NATIVE, COMMAND_LINE, COMPOSE, MANIFEST, STRIMZI, VARIABLES, ZALANDO};
+use crate::manager::{CLOUD_NATIVE, COMMAND_LINE, COMPOSE, HELM, MANIFEST, STRIMZI, VARIABLES, ZALANDO};
 use crate::setting::{Kind, Setting, Source};
 use crate::system::System;
 
@@ -64,7 +64,7 @@ impl Change<'_> {
     fn add_to(&self, steps: &mut Steps, manager: &str) {
         let (Setting { name, source, .. }, value) = (*self.setting, self.value);
         let (system, is_in_container) =
-            (self.configuration.system(), [COMPOSE, MANIFEST, VARIABLES, COMMAND_LINE].contains(&manager));
+            (self.configuration.system(), [COMPOSE, HELM, MANIFEST, VARIABLES, COMMAND_LINE].contains(&manager));
         if name == "archive_mode" && manager != CLOUD_NATIVE {
             steps.first.push("Set `archive_command` to store WAL off-site, as pgBackRest and WAL-G do.".into());
         }
@@ -176,6 +176,14 @@ impl Change<'_> {
                     format!("Add `{options}` to {}_EXTRA_FLAGS of {servers}.", system.name().to_ascii_uppercase())
                 }
                 VARIABLES => format!("Set the variable `{options}` of {servers}."),
+                HELM => {
+                    let key = match source {
+                        Source::PostgreSql => "extendedConfiguration",
+                        Source::Etcd => "extraEnvVars",
+                        _ => "extraFlags",
+                    };
+                    format!("In {manager}, add `{options}` to `{key}` of {servers}.")
+                }
                 COMMAND_LINE => format!("Add `{options}` to the command line of {servers}."),
                 _ => format!("In {manager}, add `{options}` to the command of {servers}."),
             });
@@ -186,7 +194,15 @@ impl Change<'_> {
                 let count = self.configuration.standby_names().map_or(0, |list| list.count);
                 add(EVERY_SERVER, &format!("POSTGRESQL_NUM_SYNCHRONOUS_REPLICAS={count}"));
             }
-            (Source::Etcd, _) if manager == VARIABLES => {
+            (_, "synchronous_standby_names") if manager == HELM => {
+                let count = self.configuration.standby_names().map_or(0, |list| list.count);
+                let mode = self.configuration.text("synchronous_commit");
+                steps.add(format!(
+                    "In {manager}, set `replication: {{synchronousCommit: \"{mode}\", numSynchronousReplicas: {count}}}`."
+                ));
+            }
+            (Source::PostgreSql, _) if manager == HELM => add(EVERY_SERVER, &self.configuration.line(name)),
+            (Source::Etcd, _) if manager == VARIABLES || manager == HELM => {
                 add(EVERY_SERVER, &format!("ETCD_{}={value}", name.replace('-', "_").to_ascii_uppercase()));
             }
             (Source::PostgreSql, _) if value.contains(' ') => add(EVERY_SERVER, &format!("-c '{name}={value}'")),

@@ -110,14 +110,14 @@ impl<'a> Collector<'a> {
 
     /// The keys that are listed for a line, and whether a gap is reported there.
     pub fn reported_at(&self, place: Place) -> (Vec<&'static str>, bool) {
-        let keys = self.keys.iter().filter(|(index, key)| *index == place.file.origin && key.line == place.line);
+        let keys = self.keys.iter().filter(|(index, key)| *index == place.source.origin && key.line == place.line);
         let start = format!("{place}: ");
         (keys.map(|(_, key)| key.key).collect(), self.gaps.iter().any(|gap| gap.note.starts_with(&start)))
     }
 
     fn list(&mut self, place: Place, key: &'static str, value: Option<String>, support: Support, reason: &str) {
-        let (file, reason) = (place.file.name.clone(), reason.to_owned());
-        self.keys.push((place.file.origin, Key { file, line: place.line, key, value, support, reason }));
+        let (file, reason) = (place.source.name.clone(), reason.to_owned());
+        self.keys.push((place.source.origin, Key { file, line: place.line, key, value, support, reason }));
     }
 
     pub fn ignore(&mut self, place: Place, name: &'static str, reason: &str) {

@@ -15,6 +15,8 @@ pub(super) struct File<'a> {
     pub origin: usize,
     /// The line there of each of its own lines. Empty for a given file.
     pub lines: &'a [usize],
+    /// The given files whose lines it joins. Empty unless there are several.
+    pub segments: &'a [Segment<'a>],
     pub priority: Priority,
     pub name: String,
     /// The name without folders, in lower case.
@@ -24,6 +26,12 @@ pub(super) struct File<'a> {
     pub has_byte_order_mark: bool,
     /// The system whose format it has, if that was recognized.
     pub format: Option<System>,
+}
+
+/// A given file within a joined text.
+pub(super) struct Segment<'a> {
+    pub file: &'a File<'a>,
+    pub lines_before: usize,
 }
 
 /// Of two values that the system would take, the later kind is in effect.
@@ -45,6 +53,8 @@ impl Priority {
 #[derive(Clone, Copy)]
 pub(super) struct Place<'a> {
     pub file: &'a File<'a>,
+    /// Has the name and the origin of the given file, also if `file` joins several.
+    pub source: &'a File<'a>,
     /// In the given file.
     pub line: usize,
     /// In the text of `file`.
@@ -60,6 +70,7 @@ impl<'a> File<'a> {
             index,
             origin: index,
             lines: &[],
+            segments: &[],
             priority: Priority::File,
             name,
             base_name,
@@ -86,8 +97,17 @@ impl<'a> File<'a> {
         Ok(())
     }
 
+    /// Whether it has the name of the file that Compose or Helm starts from.
+    pub fn is_base_layer(&self) -> bool {
+        matches!(self.base_name.split_once('.'), Some(("compose" | "docker-compose" | "values", "yaml" | "yml")))
+    }
+
     pub fn at(&self, row: usize) -> Place<'_> {
-        Place { file: self, line: self.lines.get(row.saturating_sub(1)).copied().unwrap_or(row), row }
+        let line = self.lines.get(row.saturating_sub(1)).copied().unwrap_or(row);
+        match self.segments.iter().rfind(|segment| segment.lines_before < line) {
+            Some(segment) => Place { file: self, source: segment.file, line: line - segment.lines_before, row },
+            None => Place { file: self, source: self, line, row },
+        }
     }
 
     pub fn error(&self, message: impl Into<String>) -> FileError {
@@ -102,13 +122,13 @@ impl Place<'_> {
         let is_template = PLACEHOLDERS.iter().any(|mark| code.contains(mark));
         FileError {
             line: Some(self.line),
-            ..self.file.error(if is_template { TEMPLATE.into() } else { message.into() })
+            ..self.source.error(if is_template { TEMPLATE.into() } else { message.into() })
         }
     }
 }
 
 impl fmt::Display for Place<'_> {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}, line {}", self.file.name, self.line)
+        write!(formatter, "{}, line {}", self.source.name, self.line)
     }
 }

@@ -30,7 +30,7 @@ pub use reading::{FileError, Gap, Key, Origin, Reading};
 use crate::system::System;
 use collector::Collector;
 use file::File;
-use forms::Unit;
+use forms::{Layers, Unit};
 
 /// The most bytes that [`read_files`] takes, in all files together.
 pub const MAX_FILE_BYTES: usize = 1 << 20;
@@ -58,8 +58,11 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     }
     let files = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
     let given = files.collect::<Result<Vec<File>, FileError>>()?;
-    let (mut own, mut units) = (Vec::new(), Vec::new());
-    for file in &given {
+    let layers = Layers::of(&given)?;
+    let inputs = layers.replace_in(&given);
+    let mut own = Vec::new();
+    let mut units = Vec::new();
+    for file in &inputs {
         match forms::units(file, &given, system, status::unit)? {
             Some(found) => file.refuse_lone_returns().map(|()| units.extend(found))?,
             None => own.push(file.clone()),
@@ -92,7 +95,7 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
     if let Some(status) = status {
         cross_checks::report_drift(&given, status.file, &mut collector);
     }
-    for file in &given {
+    for file in &inputs {
         let unit = units.iter().find(|unit| unit.file.index == file.index);
         let is_recognized = own.iter().any(|own| own.index == file.index && own.format.is_some())
             || (matches!(system, System::MySql | System::MariaDb) && mysql::has_only_groups(file));

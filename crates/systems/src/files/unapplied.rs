@@ -43,7 +43,7 @@ pub(super) fn report(file: &File, used: Option<&[usize]>, collector: &mut Collec
                 .split([' ', '=', ':', '"', '\'', ','])
                 .any(|word| !word.is_empty() && word.eq_ignore_ascii_case(value));
             let is_internal = words.iter().any(|word| ignored::among(INTERNAL, word).is_some());
-            if !(is_known || has_gap || agrees || is_internal || used.is_some_and(|used| used.contains(&place.line))) {
+            if !(is_known || has_gap || agrees || is_internal || used.is_some_and(|used| used.contains(&(index + 1)))) {
                 let name = setting.name;
                 collector.gap(
                     place,

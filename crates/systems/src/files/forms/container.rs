@@ -31,10 +31,10 @@ pub(super) const SERVERS: [(System, &str, &str); 9] = [
 const CLIENTS: &str = "psql pg_dump pg_dumpall pg_isready redis-cli mysql mariadb mysqldump mongo mongosh mongos mongodump mongorestore \
                        mongoimport etcdctl cqlsh cub kafka-topics kafka-topics.sh kafka-configs kafka-configs.sh sleep tail haproxy pgbouncer";
 
-const REPLICA_WORDS: &[&str] = &["replica", "slave", "standby", "secondary", "follower"];
+pub(super) const REPLICA_WORDS: &[&str] = &["replica", "slave", "standby", "secondary", "follower"];
 
 pub(super) struct Container<'n> {
-    name: &'n str,
+    pub name: &'n str,
     /// A second name, which may tell its role.
     pub alias: &'n str,
     pub line: usize,
@@ -94,12 +94,7 @@ impl<'n> Container<'n> {
 
     /// Reports each key of an item that is neither read nor among the `harmless`.
     pub fn report_other_keys(&mut self, item: Item, harmless: &'static str) {
-        let is_known = |key: &str| {
-            harmless
-                .split(' ')
-                .any(|known| known.strip_suffix('*').map_or(key == known, |start| key.starts_with(start)))
-        };
-        let others = item.members().filter(|(key, _)| !is_known(key));
+        let others = item.members().filter(|(key, _)| !matches_any(harmless, key));
         self.gaps.extend(
             others.map(|(_, value)| (value.line, "This key was not read, and may change how the server runs.")),
         );
@@ -216,6 +211,14 @@ impl<'n> Container<'n> {
         let (before, after) = (&self.words[..start.saturating_sub(1)], &self.words[start + arguments.len()..]);
         (arguments, before.iter().all(|(_, word)| is_wrapper(word)) && after.iter().all(|(_, word)| word == ";"))
     }
+}
+
+/// The patterns are separated by spaces, and may begin or end with `*`.
+pub(super) fn matches_any(patterns: &str, key: &str) -> bool {
+    patterns.split_ascii_whitespace().any(|pattern| match pattern.split_once('*') {
+        Some((start, end)) => key.starts_with(start) && key.ends_with(end),
+        None => key == pattern,
+    })
 }
 
 pub(super) fn program(path: &str) -> &str {

@@ -82,7 +82,7 @@ pub(super) fn parse(container: &Container, runs_setup: bool, unit: &mut Unit) ->
     [options, extra].concat()
 }
 
-fn may_matter(name: &str) -> bool {
+pub(super) fn may_matter(name: &str) -> bool {
     let mut words = name.split('_').skip(usize::from(name.contains('_')));
     PREFIXES.split(' ').any(|start| name.starts_with(start))
         && !words.any(|word| HARMLESS.split(' ').any(|end| word == end || word.strip_prefix("PG") == Some(end)))

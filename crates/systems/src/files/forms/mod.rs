@@ -4,9 +4,13 @@ mod command_line;
 mod compose;
 mod container;
 mod environment;
+mod form;
+mod helm;
 mod image;
 mod kubernetes;
+mod layers;
 pub(super) mod live;
+mod merge;
 mod mount;
 mod operators;
 pub(super) mod replica_set;
@@ -14,12 +18,13 @@ mod servers;
 pub(super) mod storage;
 mod unit;
 
+use self::form::Form;
+pub(super) use self::layers::Layers;
 pub(super) use self::unit::Unit;
 use super::detect;
 use super::file::File;
-use super::ignored::among;
 use super::reading::FileError;
-use super::syntax::yaml::{self, Item};
+use super::syntax::yaml::{self, Item, Node};
 use crate::system::System;
 
 /// The start of a line, and the form that it shows.
@@ -37,9 +42,6 @@ const REFUSED: [(&str, &str); 11] = [
     ("<?xml", "XML"),
 ];
 
-/// Keys of Helm charts that no server's own file has at this level.
-const OF_CHARTS: &str = "image global architecture auth primary readReplicas master replica secondary sentinel controller broker arbiter \
-                         replicaCount persistence commonConfiguration extraConfig fullnameOverride nameOverride enabled";
 pub(super) const ASK_INSTEAD: &str = "give the file that the server reads, or ask the server";
 
 /// What a file has for each system. None if it is a server's own file, or at least no other form.
@@ -49,15 +51,11 @@ pub(super) fn units<'a>(
     wanted: Option<System>,
     read_status: impl Fn(&'a File<'a>, Option<System>) -> Option<Unit<'a>>,
 ) -> Result<Option<Vec<Unit<'a>>>, FileError> {
-    let top_keys: Vec<&str> =
-        file.text.lines().filter_map(|line| Some(line.split_once(':')?.0.trim_matches('"'))).collect();
-    let has = |keys| top_keys.iter().any(|key| among(keys, key).is_some());
-    let is_manifest = has("apiVersion kind")
-        || (file.text.trim_ascii_start().starts_with('{') && file.text.contains("\"apiVersion\""));
-    if !is_manifest && !has("services") {
-        let form =
+    let form = Form::of(file);
+    if !matches!(form, Form::Manifest | Form::Compose) {
+        let refused =
             |(index, line): (usize, &str)| Some((index, REFUSED.iter().find(|(start, _)| line.starts_with(start))?.1));
-        if let Some((index, form)) = file.text.lines().enumerate().find_map(form) {
+        if let Some((index, form)) = file.text.lines().enumerate().find_map(refused) {
             return Err(FileError {
                 line: Some(index + 1),
                 ..file.error(format!("this is {form}, which is not read; {ASK_INSTEAD}"))
@@ -66,46 +64,25 @@ pub(super) fn units<'a>(
         if let Some(unit) = read_status(file, wanted).map_or_else(|| live::unit(file, wanted), |unit| Ok(Some(unit)))? {
             return Ok(Some(vec![unit]));
         }
-        if !has("spring") {
-            return refuse_variables(file, &top_keys).map(|()| None);
+    }
+    let documents = || yaml::documents(file).map_err(|error| file.refuse_template().err().unwrap_or(error));
+    let units = match form {
+        Form::Manifest => kubernetes::units(file, &roots(&documents()?), given, wanted)?,
+        Form::Compose | Form::ComposeFragment => compose::units(file, &documents()?, given, wanted)?,
+        Form::HelmValues => helm::units(file, &documents()?, wanted)?,
+        Form::Spring => vec![spring(file, &roots(&documents()?))],
+        Form::Variables => {
+            return Err(
+                file.error(format!("these are variables for Ansible or Helm, which are not read; {ASK_INSTEAD}"))
+            );
         }
-    }
-    let documents = yaml::documents(file).map_err(|error| file.refuse_template().err().unwrap_or(error))?;
-    let documents: Vec<Item> = documents.iter().map(Item::root).collect();
-    if is_manifest {
-        kubernetes::units(file, &documents, given, wanted).map(Some)
-    } else if has("services") {
-        compose::units(file, &documents, given, wanted).map(Some)
-    } else {
-        Ok(Some(vec![spring(file, &documents)]))
-    }
+        Form::Other => return Ok(None),
+    };
+    Ok(Some(units))
 }
 
-/// Only a chart or a role knows what its variables mean.
-fn refuse_variables(file: &File, keys: &[&str]) -> Result<(), FileError> {
-    let is_system = |word: &str| System::from_name(word).is_some();
-    let has = |wanted| keys.iter().any(|key| among(wanted, key).is_some());
-    // Patroni has the keys `postgresql` and `etcd` too.
-    let is_patroni = has("scope restapi bootstrap ttl loop_wait");
-    let has_chart_keys = keys.iter().any(|key| among(OF_CHARTS, key.trim_ascii_start()).is_some());
-    let is_chart = has(OF_CHARTS) || (has_chart_keys && keys.iter().any(|key| is_system(key)));
-    let is_variable = |key: &&str| {
-        key.split_once('_').is_some_and(|(first, rest)| {
-            is_system(first)
-                && !rest.contains([' ', '='])
-                && first.starts_with(|letter: char| letter.is_ascii_lowercase())
-        })
-    };
-    let form = if is_patroni {
-        return Ok(());
-    } else if is_chart {
-        "Helm values, which only their chart can interpret; give the output of `helm template`"
-    } else if keys.iter().any(is_variable) || has("kafka redis mysql mariadb mongodb cassandra") {
-        "variables for Ansible or Helm, which are not read; give the file that the server reads"
-    } else {
-        return Ok(());
-    };
-    Err(file.error(format!("these are {form}, or ask the server")))
+fn roots(documents: &[Node]) -> Vec<Item<'_>> {
+    documents.iter().map(Item::root).collect()
 }
 
 pub(super) fn refuse_second_status(units: &[Unit]) -> Result<(), FileError> {

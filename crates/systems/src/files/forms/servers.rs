@@ -158,7 +158,7 @@ fn check_acks(all: &[(&Container, Role)], servers: &mut [(Options, Vec<String>)]
 }
 
 /// Reports where a server's options differ from the first's. Those that it lacks matter only if it may take over.
-fn compare(line: usize, first: &Options, other: &Options, fails_over: bool, unit: &mut Unit) {
+pub(super) fn compare(line: usize, first: &Options, other: &Options, fails_over: bool, unit: &mut Unit) {
     let system = unit.system;
     let [first, (other, written)] = [first, other].map(|options| {
         let (mut configuration, mut written) = (Configuration::new(system), Vec::new());

@@ -29,7 +29,7 @@ fn named<'o>(options: &'o Options, keys: &'static str) -> impl Iterator<Item = (
 }
 
 /// The lines of a server's file, in any of their formats. That is exact enough to find its folders.
-fn options_in(text: &str) -> Options {
+pub(super) fn options_in(text: &str) -> Options {
     let option = |(line, text): (usize, &str)| {
         let (key, value) = text.trim_ascii().split_once([' ', '\t', '=', ':'])?;
         Some((line, key.to_owned(), value.split('#').next()?.trim_matches([' ', '\t', '=', '"', '\'']).to_owned()))
@@ -42,6 +42,23 @@ pub(in crate::files) fn temporary_folder(text: &str) -> Option<usize> {
     let options = options_in(text);
     let is_temporary = |path| matches!(Volume::at(path), Volume::Memory | Volume::Temporary);
     named(&options, DATA).last().filter(|(_, paths)| paths.split(',').any(is_temporary)).map(|(line, _)| line)
+}
+
+pub(super) fn names_data_folder(options: &Options) -> bool {
+    named(options, DATA).next().is_some()
+}
+
+/// Reports the options that load further files, or that put data outside the only lasting volume.
+pub(super) fn check_paths(options: &Options, volume: &str, unit: &mut Unit) {
+    for (line, _) in named(options, FILES).chain(named(options, "include_dir include_if_exists !include !includedir")) {
+        unit.gap(line, "The server loads a file from here that may change any setting. Ask the server.", None);
+    }
+    let parts = named(options, PART_OF_DATA).filter(|(_, path)| path.starts_with('/'));
+    for (line, paths) in named(options, DATA).chain(parts) {
+        if !paths.split(',').all(|path| is_inside(path, volume)) {
+            unit.storage_gap(line, NOT_KEPT);
+        }
+    }
 }
 
 /// The text of the given file with this name, or of the manifest that has it in a `ConfigMap`.

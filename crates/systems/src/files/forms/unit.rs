@@ -188,7 +188,8 @@ impl<'a> Unit<'a> {
     }
 
     pub fn refuse(&mut self, line: usize, message: &str) {
-        self.refusal.get_or_insert_with(|| FileError { line: Some(line), ..self.file.error(message) });
+        let place = self.file.at(line);
+        self.refusal.get_or_insert_with(|| FileError { line: Some(place.line), ..place.source.error(message) });
     }
 
     /// A number of servers, or `default` if the item doesn't exist.

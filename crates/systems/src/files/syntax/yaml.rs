@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
+use saphyr_parser::{Event, Parser, ScalarStyle, StrInput, Tag};
 
 use crate::files::file::{File, Place};
 use crate::files::reading::FileError;
@@ -13,15 +13,27 @@ const MAX_KEY_BYTES: usize = 256;
 const MAX_EXPANDED_BYTES: usize = 4 << 20;
 const TOO_LARGE: &str = "the YAML exceeds the limit of 5000 keys, 32 levels or 4 MiB with its aliases expanded";
 
-/// A key, its line and its value.
-type Member = (Rc<str>, usize, Node);
+#[derive(Clone)]
+pub(in crate::files) struct Member {
+    pub key: Rc<str>,
+    pub line: usize,
+    pub value: Node,
+}
 
 #[derive(Clone)]
 pub(in crate::files) enum Node {
     Null,
-    Scalar { text: Rc<str>, is_quoted: bool, line: usize },
+    Scalar {
+        text: Rc<str>,
+        is_quoted: bool,
+        line: usize,
+    },
     Sequence(Rc<[Node]>),
     Mapping(Rc<[Member]>),
+    /// Compose's `!override`: the value replaces that of earlier files.
+    Override(Rc<Node>),
+    /// Compose's `!reset`: the key is removed.
+    Reset,
 }
 
 pub(in crate::files) struct Pair<'a> {
@@ -67,8 +79,9 @@ pub(in crate::files) struct Item<'n> {
 impl<'n> Item<'n> {
     pub fn root(node: &'n Node) -> Self {
         let line = match node {
+            Node::Override(value) => return Self::root(value),
             Node::Scalar { line, .. } => *line,
-            Node::Mapping(members) => members.first().map_or(1, |member| member.1),
+            Node::Mapping(members) => members.first().map_or(1, |member| member.line),
             _ => 1,
         };
         Self { line, node: Some(node).filter(|node| !matches!(node, Node::Null)) }
@@ -90,6 +103,19 @@ impl<'n> Item<'n> {
         self.node.is_some()
     }
 
+    /// Whether it has this key, even with a null value.
+    pub fn has(self, key: &str) -> bool {
+        self.members().any(|(name, _)| name == key)
+    }
+
+    pub fn is_empty(self) -> bool {
+        self.text().is_empty() && self.members().next().is_none() && self.items().next().is_none()
+    }
+
+    pub fn is_quoted(self) -> bool {
+        matches!(self.node, Some(Node::Scalar { is_quoted: true, .. }))
+    }
+
     /// Empty unless it is a scalar.
     pub fn text(self) -> &'n str {
         if let Some(Node::Scalar { text, .. }) = self.node { text } else { "" }
@@ -102,7 +128,8 @@ impl<'n> Item<'n> {
 
     pub fn members(self) -> impl Iterator<Item = (&'n str, Self)> {
         let members = if let Some(Node::Mapping(members)) = self.node { &members[..] } else { &[] };
-        members.iter().map(|(key, line, node)| (&**key, Self { line: *line, ..Self::root(node) }))
+        let kept = members.iter().filter(|member| !matches!(member.value, Node::Reset));
+        kept.map(|member| (&*member.key, Self { line: member.line, ..Self::root(&member.value) }))
     }
 
     pub fn items(self) -> impl Iterator<Item = Self> {
@@ -139,7 +166,7 @@ fn flatten<'a>(file: &'a File<'a>, node: &Node, section: &str, pairs: &mut Vec<P
         return Err(file.error(TOO_LARGE));
     }
     match node {
-        Node::Mapping(members) => members.iter().try_for_each(|(key, line, value)| {
+        Node::Mapping(members) => members.iter().try_for_each(|Member { key, line, value }| {
             pairs.push(Pair {
                 place: file.at(*line),
                 section: section.to_owned(),
@@ -148,6 +175,7 @@ fn flatten<'a>(file: &'a File<'a>, node: &Node, section: &str, pairs: &mut Vec<P
             });
             flatten(file, value, &format!("{section}{}/", key.replace('/', " ")), pairs)
         }),
+        Node::Override(value) => flatten(file, value, section, pairs),
         Node::Sequence(items) => items.iter().try_for_each(|item| flatten(file, item, &format!("{section}-/"), pairs)),
         _ => Ok(()),
     }
@@ -189,11 +217,11 @@ impl<'a> Loader<'a> {
             return Err(self.error(TOO_LARGE));
         }
         let (anchor, node) = match self.event()? {
-            Some(Event::Scalar(text, style, anchor, _)) => {
+            Some(Event::Scalar(text, style, anchor, tag)) => {
                 let is_below = matches!(style, ScalarStyle::Literal | ScalarStyle::Folded);
                 let node = scalar(&text, style != ScalarStyle::Plain, self.line + usize::from(is_below));
                 self.bytes += text.len();
-                (anchor, node)
+                (anchor, tagged(node, tag.as_deref()))
             }
             Some(Event::Alias(anchor)) => {
                 let found = self.anchors.iter().find(|entry| entry.0 == anchor).cloned();
@@ -203,15 +231,15 @@ impl<'a> Loader<'a> {
                 self.bytes += bytes;
                 (0, node)
             }
-            Some(Event::SequenceStart(anchor, _)) => {
+            Some(Event::SequenceStart(anchor, tag)) => {
                 let mut items = Vec::new();
                 while let Some(item) = self.node(depth + 1)? {
                     self.keys += 1;
                     items.push(item);
                 }
-                (anchor, Node::Sequence(items.into()))
+                (anchor, tagged(Node::Sequence(items.into()), tag.as_deref()))
             }
-            Some(Event::MappingStart(anchor, _)) => (anchor, self.mapping(depth + 1)?),
+            Some(Event::MappingStart(anchor, tag)) => (anchor, tagged(self.mapping(depth + 1)?, tag.as_deref())),
             _ => return Ok(None),
         };
         if anchor != 0 {
@@ -233,8 +261,8 @@ impl<'a> Loader<'a> {
             self.keys += 1;
             let (line, value) = (self.line, self.node(depth)?.unwrap_or(Node::Null));
             if &*key != "<<" {
-                members.retain(|member| member.0 != key);
-                members.push((key, line, value));
+                members.retain(|member| member.key != key);
+                members.push(Member { key, line, value });
                 continue;
             }
             for merged in if let Node::Sequence(items) = &value { items } else { std::slice::from_ref(&value) } {
@@ -242,13 +270,21 @@ impl<'a> Loader<'a> {
                     return Err(self.error("<< takes a mapping or a list of mappings"));
                 };
                 for member in merged.iter() {
-                    if members.iter().all(|earlier| earlier.0 != member.0) {
+                    if members.iter().all(|earlier| earlier.key != member.key) {
                         members.push(member.clone());
                     }
                 }
             }
         }
         Ok(Node::Mapping(members.into()))
+    }
+}
+
+fn tagged(node: Node, tag: Option<&Tag>) -> Node {
+    match tag.map(|tag| tag.suffix.as_str()) {
+        Some("override") => Node::Override(Rc::new(node)),
+        Some("reset") => Node::Reset,
+        _ => node,
     }
 }
 

@@ -5,7 +5,21 @@ use crate::system::System;
 
 #[test]
 fn each_case_is_read_rightly_or_not_at_all() {
-    for case in include_str!("cases.txt").split("\n=== ").skip(1) {
+    check(include_str!("cases.txt"));
+}
+
+#[test]
+fn helm_values_have_the_charts_defaults() {
+    check(include_str!("helm.txt"));
+}
+
+#[test]
+fn compose_files_are_merged_as_compose_merges_them() {
+    check(include_str!("compose.txt"));
+}
+
+fn check(cases: &str) {
+    for case in cases.split("\n=== ").skip(1) {
         let mut parts = case.split("\n>>> ");
         let claims: Vec<&str> = parts.next().unwrap().split("; ").collect();
         let files: Vec<(&str, &str)> = parts.map(|file| file.split_once('\n').unwrap()).collect();

@@ -159,3 +159,13 @@ fn other_forms_are_named_and_refused() {
         "line 2: this line is part of a template",
     );
 }
+
+#[test]
+fn a_merged_value_keeps_its_file_and_line() {
+    let base = ("a.yml", "services:\r\n  db:\r\n    image: redis\r\n");
+    let reading = read(&[base, ("b.yml", "\u{feff}---\nservices:\n  db:\n    command: --appendonly yes")]);
+    assert_eq!(reading.keys[0].file, "b.yml");
+    assert_eq!(reading.keys[0].line, 4);
+    assert_error(&[base, ("b.yml", "services:\n  db: {command: --appendonly maybe}")], "b.yml, line 2");
+    assert_error(&[base, ("b.yml", "services:\n  db: a: b")], "b.yml, line 2: this is not valid YAML");
+}

@@ -37,7 +37,11 @@ fn assert_gap(files: &[(&str, &str)], expected: &str) {
     assert!(gaps.iter().any(|gap| gap.note.contains(expected)), "{gaps:?}");
 }
 
-const SAMPLES: [(System, &str); 13] = [
+const SAMPLES: [(System, &str); 14] = [
+    (
+        System::PostgreSql,
+        "auth:\n  postgresPassword: hunter2\nprimary:\n  configuration: |\n    fsync = off\n    primary_conninfo = 'hunter2'\n",
+    ),
     (System::MySql, "[client]\npassword=hunter2\n[mysqld]\nsync_binlog=0\nreport_host=hunter2\n!include hunter2\n"),
     (System::MongoDb, "mongodb://user:hunter2@hunter2/hunter2?w=1&x=hunter2\n"),
     (System::MongoDb, "{ _id: 'hunter2', members: [{ _id: 0, host: 'hunter2' }] }\n"),

@@ -1,13 +1,18 @@
-//! A file of Docker Compose, best as `docker compose config` prints it.
+//! The files of Docker Compose.
 
+mod extends;
+mod rules;
+
+use self::rules::MountPaths;
 use super::ASK_INSTEAD;
 use super::container::Container;
+use super::merge::Merger;
 use super::mount::{Mount, Volume};
 use super::servers::{self, Context};
 use super::unit::Unit;
 use crate::files::file::File;
 use crate::files::reading::FileError;
-use crate::files::syntax::yaml::Item;
+use crate::files::syntax::yaml::{Item, Node};
 use crate::manager::COMPOSE;
 use crate::system::System;
 
@@ -15,33 +20,39 @@ use crate::system::System;
 const KEYS: &str = "image command entrypoint environment env_file volumes configs secrets tmpfs deploy scale container_name hostname \
                     domainname ports expose network* dns* extra_hosts links external_links depends_on healthcheck restart labels logging \
                     annotations user group_add ulimits sysctls shm_size mem* cpu* oom_* pids_limit cap_* security_opt privileged init tty \
-                    stdin_open stop_* platform pull_policy read_only attach x-*";
-const MERGED: &str = "give the output of `docker compose config`, which merges them";
+                    stdin_open stop_* platform pull_policy read_only attach extends x-*";
+const NOT_MERGED: &str =
+    "This takes settings from another file or service, which was not read. Give the output of `docker compose config`.";
 
 pub(super) fn units<'a>(
     file: &'a File<'a>,
-    documents: &[Item],
+    documents: &[Node],
     given: &[File],
     wanted: Option<System>,
 ) -> Result<Vec<Unit<'a>>, FileError> {
-    let is_layer =
-        |other: &&File| other.index != file.index && other.text.lines().any(|line| line.starts_with("services:"));
-    let [root] = documents else { return Err(file.error(format!("this has several documents; {MERGED}"))) };
-    if let Some(other) = given.iter().find(is_layer) {
-        return Err(other.error(format!("this is a second Compose file; {MERGED}")));
-    }
-    let services = root.get("services").members();
-    let inherits = services.filter_map(|(_, service)| service.any("extends")).chain(root.any("include")).next();
-    if let Some(item) = inherits {
-        return Err(file.at(item.line).error(format!("this takes settings from other services or files; {MERGED}")));
-    }
+    let mut merger = Merger::new(rules::rule);
+    let documents: Vec<Node> = documents.iter().map(|document| extends::resolve(document, &mut merger)).collect();
+    let project = merger.merge_all(&documents);
+    let root = Item::root(&project);
     let containers: Vec<Container> =
-        root.get("services").members().map(|(name, service)| service_of(name, service, *root)).collect();
+        root.get("services").members().map(|(name, service)| service_of(name, service, root)).collect();
     let mut units = Vec::new();
     servers::read(&Context { file, given, wanted, manager: COMPOSE }, &containers, &mut units);
     if units.is_empty() {
+        let inherited = root.get("services").members().find_map(|(_, service)| service.any("extends"));
+        if let Some(item) = inherited.or(root.any("include")) {
+            let message = "this takes services from other files; give the output of `docker compose config`";
+            return Err(file.at(item.line).error(message));
+        }
         let problem = "this is a Compose file, but none of its services has the image of a system with a model";
         return Err(file.error(format!("{problem}; name the system, {ASK_INSTEAD}")));
+    }
+    for unit in &mut units {
+        merger.report(unit);
+        extends::report_unresolved(root.get("services"), &containers, unit);
+        if let Some(include) = root.any("include") {
+            unit.gap(include.line, NOT_MERGED, None);
+        }
     }
     Ok(units)
 }
@@ -82,12 +93,7 @@ fn service_of<'n>(name: &'n str, service: Item<'n>, root: Item<'n>) -> Container
 
 /// `volumes` are the file's named volumes.
 fn mount<'n>(item: Item<'n>, volumes: Item<'n>) -> Mount<'n> {
-    // The target is the last absolute path, since a source can have colons of its own.
-    let (source, target) = match item.text().rfind(":/") {
-        Some(at) => (&item.text()[..at], item.text()[at + 1..].split(':').next().unwrap_or_default()),
-        None if item.text().is_empty() => (item.get("source").text(), item.get("target").text()),
-        None => ("", item.text()),
-    };
+    let MountPaths { source, target } = MountPaths::of(item);
     let definition = volumes.members().find(|(name, _)| *name == source).map(|(_, definition)| definition);
     let options = definition.and_then(|definition| definition.any("driver_opts"));
     let kind = options.map_or(item.get("type"), |options| options.get("type")).text();
@@ -101,5 +107,5 @@ fn mount<'n>(item: Item<'n>, volumes: Item<'n>) -> Mount<'n> {
         ("" | "volume" | "bind", None) => Volume::at(source),
         _ => Volume::Unknown,
     };
-    Mount { line: item.line, source, target: target.trim_end_matches('/'), volume }
+    Mount { line: item.line, source, target, volume }
 }

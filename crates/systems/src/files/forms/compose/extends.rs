@@ -1,0 +1,83 @@
+//! Services that inherit from others.
+
+use super::NOT_MERGED;
+use crate::files::forms::container::{Container, REPLICA_WORDS};
+use crate::files::forms::merge::Merger;
+use crate::files::forms::unit::Unit;
+use crate::files::syntax::yaml::{Item, Member, Node};
+
+const MAX_DEPTH: usize = 10;
+/// Each copies its base, which the limits on YAML don't count.
+const MAX_EXTENDING_SERVICES: usize = 100;
+const SERVER_WORDS: &[&str] =
+    &["db", "database", "pg", "sql", "primary", "master", "arb", "sentinel", "broker", "node"];
+
+/// Applies `extends` within one document. A service keeps that key if its base is elsewhere.
+pub(super) fn resolve(document: &Node, merger: &mut Merger) -> Node {
+    let Node::Mapping(sections) = document else { return document.clone() };
+    let mut sections = sections.to_vec();
+    if let Some(section) = sections.iter_mut().find(|section| &*section.key == "services")
+        && let Node::Mapping(services) = &section.value
+    {
+        let mut resolved = services.to_vec();
+        let extending = resolved.iter_mut().filter(|service| Item::root(&service.value).has("extends"));
+        for service in extending.take(MAX_EXTENDING_SERVICES) {
+            service.value = inherit(service, services, 0, merger);
+        }
+        section.value = Node::Mapping(resolved.into());
+    }
+    Node::Mapping(sections.into())
+}
+
+fn base_name(extends: Item<'_>) -> &str {
+    extends.any("service").unwrap_or(extends).text()
+}
+
+fn inherit(service: &Member, services: &[Member], depth: usize, merger: &mut Merger) -> Node {
+    let extends = Item::root(&service.value).get("extends");
+    if extends.exists()
+        && !extends.has("file")
+        && depth < MAX_DEPTH
+        && let Node::Mapping(members) = &service.value
+        && let Some(base) = services.iter().find(|base| &*base.key == base_name(extends))
+    {
+        let base = without_tags(&inherit(base, services, depth + 1, merger));
+        let own = members.iter().filter(|member| &*member.key != "extends").cloned().collect();
+        return merger.merge(&base, &Node::Mapping(own), &["services", &service.key]);
+    }
+    service.value.clone()
+}
+
+/// `!reset` and `!override` hold only for the service that has them.
+fn without_tags(node: &Node) -> Node {
+    match node {
+        Node::Override(value) => without_tags(value),
+        Node::Mapping(members) => {
+            let kept = members.iter().filter(|member| !matches!(member.value, Node::Reset));
+            Node::Mapping(kept.map(|member| Member { value: without_tags(&member.value), ..member.clone() }).collect())
+        }
+        _ => node.clone(),
+    }
+}
+
+/// Reports the services that still have `extends`, and that may be servers of the unit's system.
+pub(super) fn report_unresolved(services: Item, containers: &[Container], unit: &mut Unit) {
+    let system = unit.system;
+    let words = [SERVER_WORDS, REPLICA_WORDS, &[&system.name()[..4]]].concat();
+    for ((_, service), container) in services.members().zip(containers) {
+        let Some(extends) = service.any("extends") else { continue };
+        let base = base_name(extends);
+        let names = [container.name, base, extends.get("file").text()].join(" ").to_ascii_lowercase();
+        let may_be_server = !extends.has("file")
+            || words.iter().any(|word| names.contains(word))
+            || containers.iter().any(|other| other.name == base && other.system() == Some(system));
+        if container.system() == Some(system) || (container.image.is_missing() && may_be_server) {
+            unit.gap(extends.line, NOT_MERGED, None);
+        } else if container.image.is_missing() {
+            unit.warn(
+                extends.line,
+                "This service inherits from another file, and is assumed not to be a database server.",
+            );
+        }
+    }
+}
