@@ -94,3 +94,18 @@ fn an_estimate_ends_with_the_command_that_would_confirm_it() {
         assert!(estimate.contains(marked), "{estimate}");
     }
 }
+
+#[test]
+fn released_checks_of_helm_values_and_compose_files_keep_their_exit_codes() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/released/eab82651/configurations");
+    let text = std::fs::read_to_string(format!("{folder}/checks.json")).unwrap();
+    let checks: Vec<serde_json::Value> = serde_json::from_str(&text).unwrap();
+    for check in checks {
+        let files = check["files"].as_array().unwrap();
+        let paths: Vec<String> = files.iter().map(|file| format!("{folder}/{}", file.as_str().unwrap())).collect();
+        let mut arguments = vec!["database", "--fail-on", check["fail_on"].as_str().unwrap()];
+        arguments.extend(paths.iter().map(String::as_str));
+        let ended = replicarium(&arguments);
+        assert_eq!(ended.code.map(i64::from), check["code"].as_i64(), "{check}\n{}{}", ended.out, ended.err);
+    }
+}
