@@ -4,6 +4,7 @@ import { readFileSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 import * as imported from "replicarium";
+import "replicarium/interpreter";
 import * as web from "replicarium/web";
 
 const { Session, grade } = imported;
@@ -11,7 +12,7 @@ const required = createRequire(import.meta.url)("replicarium");
 const fixture = (name) => readFileSync(`released/${name}`, "utf8");
 const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
-for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651"]) {
+for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78"]) {
   test(`every export and member of ${release} is there`, () => {
     const types = fixture(`${release}/replicarium.d.ts`);
     const exported = names(types, /^export (?:class|function) (\w+)/gm);
@@ -80,4 +81,12 @@ test("a submission of an earlier engine gets its points and a notice", () => {
   const { score, notes } = grade(exercise, "lose-an-ok", submission);
   assert.equal(score, 3);
   assert.match(notes[0], /may play differently/);
+});
+
+test("code keeps its points in searches with stalled disks and with spaced faults", () => {
+  for (const id of ["survive-a-restart", "fail-over"]) {
+    const [exercise, submission] = ["exercises", "submissions"].map((kind) => fixture(`15777d78/${kind}/${id}.toml`));
+    const { score, maximum } = grade(exercise, id, submission);
+    assert.deepEqual([score, maximum], [10, 10], id);
+  }
 });

@@ -5,6 +5,7 @@ import type * as fa610d4f from "./released/fa610d4f/types.js";
 import type * as r44d605f6 from "./released/44d605f6/types.js";
 import type * as fda7da14 from "./released/fda7da14/types.js";
 import type * as eab82651 from "./released/eab82651/types.js";
+import type * as r15777d78 from "./released/15777d78/types.js";
 
 type None<Names extends never> = Names;
 
@@ -67,6 +68,9 @@ export type Checked = [
   None<ChangedReports<eab82651.Reports>>,
   None<NarrowedValues<eab82651.Values>>,
   None<ChangedExports<eab82651.Module>>,
+  None<ChangedReports<r15777d78.Reports>>,
+  None<NarrowedValues<r15777d78.Values>>,
+  None<ChangedExports<r15777d78.Module>>,
 ];
 
 // Each comparison notices a break.

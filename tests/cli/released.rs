@@ -17,7 +17,7 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 5] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651"];
+const RELEASES: [&str; 6] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78"];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -75,7 +75,11 @@ fn check_outputs(release: &str, upgrades: &[(&str, &str)]) {
                     add_fields(&event, event["kind"].as_str().expect("it has a kind"), &mut found);
                 }
             } else {
-                add_fields(&ended.json(), "$", &mut found);
+                let report = ended.json();
+                add_fields(&report, "$", &mut found);
+                for (pointer, value) in recorded["values"].as_object().into_iter().flatten() {
+                    assert_eq!(report.pointer(pointer), Some(value), "{arguments:?}: {pointer}");
+                }
             }
         }
         // The alternative of the recorded call was the right remedy and now comes first, so another call has to show one.
@@ -113,6 +117,11 @@ fn the_exit_codes_and_json_fields_of_fda7da14_are_kept() {
 #[test]
 fn the_exit_codes_and_json_fields_of_eab82651_are_kept() {
     check_outputs("eab82651", &[]);
+}
+
+#[test]
+fn the_exit_codes_and_json_fields_of_15777d78_are_kept() {
+    check_outputs("15777d78", &[]);
 }
 
 #[test]

@@ -7,8 +7,8 @@ use replicarium::world::{Command, Placement};
 
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
-    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS, assert_notice_names,
-    moment, text, timed,
+    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS,
+    assert_notice_names, moment, text, timed,
 };
 
 fn open(name: &str) -> Session {
@@ -55,6 +55,15 @@ fn links_of_fda7da14_hold_the_same_commands_and_options() {
 #[test]
 fn links_of_eab82651_hold_the_same_edits_and_topologies() {
     check("eab82651", runs::eab82651::runs(), |notice| assert_notice_names(notice, ENGINE_OF_EAB82651));
+}
+
+#[test]
+fn links_of_15777d78_end_the_plan_and_keep_their_revisions() {
+    check("15777d78", runs::r15777d78::runs(), |notice| assert_notice_names(notice, ENGINE_OF_15777D78));
+    for (slug, revision) in [("at-work", 2), ("github-2018", 2), ("twice", 3)] {
+        let session = open(&format!("15777d78/links/{slug}.txt"));
+        assert_eq!(session.scenario().versioned_slug(), format!("{slug}@{revision}"));
+    }
 }
 
 #[test]

@@ -55,12 +55,14 @@ fn scenarios_of_version_2_meet_their_expectations() {
 fn stories_meet_their_expectations_at_every_step() {
     check("fda7da14/scenarios", 57, false);
     check("eab82651/scenarios", 45, false);
+    check("15777d78/scenarios", 27, false);
 }
 
 #[test]
 fn keywords_that_no_built_in_scenario_uses_still_work() {
     check("fda7da14/own-scenarios", 15, false);
     check("eab82651/own-scenarios", 12, false);
+    check("15777d78/own-scenarios", 11, false);
     let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
     for number in 1..=3 {
         scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));

@@ -4,7 +4,9 @@ use replicarium::exercise::{ENGINE_VERSION, Exercise, Submission, assigned_seed,
 use replicarium::sim::{ServerId, Time};
 use replicarium::world::Command;
 
-use super::{ENGINE_OF_44D605F6, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, assert_notice_names, text};
+use super::{
+    ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, assert_notice_names, text,
+};
 
 fn open(id: &str) -> (Exercise, Submission) {
     open_of("fa610d4f", id)
@@ -60,6 +62,14 @@ fn submissions_graded_by_tolerated_failures_or_by_divergence_get_the_same_points
     }
     let with_moments = text("eab82651/exercises/plan-the-recovery.toml");
     Exercise::parse("plan-the-recovery.toml", &with_moments).expect("it opens");
+}
+
+#[test]
+fn a_submission_graded_at_the_worst_moment_gets_the_same_points() {
+    let (exercise, submission) = open_of("15777d78", "plan-the-recovery");
+    let graded = grade(&exercise, &submission).expect("it is graded");
+    assert_eq!((submission.revision, graded.score, graded.maximum, graded.passed), (3, 4, 4, true));
+    assert_notice_names(submission.engine_notice(), ENGINE_OF_15777D78);
 }
 
 #[test]
