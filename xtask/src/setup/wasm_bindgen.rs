@@ -47,7 +47,19 @@ fn tool(version: &str) -> Tool {
         version: version.to_owned(),
         // No `--locked`, because a registry mirror can lag behind the package's lock file. No TLS, because the tests'
         // driver is local. wasm-pack looks for the runner beside `wasm-bindgen`, so both are installed.
-        options: &["--no-default-features", "--bin", BINDGEN, "--bin", TEST_RUNNER],
+        options: &[
+            "--no-default-features",
+            "--bin",
+            BINDGEN,
+            "--bin",
+            TEST_RUNNER,
+            // Without these, each Wasm suite would take a minute to start.
+            "--config=profile.release.package.rustc-demangle.opt-level=1",
+            "--config=profile.release.package.walrus.opt-level=1",
+            "--config=profile.release.package.wasm-bindgen-cli-support.opt-level=1",
+            "--config=profile.release.package.wasm-encoder.opt-level=1",
+            "--config=profile.release.package.wasmparser.opt-level=1",
+        ],
         release: release::platform("musl").map(|platform| Release {
             archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
             checksum: release::Checksum::Published(".sha256sum"),
