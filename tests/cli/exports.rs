@@ -10,7 +10,8 @@ use crate::{replicarium, scratch};
 fn a_run_is_saved_as_json_lines_and_its_figures_as_csv() {
     let (lines, figures) = (scratch("exported.jsonl"), scratch("exported.csv"));
     let paths = (lines.to_str().expect("a path"), figures.to_str().expect("a path"));
-    let ended = replicarium(&["run", "at-work", "--until", "1 s", "--json", "--json-lines", paths.0, "--csv", paths.1]);
+    let ended =
+        replicarium(&["run", "at-work@2", "--until", "1 s", "--json", "--json-lines", paths.0, "--csv", paths.1]);
     assert_eq!(ended.code, Some(0), "{}", ended.err);
     let report = ended.json();
     let read = fs::read_to_string(&lines).expect("it was written");

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use bolero::check;
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span};
-use replicarium::world::{Command, Placement, ReadFrom};
+use replicarium::world::{Command, CopyCount, Placement, ReadFrom};
 
 use super::judge::judge;
 
@@ -106,6 +106,12 @@ fn command(kind: u8, about: u8) -> Command {
     let part = about / 16 % 8;
     let placement = if part < 7 { Placement::EveryServer } else { Placement::Ring { factor: 2 } };
     match kind % 32 {
+        3 if kind >= 224 => {
+            Command::Write { file, content: Content::new(&[kind, about]), placement: placement.adjustable() }
+        }
+        4 if kind >= 224 => {
+            Command::SetCopies { file, copies: CopyCount::Exactly(1 + part % 4), server: (part >= 4).then_some(server) }
+        }
         0..=4 => Command::Write { file, content: Content::new(&[kind, about]), placement },
         5 => Command::Read { file, from: ReadFrom::Primary },
         6 => Command::Read { file, from: ReadFrom::Server(server) },

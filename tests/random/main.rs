@@ -15,6 +15,7 @@ mod agreement;
 mod allocator;
 mod backups;
 mod claims;
+mod copies;
 #[path = "../support/depth.rs"]
 mod depth;
 #[cfg(feature = "mutations")]

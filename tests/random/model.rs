@@ -102,6 +102,8 @@ pub struct Model {
     joined_at: BTreeMap<(GroupId, ServerId), u64>,
     clocks_were_set: bool,
     groups: BTreeMap<FileId, GroupId>,
+    /// The files that a client has asked for, even if no server has logged them.
+    pub requested: BTreeSet<FileId>,
     pub rotted: bool,
 }
 
@@ -133,6 +135,7 @@ impl Model {
             joined_at: BTreeMap::new(),
             clocks_were_set: false,
             groups: BTreeMap::new(),
+            requested: BTreeSet::new(),
             rotted: false,
         }
     }
@@ -383,6 +386,7 @@ impl Model {
     }
 
     fn on_started(&mut self, operation: OperationId, client: NodeId, kind: OperationKind, file: FileId) {
+        self.requested.insert(file);
         if kind == OperationKind::Delete {
             self.deletions.insert(operation);
         }

@@ -57,7 +57,7 @@ const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
 const A_DEBUG_ASSERTION: &str = "a debug assertion";
 
 /// The check that fails in a run with this mutation.
-fn complaint(options: &Options, mutation: Mutation) -> Option<&'static str> {
+pub fn complaint(options: &Options, mutation: Mutation) -> Option<&'static str> {
     break_on_purpose(Some(mutation));
     let outcome = std::panic::catch_unwind(|| generate(options).failure);
     break_on_purpose(None);

@@ -17,12 +17,24 @@ pub fn narrowed(mut options: Options) -> Options {
         Family::Voters => voters(&mut options),
         Family::Keys => keys(&mut options),
         Family::Members => members(&mut options),
+        Family::CopiesDisks | Family::CopiesAnything => return with_adjustable_files(options),
+        Family::CopiesChains => {
+            chains(&mut options);
+            return with_adjustable_files(options);
+        }
         Family::ChainsCalm | Family::ChainsCrashes | Family::ChainsDisks | Family::ChainsAnything => {
             chains(&mut options);
             return options.with_operator();
         }
     }
     options
+}
+
+fn with_adjustable_files(mut options: Options) -> Options {
+    options.placement = options.placement.adjustable();
+    // As on the ring, a file that fits on one small disk might never fit on another.
+    options.settings.disk.capacity_bytes = None;
+    options.with_operator()
 }
 
 /// Replaces primary–replica replication with chains, and keeps all other options.

@@ -43,10 +43,16 @@ pub enum Family {
     ChainsDisks,
     /// Anything, with chains.
     ChainsAnything,
+    /// Disks, while the numbers of copies change.
+    CopiesDisks,
+    /// Anything, while the numbers of copies change.
+    CopiesAnything,
+    /// The same, with chains.
+    CopiesChains,
 }
 
 impl Family {
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 15] = [
         Self::Calm,
         Self::Crashes,
         Self::Disks,
@@ -59,6 +65,9 @@ impl Family {
         Self::ChainsCrashes,
         Self::ChainsDisks,
         Self::ChainsAnything,
+        Self::CopiesDisks,
+        Self::CopiesAnything,
+        Self::CopiesChains,
     ];
 
     /// The family that a specialized one is drawn from.
@@ -67,8 +76,8 @@ impl Family {
             Self::Calm | Self::Crashes | Self::Disks | Self::Anything => self,
             Self::ChainsCalm => Self::Calm,
             Self::Leases | Self::Voters | Self::Keys | Self::ChainsCrashes => Self::Crashes,
-            Self::Members | Self::ChainsDisks => Self::Disks,
-            Self::ChainsAnything => Self::Anything,
+            Self::Members | Self::ChainsDisks | Self::CopiesDisks => Self::Disks,
+            Self::ChainsAnything | Self::CopiesAnything | Self::CopiesChains => Self::Anything,
         }
     }
 
@@ -87,6 +96,9 @@ impl Family {
             Self::ChainsCrashes => "chains_crashes",
             Self::ChainsDisks => "chains_disks",
             Self::ChainsAnything => "chains_anything",
+            Self::CopiesDisks => "copies::with_lost_disks",
+            Self::CopiesAnything => "copies::with_any_fault",
+            Self::CopiesChains => "copies::in_chains",
         }
     }
 }

@@ -16,7 +16,7 @@ use super::model::{Failure, Model, failure, is_healthy};
 use super::options::{FIRST_CONTENT, Operator, Options, PHASE_ONE, pick};
 use super::promised::InjectedFaults;
 use super::registers::{Registers, Request, Response};
-use super::{linearizable, settle, verdicts};
+use super::{copies, linearizable, settle, verdicts};
 
 /// The most commands in the first phase. A scenario file holds [`PLAN_LIMIT`], and the second phase adds some.
 const COMMANDS_LIMIT: usize = PLAN_LIMIT - 150;
@@ -271,6 +271,10 @@ fn draw_phase_one(runner: &mut Runner, commands: &mut Vec<TimedCommand>) -> Resu
         }
         for command in act(&mut stream, &options, &view) {
             runner.give_and_record(command, commands)?;
+        }
+        if matches!(options.placement, Placement::Adjustable(_)) && stream.below(3) == 0 {
+            let servers: Vec<ServerId> = view.servers.iter().map(|server| server.id).collect();
+            runner.give_and_record(copies::draw(&mut stream, &FILES[..3], &servers), commands)?;
         }
         for command in operate(&mut operator, &options, &view) {
             runner.give_and_record(command, commands)?;

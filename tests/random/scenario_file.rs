@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use replicarium::client::ClientSettings;
 use replicarium::session::{RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, Scenario, Session, TimedCommand, command_text};
 use replicarium::sim::{Span, Time};
-use replicarium::world::WorldSettings;
+use replicarium::world::{Placement, WorldSettings};
 use replicarium_scenario::{exact_span, toml_string, values};
 
 use super::model::Failure;
@@ -86,6 +86,9 @@ pub fn sections(scenario: &Scenario) -> String {
         let text = toml_string(std::str::from_utf8(content.bytes()).expect("what is written is a text"));
         let (name, copies) = (toml_string(name), values::of_placement(*placement));
         lines.push(format!("\n[[files]]\nname = {name}\ntext = {text}\ncopies = {copies}"));
+        if matches!(placement, Placement::Adjustable(_)) {
+            lines.push("adjustable = true".to_owned());
+        }
     }
     lines.join("\n") + "\n"
 }

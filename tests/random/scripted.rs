@@ -11,13 +11,13 @@ use super::model::{Failure, failure};
 use super::pace::Pace;
 use super::run::Outcome;
 use super::trial::{Draw, Trial};
-use super::{ack_levels, leaderless, raft, sites};
+use super::{ack_levels, copies, leaderless, raft, sites};
 
 /// When the remaining faults are healed, and how long the cluster then has to recover, at the default pace.
 const HEAL_AT_MS: u64 = 7_000;
 const RECOVERY_MS: u64 = 6_000;
 
-pub const ALL: [Scripted; 11] = [
+pub const ALL: [Scripted; 13] = [
     ack_levels::MIXED,
     ack_levels::FAILOVER_RULES,
     raft::ALL_FAULTS,
@@ -29,6 +29,8 @@ pub const ALL: [Scripted; 11] = [
     leaderless::quorum::DELETIONS,
     leaderless::erasure::OVERWRITES,
     sites::CONVERGE,
+    copies::RAFT,
+    copies::FAILOVER_RULES,
 ];
 
 /// A family of scripted runs.

@@ -102,7 +102,7 @@ pub fn deep() {
         failures(&Family::ALL, seed)
             + failures(&scripted::ALL, seed)
             + failures(&claims::ALL, seed)
-            + failures(&[Observer], seed)
+            + failures(&Observer::ALL, seed)
     };
     let one = |seed| failed.fetch_add(of_all(seed), Ordering::Relaxed);
     std::thread::scope(|scope| {
@@ -117,7 +117,7 @@ pub fn deep() {
     let count = next.load(Ordering::Relaxed) - first;
     eprintln!(
         "{count} seeds from {first} on, of each of {} families",
-        Family::ALL.len() + scripted::ALL.len() + claims::ALL.len() + 1
+        Family::ALL.len() + scripted::ALL.len() + claims::ALL.len() + Observer::ALL.len()
     );
     let failed = failed.load(Ordering::Relaxed);
     assert_eq!(failed, 0, "runs failed; see above");

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::check::CopyHealth;
+use replicarium::check::{CopyHealth, Oracle as _};
 use replicarium::client::Refusal;
 use replicarium::replication::primary_replica::Fact;
 use replicarium::replication::{Failover, ProtocolFact, ReadsAnywhere, Version};
@@ -12,9 +12,9 @@ use replicarium::world::{
     ServerStatus, ServerView, View,
 };
 
-use super::majority;
 use super::model::Failure;
 use super::run::{FILES, Runner, not_recovered};
+use super::{copies, majority};
 
 /// How long the cluster has to recover, counted from its last progress on the backlog.
 const PATIENCE: Span = Span::from_millis(40_000);
@@ -254,14 +254,25 @@ fn group_is_settled(runner: &Runner, view: &View, group: &GroupView) -> Result<(
     if !group.joining.is_empty() {
         return not_recovered(format!("{:?} still join {id}", group.joining));
     }
-    let expected = match runner.options.placement {
-        Placement::Ring { factor } if id != MAIN_GROUP => usize::from(factor).min(view.servers.len()),
-        _ => view.servers.len(),
-    };
+    let expected = expected_members(runner, view, id);
     if group.in_sync.len() != expected {
         return not_recovered(format!("{id} has {} servers in sync and should have {expected}", group.in_sync.len()));
     }
     Ok(())
+}
+
+fn expected_members(runner: &Runner, view: &View, group: GroupId) -> usize {
+    let placement = runner.options.placement;
+    if group == MAIN_GROUP {
+        return view.servers.len();
+    }
+    if let Placement::Ring { factor } = placement {
+        return usize::from(factor).min(view.servers.len());
+    }
+    let world = runner.session.copy_of_world();
+    let file = runner.model.requested.iter().find(|file| world.group_of(**file) == Some(group));
+    let name = world.file_name(*file.expect("a group is created by a write"));
+    copies::asked_for(&runner.session, name, placement, view.servers.len())
 }
 
 type Copies = BTreeMap<FileId, BTreeMap<ServerId, (Version, Content, CopyHealth)>>;

@@ -31,7 +31,9 @@ export interface Commands {
     /** Removes a server cleanly, as soon as nothing depends on it. */
     remove_server: ServerName;
     /** A client writes a file: the given text, or generated text of the given size. */
-    write: { file: string; copies?: Copies; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize } & ({ text: string } | { size: Bytes });
+    write: { file: string; copies?: Copies; adjustable?: boolean; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize } & ({ text: string } | { size: Bytes });
+    /** Sets how many copies an adjustable file should have. `server` names the one that gains or loses a copy. */
+    set_copies: { file: string; copies: number | "every server"; server?: ServerName };
     /** A client reads a file. */
     read: { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName; read_quorum?: QuorumSize };
     /** A client deletes the file with this name. */

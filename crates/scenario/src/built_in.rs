@@ -23,7 +23,7 @@ macro_rules! files {
 
 files![
     "three-copies" + 1,
-    "at-work" + 1,
+    "at-work" + 1 + 2,
     "ack-none" + 1,
     "ack-one" + 1,
     "ack-all-window" + 1,
@@ -90,6 +90,7 @@ files![
     "sites-broken-ring",
     "sites-last-ticket",
     "hash-ring",
+    "free-play",
 ];
 
 /// The slugs and texts that are current, or those that are not.

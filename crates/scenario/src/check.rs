@@ -6,7 +6,7 @@ use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Time, ZoneId};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{
-    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, Placement, ReadFrom, World,
+    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, FirstCopies, Placement, ReadFrom, World,
 };
 
 use super::condition::Condition;
@@ -210,8 +210,10 @@ impl<'a> Known<'a> {
             Command::SetWorkload { client, .. } => in_field("workload.client", self.node(NodeId::Client(*client))),
             Command::Write { file, placement, .. } => {
                 let server = match placement {
-                    Placement::OneServer(server) => self.server(*server),
-                    Placement::EveryServer | Placement::Ring { .. } => Ok(()),
+                    Placement::OneServer(server) | Placement::Adjustable(FirstCopies::OneServer(server)) => {
+                        self.server(*server)
+                    }
+                    Placement::EveryServer | Placement::Ring { .. } | Placement::Adjustable(_) => Ok(()),
                 };
                 in_field("write.copies", server)?;
                 let is_service = self.is_service(file);
@@ -233,6 +235,10 @@ impl<'a> Known<'a> {
             Command::Call { service } => {
                 let message = format!("there is no service named {}", quoted(service));
                 in_field("call", if self.is_service(service) { Ok(()) } else { Err(message) })
+            }
+            Command::SetCopies { file, server, .. } => {
+                in_field("set_copies.server", server.map_or(Ok(()), |server| self.server(server)))?;
+                in_field("set_copies.file", self.file(file))
             }
             Command::Rot { server, file, .. } => {
                 in_field("rot.server", self.server(*server))?;

@@ -115,6 +115,8 @@ pub(super) struct FileForm {
     size: Option<Bytes>,
     /// How many copies it has: "every server" (the default), "one server S1", or a number for the ring.
     copies: Option<CopiesForm>,
+    /// Whether `set_copies` can change its copies while the cluster runs. It is implied if the scenario has that command.
+    adjustable: Option<bool>,
     /// The file's protocol, if it differs from the one in `[protocol]`.
     protocol: Option<ProtocolWord>,
 }
@@ -152,6 +154,12 @@ impl<'de> Deserialize<'de> for CopiesForm {
 
         deserializer.deserialize_any(Copies)
     }
+}
+
+/// The placement of a new file.
+pub(super) fn placement(copies: Option<CopiesForm>, adjustable: Option<bool>) -> Placement {
+    let placement = copies.map_or(Placement::EveryServer, |copies| copies.0);
+    if adjustable == Some(true) { placement.adjustable() } else { placement }
 }
 
 impl ClusterForm {
@@ -268,7 +276,9 @@ pub(super) fn protocols(forms: &[FileForm]) -> Result<BTreeMap<String, ProtocolK
     let mut protocols = BTreeMap::new();
     for (number, form) in (1..).zip(forms) {
         let Some(ProtocolWord(protocol)) = form.protocol else { continue };
-        if let Some(CopiesForm(Placement::OneServer(_))) = form.copies {
+        if let Some(CopiesForm(Placement::OneServer(_))) = form.copies
+            && form.adjustable != Some(true)
+        {
             let message = "a file on one server is not replicated, so it can't have a protocol";
             return Err(Problem::new(format!("files[{number}].protocol"), message));
         }
@@ -295,7 +305,7 @@ pub(super) fn files(forms: &[FileForm]) -> Result<Vec<(String, Content, Placemen
             let message = format!("expected at most {OPENING_SIZE_LIMIT_BYTES} bytes in total across all files");
             return Err(Problem::new(field, message));
         }
-        let placement = form.copies.map_or(Placement::EveryServer, |copies| copies.0);
+        let placement = placement(form.copies, form.adjustable);
         files.push((form.name.clone(), content, placement));
     }
     Ok(files)

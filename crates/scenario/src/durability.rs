@@ -8,7 +8,7 @@ use std::fmt;
 use replicarium_durability::{Design, INPUTS, InputError, Inputs, Model};
 use replicarium_engine::notation::unknown_field;
 use replicarium_engine::text::quoted;
-use replicarium_engine::world::Placement;
+use replicarium_engine::world::{CopyCount, Placement};
 use serde::de::{Deserialize, Deserializer, Error, IgnoredAny, MapAccess, Visitor};
 
 use super::Scenario;
@@ -124,15 +124,14 @@ impl Scenario {
                 )
             })?,
             None => files
-                .min_by_key(|(_, placement)| matches!(placement, Placement::OneServer(_)))
+                .min_by_key(|(_, placement)| matches!(placement.fixed(), Placement::OneServer(_)))
                 .unwrap_or(("", Placement::EveryServer)),
         };
         let description = self.settings.group_of_file(name, placement).protocol.description(&self.settings.policy);
         let servers = self.settings.servers.len();
-        let holders = match placement {
-            Placement::EveryServer => description.servers().unwrap_or(servers),
-            Placement::OneServer(_) => 1,
-            Placement::Ring { factor } => factor.into(),
+        let holders = match placement.copies() {
+            CopyCount::EveryServer => description.servers().unwrap_or(servers),
+            CopyCount::Exactly(count) => count.into(),
         };
         let [width, data] =
             [holders.min(servers), description.holders_needed()].map(|count| u32::try_from(count).unwrap_or(u32::MAX));

@@ -222,6 +222,7 @@ impl File<'_> {
         let finish = |form: ScenarioForm, document: &Document<'_>, variation| {
             let (mut scenario, presentation) =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
+            super::plan::make_adjustable(&mut scenario);
             let (words, policy) = (super::system::words(document.root()), &mut scenario.settings.policy);
             policy.role_words = words.map(|words| (words.leader, words.follower));
             policy.coordinator_word = words.map(|words| words.coordinator).filter(|word| !word.is_empty());

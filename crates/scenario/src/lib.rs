@@ -24,7 +24,7 @@ mod examples;
 mod expect;
 mod fields;
 mod file;
-mod first_look;
+mod free_play;
 mod generated;
 mod latency;
 mod limits;

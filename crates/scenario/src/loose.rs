@@ -8,7 +8,7 @@ use replicarium_engine::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId,
 };
 use replicarium_engine::world::{
-    Command, CommandError, Direction, Placement, RandomFault, RandomFaultKind, ReadFrom, SLOW_FACTOR_LIMIT,
+    Command, CommandError, CopyCount, Direction, Placement, RandomFault, RandomFaultKind, ReadFrom, SLOW_FACTOR_LIMIT,
 };
 
 use super::backup;
@@ -23,7 +23,7 @@ const CHAOS_SPAN: Span = Span::from_millis(20_000);
 type Form = (&'static str, fn(&[&str]) -> Option<Command>, &'static str);
 
 /// Every command except settings and those that take free text.
-const FORMS: [Form; 44] = [
+const FORMS: [Form; 45] = [
     ("kill", |rest| Some(Command::Kill { server: one_server(rest)? }), "kill S1"),
     ("crash coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
     ("stop coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
@@ -65,6 +65,7 @@ const FORMS: [Form; 44] = [
     ("stall disk", |rest| disk(rest, DiskCondition::STALLED), "stall disk S1"),
     ("fill disk", |rest| disk(rest, DiskCondition { full: true, slow_factor: 1 }), "fill disk S1"),
     ("mend disk", |rest| disk(rest, DiskCondition::default()), "mend disk S1"),
+    ("copies", set_copies, "copies notes.txt 2"),
     ("rot", rot, "rot S1 notes.txt"),
     ("power cut", |rest| Some(Command::ZoneOutage { zone: one_zone(rest)? }), "power cut A"),
     ("zone outage", |rest| Some(Command::ZoneOutage { zone: one_zone(rest)? }), "power cut A"),
@@ -282,6 +283,13 @@ fn slow_disk(rest: &[&str]) -> Option<Command> {
 
 fn disk(rest: &[&str], condition: DiskCondition) -> Option<Command> {
     Some(Command::SetDisk { server: one_server(rest)?, condition })
+}
+
+fn set_copies(rest: &[&str]) -> Option<Command> {
+    let [file, copies, named @ ..] = rest else { return None };
+    let copies = if *copies == "all" { CopyCount::EveryServer } else { CopyCount::Exactly(copies.parse().ok()?) };
+    let server = if named.is_empty() { None } else { Some(one_server(named)?) };
+    Some(Command::SetCopies { file: (*file).to_owned(), copies, server })
 }
 
 fn rot(rest: &[&str]) -> Option<Command> {

@@ -1,6 +1,6 @@
 //! Lets a split Wasm program leave the reader of scenarios out of its first download.
 //!
-//! Until [`load_reader`] is called, such a program has only [`Scenario::first_look`]. That scenario has no names, steps,
+//! Until [`load_reader`] is called, such a program has only [`Scenario::free_play`]. That scenario has no names, steps,
 //! backups or workloads, so nothing is missing from it. Asking about any other scenario panics.
 
 use std::sync::OnceLock;
@@ -32,12 +32,12 @@ const WHOLE: Reader = Reader {
 };
 
 const NOT_LOADED: Reader = Reader {
-    parse: parse_first_look,
-    presentation: |scenario| empty_in_first_look(&scenario.source),
-    names: |scenario| empty_in_first_look(&scenario.source),
-    backups: |scenario| empty_in_first_look(&scenario.source),
-    workload_files: |scenario| empty_in_first_look(&scenario.source),
-    engine_notice: empty_in_first_look,
+    parse: parse_free_play,
+    presentation: |scenario| empty_in_free_play(&scenario.source),
+    names: |scenario| empty_in_free_play(&scenario.source),
+    backups: |scenario| empty_in_free_play(&scenario.source),
+    workload_files: |scenario| empty_in_free_play(&scenario.source),
+    engine_notice: empty_in_free_play,
 };
 
 static LOADED: OnceLock<Reader> = OnceLock::new();
@@ -52,13 +52,13 @@ pub(super) fn reader() -> Reader {
     if IS_SPLIT { LOADED.get().copied().unwrap_or(NOT_LOADED) } else { WHOLE }
 }
 
-fn empty_in_first_look<T: Default>(source: &str) -> T {
-    assert!(source == Scenario::FIRST_LOOK, "the part that reads scenarios must be loaded first");
+fn empty_in_free_play<T: Default>(source: &str) -> T {
+    assert!(source == Scenario::FREE_PLAY, "the part that reads scenarios must be loaded first");
     T::default()
 }
 
-fn parse_first_look(file_name: &str, source: &str, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
-    let known = Scenario::first_look();
+fn parse_free_play(file_name: &str, source: &str, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
+    let known = Scenario::free_play();
     if file_name == known.file_name() && source == &*known.source && overrides.is_empty() {
         return Ok(known);
     }
@@ -82,10 +82,10 @@ mod tests {
 
     #[test]
     fn the_front_pages_scenario_is_the_same_without_the_reader_and_no_other_is_accepted() {
-        let scenario = Scenario::first_look();
+        let scenario = Scenario::free_play();
         let read = |reader: Reader| {
             (
-                (reader.parse)("first-look.toml", Scenario::FIRST_LOOK, &[]),
+                (reader.parse)("free-play.toml", Scenario::FREE_PLAY, &[]),
                 (reader.presentation)(&scenario),
                 (reader.names)(&scenario),
                 (reader.backups)(&scenario),
@@ -95,7 +95,7 @@ mod tests {
         };
         assert_eq!(read(NOT_LOADED), read(WHOLE));
         let no_acks = [Override { key: "protocol.acks".to_owned(), value: "none".to_owned() }];
-        assert!((NOT_LOADED.parse)("first-look.toml", Scenario::FIRST_LOOK, &no_acks).is_err());
-        assert!((NOT_LOADED.parse)("first-look.toml", "version = 2", &[]).is_err());
+        assert!((NOT_LOADED.parse)("free-play.toml", Scenario::FREE_PLAY, &no_acks).is_err());
+        assert!((NOT_LOADED.parse)("free-play.toml", "version = 2", &[]).is_err());
     }
 }

@@ -31,7 +31,11 @@ fn copies(scenario: &Scenario, name: &str) -> Option<usize> {
         Command::Write { file, placement, .. } if file == name => Some(*placement),
         _ => None,
     });
-    if let Placement::Ring { factor } = initial.chain(written).next()? { Some(usize::from(factor)) } else { None }
+    if let Placement::Ring { factor } = initial.chain(written).next()?.fixed() {
+        Some(usize::from(factor))
+    } else {
+        None
+    }
 }
 
 /// Finds options that their protocol doesn't have, or that the cluster is too small for.

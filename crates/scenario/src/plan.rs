@@ -1,5 +1,6 @@
 //! The `[[at]]` entries: the planned commands and their times.
 
+mod copies;
 mod requests;
 mod short;
 
@@ -11,6 +12,8 @@ use replicarium_engine::sim::{DRIFT_LIMIT_PPM, DiskCondition, LinkQuality, Messa
 use replicarium_engine::world::{BackupAction, Command, Direction, SLOW_FACTOR_LIMIT};
 use serde::Deserialize;
 
+use self::copies::SetCopiesForm;
+pub(super) use self::copies::make_adjustable;
 use self::requests::{DeleteForm, EditForm, MergeForm, ReadForm, WriteForm};
 use self::short::Process;
 use super::backup::RestoreForm;
@@ -105,6 +108,8 @@ pub struct AtForm {
     /// Makes a server the only voter of a new cluster, in a protocol that elects its own leader. Committed writes that
     /// it lacks are lost.
     force_configuration: Option<ServerName>,
+    /// Sets how many copies a file should have. The cluster copies it while writes continue.
+    set_copies: Option<SetCopiesForm>,
     /// Returns every file to its state in a backup.
     restore: Option<Short<RestoreForm>>,
     /// The backup with this name takes a snapshot now.
@@ -368,6 +373,7 @@ impl AtForm {
         }));
         commands.extend(self.promote.map(|ServerName(server)| Command::Promote { server }));
         commands.extend(self.force_configuration.map(|ServerName(server)| Command::ForceConfiguration { server }));
+        commands.extend(self.set_copies.as_ref().map(|form| form.command(field)).transpose()?);
         commands.extend(self.restore.as_ref().map(|Short(form)| form.command()));
         for (backup, action) in [
             (&self.snapshot, BackupAction::Snapshot),

@@ -1,7 +1,7 @@
 //! Checks that quorums and shards fit the cluster, and each file's number of copies.
 
 use replicarium_engine::replication::ProtocolKind;
-use replicarium_engine::world::{Command, Placement};
+use replicarium_engine::world::{Command, FirstCopies, Placement};
 
 use super::Scenario;
 use super::error::Problem;
@@ -21,7 +21,7 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
     };
     let protocol_of = |file: &str| settings.protocols.get(file).copied().unwrap_or(settings.policy.files);
     for (number, (file, _, placement)) in (1..).zip(&scenario.files) {
-        if let Placement::Ring { factor } = placement {
+        if let Placement::Ring { factor } = &placement.fixed() {
             of_copies(format!("files[{number}].copies"), protocol_of(file), *factor, servers)?;
         }
     }
@@ -33,7 +33,11 @@ pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem>
     for (field, timed) in plan.iter().zip(&scenario.plan) {
         match &*timed.command.plain() {
             Command::AddServer { .. } => servers += 1,
-            Command::Write { file, placement: Placement::Ring { factor }, .. } => {
+            Command::Write {
+                file,
+                placement: Placement::Ring { factor } | Placement::Adjustable(FirstCopies::Count(factor)),
+                ..
+            } => {
                 of_copies(format!("{field}.write.copies"), protocol_of(file), *factor, servers)?;
             }
             Command::SetPolicy { changes } => {

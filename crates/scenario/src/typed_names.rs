@@ -25,6 +25,7 @@ pub(super) fn with_ids(verb: &str, arguments: &str) -> Option<String> {
         // A file may be called like a server or a client.
         let is_possible = |id: Named| match verb {
             "read" => at > 0,
+            "copies" => at > 1,
             "rot" => id.is_server() && !has_found,
             _ => true,
         };

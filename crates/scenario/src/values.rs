@@ -119,6 +119,7 @@ pub fn of_placement(placement: Placement) -> Value {
         Placement::EveryServer => Value::Word("every server"),
         Placement::OneServer(server) => text(format!("\"one server {server}\"")),
         Placement::Ring { factor } => usize::from(factor).into(),
+        Placement::Adjustable(_) => of_placement(placement.fixed()),
     }
 }
 

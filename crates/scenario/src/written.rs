@@ -5,7 +5,7 @@ use core::fmt::Write as _;
 use replicarium_engine::notation::exact;
 use replicarium_engine::replication::{Edit, Policy, PolicyChange};
 use replicarium_engine::sim::{ClientId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
-use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
+use replicarium_engine::world::{Command, CopyCount, FileRequest, Placement, ReadFrom};
 
 use super::word::DirectionWord;
 
@@ -21,11 +21,7 @@ pub fn command_text(command: &Command) -> Option<String> {
         Command::RemoveServer { server } => on_server("remove_server", *server),
         Command::Write { file, content, placement } => {
             let text = core::str::from_utf8(content.bytes()).ok()?;
-            let copies = match placement {
-                Placement::EveryServer => String::new(),
-                Placement::OneServer(server) => format!(", copies = \"one server {server}\""),
-                Placement::Ring { factor } => format!(", copies = {factor}"),
-            };
+            let copies = placement_text(*placement);
             format!("write = {{ file = {}, text = {}{copies} }}", toml_string(file), toml_string(text))
         }
         Command::Read { file, from } => {
@@ -56,6 +52,7 @@ pub fn command_text(command: &Command) -> Option<String> {
         Command::Pause { server } => on_server("pause", *server),
         Command::Resume { server } => on_server("resume", *server),
         Command::Wipe { server } => on_server("wipe", *server),
+        Command::SetCopies { file, copies, server } => set_copies_text(file, *copies, *server),
         Command::Rot { server, file, bit } => {
             format!("rot = {{ server = \"{server}\", file = {}, bit = {bit} }}", toml_string(file))
         }
@@ -215,6 +212,25 @@ fn workload_text(client: ClientId, rate_hundredths: Option<u32>, read_percent: O
     format!("workload = {{ client = {}{rate}{reads} }}", node(NodeId::Client(client)))
 }
 
+/// The keys of a write that give its placement, each after a comma.
+fn placement_text(placement: Placement) -> String {
+    match placement {
+        Placement::EveryServer => String::new(),
+        Placement::OneServer(server) => format!(", copies = \"one server {server}\""),
+        Placement::Ring { factor } => format!(", copies = {factor}"),
+        Placement::Adjustable(_) => format!("{}, adjustable = true", placement_text(placement.fixed())),
+    }
+}
+
+fn set_copies_text(file: &str, copies: CopyCount, server: Option<ServerId>) -> String {
+    let copies = match copies {
+        CopyCount::EveryServer => toml_string("every server"),
+        CopyCount::Exactly(count) => count.to_string(),
+    };
+    let server = server.map(|server| format!(", server = \"{server}\"")).unwrap_or_default();
+    format!("set_copies = {{ file = {}, copies = {copies}{server} }}", toml_string(file))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -248,6 +264,9 @@ mod tests {
             "disk = { server = \"S1\", full = true }",
             "disk = { server = \"S1\", stalled = true }",
             "force_configuration = \"S3\"",
+            r#"set_copies = { file = "a", copies = 2, server = "S3" }"#,
+            r#"set_copies = { file = "a", copies = "every server" }"#,
+            r#"write = { file = "a", text = "b", copies = 2, adjustable = true }"#,
             "disk = { server = \"S1\", slow_factor = 20 }",
             "clock = { server = \"S1\", offset = \"-20 ms\", drift_ppm = -500 }",
             "cut = [\"S1\", \"client 1\"]",

@@ -9,6 +9,9 @@
 //! # Ok::<(), replicarium_systems::SettingError>(())
 //! ```
 
+// The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
+#![cfg(not(all(test, target_arch = "wasm32")))]
+
 mod advice;
 mod catalog;
 mod configuration;

@@ -3,6 +3,7 @@
 mod ack_levels;
 mod backups;
 mod conditions;
+mod copies;
 mod databases;
 mod failover;
 mod line_ends;

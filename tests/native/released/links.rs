@@ -62,7 +62,7 @@ fn links_of_15777d78_end_the_plan_and_keep_their_revisions() {
     check("15777d78", runs::r15777d78::runs(), |notice| assert_notice_names(notice, ENGINE_OF_15777D78));
     for (slug, revision) in [("at-work", 2), ("github-2018", 2), ("twice", 3)] {
         let session = open(&format!("15777d78/links/{slug}.txt"));
-        assert_eq!(session.scenario().versioned_slug(), format!("{slug}@{revision}"));
+        assert_eq!(Some(session.scenario()), replicarium::session::Scenario::by_slug(&format!("{slug}@{revision}")));
     }
 }
 

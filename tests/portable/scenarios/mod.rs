@@ -185,11 +185,12 @@ fn an_override_replaces_the_files_setting_and_errors_name_it() {
 }
 
 /// For each scenario, overrides that remove the premise of its lesson, so that an expectation fails.
-const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 68] = [
+const WITHOUT_PREMISE: [(&str, &[(&str, &str)]); 69] = [
     ("mysql-silent-fallback", &[("system.rpl_semi_sync_source_timeout", "4294967295")]),
     ("mongodb-arbiter", &[("system.members", "3"), ("system.arbiters", "0")]),
     ("updates-and-acks", &[("cluster.servers", "1")]),
     ("first-look", &[("cluster.servers", "1")]),
+    ("free-play", &[("cluster.servers", "1")]),
     ("three-copies", &[("cluster.servers", "1")]),
     ("at-work", &[("cluster.servers", "1")]),
     ("ack-none", &[("cluster.servers", "1")]),

@@ -232,21 +232,14 @@ pub fn check_summary(session: &Session, comparison: &Comparison) -> Result<(), F
     )
 }
 
-/// Samples the time during which the most recently elected leader is not running as leader, and compares it with
+/// Samples the time during which some group's last elected leader is not running as leader, and compares it with
 /// `reported`.
 pub fn check_vacancy(session: &Session, reported: Span) -> Result<(), Failure> {
     const SAMPLE_US: u64 = 10_000;
     let (mut run, mut samples, mut changes, mut was_led) = (session.clone(), 0, 1, true);
     for step in 0..session.now().since(session.start()).as_micros() / SAMPLE_US {
         run.seek(run.start() + Span::from_micros(step * SAMPLE_US));
-        let last = run.events().incidents().iter().rev().find_map(|event| match event.kind {
-            EventKind::BecamePrimary { server, .. } => Some(server),
-            _ => None,
-        });
-        let is_led =
-            run.view().servers.iter().any(|server| {
-                Some(server.id) == last && server.role == Role::Primary && server.status == ServerStatus::Up
-            });
+        let is_led = has_all_leaders(&run);
         samples += u64::from(!is_led);
         changes += u64::from(is_led != was_led);
         was_led = is_led;
@@ -261,4 +254,17 @@ pub fn check_vacancy(session: &Session, reported: Span) -> Result<(), Failure> {
             reported.as_micros()
         ),
     )
+}
+
+fn has_all_leaders(session: &Session) -> bool {
+    let view = session.view();
+    view.coordinator.groups.iter().all(|known| {
+        let last = session.events().incidents().iter().rev().find_map(|event| match event.kind {
+            EventKind::BecamePrimary { server, group, .. } if group == known.id => Some(server),
+            _ => None,
+        });
+        let leader = view.servers.iter().find(|server| Some(server.id) == last && server.status == ServerStatus::Up);
+        leader
+            .is_some_and(|leader| leader.groups.iter().any(|role| role.group == known.id && role.role == Role::Primary))
+    })
 }

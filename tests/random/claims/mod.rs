@@ -46,7 +46,7 @@ impl Draw for Claims {
 
 macro_rules! families {
     ($($name:ident: $draft:expr,)+) => {
-        pub const ALL: [Claims; 7] = [$(Claims(Scripted {
+        pub const ALL: [Claims; 8] = [$(Claims(Scripted {
             name: concat!("claims::", stringify!($name)),
             draft: |seed, _, stream| { let draft: fn(u64, &mut Stream) -> Draft = $draft; draft(seed, stream) },
             judge,
@@ -107,11 +107,12 @@ families! {
         );
         draft(seed, &cluster, stream)
     },
+    changing_copies: with_changing_copies,
 }
 
 #[test]
 fn seeds_that_once_found_a_false_claim() {
-    let [_, chain, raft, quorum, erasure, real_systems, multi_primary] = ALL;
+    let [_, chain, raft, quorum, erasure, real_systems, multi_primary, _] = ALL;
     let seeds = [
         (chain, &[320, 358, 370][..]),
         (raft, &[21, 67, 2_482_777_003]),
@@ -135,6 +136,17 @@ fn draft(seed: u64, cluster: &str, stream: &mut Stream) -> Draft {
     };
     let policy = format!("checksums = {}\nfailover = \"{failover}\"", pick(stream, &[true, true, false]));
     draft_of(seed, &format!("[cluster]\n{cluster}\n[policy]\n{policy}\n[[clients]]\n[[clients]]\n"), stream)
+}
+
+fn with_changing_copies(seed: u64, stream: &mut Stream) -> Draft {
+    let protocol = pick(stream, &["acks = 1", "acks = 'all'", "name = 'chain'", "name = 'raft'"]);
+    let mut draft = draft(seed, &format!("servers = 4\n[protocol]\n{protocol}"), stream);
+    draft.sections = draft.sections.replace("[[files]]\n", "[[files]]\nadjustable = true\n");
+    for _ in 0..8 {
+        let command = crate::copies::draw(stream, &FILES, &[1, 2, 3, 4].map(ServerId));
+        draft.commands.push((stream.below(FAULTS_MS), command));
+    }
+    draft
 }
 
 /// Files, requests and faults for a design with two clients and at least three servers.

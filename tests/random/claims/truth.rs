@@ -3,8 +3,8 @@
 use replicarium::check::{Claim, CopyHealth, Obstacle, Oracle as _};
 use replicarium::replication::{Copy, Describe as _, Failover, Wait};
 use replicarium::session::{Session, Subject};
-use replicarium::sim::{FileId, NodeId, OperationId, ServerId};
-use replicarium::world::{Command, Event, EventKind, MessageKind, Role, ServerStatus, World};
+use replicarium::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
+use replicarium::world::{Command, Event, EventKind, MAIN_GROUP, MessageKind, Role, ServerStatus, World};
 
 use super::experiments;
 
@@ -220,19 +220,7 @@ impl<'a> Moment<'a> {
             }
             Claim::DiskFull(full) => world.view().servers.iter().any(|server| server.id == *full && server.disk.full),
             Claim::Cut(first, second) => world.is_cut(*first, *second),
-            Claim::NoLeader => {
-                let view = world.view();
-                let newest = view
-                    .servers
-                    .iter()
-                    .map(|server| server.epoch)
-                    .max()
-                    .max(status.as_ref().map(|status| status.epoch));
-                let leads = |server: &replicarium::world::ServerView| {
-                    server.role == Role::Primary && server.status == ServerStatus::Up && Some(server.epoch) == newest
-                };
-                !view.servers.iter().any(leads) || world.is_electing(self.group())
-            }
+            Claim::NoLeader => !has_newest_leader(world, self.group()) || world.is_electing(self.group()),
             Claim::Voters { needed, running } => {
                 status.as_ref().and_then(|status| status.quorum) == Some(*needed)
                     && voters().filter(|voter| world.is_up(*voter)).count() == *running
@@ -391,4 +379,18 @@ impl<'a> Moment<'a> {
             _ => return None,
         })
     }
+}
+
+/// Whether a running server leads the group in the newest epoch that anyone knows of.
+fn has_newest_leader(world: &World, group: GroupId) -> bool {
+    let servers = world.view().servers;
+    let roles = servers.iter().flat_map(|server| &server.groups).filter(|role| role.group == group);
+    // Only for the main group does the view have the epochs of servers that are down.
+    let of_main = if group == MAIN_GROUP { servers.iter().map(|server| server.epoch).max() } else { None };
+    let decided = world.group_status(group).map(|status| status.epoch);
+    let newest = roles.map(|role| role.epoch).chain(of_main).chain(decided).max();
+    let running = servers.iter().filter(|server| server.status == ServerStatus::Up);
+    running
+        .flat_map(|server| &server.groups)
+        .any(|role| role.group == group && role.role == Role::Primary && Some(role.epoch) == newest)
 }

@@ -110,6 +110,24 @@ pub fn design(seed: u64, data_type: DataType, stream: &mut Stream) -> (String, S
     (format!("{design}\n{}{}{file}", client('A'), client('B')), Span::from_millis(unit))
 }
 
+/// One of the first four designs, which have a leader, with a file whose copies can change.
+pub fn adjustable_design(seed: u64, data_type: DataType, stream: &mut Stream) -> (String, Span) {
+    let (sections, unit) = design(seed % 4, data_type, stream);
+    let copies = pick(stream, &["'every server'", "'one server S1'", "2"]);
+    (format!("{sections}copies = {copies}\nadjustable = true\n[policy]\nrepair_after = '500 ms'\n"), unit)
+}
+
+/// Each change comes shortly before a request or a fault, which then meets the copying.
+pub fn add_changes_of_copies(commands: &mut Vec<TimedCommand>, unit: Span, stream: &mut Stream) {
+    for _ in 0..=stream.below(3) {
+        let next = pick(stream, commands).at.as_micros();
+        let at = Time::ZERO + Span::from_micros(next.saturating_sub(stream.below(unit.as_micros())));
+        let command = crate::copies::draw(stream, &[FILE], &[1, 2, 3].map(ServerId));
+        commands.push(TimedCommand { at, command });
+    }
+    commands.sort_by_key(|timed| timed.at);
+}
+
 pub fn commands(data_type: DataType, unit: Span, stream: &mut Stream) -> Vec<TimedCommand> {
     let (mut commands, mut at) = (Vec::new(), 1_000);
     // Whole writes and removals among the edits hide how often each was applied, so most runs have none.

@@ -29,7 +29,12 @@ const REQUEST_UNITS: u64 = 17;
 
 #[test]
 fn verdicts_agree_with_what_clients_see() {
-    for_each_seed(Observer, crate::depth::count(108, 3_000));
+    for_each_seed(Observer::AnyDesign, crate::depth::count(108, 3_000));
+}
+
+#[test]
+fn verdicts_agree_while_copies_change() {
+    for_each_seed(Observer::ChangingCopies, crate::depth::count(32, 600));
 }
 
 #[test]
@@ -39,15 +44,24 @@ fn seeds_that_once_failed() {
         600_577, 603_149, 603_529, 701_989, 702_336, 803_742, 805_200,
     ];
     for seed in seeds {
-        passed(&Observer.draw(seed));
+        passed(&Observer::AnyDesign.draw(seed));
     }
 }
 
 #[derive(Clone, Copy)]
-pub struct Observer;
+pub enum Observer {
+    AnyDesign,
+    /// The protocols that have a leader, while the file's number of copies changes.
+    ChangingCopies,
+}
+
+impl Observer {
+    pub const ALL: [Self; 2] = [Self::AnyDesign, Self::ChangingCopies];
+}
 
 #[derive(Clone)]
 struct Drawn {
+    observer: Observer,
     seed: u64,
     data_type: DataType,
     sections: String,
@@ -61,17 +75,26 @@ impl Draw for Observer {
         let stream = &mut Streams::new(seed).stream(Purpose::Exercise, (0, 0));
         let types = [DataType::Register, DataType::Register, DataType::Counter, DataType::Set, DataType::Text];
         let data_type = pick(stream, &types);
-        let (sections, unit) = draw::design(seed, data_type, stream);
+        let (sections, unit) = match self {
+            Self::AnyDesign => draw::design(seed, data_type, stream),
+            Self::ChangingCopies => draw::adjustable_design(seed, data_type, stream),
+        };
         let text = format!("version = 2\nuntil = '20 min'\n{sections}");
         let scenario = Scenario::parse("observer.toml", &text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-        let commands = draw::commands(data_type, unit, stream);
-        Drawn { seed, data_type, sections, scenario: Arc::new(scenario), unit, commands }
+        let mut commands = draw::commands(data_type, unit, stream);
+        if matches!(self, Self::ChangingCopies) {
+            draw::add_changes_of_copies(&mut commands, unit, stream);
+        }
+        Drawn { observer: self, seed, data_type, sections, scenario: Arc::new(scenario), unit, commands }
     }
 }
 
 impl Trial for Drawn {
     fn name(&self) -> &'static str {
-        "observer::verdicts_agree_with_what_clients_see"
+        match self.observer {
+            Observer::AnyDesign => "observer::verdicts_agree_with_what_clients_see",
+            Observer::ChangingCopies => "observer::verdicts_agree_while_copies_change",
+        }
     }
 
     fn seed(&self) -> u64 {

@@ -181,6 +181,15 @@ impl Client {
         self.directory.set_fixed_members(group, members);
     }
 
+    /// Like `set_members`, but keeps the known leader if that is still a member.
+    pub(crate) fn change_members(&mut self, group: GroupId, members: Vec<ServerId>) {
+        let leader = self.directory.taken_for_primary(group).filter(|leader| members.contains(leader));
+        self.set_members(group, members);
+        if let Some(leader) = leader {
+            self.directory.learn_leader(group, leader);
+        }
+    }
+
     /// Drops all pending operations. Late answers to them are ignored.
     pub(crate) fn forget_operations(&mut self) {
         self.pending.clear();

@@ -7,6 +7,7 @@ use crate::sim::{DiskCondition, LinkQuality};
 impl Event {
     /// The event's importance to a viewer.
     #[must_use]
+    #[expect(clippy::too_many_lines, reason = "it lists every kind of event")]
     pub fn importance(&self) -> Importance {
         match &self.kind {
             kind if is_back_to_normal(kind) => Importance::Notable,
@@ -74,6 +75,8 @@ impl Event {
             | EventKind::SteppedDown { .. } => Importance::Failover,
             EventKind::ServerAdded { .. }
             | EventKind::ServerLeaves { .. }
+            | EventKind::RemovalWaits { .. }
+            | EventKind::CopiesPlaced { .. }
             | EventKind::ServerRemoved { .. }
             | EventKind::ServerRestarted { .. }
             | EventKind::ServerResumed { .. }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{BackupFailure, Cargo, RandomFaultKind, RestoreFailure};
 use crate::client::Refusal;
-use crate::replication::{Epoch, FailoverReason, PolicyChange, ProtocolFact, Version};
+use crate::replication::{CopyCount, Epoch, FailoverReason, PolicyChange, ProtocolFact, Version};
 use crate::sim::{
     ClientId, CoordinatorId, DiskCondition, FileId, GroupId, LinkQuality, MessageId, NodeId, OperationId, ServerId,
     Span, ZoneId,
@@ -487,5 +487,16 @@ pub enum EventKind {
     RestoreFailed {
         backup: String,
         reason: RestoreFailure,
+    },
+    /// A file should be on these servers from now on.
+    CopiesPlaced {
+        file: FileId,
+        copies: CopyCount,
+        servers: Vec<ServerId>,
+    },
+    /// A leaving server stays until the cluster has `needed` reachable servers without it.
+    RemovalWaits {
+        server: ServerId,
+        needed: usize,
     },
 }

@@ -432,6 +432,12 @@ texts! { names:
     EventKind::RepairStarted { server, group } =>
         format!("starts a repair on {server}"),
         format!("{server} will get a copy of the files{}.", of_group(*group));
+    EventKind::CopiesPlaced { file, copies, servers } =>
+        format!("wants {copies}"),
+        format!("{} should have {copies}, so it belongs on {}.", names(*file), listed(servers));
+    EventKind::RemovalWaits { server, needed } =>
+        format!("{server} can't leave yet"),
+        format!("{server} can't leave until another server joins or returns, because a write needs {needed} servers.");
     EventKind::Trimmed { server, group } =>
         format!("{server} no longer needed"),
         format!("{server} is no longer needed for the files{} because enough other copies exist.", of_group(*group));

@@ -1,6 +1,6 @@
 //! The specification of a replica group.
 
-use super::{GroupPlacement, ProtocolKind};
+use super::{Acks, GroupPlacement, Policy, ProtocolKind};
 
 /// A group's placement and protocol.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -12,6 +12,17 @@ pub struct GroupSpec {
 }
 
 impl GroupSpec {
+    /// With fewer members than this, writes would not get the acks that the policy or a client asks for.
+    pub(crate) fn fewest_members(&self, policy: &Policy) -> usize {
+        if !(self.protocol.is_managed() && self.keeps_files()) {
+            return 1;
+        }
+        let terms = self.protocol.promises(policy).acks;
+        let of_clients = policy.clients.iter().filter_map(|(_, options)| options.acks);
+        let members = |acks: Acks| if let Acks::Count(count) = acks { count + 1 } else { 1 };
+        of_clients.chain([terms.by]).map(members).fold(terms.in_sync_min, usize::max)
+    }
+
     /// Whether its members keep files, which a new member must receive first.
     #[must_use]
     pub fn keeps_files(&self) -> bool {

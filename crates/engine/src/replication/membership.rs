@@ -124,7 +124,7 @@ impl Membership {
     /// How many servers can have an acknowledged update, or had it before they lost their disk.
     #[must_use]
     pub fn holders(&self) -> usize {
-        let mut holders = self.in_sync.iter().collect::<BTreeSet<ServerId>>();
+        let mut holders = self.in_sync.clone();
         if !broken(Mutation::ForgetForgetful) {
             holders.extend(&self.forgetful);
         }

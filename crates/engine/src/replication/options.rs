@@ -5,7 +5,7 @@ use core::fmt;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 use serde::{Deserialize, Serialize};
 
-use super::{AckTerms, AckWhen, Acks, Contract, majority};
+use super::{AckTerms, AckWhen, Acks, Contract, DecidedBy, majority};
 use crate::notation::Value;
 use crate::sim::{ClientId, SERVERS_LIMIT};
 
@@ -217,5 +217,24 @@ impl schemars::JsonSchema for QuorumSizeForm {
             "description": "\"majority\", \"all\" or a number of servers",
             "anyOf": [{ "enum": ["majority", "all"] }, { "type": "integer", "minimum": 1, "maximum": SERVERS_LIMIT }],
         })
+    }
+}
+
+impl Contract {
+    /// The fewest servers that can have a write with these options when a group of `members` acknowledges it.
+    #[must_use]
+    pub fn fewest_holders(&self, options: OperationOptions, members: usize) -> usize {
+        let usual = self.promises.acks;
+        match self.members {
+            DecidedBy::Protocol => members / 2 + 1,
+            DecidedBy::Nobody => options.write_quorum.map_or(usual.in_sync_min, |size| size.of(members)),
+            DecidedBy::Manager if usual.may_go_async => 1,
+            DecidedBy::Manager => match options.ack_terms(usual).by {
+                Acks::None => 1,
+                // A higher in-sync minimum doesn't make the primary wait for more acks.
+                Acks::Count(replicas) => replicas + 1,
+                Acks::All => usual.in_sync_min,
+            },
+        }
     }
 }

@@ -1,5 +1,7 @@
 //! Where the members of a replica group come from.
 
+use core::fmt;
+
 use serde::{Deserialize, Serialize};
 
 use crate::sim::ServerId;
@@ -18,4 +20,25 @@ pub enum GroupPlacement {
     },
     /// These servers.
     Fixed(Vec<ServerId>),
+    /// These servers for now. The group has a single file, whose number of copies can change.
+    Adjustable(Vec<ServerId>),
+}
+
+/// How many copies a file should have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CopyCount {
+    /// One on every server, also on those that are added later.
+    EveryServer,
+    /// This many, as far as there are servers for them.
+    Exactly(u8),
+}
+
+impl fmt::Display for CopyCount {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::EveryServer => formatter.write_str("a copy on every server"),
+            Self::Exactly(1) => formatter.write_str("1 copy"),
+            Self::Exactly(count) => write!(formatter, "{count} copies"),
+        }
+    }
 }

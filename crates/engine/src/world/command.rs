@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::random_fault::RandomFault;
 use crate::event::{BackupAction, Direction};
-use crate::replication::{Edit, OperationOptions, PolicyChange};
+use crate::replication::{CopyCount, Edit, OperationOptions, PolicyChange};
 use crate::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, LinkQuality, MessageId, NodeId, ServerId, Span, ZoneId,
 };
@@ -23,6 +23,54 @@ pub enum Placement {
         /// How many copies.
         factor: u8,
     },
+    /// In a group of its own, so that [`Command::SetCopies`] can change its copies. Under a protocol whose members can't
+    /// change, this is the same as [`Self::fixed`].
+    Adjustable(FirstCopies),
+}
+
+/// Where an adjustable file is at first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FirstCopies {
+    /// On every server.
+    EveryServer,
+    /// On this server alone.
+    OneServer(ServerId),
+    /// On so many servers, which the ring chooses.
+    Count(u8),
+}
+
+impl Placement {
+    /// The placement that starts on the same servers, and whose copies can change.
+    #[must_use]
+    pub const fn adjustable(self) -> Self {
+        Self::Adjustable(match self {
+            Self::EveryServer => FirstCopies::EveryServer,
+            Self::OneServer(server) => FirstCopies::OneServer(server),
+            Self::Ring { factor } => FirstCopies::Count(factor),
+            Self::Adjustable(first) => first,
+        })
+    }
+
+    /// The placement that starts on the same servers, and whose copies can't change.
+    #[must_use]
+    pub const fn fixed(self) -> Self {
+        match self {
+            Self::Adjustable(FirstCopies::EveryServer) => Self::EveryServer,
+            Self::Adjustable(FirstCopies::OneServer(server)) => Self::OneServer(server),
+            Self::Adjustable(FirstCopies::Count(factor)) => Self::Ring { factor },
+            fixed => fixed,
+        }
+    }
+
+    /// How many copies a file has at first.
+    #[must_use]
+    pub const fn copies(self) -> CopyCount {
+        match self {
+            Self::EveryServer | Self::Adjustable(FirstCopies::EveryServer) => CopyCount::EveryServer,
+            Self::OneServer(_) | Self::Adjustable(FirstCopies::OneServer(_)) => CopyCount::Exactly(1),
+            Self::Ring { factor } | Self::Adjustable(FirstCopies::Count(factor)) => CopyCount::Exactly(factor),
+        }
+    }
 }
 
 /// Which server a client reads from.
@@ -318,6 +366,16 @@ pub enum Command {
     /// Ends the scenario's script: its later planned commands, and those of its chaos, are not applied. The clients'
     /// workloads continue.
     EndPlan,
+    /// Sets how many copies an [adjustable](Placement::Adjustable) file should have. New copies are made before
+    /// surplus ones are dropped, and writes continue meanwhile.
+    SetCopies {
+        /// The name of the file.
+        file: String,
+        /// The new number.
+        copies: CopyCount,
+        /// The server that gains a copy, or that loses the one it has. If the number stays the same, a copy moves.
+        server: Option<ServerId>,
+    },
 }
 
 impl Command {
@@ -392,6 +450,7 @@ impl Command {
             | Self::SetWorkload { .. }
             | Self::Restore { .. }
             | Self::EndPlan
+            | Self::SetCopies { .. }
             | Self::EndChaos => false,
         }
     }

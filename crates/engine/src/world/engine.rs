@@ -178,7 +178,7 @@ impl World {
         let description = spec.protocol.description(&self.settings.policy);
         match spec.placement {
             GroupPlacement::Ring { factor, .. } => description.on_servers(factor),
-            GroupPlacement::Everyone | GroupPlacement::Fixed(_) => description,
+            GroupPlacement::Everyone | GroupPlacement::Fixed(_) | GroupPlacement::Adjustable(_) => description,
         }
     }
 

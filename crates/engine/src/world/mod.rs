@@ -25,7 +25,8 @@ mod state;
 mod status;
 mod view;
 
-pub use command::{Command, FileRequest, Placement, ReadFrom};
+pub use crate::replication::CopyCount;
+pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use runtime::apply::{CLOCK_OFFSET_LIMIT_US, CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT};

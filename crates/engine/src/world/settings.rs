@@ -75,6 +75,9 @@ impl WorldSettings {
     pub fn group_of_file(&self, name: &str, placement: Placement) -> GroupSpec {
         let protocol = self.protocols.get(name).copied().unwrap_or(self.policy.files);
         let placement = match placement {
+            // The world chooses the servers.
+            Placement::Adjustable(_) if self.can_adjust_copies(name) => GroupPlacement::Adjustable(Vec::new()),
+            Placement::Adjustable(_) => return self.group_of_file(name, placement.fixed()),
             Placement::EveryServer => match protocol.description(&self.policy).servers() {
                 Some(factor) => GroupPlacement::Ring { shard: self.ring.shard_of(name), factor },
                 None => GroupPlacement::Everyone,
@@ -85,6 +88,13 @@ impl WorldSettings {
             }
         };
         GroupSpec { protocol: protocol.placed(&placement), placement }
+    }
+
+    /// Whether the protocol of a file with this name can change its members, as [`Placement::Adjustable`] needs.
+    #[must_use]
+    pub fn can_adjust_copies(&self, name: &str) -> bool {
+        let protocol = self.protocols.get(name).copied().unwrap_or(self.policy.files);
+        protocol.is_managed() || protocol.elects_leader()
     }
 
     /// The first of these changes that belongs to a protocol which no file or service uses.

@@ -5,11 +5,11 @@ use core::fmt;
 use replicarium_engine::notation::{Bytes, Named, Names, Natural, NodeName, ServerName, Whole, server};
 use replicarium_engine::replication::{AckWhenWord, AcksForm, DataType, Edit, OperationOptions, QuorumSizeForm};
 use replicarium_engine::sim::{ClientId, NodeId};
-use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
+use replicarium_engine::world::{Command, FileRequest, ReadFrom};
 use serde::Deserialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 
-use crate::cluster::{CopiesForm, content};
+use crate::cluster::{CopiesForm, content, placement};
 use crate::error::Problem;
 use crate::options;
 use crate::shorthand::Shorthand;
@@ -27,6 +27,8 @@ pub(super) struct WriteForm {
     size: Option<Bytes>,
     /// How many copies a new file has: "every server" (the default), "one server S1", or a number for the ring.
     copies: Option<CopiesForm>,
+    /// Whether `set_copies` can change its copies while the cluster runs. It is implied if the scenario has that command.
+    adjustable: Option<bool>,
     /// The client, such as "client 2". Defaults to the first.
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.
@@ -155,7 +157,7 @@ impl WriteForm {
         let field = format!("{field}.write");
         // Use different salts than the initial files, so that a write changes the content.
         let content = content(&field, None, self.text.as_deref(), self.size, 1_000_000 + number)?;
-        let placement = self.copies.map_or(Placement::EveryServer, |copies| copies.0);
+        let placement = placement(self.copies, self.adjustable);
         let options = options::of_write(self.acks, self.ack_when, self.write_quorum);
         command(
             &field,

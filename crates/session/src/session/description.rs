@@ -120,6 +120,18 @@ impl Session {
         self.world.suggested_restore()
     }
 
+    /// Whether a server is in the cluster, and is not being removed.
+    #[must_use]
+    pub fn is_staying(&self, server: ServerId) -> bool {
+        self.world.is_staying(server)
+    }
+
+    /// With fewer copies than this, no write of a file would be acknowledged.
+    #[must_use]
+    pub fn fewest_copies(&self, file: FileId) -> usize {
+        self.describe(file).map_or(1, |file| self.world.fewest_members(file.group))
+    }
+
     /// The acknowledged version that a read missed, if it was stale.
     #[must_use]
     pub fn missed_by(&self, read: OperationId) -> Option<Version> {

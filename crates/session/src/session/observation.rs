@@ -23,6 +23,12 @@ impl Session {
         self.world.consensus_view()
     }
 
+    /// The same for this group, if it elects its own leader.
+    #[must_use]
+    pub fn consensus_view_of(&self, group: GroupId) -> Option<ConsensusView> {
+        self.world.consensus_view_of(group)
+    }
+
     /// All values that a read returned, if there were several.
     #[must_use]
     pub fn siblings(&self, operation: OperationId) -> Vec<replicarium_engine::replication::Copy> {
@@ -39,6 +45,12 @@ impl Session {
     #[must_use]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
         self.world.server_lines(server).into_iter().map(|(label, value)| (label, self.named(value))).collect()
+    }
+
+    /// The same in one of the server's groups.
+    #[must_use]
+    pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
+        self.world.server_lines_of(server, group).into_iter().map(|(label, value)| (label, self.named(value))).collect()
     }
 
     /// The messages in flight, which are also part of the view.

@@ -94,11 +94,12 @@ impl Causes {
         }
     }
 
-    /// Whether a primary may hand over now, because it is leaving or because the ring may move the group.
+    /// Whether a primary may hand over now, because it is leaving or because the group may move.
     fn may_hand_over(&self, world: &impl Oracle, group: GroupId, primary: ServerId) -> bool {
         let spec = world.group_spec(group);
-        let is_on_ring = spec.is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }));
-        self.leaving.contains(&primary) || (is_on_ring && !self.missed.contains(&primary))
+        let may_move = spec
+            .is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)));
+        self.leaving.contains(&primary) || (may_move && !self.missed.contains(&primary))
     }
 
     /// Whether an operator asked, after this event, to promote a server that is leaving and so hands over at once.

@@ -251,11 +251,7 @@ impl Checker {
                 state.durability.on_full_copy(world, id, *server, *group);
             }
             EventKind::Trimmed { server, group } => self.on_trimmed(world, event, *server, *group),
-            EventKind::GroupDropped { server, group } => {
-                Arc::make_mut(&mut self.data_losses).disks.insert(*server, id);
-                self.group(world, *group).logs.remove(server);
-                self.check_kept_of(world, event, *group);
-            }
+            EventKind::GroupDropped { server, group } => self.on_dropped(world, event, *server, *group),
             EventKind::CopyRotted { server, file, .. } => {
                 if let Some(group) = world.group_of(*file) {
                     self.group(world, group).durability.on_rot(id, *server, *file);
@@ -413,6 +409,16 @@ impl Checker {
             );
             self.report(world, group, Invariant::AcknowledgedIsKept, event, sentence);
         }
+    }
+
+    fn on_dropped(&mut self, world: &impl Oracle, event: &Event, server: ServerId, group: GroupId) {
+        Arc::make_mut(&mut self.data_losses).disks.insert(server, event.id);
+        let state = self.group(world, group);
+        state.logs.remove(&server);
+        if let Some(quorum) = world.group_status(group).and_then(|status| status.quorum) {
+            state.durability.on_voter_dropped(event.id, quorum);
+        }
+        self.check_kept_of(world, event, group);
     }
 
     fn on_crash(&mut self, world: &impl Oracle, event: EventId, server: ServerId) {

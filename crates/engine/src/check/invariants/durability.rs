@@ -27,6 +27,13 @@ pub(super) struct AcknowledgedWrite {
     pub lost_before: usize,
 }
 
+/// A former voter has deleted its log, so earlier writes are only as safe as the remaining voters make them.
+#[derive(Clone, Copy, Debug)]
+struct Shrinking {
+    event: EventId,
+    survives: usize,
+}
+
 /// A group's acknowledged writes and lost disks.
 #[derive(Clone, Debug)]
 pub(super) struct Durability {
@@ -41,6 +48,7 @@ pub(super) struct Durability {
     named_again: BTreeSet<ServerId>,
     /// Each disk loss in the group.
     losses: Vec<EventId>,
+    shrinkings: Vec<Shrinking>,
     /// Each corrupt copy.
     damages: Vec<(EventId, ServerId, FileId)>,
     /// Each corrupt copy that was received from another server.
@@ -63,6 +71,7 @@ impl Durability {
             forgotten: BTreeSet::new(),
             named_again: BTreeSet::new(),
             losses: Vec::new(),
+            shrinkings: Vec::new(),
             damages: Vec::new(),
             taints: Vec::new(),
             void_before: EventId(0),
@@ -176,6 +185,11 @@ impl Durability {
         self.void_if_none_is_left(event);
     }
 
+    /// A former voter has deleted its log, and `quorum` of the others now make a majority.
+    pub fn on_voter_dropped(&mut self, event: EventId, quorum: usize) {
+        self.shrinkings.push(Shrinking { event, survives: quorum - 1 });
+    }
+
     fn void_if_none_is_left(&mut self, event: EventId) {
         if self.promise == Keeps::WhileOneInSync && self.in_sync.is_subset(&self.forgotten) {
             self.void_all(event);
@@ -253,7 +267,10 @@ impl Durability {
             && match self.promise {
                 Keeps::Nothing => false,
                 Keeps::Crashes => lost() == 0,
-                Keeps::Majority => lost() <= kept.survives,
+                Keeps::Majority => {
+                    let later = self.shrinkings.iter().rev().take_while(|shrinking| shrinking.event > kept.since);
+                    lost() <= later.map(|shrinking| shrinking.survives).fold(kept.survives, usize::min)
+                }
                 Keeps::LostDisks(count) => lost() <= count.min(kept.survives),
                 Keeps::WhileOneInSync => {
                     self.in_sync.iter().any(|server| !self.forgotten.contains(server) && !has_damage(server))

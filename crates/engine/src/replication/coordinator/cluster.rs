@@ -4,7 +4,7 @@ use super::configuration::Configuration;
 use super::failure_detection::FailureDetection;
 use super::placement::Placer;
 use crate::replication::{
-    Acks, AfterRestart, ControlPolicy, Failover, GroupPlacement, GroupSpec, Incarnation, Successor,
+    Acks, AfterRestart, ControlPolicy, Failover, GroupPlacement, GroupSpec, Incarnation, Membership, Successor,
 };
 use crate::sim::{GroupId, ServerId, Time};
 
@@ -82,6 +82,26 @@ impl<'a> Cluster<'a> {
     /// Whether the ring places a group.
     pub fn is_on_ring(self, group: GroupId) -> bool {
         self.configuration.groups.get(&group).is_some_and(|spec| matches!(spec.placement, GroupPlacement::Ring { .. }))
+    }
+
+    /// Whether the group has a single file, whose number of copies can change.
+    pub fn is_adjustable(self, group: GroupId) -> bool {
+        self.configuration
+            .groups
+            .get(&group)
+            .is_some_and(|spec| matches!(spec.placement, GroupPlacement::Adjustable(_)))
+    }
+
+    /// Whether writes depend on members that an operator wants to remove, because too few of the others are reachable.
+    pub fn needs_surplus(self, group: GroupId, membership: &Membership) -> bool {
+        let Some(spec) = self.configuration.groups.get(&group) else { return false };
+        if !self.is_adjustable(group) && !membership.in_sync.iter().any(|server| self.is_draining(*server)) {
+            return false;
+        }
+        let most = if let GroupPlacement::Ring { factor, .. } = spec.placement { factor } else { usize::MAX };
+        let needed = spec.fewest_members(&self.configuration.policy).min(most);
+        let reachable = self.wanted(group).into_iter().filter(|server| self.is_heard(*server));
+        needed > 1 && reachable.count() < needed
     }
 
     /// The servers that should be members of a group.

@@ -40,8 +40,8 @@ use self::controller::Controller;
 use self::manager::{LeaseRequest, Manager};
 use self::membership_index::MembershipIndex;
 use super::{
-    ClientMessage, ControlMessage, Decisions, Directive, Epoch, Failover, GroupSpec, Incarnation, Membership, Policy,
-    RingSettings, Timing,
+    ClientMessage, ControlMessage, Decisions, Directive, Epoch, Failover, GroupPlacement, GroupSpec, Incarnation,
+    Membership, Policy, RingSettings, Timing,
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
 
@@ -251,9 +251,24 @@ impl Coordinator {
         self.with_controller(out, |controller, configuration, _| controller.add_group(configuration, now, group));
     }
 
+    /// Other servers should hold an adjustable group.
+    pub(crate) fn change_group(&mut self, now: Time, group: GroupId, spec: GroupSpec, out: &mut CoordinatorOut) {
+        self.configuration.groups.insert(group, spec);
+        self.manage(now, out, |manager, cluster, out| {
+            manager.replan(group);
+            manager.plan(cluster, out);
+        });
+    }
+
     /// An operator has changed the policy. With automatic failover, groups stop waiting for an operator.
     pub(crate) fn set_policy(&mut self, now: Time, policy: &Policy, out: &mut CoordinatorOut) {
         self.configuration.policy = *policy;
+        let is_draining = self.configuration.servers.values().any(|place| place.draining);
+        let is_adjustable = |spec: &GroupSpec| matches!(spec.placement, GroupPlacement::Adjustable(_));
+        if is_draining || self.configuration.groups.values().any(is_adjustable) {
+            // Writes may no longer depend on a server that waits to leave.
+            self.manage(now, out, |manager, _, _| manager.plan_all());
+        }
         if policy.control.failover == Failover::Automatic {
             self.manage(now, out, Manager::end_waiting);
         }

@@ -351,7 +351,7 @@ impl ProtocolKind {
     #[must_use]
     pub const fn placed(self, placement: &GroupPlacement) -> Self {
         match placement {
-            GroupPlacement::Everyone | GroupPlacement::Ring { .. } => self,
+            GroupPlacement::Everyone | GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_) => self,
             GroupPlacement::Fixed(_) => Self::OneCopy(()),
         }
     }

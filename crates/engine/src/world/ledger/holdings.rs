@@ -87,7 +87,7 @@ impl World {
         };
         let is_whole = |write: &Revision| {
             let pieces = stored.iter().chain(moving.iter().map(|(_, piece)| piece));
-            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| index).collect::<BTreeSet<u8>>().len()
+            pieces.filter(|(_, copy)| is_of(copy, *write)).map(|(index, _)| *index).collect::<BTreeSet<u8>>().len()
                 >= needed
         };
         let useful = moving.iter().filter(|(_, (_, copy))| writes.iter().any(|write| is_of(copy, *write)));

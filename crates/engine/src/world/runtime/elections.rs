@@ -63,9 +63,9 @@ impl World {
     }
 
     /// Whether the voter's server is in the cluster and still has that disk.
-    pub(super) fn has_disk(&self, voter: Voter) -> bool {
+    pub(super) fn has_disk(&self, group: GroupId, voter: Voter) -> bool {
         let server = self.servers.get(voter.server);
-        server.is_some_and(|server| [Voter::ANY_DISK, server.incarnation().disk].contains(&voter.disk))
+        server.is_some_and(|server| [Voter::ANY_DISK, server.incarnation_in(group).disk].contains(&voter.disk))
     }
 
     /// The highest epoch that a server has seen, whether it is up or down.
@@ -80,7 +80,7 @@ impl World {
         let term = self.epoch_of(leader, group);
         let cluster = self.cluster_of(leader, group);
         let supports = |voter: &&Voter| {
-            self.has_disk(**voter)
+            self.has_disk(group, **voter)
                 && self.epoch_of(voter.server, group) <= term
                 && self.cluster_of(voter.server, group) == cluster
         };
@@ -102,7 +102,7 @@ impl World {
         let leader = instances().filter(is_current).max_by_key(|(id, _)| self.epoch_of(*id, group));
         let voters = self.voters_of(group, leader.map(|(_, instance)| instance).or(newest));
         let members: Vec<ServerId> =
-            voters.iter().filter(|voter| self.has_disk(**voter)).map(|voter| voter.server).collect();
+            voters.iter().filter(|voter| self.has_disk(group, **voter)).map(|voter| voter.server).collect();
         let latest = || instances().map(|(id, _)| self.epoch_of(id, group)).max().unwrap_or_default();
         let left_behind = if cluster == 0 { Vec::new() } else { self.left_behind(group) };
         let is_joining = |id: &ServerId| !members.contains(id) && !left_behind.contains(id);
@@ -165,14 +165,21 @@ impl World {
     fn is_released(&self, server: ServerId) -> bool {
         self.catalogue.electing_groups().into_iter().all(|group| {
             let status = self.elected_status(group);
-            let is_settled = |leader: ServerId| {
-                let instance = self.servers.instance(leader, group)?;
-                let (log, state) = (instance.consensus_log()?, instance.consensus_state()?);
-                let mut uncommitted = (state.commit_index + 1..=log.last().index).filter_map(|index| log.entry(index));
-                Some(!uncommitted.any(|entry| matches!(entry.kind, EntryKind::Configuration { .. })))
+            let has_part = if self.catalogue.is_adjustable(group) {
+                self.has_entries(server, group)
+            } else {
+                self.servers.instance(server, group).is_some()
             };
-            let has_part = self.servers.instance(server, group).is_some();
-            !status.members.contains(&server) && (!has_part || status.leader.and_then(is_settled) == Some(true))
+            let is_settled = |leader| self.has_committed_configuration(leader, group);
+            !status.members.contains(&server) && (!has_part || status.leader.is_some_and(is_settled))
         })
+    }
+
+    pub(super) fn has_committed_configuration(&self, leader: ServerId, group: GroupId) -> bool {
+        let instance = self.servers.instance(leader, group);
+        let Some(log) = instance.and_then(Instance::consensus_log) else { return false };
+        let Some(state) = instance.and_then(Instance::consensus_state) else { return false };
+        let mut uncommitted = (state.commit_index + 1..=log.last().index).filter_map(|index| log.entry(index));
+        !uncommitted.any(|entry| matches!(entry.kind, EntryKind::Configuration { .. }))
     }
 }

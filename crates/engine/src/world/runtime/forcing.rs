@@ -2,7 +2,7 @@
 
 use super::apply::CommandError;
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::{ConsensusLog, Epoch, Input, Instance, OperatorRequest};
+use crate::replication::{ConsensusLog, CopyCount, Epoch, Input, Instance, OperatorRequest};
 use crate::sim::{GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::state::forcings::Forcings;
@@ -11,14 +11,24 @@ impl World {
     pub(super) fn force_configuration(&mut self, server: ServerId) -> Result<(), CommandError> {
         let mut groups = self.catalogue.electing_groups();
         groups.retain(|group| {
-            let lacks_majority = || self.votes(*group).is_some_and(|votes| votes.running < votes.quorum);
-            self.catalogue.members(*group).contains(&server) && (*group == MAIN_GROUP || lacks_majority())
+            let is_surplus_voter =
+                self.catalogue.is_adjustable(*group) && self.elected_status(*group).members.contains(&server);
+            self.catalogue.members(*group).contains(&server) || is_surplus_voter
         });
+        let lacks_majority = |group: GroupId| self.votes(group).is_some_and(|votes| votes.running < votes.quorum);
+        // Rescuing one file must not split the groups that are healthy.
+        let is_rescue = groups.iter().any(|group| self.catalogue.is_adjustable(*group) && lacks_majority(*group));
+        groups.retain(|group| lacks_majority(*group) || (!is_rescue && self.is_on_every_server(*group)));
         if groups.is_empty() {
             return Err(CommandError::NothingToForce(server));
         }
         self.force_groups(server, groups);
         Ok(())
+    }
+
+    fn is_on_every_server(&self, group: GroupId) -> bool {
+        let wanted = self.catalogue.adjustable_file(group).and_then(|file| self.catalogue.wanted_copies(file));
+        group == MAIN_GROUP || wanted == Some(CopyCount::EveryServer)
     }
 
     pub(super) fn force_groups(&mut self, server: ServerId, groups: Vec<GroupId>) {
@@ -54,7 +64,7 @@ impl World {
         let current = self.current_cluster(group);
         self.servers.instances_of(group).filter_map(move |(server, instance)| {
             let log = instance.consensus_log().filter(|log| log.cluster_id() < current)?;
-            Some((server, log, log.voters().iter().any(|voter| voter.server == server && self.has_disk(*voter))))
+            Some((server, log, log.voters().iter().any(|voter| voter.server == server && self.has_disk(group, *voter))))
         })
     }
 

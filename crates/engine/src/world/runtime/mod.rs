@@ -3,6 +3,7 @@
 pub(crate) mod apply;
 mod backup_jobs;
 mod connections;
+mod copies;
 mod edits;
 mod elections;
 mod forcing;
@@ -14,3 +15,4 @@ mod servers;
 mod traffic;
 mod unmanaged;
 mod values;
+mod voters;

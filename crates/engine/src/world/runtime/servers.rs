@@ -54,7 +54,8 @@ impl World {
         let timing = self.settings.timing();
         let (now, streams, policy, catalogue) = (self.now, self.streams, &self.settings.policy, &self.catalogue);
         self.servers.step(id, |server, effects| {
-            let (incarnation, local) = (server.incarnation(), server.clock.reading(now));
+            let incarnation = server.incarnation_in(group);
+            let local = server.clock.reading(now);
             let instance = server.instance_or_new(group, kind);
             if !instance.is_started() {
                 instance.start(id, incarnation, policy, catalogue.members(group), effects);
@@ -101,6 +102,7 @@ impl World {
             self.send_heartbeat(id);
             self.with_all_instances(id, || Input::Tick);
             self.set_tick(id, start);
+            self.continue_moves(id);
             self.finish_removals();
         }
     }

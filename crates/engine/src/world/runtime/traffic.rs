@@ -56,7 +56,7 @@ impl World {
         let (Packet::Peer(message), NodeId::Server(to), Some(group)) = (packet, to, group) else { return false };
         let is_learner = || {
             let log = self.servers.instance(to, group).and_then(Instance::consensus_log);
-            log.is_some_and(|log| log.voters().iter().all(|voter| voter.server != to || !self.has_disk(*voter)))
+            log.is_some_and(|log| log.voters().iter().all(|voter| voter.server != to || !self.has_disk(group, *voter)))
         };
         let is_full = |servers| self.policy().is_in_sync_set_full(servers);
         let is_joining = || {

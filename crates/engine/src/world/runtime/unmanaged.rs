@@ -14,6 +14,7 @@ impl World {
         let members: Vec<ServerId> = match &spec.placement {
             GroupPlacement::Everyone => self.servers.ids().filter(|id| !self.leaving.contains(id)).collect(),
             GroupPlacement::Fixed(servers) => servers.clone(),
+            GroupPlacement::Adjustable(servers) => return self.settle_voters(group, servers.clone()),
             GroupPlacement::Ring { shard, factor } => {
                 let staying = self.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
@@ -61,12 +62,14 @@ impl World {
         holders
     }
 
-    /// A server has lost its disk. Unless it is restarted in time, spare servers will take over its shards.
+    /// A server has lost its disk. Unless it is restarted in time, spare servers will take over its shards and
+    /// its copies of adjustable files.
     pub(super) fn plan_replacement(&mut self, id: ServerId) {
         let policy = &self.settings.policy;
         let mut protocols = self.settings.protocols.values().chain([&policy.files]);
+        let has_shards = protocols.any(|protocol| protocol.description(policy).splits_files());
         if let Some(server) = self.servers.get(id)
-            && protocols.any(|protocol| protocol.description(policy).splits_files())
+            && (has_shards || !self.catalogue.adjustable_files().is_empty())
         {
             self.queue.push(
                 self.now + policy.control.repair_after,
@@ -84,6 +87,7 @@ impl World {
 
     /// Recomputes the members of all unmanaged groups after servers were added or removed, and tells the members.
     pub(super) fn settle_all_members(&mut self) {
+        self.reassign_copies(None);
         let may_change = |placement: &GroupPlacement| !matches!(placement, GroupPlacement::Fixed(_));
         let groups: Vec<GroupId> = self
             .catalogue

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use rpds::VectorSync;
 
 use super::ledger_model::LedgerModel;
-use crate::replication::{GroupSpec, ProtocolKind, Voter};
+use crate::replication::{CopyCount, GroupPlacement, GroupSpec, ProtocolKind, Voter};
 use crate::sim::{FileId, GroupId, ServerId, SharedMap};
 use crate::world::command::Placement;
 
@@ -40,6 +40,10 @@ struct Groups {
     fallbacks: BTreeMap<GroupId, Vec<ServerId>>,
     /// The groups that elect their own leader, with their first members.
     founders: Vec<(GroupId, Vec<Voter>)>,
+    /// How many copies each adjustable file should have.
+    wanted_copies: BTreeMap<FileId, CopyCount>,
+    /// The file of each adjustable group.
+    adjustable: BTreeMap<GroupId, FileId>,
 }
 
 impl Catalogue {
@@ -89,7 +93,7 @@ impl Catalogue {
     pub fn add_group(&mut self, spec: GroupSpec, ledger_model: LedgerModel) -> GroupId {
         let groups = Arc::make_mut(&mut self.groups);
         let id = GroupId(u16::try_from(groups.specs.len()).unwrap_or(u16::MAX));
-        if spec.keeps_files() {
+        if spec.keeps_files() && !matches!(spec.placement, GroupPlacement::Adjustable(_)) {
             groups.of_files.insert(spec.clone(), id);
         }
         groups.specs.push(spec);
@@ -100,6 +104,37 @@ impl Catalogue {
     /// The group that stores files with this specification, if it exists.
     pub fn group_of_files(&self, spec: &GroupSpec) -> Option<GroupId> {
         self.groups.of_files.get(spec).copied()
+    }
+
+    /// Each adjustable file, with the number of copies that it should have.
+    pub fn adjustable_files(&self) -> &BTreeMap<FileId, CopyCount> {
+        &self.groups.wanted_copies
+    }
+
+    pub fn is_adjustable(&self, group: GroupId) -> bool {
+        self.groups.adjustable.contains_key(&group)
+    }
+
+    /// The only file of an adjustable group.
+    pub fn adjustable_file(&self, group: GroupId) -> Option<FileId> {
+        self.groups.adjustable.get(&group).copied()
+    }
+
+    pub fn wanted_copies(&self, file: FileId) -> Option<CopyCount> {
+        self.groups.wanted_copies.get(&file).copied()
+    }
+
+    pub fn set_wanted_copies(&mut self, file: FileId, copies: CopyCount) {
+        let Some(group) = self.group(file) else { return };
+        let groups = Arc::make_mut(&mut self.groups);
+        groups.adjustable.insert(group, file);
+        groups.wanted_copies.insert(file, copies);
+    }
+
+    pub fn set_spec(&mut self, group: GroupId, spec: GroupSpec) {
+        if let Some(known) = Arc::make_mut(&mut self.groups).specs.get_mut(usize::from(group.0)) {
+            *known = spec;
+        }
     }
 
     /// The members of an unmanaged group.

@@ -66,6 +66,13 @@ impl Clients {
         }
     }
 
+    /// Like `set_members`, but each client keeps the leader that it knows, if that is still a member.
+    pub fn change_members(&mut self, group: GroupId, members: &[ServerId]) {
+        for ClientEntry { client, .. } in self.all.values_mut() {
+            client.change_members(group, members.to_vec());
+        }
+    }
+
     /// Stops all workloads, and drops all pending operations.
     pub fn silence(&mut self) {
         for ClientEntry { client, workload } in self.all.values_mut() {

@@ -1,8 +1,8 @@
 //! A protocol-independent description of a file: its holders, its leader and its last quorums.
 
 use crate::check::{CopyHealth, LostWrite, Oracle as _};
-use crate::replication::{Copy, Description, GroupPlacement, Redundancy};
-use crate::sim::{FileId, ServerId};
+use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundancy};
+use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::ledger::Holding;
 use crate::world::state::last_quorums::{Last, QuorumView};
@@ -31,6 +31,10 @@ pub struct FileDescription {
     pub stored_bytes: u64,
     /// The acknowledged write that the ledger calls lost, if there is one.
     pub lost: Option<LostWrite>,
+    /// How many copies it should have, if that can be changed. `placement` names their servers.
+    pub wanted: Option<CopyCount>,
+    /// Its group.
+    pub group: GroupId,
 }
 
 /// How a file without a leader is spread over the servers: a part of its [`FileDescription`].
@@ -108,6 +112,8 @@ impl World {
             stored_bytes: holders.iter().flat_map(|holder| held(holder.server)).map(Copy::size_bytes).sum(),
             holders,
             lost: self.lost_write(file),
+            group,
+            wanted: self.catalogue.wanted_copies(file),
         })
     }
 

@@ -44,7 +44,7 @@ impl World {
     pub fn fixed_servers(&self, group: GroupId) -> Option<&[ServerId]> {
         match &self.catalogue.spec(group)?.placement {
             GroupPlacement::Fixed(servers) => Some(servers),
-            GroupPlacement::Everyone | GroupPlacement::Ring { .. } => None,
+            GroupPlacement::Everyone | GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_) => None,
         }
     }
 
@@ -131,10 +131,12 @@ impl World {
         self.coordinators.best_informed().is_some_and(|node| node.is_electing(group))
     }
 
-    /// Whether any file is placed by the ring, so that its copies can be recreated elsewhere.
+    /// Whether any file is placed by the ring or is adjustable, so that its copies can be recreated elsewhere.
     #[must_use]
     pub fn has_ring_files(&self) -> bool {
-        self.catalogue.groups().any(|(_, spec)| matches!(spec.placement, GroupPlacement::Ring { .. }))
+        self.catalogue
+            .groups()
+            .any(|(_, spec)| matches!(spec.placement, GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
     }
 
     /// The last acknowledged write of a file, if any.

@@ -1,9 +1,13 @@
 //! The progress of one update: the primary receives it, sends it to the replicas, and collects their acks.
 
-use super::types::{MessageView, OperationView, OutcomeView, Role, ServerView, View, WaitingView};
+use std::collections::BTreeMap;
+
+use super::types::{
+    CopyView, GroupRoleView, MessageView, OperationView, OutcomeView, Role, ServerView, View, WaitingView,
+};
 use crate::event::{MAIN_GROUP, MessageKind, OperationKind};
 use crate::replication::{AckWhen, Acks, majority};
-use crate::sim::{FileId, NodeId, ServerId};
+use crate::sim::{FileId, GroupId, NodeId, ServerId};
 use crate::world::status::ServerStatus;
 
 /// A step of an update.
@@ -30,7 +34,7 @@ pub struct Ripple {
     pub last: Option<ServerId>,
     /// The name of the file, if there has been an update.
     pub file: Option<String>,
-    /// How far it has come, if there has been one.
+    /// How far it has come, if there has been one and the view shows that.
     pub step: Option<RippleStep>,
     /// How many changes are pending.
     pub under_way: usize,
@@ -38,50 +42,96 @@ pub struct Ripple {
     pub acks: Acks,
 }
 
+impl ServerView {
+    fn role_in(&self, group: GroupId) -> Option<&GroupRoleView> {
+        self.groups.iter().find(|role| role.group == group && self.role != Role::Down)
+    }
+
+    fn copy_of(&self, file: FileId) -> Option<&CopyView> {
+        self.copies.iter().find(|copy| copy.file == file)
+    }
+
+    /// How many updates it has taken. A view has a log index only for the main group, so elsewhere versions are counted.
+    fn progress(&self, group: GroupId, file: FileId) -> u64 {
+        if group == MAIN_GROUP { self.last_index } else { self.copy_of(file).map_or(0, |copy| copy.version.0) }
+    }
+}
+
+/// A write or a deletion, and the group that replicates it.
+#[derive(Clone, Copy)]
+struct Update<'a> {
+    operation: &'a OperationView,
+    group: GroupId,
+}
+
 impl View {
-    /// The oldest pending update, or else the last one. `None` if the group has no running primary, or no replica.
+    /// The oldest pending update of a replicated file, or else the last one. `None` if its group has no running primary,
+    /// or no replica.
     #[must_use]
     pub fn ripple(&self) -> Option<Ripple> {
-        let primary = self.coordinator.primary.filter(|_| !self.coordinator.electing)?;
-        let leads = |id: ServerId| {
-            let found = self.servers.iter().find(|server| server.id == id);
-            found.is_some_and(|server| server.status == ServerStatus::Up && server.role == Role::Primary)
-        };
-        let follows: Vec<ServerId> =
-            self.servers.iter().filter(|server| server.role == Role::Replica).map(|server| server.id).collect();
-        if !leads(primary) || follows.is_empty() {
+        let updates = self.replicated_updates();
+        let pending = || updates.iter().filter(|update| update.operation.outcome == OutcomeView::Pending);
+        let update = pending().next().or(updates.last()).copied();
+        let group = update.map_or(MAIN_GROUP, |update| update.group);
+        let decided = self.coordinator.groups.iter().find(|one| one.id == group)?;
+        let has_role = |server: &ServerView, role: Role| server.role_in(group).is_some_and(|own| own.role == role);
+        let primary = self.servers.iter().find(|server| Some(server.id) == decided.primary)?;
+        let replicas = || self.servers.iter().filter(|server| has_role(server, Role::Replica));
+        let follows: Vec<ServerId> = replicas().map(|server| server.id).collect();
+        if primary.status != ServerStatus::Up || !has_role(primary, Role::Primary) || follows.is_empty() {
             return None;
         }
-        let copies = self.servers.iter().flat_map(|server| &server.copies);
-        let of_other_groups: Vec<FileId> =
-            copies.filter(|copy| copy.group != MAIN_GROUP).map(|copy| copy.file).collect();
-        let is_change = |one: &&OperationView| {
-            matches!(one.kind, OperationKind::Write | OperationKind::Delete) && !of_other_groups.contains(&one.file)
+        // A view shows what a server waits for in only one of its groups.
+        let is_ambiguous = pending().any(|other| {
+            other.group != group && primary.role_in(other.group).is_some_and(|own| own.role == Role::Primary)
+        });
+        let step = if is_ambiguous { None } else { update.map(|update| self.step_of(update.operation, primary.id)) };
+        let acked = update.zip(step).map(|(update, step)| self.acked(update, step, primary.id, &follows));
+        let acked = acked.unwrap_or_default();
+        let is_tail = |server: &&ServerView| {
+            server.role_in(group).and_then(|own| own.station).is_some_and(|station| station.next.is_none())
         };
-        let pending = |one: &&OperationView| one.outcome == OutcomeView::Pending;
-        let changes = || self.operations.iter().filter(is_change);
-        let of = changes().find(pending).or_else(|| changes().next_back());
-        let step = of.map(|of| self.step_of(of, primary));
-        let acked = of.zip(step).map(|(of, step)| self.acked(of, step, primary, &follows)).unwrap_or_default();
-        let is_elected = self.policy.description().has_elections();
-        let ends = |server: &&ServerView| server.station.is_some_and(|station| station.next.is_none());
         Some(Ripple {
-            primary,
-            last: self.servers.iter().filter(|server| server.role == Role::Replica).find(ends).map(|server| server.id),
+            primary: primary.id,
+            last: replicas().find(is_tail).map(|server| server.id),
             replicas: follows.into_iter().map(|server| (server, acked.contains(&server))).collect(),
-            file: of.map(|of| of.name.to_string()),
+            file: update.map(|update| update.operation.name.to_string()),
             step,
-            under_way: changes().filter(pending).count(),
-            acks: if is_elected {
-                Acks::Count(majority(self.coordinator.in_sync.len()) - 1)
+            under_way: pending().count(),
+            acks: if self.policy.description().has_elections() {
+                Acks::Count(majority(decided.in_sync.len()) - 1)
             } else {
                 self.policy.promises().acks.by
             },
         })
     }
 
+    /// The recent updates that go to replicas, oldest first.
+    fn replicated_updates(&self) -> Vec<Update<'_>> {
+        let mut groups: BTreeMap<FileId, GroupId> = BTreeMap::new();
+        for copy in self.servers.iter().flat_map(|server| &server.copies) {
+            groups.insert(copy.file, copy.group);
+        }
+        let has_role = |group: GroupId, server: &ServerView| server.role_in(group).is_some();
+        let is_replicated = |group: GroupId| {
+            group == MAIN_GROUP || self.servers.iter().filter(|server| has_role(group, server)).nth(1).is_some()
+        };
+        // A file without a copy is taken to be in the main group, unless replicated files have other groups.
+        let has_other_groups = groups
+            .values()
+            .any(|group| *group != MAIN_GROUP && self.servers.iter().any(|server| has_role(*group, server)));
+        let usual = (!has_other_groups).then_some(MAIN_GROUP);
+        let changes =
+            self.operations.iter().filter(|one| matches!(one.kind, OperationKind::Write | OperationKind::Delete));
+        changes
+            .filter_map(|operation| Some(Update { operation, group: groups.get(&operation.file).copied().or(usual)? }))
+            .filter(|update| is_replicated(update.group))
+            .collect()
+    }
+
     /// The replicas whose ack of an update has reached the primary.
-    fn acked(&self, of: &OperationView, step: RippleStep, primary: ServerId, replicas: &[ServerId]) -> Vec<ServerId> {
+    fn acked(&self, update: Update<'_>, step: RippleStep, primary: ServerId, replicas: &[ServerId]) -> Vec<ServerId> {
+        let of = update.operation;
         if step == RippleStep::Asked || matches!(of.outcome, OutcomeView::Refused(_)) {
             return Vec::new();
         }
@@ -97,7 +147,8 @@ impl View {
         let server = |id: ServerId| self.servers.iter().find(|server| server.id == id);
         acked.retain(|replica| {
             server(*replica).zip(server(primary)).is_some_and(|(replica, primary)| {
-                self.has_sent_ack(replica, primary, of, is_unanswered) && self.has_ack_arrived(replica, primary, of)
+                self.has_sent_ack(replica, primary, update, is_unanswered)
+                    && self.has_ack_arrived(replica, primary, update)
             })
         });
         acked
@@ -108,22 +159,29 @@ impl View {
         &self,
         replica: &ServerView,
         primary: &ServerView,
-        of: &OperationView,
+        Update { operation: of, group }: Update<'_>,
         is_unanswered: bool,
     ) -> bool {
         let has_later_update = !is_unanswered && primary.waiting.is_some();
-        let index = primary.last_index.saturating_sub(u64::from(has_later_update));
-        let is_syncing = replica.last_index == index
+        let index = match of.outcome {
+            OutcomeView::Ok { version: Some(version), .. } if group != MAIN_GROUP => version.0,
+            _ => primary.progress(group, of.file).saturating_sub(u64::from(has_later_update)),
+        };
+        let reached = replica.progress(group, of.file);
+        let epoch = |server: &ServerView| server.role_in(group).map(|own| own.epoch);
+        let is_syncing = reached == index
             && matches!(self.policy.promises().acks.when, AckWhen::OnDisk | AckWhen::Applied)
             && replica.copies.iter().any(|copy| copy.file == of.file && !copy.on_disk);
-        replica.epoch == primary.epoch && replica.last_index >= index && !is_syncing
+        epoch(replica) == epoch(primary) && reached >= index && !is_syncing
     }
 
     /// Whether an ack that a replica has sent is with the primary. Over a broken link, only an answer that needed it shows that.
-    fn has_ack_arrived(&self, replica: &ServerView, primary: &ServerView, of: &OperationView) -> bool {
+    fn has_ack_arrived(&self, replica: &ServerView, primary: &ServerView, update: Update<'_>) -> bool {
+        let of = update.operation;
+        let is_chain = replica.role_in(update.group).is_some_and(|own| own.station.is_some());
         let ends = [NodeId::Server(replica.id), NodeId::Server(primary.id)];
         // In a chain, an ack travels through the other servers.
-        let is_on_the_way = |from: NodeId| from == ends[0] || replica.station.is_some();
+        let is_on_the_way = |from: NodeId| from == ends[0] || is_chain;
         if self.messages.iter().any(|message| message.kind == MessageKind::Ack && is_on_the_way(message.from)) {
             return false;
         }

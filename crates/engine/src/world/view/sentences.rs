@@ -14,10 +14,25 @@ impl World {
         let text =
             self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
         let text = self.reword(text);
+        let text = self.with_file_for_group(&text).unwrap_or(text);
         // Refer to a service's group by the service's name.
         self.catalogue.services().fold(text, |text, (name, group)| {
             text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
         })
+    }
+
+    /// The text with the name of an adjustable file instead of the number of its group, if it mentions one.
+    fn with_file_for_group(&self, text: &str) -> Option<String> {
+        let (_, rest) = text.split_once(" group ")?;
+        let number = rest.split(|character: char| !character.is_ascii_digit()).next()?;
+        let group = GroupId(number.parse().ok()?);
+        let name = self.adjustable_name(group)?;
+        let text = text.replace(&format!("the files of {group}"), name);
+        Some(text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}")))
+    }
+
+    fn adjustable_name(&self, group: GroupId) -> Option<&str> {
+        self.catalogue.adjustable_file(group).map(|file| self.file_name(file))
     }
 
     /// The sentence of an event, where the usual one would speak of copies, replicas or an in-sync set that the file lacks.
@@ -79,6 +94,12 @@ impl World {
             }
             EventKind::RepairStarted { server, group } if self.catalogue.has_quorums(*group) => {
                 format!("{server} starts to rebuild the shards that it lacks.")
+            }
+            EventKind::GroupDropped { server, group } => {
+                format!("{server} dropped its copy of {}.", self.adjustable_name(*group)?)
+            }
+            EventKind::InSyncChanged { group, servers } if servers.len() == 1 => {
+                format!("Only {} is in sync for {}.", servers[0], self.adjustable_name(*group)?)
             }
             _ => return None,
         })

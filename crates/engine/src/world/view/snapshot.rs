@@ -92,6 +92,12 @@ impl World {
         shown.map(Instance::lines).unwrap_or_default()
     }
 
+    /// The protocol's details about a server in one group. Empty if it is not a member.
+    #[must_use]
+    pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
+        self.servers.instance(server, group).map(Instance::lines).unwrap_or_default()
+    }
+
     /// The role that a server believes it has in a group. `None` while it is down.
     fn group_role(&self, id: ServerId, group: GroupId, instance: &Instance) -> Option<GroupRoleView> {
         let in_sync = match self.membership(group) {

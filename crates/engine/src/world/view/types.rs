@@ -273,7 +273,7 @@ pub struct LinkView {
 }
 
 /// A message in flight. It has covered `(now − sent) / (arrives − sent)` of the distance.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MessageView {
     /// Its id.
     pub id: MessageId,

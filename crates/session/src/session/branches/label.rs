@@ -34,6 +34,7 @@ pub fn label(command: &Command) -> String {
         Command::Pause { server } => format!("pause {server}"),
         Command::Resume { server } => format!("resume {server}"),
         Command::Wipe { server } => format!("wipe {server}"),
+        Command::SetCopies { file, copies, .. } => format!("give {file} {copies}"),
         Command::Rot { server, file, .. } => format!("corrupt {file} on {server}"),
         Command::SetDisk { server, condition } if condition.is_stalled() => format!("stall the disk of {server}"),
         Command::SetDisk { server, condition } => match (condition.full, condition.slow_factor) {

@@ -142,6 +142,8 @@ table! {
     Kind::WorkloadChanged { client, .. } => incident(Fault, at(NodeId::Client(*client))), [];
     Kind::CoordinatorCrashed { node } | Kind::CoordinatorRestarted { node } =>
         incident(Fault, at(NodeId::Coordinator(*node))), [];
+    Kind::CopiesPlaced { file, .. } => incident(Data, Coordinator), [file];
+    Kind::RemovalWaits { .. } => incident(Data, Coordinator), [];
     Kind::ServerLeaves { .. } => incident(Fault, Coordinator), [];
     Kind::ZoneFailed { .. }
     | Kind::ZoneReturned { .. }

@@ -83,6 +83,9 @@ impl Manager {
         out: &mut CoordinatorOut,
     ) {
         let Some(state) = self.groups.get_mut(&group) else { return };
+        if cluster.needs_surplus(group, &state.membership) {
+            self.plan_due.insert(group);
+        }
         let was_joining = state.membership.joining.remove(&server);
         if was_joining {
             state.mark_absent(cluster, server);

@@ -56,12 +56,12 @@ impl ManagedGroup {
         self.membership.absent.insert(server, cluster.incarnation(server).disk);
     }
 
-    /// Whether a server that joins gets a new copy on the ring. One that returns with its disk only catches up.
+    /// Whether a server that joins gets a new copy of movable files. One that returns with its disk only catches up.
     fn needs_repair(&self, cluster: Cluster<'_>, group: GroupId, server: ServerId) -> bool {
         // A new leader of the coordinator assumes the first disk until it hears the server.
         let has_copy =
             self.membership.absent.get(&server).is_some_and(|disk| cluster.incarnation(server).disk <= *disk);
-        cluster.is_on_ring(group) && !has_copy
+        (cluster.is_on_ring(group) || cluster.is_adjustable(group)) && !has_copy
     }
 
     /// If every in-sync disk is lost, the servers that may still have some of the group's data.
@@ -157,6 +157,11 @@ impl Manager {
     /// The groups whose membership changed since the last call.
     pub fn take_changed(&mut self) -> BTreeSet<GroupId> {
         core::mem::take(&mut self.changed)
+    }
+
+    /// Marks a group for replanning.
+    pub fn replan(&mut self, group: GroupId) {
+        self.plan_due.insert(group);
     }
 
     /// Marks every group for replanning.
@@ -255,8 +260,15 @@ impl Manager {
                 || membership.forgetful.contains(&server)
                 || state.last_holders(cluster).any(|holder| holder == server)
                 || cluster.wanted(**group).contains(&server);
-            let is_stalled = state.election.as_ref().is_some_and(Election::may_be_stalled);
-            **group == main || (has_part && (state.waits_for_operator || is_stalled))
+            // The server that an operator named before may have failed since.
+            let awaits_silent =
+                |election: &Election| election.candidates().only().is_some_and(|only| !cluster.is_heard(only));
+            let is_stalled =
+                state.election.as_ref().is_some_and(|election| election.may_be_stalled() || awaits_silent(election));
+            let can_switch = cluster.is_adjustable(**group)
+                && membership.in_sync.contains(&server)
+                && membership.primary != Some(server);
+            **group == main || can_switch || (has_part && (state.waits_for_operator || is_stalled))
         };
         let groups: Vec<GroupId> = self.groups.iter().filter(waits).map(|(group, _)| *group).collect();
         for group in groups {

@@ -34,7 +34,7 @@ impl Manager {
                 wanted.len() == in_sync.len() && wanted.iter().all(|server| in_sync.contains(server))
             }
             // Such groups are few, and servers without data become members as soon as they are reachable.
-            GroupPlacement::Fixed(_) => false,
+            GroupPlacement::Fixed(_) | GroupPlacement::Adjustable(_) => false,
         }
     }
 
@@ -110,7 +110,7 @@ impl Manager {
                 // Join even if there is no primary yet, since only members receive the group's decisions.
                 membership.joining.insert(server);
                 *repairs += usize::from(is_repair);
-                if is_repair && state.needs_repair(cluster, group, server) {
+                if membership.primary.is_some() && state.needs_repair(cluster, group, server) {
                     out.note(Some(group), CoordinatorNote::RepairStarted { server });
                 }
             }
@@ -138,11 +138,16 @@ impl Manager {
         // No server leaves until all wanted servers are in sync, or wait for a place in the set.
         let is_full = membership.in_sync.len() >= cluster.in_sync_limit(group);
         let is_ready = |server: &ServerId| membership.in_sync.contains(server) || (is_full && membership.has(*server));
-        let settled = !wanted.is_empty() && wanted.iter().all(is_ready);
+        let settled = !wanted.is_empty() && !cluster.needs_surplus(group, membership) && wanted.iter().all(is_ready);
         let unwanted: Vec<ServerId> = membership.in_sync.iter().copied().filter(|one| !wanted.contains(one)).collect();
         if !settled && (!membership.leaving.is_empty() || membership.hands_over) {
             // A wanted server has lost its data or dropped out, so the leaving servers are needed again.
             membership.leaving.clear();
+            membership.hands_over = false;
+            changed = true;
+        }
+        if membership.hands_over && membership.primary.is_some_and(|primary| wanted.contains(&primary)) {
+            // The move was taken back.
             membership.hands_over = false;
             changed = true;
         }
@@ -174,7 +179,8 @@ impl Manager {
             return;
         }
         let Some(state) = self.groups.get_mut(&group) else { return };
-        let needs_notice = cluster.is_draining(primary) || cluster.policy().leaves_old_primary();
+        let needs_notice =
+            cluster.is_draining(primary) || cluster.is_adjustable(group) || cluster.policy().leaves_old_primary();
         if cluster.now < state.hand_over_after {
             self.plan_due.insert(group);
         } else if needs_notice && cluster.keeps_files(group) && !state.membership.hands_over {

@@ -59,7 +59,9 @@ impl Placer {
             None => Vec::new(),
             Some(GroupPlacement::Everyone) => configuration.servers.keys().copied().filter(stays).collect(),
             Some(GroupPlacement::Ring { .. }) => self.on_ring(group).to_vec(),
-            Some(GroupPlacement::Fixed(servers)) => servers.iter().copied().filter(stays).collect(),
+            Some(GroupPlacement::Fixed(servers) | GroupPlacement::Adjustable(servers)) => {
+                servers.iter().copied().filter(stays).collect()
+            }
         }
     }
 
@@ -68,7 +70,9 @@ impl Placer {
         let stays = configuration.servers.get(&server).is_some_and(|place| !place.draining);
         let is_placed = |group: &GroupId| match configuration.groups.get(group).map(|spec| &spec.placement) {
             Some(GroupPlacement::Everyone) => stays,
-            Some(GroupPlacement::Fixed(servers)) => stays && servers.contains(&server),
+            Some(GroupPlacement::Fixed(servers) | GroupPlacement::Adjustable(servers)) => {
+                stays && servers.contains(&server)
+            }
             Some(GroupPlacement::Ring { .. }) | None => false,
         };
         self.assignments.elsewhere().filter(is_placed).chain(self.assignments.of_server(server)).collect()

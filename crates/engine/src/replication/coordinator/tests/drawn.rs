@@ -97,9 +97,10 @@ fn settle(lab: &mut Lab) {
         lab.promote(named.expect("some server is not draining"));
     }
     converge(lab);
-    // No group needs the draining servers, so they can be removed.
+    // The draining servers have left the group, unless the others can't give a write its acks.
+    let are_too_few = matches!(lab.acks(), Acks::Count(count) if lab.wanted().len() <= count);
     for server in lab.draining.clone() {
-        assert!(!lab.membership().has(server), "{server} is still needed: {:?}", lab.membership());
+        assert!(are_too_few || !lab.membership().has(server), "{server} is still needed: {:?}", lab.membership());
         lab.remove(server);
     }
     converge(lab);

@@ -287,7 +287,9 @@ impl Lab {
     pub fn wanted(&self) -> BTreeSet<ServerId> {
         let stay = self.servers.keys().copied().filter(|server| !self.draining.contains(server));
         match &self.spec().placement {
-            GroupPlacement::Fixed(servers) => stay.filter(|server| servers.contains(server)).collect(),
+            GroupPlacement::Fixed(servers) | GroupPlacement::Adjustable(servers) => {
+                stay.filter(|server| servers.contains(server)).collect()
+            }
             GroupPlacement::Everyone | GroupPlacement::Ring { .. } => stay.collect(),
         }
     }

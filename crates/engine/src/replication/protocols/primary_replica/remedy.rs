@@ -6,8 +6,8 @@ use crate::replication::{AckWhen, Acks};
 
 /// The maximum number of different ack counts to suggest.
 const COUNTS: usize = 5;
-/// The highest `min_in_sync` to suggest.
-const MIN_IN_SYNC: usize = 3;
+/// How many higher values of `min_in_sync` to suggest.
+const MINIMUMS: usize = 2;
 
 /// A setting that may save a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +55,7 @@ impl Remedy {
         }
         offer(settings.ack_when < AckWhen::OnDisk, Self::AckOnDisk);
         offer(settings.ack_when < AckWhen::Applied, Self::AckApplied);
-        for least in (settings.min_in_sync + 1)..=server_count.min(MIN_IN_SYNC) {
+        for least in ((settings.min_in_sync + 1)..=server_count).take(MINIMUMS) {
             offer(true, Self::MinInSync { servers: least });
         }
         found

@@ -87,7 +87,13 @@ impl Raft {
             return Some(old_self.map_or(ConfigurationStep::Add(learner), |old| ConfigurationStep::Remove(*old)));
         }
         let unwanted = voters.iter().filter(|voter| !self.wanted.contains(&voter.server));
-        unwanted.min_by_key(|voter| **voter == self.me()).map(|voter| ConfigurationStep::Remove(*voter))
+        // Silent voters must go first if the others would have no majority otherwise.
+        let is_needed = |voter: &Voter| {
+            let others: Vec<Voter> = voters.iter().copied().filter(|other| other != voter).collect();
+            !self.has_active_majority(&others)
+        };
+        let first = unwanted.min_by_key(|voter| (**voter == self.me(), is_needed(voter)));
+        first.map(|voter| ConfigurationStep::Remove(*voter))
     }
 
     /// A leader that is to be removed lets its successor do that.

@@ -77,6 +77,8 @@ impl World {
         // It may be the spare that the shards of a killed server are waiting for.
         if self.servers.iter().any(|(_, server)| server.is_given_up()) {
             self.settle_all_members();
+        } else {
+            self.reassign_copies(None);
         }
         Ok(())
     }
@@ -99,6 +101,7 @@ impl World {
         for due in deferred {
             self.queue.push(self.now, due);
         }
+        self.reassign_copies(None);
         Ok(())
     }
 

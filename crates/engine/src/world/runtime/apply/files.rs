@@ -1,9 +1,9 @@
 //! Clients write, read and delete files, and call services.
 
-use super::{CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
+use super::{ADJUSTABLE_FILES_LIMIT, CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
 use crate::client::{ReadTarget, Target};
 use crate::event::MAIN_GROUP;
-use crate::replication::{Change, Copy, Edit, OperationOptions, Property, Request};
+use crate::replication::{Change, Copy, CopyCount, Edit, OperationOptions, Property, Request};
 use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
@@ -48,9 +48,13 @@ impl World {
         let protocol = known.unwrap_or_else(|| self.settings.group_of_file(request.file(), placement).protocol);
         let entry = self.catalogue.find(request.file()).and_then(|file| self.catalogue.entry(file));
         let placement = entry.and_then(|entry| entry.placement).unwrap_or(placement);
-        let copies = if let Placement::Ring { factor } = placement { Some(usize::from(factor)) } else { None };
+        let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
         let usual = protocol.description(&self.settings.policy).servers();
-        let servers = usual.map_or(self.servers.count(), |usual| copies.unwrap_or(usual));
+        let mut servers = usual.map_or(self.servers.count(), |usual| copies.unwrap_or(usual));
+        let wanted = self.catalogue.find(request.file()).and_then(|file| self.catalogue.wanted_copies(file));
+        if let Some(CopyCount::Exactly(count)) = wanted {
+            servers = servers.min(count.into());
+        }
         let checked = protocol.check_options(&self.settings.policy, options, servers);
         checked.map_err(CommandError::ImpossibleSetting)
     }
@@ -123,7 +127,7 @@ impl World {
 
     /// Checks that there are enough servers for a new file's protocol.
     fn check_spread(&self, name: &str, placement: Placement) -> Result<(), CommandError> {
-        let copies = if let Placement::Ring { factor } = placement { Some(usize::from(factor)) } else { None };
+        let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
         let protocol = self.settings.group_of_file(name, placement).protocol;
         let conflict = protocol.conflict(&self.settings.policy, copies, self.servers.count());
         conflict.map_or(Ok(()), |(_, reason)| Err(CommandError::ImpossibleSetting(reason)))
@@ -137,14 +141,23 @@ impl World {
             Placement::OneServer(server) => self.status(server).map(|_| ()),
             Placement::Ring { factor: 0 } => Err(CommandError::BadFactor(0)),
             Placement::Ring { .. } | Placement::EveryServer => Ok(()),
+            Placement::Adjustable(_) if self.catalogue.adjustable_files().len() >= ADJUSTABLE_FILES_LIMIT => {
+                Err(CommandError::TooManyAdjustableFiles)
+            }
+            Placement::Adjustable(_) => self.check_new_file(placement.fixed()),
         }
     }
 
     /// Adds a new file to the catalogue, and creates its group if needed.
     pub(crate) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
         let spec = self.settings.group_of_file(name, placement);
+        if let Placement::Adjustable(first) = placement
+            && self.settings.can_adjust_copies(name)
+        {
+            return self.add_adjustable_file(name, first, spec);
+        }
         let group = self.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
-        self.catalogue.add_file(name, placement, group)
+        self.catalogue.add_file(name, placement.fixed(), group)
     }
 
     pub(super) fn find_file(&self, name: &str) -> Result<FileId, CommandError> {

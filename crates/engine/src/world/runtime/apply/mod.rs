@@ -22,6 +22,8 @@ use crate::world::status::ServerStatus;
 
 /// The maximum number of file names in a world.
 pub const FILES_LIMIT: usize = 100_000;
+/// The maximum number of files whose copies can change. Each has a group, which sends heartbeats of its own.
+const ADJUSTABLE_FILES_LIMIT: usize = 1_000;
 /// The maximum file size, in bytes: 4 MiB.
 pub const FILE_SIZE_LIMIT_BYTES: u64 = crate::client::CONTENT_LIMIT_BYTES;
 /// The longest file name, in characters.
@@ -102,7 +104,9 @@ pub enum CommandError {
     TooManyServers,
     #[error("{server} has the only copy of {file}; delete that file first, or kill the server to lose it")]
     OnlyCopy { server: ServerId, file: String },
-    #[error("no other in-sync server has all the data on {0}; wait until one has caught up")]
+    #[error(
+        "no other in-sync server has all the data on {0}; restart the servers that are down, and let them catch up first"
+    )]
     OnlyInSync(ServerId),
     #[error("a cluster needs at least one server")]
     LastServer,
@@ -165,6 +169,22 @@ pub enum CommandError {
     RestoreToFuture,
     #[error("a restore is running; wait until it ends")]
     Restoring,
+    #[error(
+        "the copies of {0} were fixed when it was created; rerun with more copies, or with adjustable = true for that file"
+    )]
+    NotAdjustable(String),
+    #[error("the protocol of {0} has no leader that could add or remove a copy safely; rerun with more copies")]
+    FixedMembers(String),
+    #[error("{file} needs at least {needed} copies, because a write has to reach that many servers")]
+    TooFewCopies { file: String, needed: usize },
+    #[error("{server} already has a place for {file}; name another server for the new copy")]
+    HasCopy { server: ServerId, file: String },
+    #[error("{server} has no copy of {file} to give up; name a server that has one")]
+    HasNoCopy { server: ServerId, file: String },
+    #[error("no running server can take over {file} from {server}; restart or add one first")]
+    NoFreeServer { server: ServerId, file: String },
+    #[error("a cluster can have at most {ADJUSTABLE_FILES_LIMIT} adjustable files")]
+    TooManyAdjustableFiles,
 }
 
 /// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.
@@ -230,6 +250,7 @@ impl World {
             | Command::WithOptions { .. } => Ok(()),
             Command::AddServer { zone } => self.add_server(zone),
             Command::RemoveServer { server } => self.remove_server(server),
+            Command::SetCopies { file, copies, server } => self.set_copies(self.find_file(&file)?, copies, server),
             Command::Crash { server } => self.crash(server),
             Command::CrashProcess { server } => self.crash_process(server),
             Command::Kill { server } => self.kill(server),

@@ -44,6 +44,7 @@ impl World {
         for server in self.servers.ids().collect::<Vec<_>>() {
             self.act_on_policy(server);
         }
+        self.reassign_copies(None);
         Ok(())
     }
 
@@ -53,7 +54,7 @@ impl World {
             GroupPlacement::Ring { factor, .. } => {
                 spec.protocol.conflict(policy, Some(factor), servers).map(|(_, why)| why)
             }
-            GroupPlacement::Everyone | GroupPlacement::Fixed(_) => None,
+            GroupPlacement::Everyone | GroupPlacement::Fixed(_) | GroupPlacement::Adjustable(_) => None,
         };
         let conflict = self.settings.conflict(policy, servers).map(|(.., why)| why);
         conflict

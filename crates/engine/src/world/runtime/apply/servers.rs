@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::CommandError;
 use crate::check::Oracle as _;
 use crate::event::EventKind;
-use crate::replication::{Coordinator, Instance};
+use crate::replication::{Coordinator, GroupPlacement, Instance};
 use crate::sim::{FileId, GroupId, NodeId, ServerId, ZoneId};
 use crate::world::command::Placement;
 use crate::world::engine::World;
@@ -43,7 +43,7 @@ impl World {
         if self.leaving.contains(&server) {
             return Err(CommandError::AlreadyLeaving(server));
         }
-        if self.servers.count() == self.leaving.len() + 1 {
+        if self.staying_servers().eq([server]) {
             return Err(CommandError::LastServer);
         }
         if self.coordinators.best_informed().is_some_and(|node| node.is_draining(server)) {
@@ -68,22 +68,33 @@ impl World {
             .collect();
         let is_running = status == ServerStatus::Up;
         // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
-        let can_hand_over = |group: GroupId| is_running && self.has_other_in_sync_up(server, group);
+        let can_hand_over =
+            |group: GroupId| is_running && (self.has_other_in_sync_up(server, group) || self.can_move(server, group));
         if groups.into_iter().any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group)) {
             return Err(CommandError::OnlyInSync(server));
         }
         if !self.catalogue.electing_groups().is_empty() {
             // Even a server that is down keeps its vote until the others have committed its removal.
-            self.emit_as_cause(EventKind::ServerLeaves { server });
+            self.announce_removal(server);
             self.leaving.push(server);
             self.settle_all_members();
         } else if is_running && self.settings.coordinators > 0 {
-            self.emit_as_cause(EventKind::ServerLeaves { server });
+            self.announce_removal(server);
+            self.reassign_copies(Some(server));
             self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
         } else {
             self.decommission(server);
         }
         Ok(())
+    }
+
+    fn announce_removal(&mut self, server: ServerId) {
+        self.emit_as_cause(EventKind::ServerLeaves { server });
+        let needed = self.catalogue.groups().map(|(group, _)| self.fewest_members(group)).max().unwrap_or(1);
+        let others = self.staying_servers().filter(|other| *other != server && self.is_available(*other)).count();
+        if needed > 1 && others < needed && self.servers.is_up(server) {
+            self.emit(EventKind::RemovalWaits { server, needed });
+        }
     }
 
     /// Removes a server that no group needs any more.
@@ -105,6 +116,13 @@ impl World {
         let instance = self.servers.instance(server, group);
         let copy = instance.and_then(|instance| instance.copy_on_disk(file));
         copy.is_some_and(|copy| copy.content.is_some())
+    }
+
+    /// Whether another running server would get the group's files before this one leaves.
+    fn can_move(&self, server: ServerId, group: GroupId) -> bool {
+        let placement = self.catalogue.spec(group).map(|spec| &spec.placement);
+        matches!(placement, Some(GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
+            && self.staying_servers().any(|other| other != server && self.servers.is_up(other))
     }
 
     fn has_other_in_sync_up(&self, server: ServerId, group: GroupId) -> bool {

@@ -30,6 +30,8 @@ pub(crate) struct Server {
     deferred: Vec<Due>,
     /// Whether it has been dead long enough that its shards move to other servers.
     is_given_up: bool,
+    /// How often it has deleted its log of each group that elects its leader.
+    retirements: BTreeMap<GroupId, u32>,
 }
 
 impl Server {
@@ -48,6 +50,7 @@ impl Server {
             busy_until: Time::ZERO,
             deferred: Vec::new(),
             is_given_up: false,
+            retirements: BTreeMap::new(),
         }
     }
 
@@ -72,6 +75,18 @@ impl Server {
     /// Which disk it runs on and how often it has started.
     pub fn incarnation(&self) -> Incarnation {
         self.incarnation
+    }
+
+    /// Its incarnation as a group sees it. A voter that deleted its log has forgotten its votes, as if it had a new disk.
+    pub fn incarnation_in(&self, group: GroupId) -> Incarnation {
+        let retirements = self.retirements.get(&group).copied().unwrap_or(0);
+        Incarnation { disk: self.incarnation.disk + retirements, ..self.incarnation }
+    }
+
+    /// Leaves a group that elects its leader. It can return only as a new member.
+    pub fn retire_voter(&mut self, group: GroupId) {
+        self.leave(group);
+        *self.retirements.entry(group).or_default() += 1;
     }
 
     /// Starts or restarts it.

@@ -1,4 +1,4 @@
-//! `scenarios/first-look.toml` as data, so that the front page starts without the reader. A test keeps the two equal.
+//! `scenarios/free-play.toml` as data, so that the front page starts without the reader. A test keeps the two equal.
 
 use std::sync::Arc;
 
@@ -16,16 +16,18 @@ const DRAFT: &str = "draft.txt";
 impl Scenario {
     /// The text of the front page's scenario, for a program that is not to contain the others.
     #[doc(hidden)]
-    pub const FIRST_LOOK: &str = include_str!(concat!(env!("SCENARIOS"), "/first-look.toml"));
+    pub const FREE_PLAY: &str = include_str!(concat!(env!("SCENARIOS"), "/free-play.toml"));
 
     /// The front page's scenario.
     #[doc(hidden)]
     #[must_use]
-    pub fn first_look() -> Self {
+    pub fn free_play() -> Self {
         let client = ClientSettings { time_out: Span::from_millis(400), ..ClientSettings::default() };
+        let mut settings = WorldSettings { clients: vec![client], ..WorldSettings::default() };
+        settings.policy.control.repair_after = Span::from_millis(500);
         Self {
-            slug: "first-look".to_owned(),
-            title: "A first look".to_owned(),
+            slug: "free-play".to_owned(),
+            title: "Free play".to_owned(),
             teaches: "A primary sends updates to its replicas, and their copies survive when it fails.".to_owned(),
             story: "A client stores two files in a cluster of three servers. S1, the primary, sends each update of \
                     notes.txt to both replicas and waits for their acks before it sends the next one. Only S1 has \
@@ -34,10 +36,10 @@ impl Scenario {
             invitation: "Kill S1: which files survive?".to_owned(),
             seed: file::SEED,
             until: UNTIL,
-            settings: WorldSettings { clients: vec![client], ..WorldSettings::default() },
+            settings,
             files: vec![
-                (NOTES.to_owned(), Content::new(b"Meet at 5\n"), Placement::EveryServer),
-                (DRAFT.to_owned(), Content::new(b"Dear Ann,\n"), Placement::OneServer(ServerId(1))),
+                (NOTES.to_owned(), Content::new(b"Meet at 5\n"), Placement::EveryServer.adjustable()),
+                (DRAFT.to_owned(), Content::new(b"Dear Ann,\n"), Placement::OneServer(ServerId(1)).adjustable()),
             ],
             plan: vec![write_notes(0, b"Meet at 6\n"), write_notes(4, b"Meet at 7\n")],
             chaos: None,
@@ -59,7 +61,7 @@ impl Scenario {
                 expectations: vec![expect(draft_is(Verdict::LostAcknowledged), ""), expect(copies_of_notes(2), "")],
             }],
             variation: None,
-            source: Arc::from(Self::FIRST_LOOK),
+            source: Arc::from(Self::FREE_PLAY),
             overrides: Vec::new(),
         }
     }

@@ -1,0 +1,99 @@
+//! Moves an adjustable file whose group elects its own leader, as an operator would: new voters are added, then the
+//! surplus ones are removed, and then their logs are deleted.
+
+use crate::check::Oracle as _;
+use crate::event::EventKind;
+use crate::replication::{ConsensusRole, Copy, Instance, Voter};
+use crate::sim::{GroupId, NodeId, ServerId};
+use crate::world::engine::World;
+
+impl World {
+    /// Takes the next step in each group that this server leads. It has just sent its heartbeats.
+    pub(super) fn continue_moves(&mut self, server: ServerId) {
+        if self.catalogue.adjustable_files().is_empty() {
+            return;
+        }
+        for group in self.catalogue.electing_groups() {
+            if self.elected_status(group).leader != Some(server) {
+                continue;
+            }
+            if self.catalogue.is_adjustable(group) {
+                let before = self.catalogue.members(group).to_vec();
+                self.settle_members(group);
+                if self.catalogue.members(group) != before {
+                    self.announce_members(group);
+                }
+            }
+            self.drop_former_voters(server, group);
+        }
+    }
+
+    /// Sets the members of an adjustable group. Its present voters stay until the wanted ones can do without them.
+    pub(super) fn settle_voters(&mut self, group: GroupId, wanted: Vec<ServerId>) {
+        let voters = self.elected_status(group).members;
+        let surplus = voters.iter().filter(|voter| !wanted.contains(voter));
+        let all: Vec<ServerId> = wanted.iter().chain(surplus).copied().collect();
+        let is_ready = wanted.iter().all(|server| voters.contains(server)) && !self.are_all_corrupt(group, &wanted);
+        // A surplus voter may lead until the end.
+        self.clients.change_members(group, &all);
+        self.catalogue.set_members(group, if is_ready { wanted } else { all });
+    }
+
+    /// Whether the file fails its checksum on each of these servers.
+    fn are_all_corrupt(&self, group: GroupId, servers: &[ServerId]) -> bool {
+        let Some(file) = self.catalogue.adjustable_file(group) else { return false };
+        let is_corrupt = |server: &ServerId| self.copy_on_disk(*server, group, file).is_some_and(Copy::is_corrupt);
+        self.policy().checksums && servers.iter().all(is_corrupt)
+    }
+
+    fn drop_former_voters(&mut self, leader: ServerId, group: GroupId) {
+        let holders = self.servers.instances_of(group).map(|(server, _)| server);
+        let former: Vec<ServerId> = holders.filter(|server| self.may_drop(*server, leader, group)).collect();
+        for id in former {
+            if self.has_entries(id, group) {
+                self.emit(EventKind::GroupDropped { server: id, group });
+            }
+            if let Some(server) = self.servers.get_mut(id) {
+                server.retire_voter(group);
+            }
+        }
+    }
+
+    fn may_drop(&self, server: ServerId, leader: ServerId, group: GroupId) -> bool {
+        let members = self.catalogue.members(group);
+        !members.contains(&server) && (self.catalogue.is_adjustable(group) || self.disrupts(server, group))
+            && self.servers.is_up(server)
+            && self.can_communicate(leader.into(), server.into())
+            && self.is_removal_final(server, leader, group)
+            && !self.are_all_corrupt(group, members)
+            && !self.servers.instance(server, group).is_some_and(Instance::has_unsynced)
+            // A late reply could get the deleted log a vote again.
+            && !self.has_messages_in_flight(server.into(), group)
+    }
+
+    /// A leaving server may wait long for one file. If it missed its removal from another group, it would depose each
+    /// leader of that group meanwhile (Ongaro 2014, §4.2.3).
+    fn disrupts(&self, server: ServerId, group: GroupId) -> bool {
+        let state = self.consensus_state(server, group);
+        self.leaving.contains(&server) && state.is_some_and(|state| state.role == ConsensusRole::Candidate)
+    }
+
+    /// Whether no later leader can count on the server's log or on its vote.
+    fn is_removal_final(&self, server: ServerId, leader: ServerId, group: GroupId) -> bool {
+        let Some(log) = self.consensus_log(leader, group) else { return false };
+        let Some(state) = self.consensus_state(leader, group) else { return false };
+        // Where an empty disk counts as the same voter, a founder without its log would found the group again.
+        log.voters().iter().all(|voter| voter.server != server && voter.disk != Voter::ANY_DISK)
+            && log.term_at(state.commit_index) == Some(state.term)
+            && self.has_committed_configuration(leader, group)
+    }
+
+    fn has_messages_in_flight(&self, node: NodeId, group: GroupId) -> bool {
+        let mut flights = self.network.flights();
+        flights.any(|flight| flight.message.group == Some(group) && [flight.from, flight.to].contains(&node))
+    }
+
+    pub(super) fn has_entries(&self, server: ServerId, group: GroupId) -> bool {
+        self.consensus_log(server, group).is_some_and(|log| log.last().index > 0)
+    }
+}

@@ -1,0 +1,410 @@
+//! The number of a file's copies changes while the cluster runs, and a server's files move before it is removed.
+
+use replicarium::check::{Oracle as _, Verdict};
+use replicarium::client::Outcome;
+use replicarium::session::{Scenario, Session, command_from_line};
+use replicarium::sim::{ClientId, Content, ServerId, Span};
+use replicarium::world::{Command, CommandError, EventKind, Placement};
+
+use super::{FILE, first, opened, played};
+
+const MANAGED: [&str; 2] = ["primary-replica", "chain"];
+const PROTOCOLS: [&str; 3] = ["primary-replica", "chain", "raft"];
+const ON_S1: &str = "'one server S1'";
+const EVERYWHERE: &str = "'every server'";
+
+/// A cluster whose first file is `a`. It takes commands as the lab's user types them.
+struct Cluster(Session);
+
+impl Cluster {
+    fn new(protocol: &str, copies: &str, settings: &str) -> Self {
+        println!("{protocol}, {copies}, {settings}");
+        Self(opened(&format!(
+            "{settings}
+             protocol.name = '{protocol}'
+             policy.repair_after = '1 s'
+             clients = [{{ attempts = 4 }}]
+             files = [{{ name = 'a', text = 'one', copies = {copies}, adjustable = true }}]"
+        )))
+    }
+
+    #[track_caller]
+    fn give(&mut self, line: &str) -> &mut Self {
+        self.0.apply(typed(line)).expect(line);
+        self
+    }
+
+    #[track_caller]
+    fn refusal(&mut self, line: &str) -> CommandError {
+        let before = self.0.trace_hash();
+        let error = self.0.apply(typed(line)).expect_err(line);
+        assert_eq!(self.0.trace_hash(), before);
+        error
+    }
+
+    #[track_caller]
+    fn wait(&mut self, milliseconds: u64) -> &mut Self {
+        self.0.advance(self.0.now() + Span::from_millis(milliseconds));
+        assert_eq!(self.0.violations(), []);
+        self
+    }
+
+    #[track_caller]
+    fn settle(&mut self) -> &mut Self {
+        self.wait(3_000)
+    }
+
+    /// The numbers of the servers that have `a` on disk.
+    fn holders(&self) -> Vec<u16> {
+        let world = self.0.copy_of_world();
+        let file = world.files().next().expect("the file exists");
+        let group = world.group_of(file).expect("the file exists");
+        let holders = world.servers().filter(|server| world.copy_on_disk(*server, group, file).is_some());
+        holders.map(|server| server.0).collect()
+    }
+
+    fn servers(&self) -> Vec<u16> {
+        self.0.copy_of_world().servers().map(|server| server.0).collect()
+    }
+
+    fn verdict(&self) -> Verdict {
+        self.0.ledger().rows[0].verdict
+    }
+
+    fn outcome(&mut self, command: Command) -> Option<Outcome> {
+        let operation = self.0.apply(command).expect("it is accepted").expect("it is a request");
+        self.settle().0.copy_of_world().outcome_of(operation).cloned()
+    }
+
+    fn can_write(&mut self) -> bool {
+        matches!(self.outcome(write("a", Placement::EveryServer)), Some(Outcome::Done(_)))
+    }
+
+    fn reads(&mut self, text: &str) -> bool {
+        let expected = Some(Content::new(text.as_bytes()));
+        matches!(self.outcome(typed("read a")), Some(Outcome::Found(Some(copy))) if copy.content == expected)
+    }
+
+    fn has_said(&self, sentence: &str) -> bool {
+        self.0.events().iter().any(|event| self.0.sentence(&event) == sentence)
+    }
+}
+
+fn typed(line: &str) -> Command {
+    command_from_line(line, 1, ClientId(1)).expect(line)
+}
+
+fn write(file: &str, placement: Placement) -> Command {
+    Command::Write { file: file.to_owned(), content: Content::new(b"two"), placement }
+}
+
+fn each(protocols: &'static [&str], copies: &'static str) -> impl Iterator<Item = Cluster> {
+    protocols.iter().map(move |protocol| Cluster::new(protocol, copies, ""))
+}
+
+#[test]
+fn a_file_with_more_copies_survives_the_kill_of_its_first_server() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        assert_eq!(cluster.verdict(), Verdict::AtRisk);
+        assert_eq!(cluster.give("copies a 3").settle().verdict(), Verdict::Safe);
+        assert_eq!(cluster.give("kill S1").settle().holders(), [2, 3]);
+        assert!(cluster.reads("one") && cluster.can_write());
+    }
+}
+
+#[test]
+fn a_copy_counts_only_once_it_is_on_the_disk() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("stall disk S2").give("stall disk S3").give("copies a 3").settle();
+        assert_eq!(cluster.holders(), [1]);
+        assert_eq!(cluster.verdict(), Verdict::AtRisk);
+        assert_eq!(cluster.give("mend disk S2").give("mend disk S3").settle().verdict(), Verdict::Safe);
+    }
+}
+
+#[test]
+fn a_kill_during_the_copying_loses_the_file() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        assert_eq!(cluster.give("copies a 3").wait(1).give("kill S1").settle().verdict(), Verdict::LostAcknowledged);
+    }
+}
+
+#[test]
+fn writes_continue_while_a_file_grows_shrinks_and_moves() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        for line in ["copies a 3", "copies a 2 S1", "copies a 1", "copies a 1 S1"] {
+            cluster.give(line);
+            for _ in 0..25 {
+                cluster.0.apply(write("a", Placement::EveryServer)).unwrap();
+                cluster.wait(80);
+            }
+        }
+        assert_eq!(cluster.settle().holders(), [1]);
+        let since_start = cluster.0.events().iter().filter(|event| event.at > cluster.0.start());
+        assert_eq!(since_start.filter(|event| matches!(event.kind, EventKind::OperationDone { .. })).count(), 100);
+    }
+}
+
+#[test]
+fn the_named_server_gains_or_loses_the_copy() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        assert_eq!(cluster.give("copies a 2 S3").settle().holders(), [1, 3]);
+        assert_eq!(cluster.give("copies a 1 S1").settle().holders(), [3]);
+        assert_eq!(cluster.give("copies a 1 S1").settle().holders(), [1]);
+        assert!(cluster.reads("one"));
+        assert!(cluster.has_said("a should have 2 copies, so it belongs on S1 and S3."));
+        assert!(cluster.has_said("S3 dropped its copy of a."));
+        assert!(cluster.0.events().iter().all(|event| !cluster.0.sentence(&event).contains("group")));
+    }
+}
+
+#[test]
+fn a_file_that_has_shrunk_is_lost_with_its_last_disk_and_breaks_no_promise() {
+    for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
+        assert_eq!(cluster.give("copies a 1").settle().holders(), [1]);
+        assert_eq!(cluster.verdict(), Verdict::AtRisk);
+        assert_eq!(cluster.give("kill S1").settle().verdict(), Verdict::LostAcknowledged);
+    }
+}
+
+#[test]
+fn a_file_shrinks_although_a_surplus_server_is_dead() {
+    for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
+        assert_eq!(cluster.give("kill S3").settle().give("copies a 1").settle().holders(), [1]);
+        assert!(cluster.can_write());
+    }
+}
+
+#[test]
+fn a_copy_stays_and_serves_until_its_replacement_exists() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("copies a 2 S2").settle();
+        assert_eq!(cluster.give("copies a 2 S3").give("crash S3").settle().holders(), [1, 2]);
+        assert!(cluster.can_write());
+        assert_eq!(cluster.give("restart S3").settle().holders(), [1, 3]);
+    }
+}
+
+#[test]
+fn a_move_can_be_taken_back_at_any_moment() {
+    for protocol in PROTOCOLS {
+        for after in (0..500).step_by(13) {
+            let mut cluster = Cluster::new(protocol, ON_S1, "");
+            cluster.give("copies a 1 S2").wait(after).give("copies a 1 S1").settle();
+            assert_eq!(cluster.holders(), [1], "after {after} ms");
+            assert!(cluster.reads("one") && cluster.can_write(), "after {after} ms");
+        }
+    }
+}
+
+#[test]
+fn a_lost_copy_is_replaced_where_a_server_is_free() {
+    for mut cluster in each(&PROTOCOLS, "3") {
+        assert_eq!(cluster.give("kill S1").settle().holders(), [2, 3]);
+        assert_eq!(cluster.give("add server").settle().holders(), [2, 3, 4]);
+        assert_eq!(cluster.give("restart S1").settle().holders(), [2, 3, 4], "no copy moves back");
+        assert_eq!(cluster.give("crash S2").settle().holders(), [2, 3, 4], "a crash loses no copy");
+        assert_eq!(cluster.give("kill S2").wait(900).holders(), [3, 4]);
+        assert_eq!(cluster.settle().holders(), [1, 3, 4]);
+    }
+}
+
+#[test]
+fn a_new_copy_counts_as_a_repair() {
+    for mut cluster in each(&MANAGED, ON_S1) {
+        assert_eq!(cluster.give("copies a 2").settle().0.metrics().repairs.started, 1);
+        assert!(cluster.has_said("S2 will get a copy of a."));
+    }
+}
+
+#[test]
+fn a_new_server_gets_the_copies_that_had_no_place() {
+    for line in ["copies a all", "copies a 5"] {
+        for mut cluster in each(&PROTOCOLS, ON_S1) {
+            assert_eq!(cluster.give(line).settle().give("add server").settle().holders(), [1, 2, 3, 4]);
+        }
+    }
+}
+
+#[test]
+fn one_of_two_voters_needs_a_forced_configuration_which_spares_other_groups() {
+    let mut cluster = Cluster::new("raft", ON_S1, "");
+    assert_eq!(cluster.give("copies a 2 S2").settle().give("kill S1").settle().verdict(), Verdict::Unavailable);
+    cluster.0.apply(Command::ForceConfiguration { server: ServerId(2) }).unwrap();
+    assert_eq!(cluster.settle().holders(), [2, 3]);
+    assert!(cluster.reads("one"));
+    let events = cluster.0.events().iter();
+    assert_eq!(events.filter(|event| matches!(event.kind, EventKind::ConfigurationForced { .. })).count(), 1);
+}
+
+#[test]
+fn a_scenario_sets_the_copies_of_any_file_that_it_declares_or_writes() {
+    for protocol in PROTOCOLS {
+        for copies in [ON_S1, EVERYWHERE, "1"] {
+            played(&format!(
+                "until = '4 s'
+                 protocol.name = '{protocol}'
+                 files = [{{ name = 'a', text = 'one', copies = {copies} }}, {{ name = 'c', text = 'one' }}]
+                 at = [
+                   {{ time = '0 s', write = {{ file = 'b', text = 'one', copies = {copies} }} }},
+                   {{ time = '1 s', set_copies = {{ file = 'a', copies = 2 }} }},
+                   {{ time = '1 s', set_copies = {{ file = 'b', copies = 2 }} }},
+                 ]
+                 expect = [{{ file = 'a', copies = 2 }}, {{ file = 'b', copies = 2 }}, {{ file = 'c', copies = 3 }}]"
+            ));
+        }
+    }
+}
+
+#[test]
+fn a_wrong_command_in_a_scenario_names_its_key() {
+    let error = |keys: &str| {
+        let text = format!("version = 2\n{FILE}at = [{{ time = '1 s', set_copies = {{ {keys} }} }}]");
+        Scenario::parse("test.toml", &text).unwrap_err().to_string()
+    };
+    assert!(error("file = 'b', copies = 2").contains("set_copies.file"));
+    assert!(error("file = 'a', copies = 0").contains("set_copies.copies"));
+    assert!(error("file = 'a', copies = 'one server S1'").contains("set_copies.copies"));
+    assert!(error("file = 'a', copies = 2, server = 'S9'").contains("set_copies.server"));
+}
+
+#[test]
+fn a_link_replays_new_files_and_their_copies() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.0.apply(write("b", Placement::Ring { factor: 2 }.adjustable())).unwrap();
+        cluster.0.apply(write("c", Placement::OneServer(ServerId(2)).adjustable())).unwrap();
+        cluster.wait(300).give("copies a 2 S3").give("copies b 1").give("copies c all").settle();
+        let reopened = Session::from_link(&cluster.0.to_link()).unwrap();
+        assert_eq!(reopened.trace_hash(), cluster.0.trace_hash());
+        let world = reopened.copy_of_world();
+        assert_eq!(world.files().map(|file| world.fresh_copies(file)).collect::<Vec<_>>(), [2, 1, 3]);
+    }
+}
+
+#[test]
+fn a_file_whose_copies_are_fixed_suggests_a_rerun() {
+    let fixed = Cluster(opened(FILE)).refusal("copies a 2");
+    assert_eq!(fixed, CommandError::NotAdjustable("a".to_owned()));
+    assert!(fixed.to_string().contains("rerun with more copies"));
+    for protocol in ["quorum", "erasure", "multi-primary"] {
+        let leaderless = Cluster::new(protocol, EVERYWHERE, "cluster.servers = 6").refusal("copies a 2");
+        assert_eq!(leaderless, CommandError::FixedMembers("a".to_owned()));
+        assert!(leaderless.to_string().contains("rerun with more copies"));
+    }
+}
+
+#[test]
+fn an_impossible_number_or_server_is_refused() {
+    let [s1, s3] = [1, 3].map(ServerId);
+    let file = || "a".to_owned();
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("copies a 2 S2").settle();
+        assert!(matches!(cluster.refusal("copies b 2"), CommandError::NoSuchFile(_)));
+        assert_eq!(cluster.refusal("copies a 0"), CommandError::BadFactor(0));
+        assert_eq!(cluster.refusal("copies a 3 S9"), CommandError::NoSuchServer(ServerId(9)));
+        assert_eq!(cluster.refusal("copies a 3 S1"), CommandError::HasCopy { server: s1, file: file() });
+        assert_eq!(cluster.refusal("copies a 1 S3"), CommandError::HasNoCopy { server: s3, file: file() });
+        assert_eq!(cluster.give("crash S3").refusal("copies a 3 S3"), CommandError::Down(s3));
+        assert_eq!(cluster.refusal("copies a 2 S1"), CommandError::NoFreeServer { server: s1, file: file() });
+        cluster.give("restart S3").settle().give("remove S3");
+        assert_eq!(cluster.refusal("copies a 3 S3"), CommandError::AlreadyLeaving(s3));
+    }
+}
+
+#[test]
+fn the_number_of_adjustable_files_is_limited() {
+    let mut world = opened(FILE).copy_of_world();
+    let mut create = |number: u32| world.apply(write(&number.to_string(), Placement::EveryServer.adjustable()));
+    assert!((0..1_000).all(|number| create(number).is_ok()));
+    assert_eq!(create(1_000), Err(CommandError::TooManyAdjustableFiles));
+}
+
+const NEED_TWO: [&str; 3] = [
+    "protocol.acks = 1",
+    "protocol.min_in_sync = 2",
+    "protocol.acks = 1\nprotocol.when_short = { time_out = '300 ms' }",
+];
+
+#[test]
+fn a_file_has_as_many_copies_as_a_write_needs() {
+    for settings in NEED_TWO {
+        let mut cluster = Cluster::new("primary-replica", ON_S1, settings);
+        assert_eq!(cluster.holders(), [1, 2]);
+        assert_eq!(cluster.refusal("copies a 1"), CommandError::TooFewCopies { file: "a".to_owned(), needed: 2 });
+    }
+    let mut cluster = Cluster::new("primary-replica", ON_S1, "");
+    assert_eq!(cluster.give("acks 2").settle().holders(), [1, 2, 3]);
+    assert!(cluster.can_write());
+}
+
+#[test]
+fn acks_that_a_client_asks_for_need_copies_too() {
+    let files = "files = [{ name = 'a', text = 'one', adjustable = true }]";
+    let mut cluster = Cluster(opened(&format!("clients = [{{ acks = 1 }}]\n{files}")));
+    assert_eq!(cluster.refusal("copies a 1"), CommandError::TooFewCopies { file: "a".to_owned(), needed: 2 });
+    let refusal = cluster.give("copies a 2").refusal("write = { file = 'a', text = 'two', acks = 2 }");
+    assert!(matches!(refusal, CommandError::ImpossibleSetting(_)), "{refusal}");
+}
+
+#[test]
+fn a_removed_server_first_hands_over_its_only_copy() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        assert_eq!(cluster.give("remove S1").settle().servers(), [2, 3]);
+        assert_eq!(cluster.holders().len(), 1);
+        assert!(cluster.reads("one") && cluster.can_write());
+    }
+}
+
+#[test]
+fn the_only_copy_on_the_ring_moves_too() {
+    for protocol in PROTOCOLS {
+        let files = "files = [{ name = 'a', text = 'one', copies = 1 }]";
+        let mut cluster = Cluster(opened(&format!("protocol.name = '{protocol}'\n{files}")));
+        let holder = cluster.holders()[0];
+        assert!(!cluster.give(&format!("remove S{holder}")).settle().servers().contains(&holder), "{protocol}");
+        assert!(cluster.reads("one"), "{protocol}");
+    }
+}
+
+#[test]
+fn a_crashed_server_does_not_leave_with_the_only_copy() {
+    for mut cluster in each(&MANAGED, ON_S1) {
+        assert_eq!(cluster.give("crash S1").settle().refusal("remove S1"), CommandError::OnlyInSync(ServerId(1)));
+    }
+    let mut cluster = Cluster::new("raft", ON_S1, "");
+    assert_eq!(cluster.give("crash S1").give("remove S1").settle().servers(), [1, 2, 3]);
+    assert_eq!(cluster.give("restart S1").settle().servers(), [2, 3]);
+    assert!(cluster.reads("one"));
+}
+
+#[test]
+fn the_last_staying_server_is_not_removed() {
+    for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
+        assert_eq!(cluster.give("remove S1").give("remove S2").refusal("remove S3"), CommandError::LastServer);
+        assert_eq!(cluster.settle().servers(), [3]);
+        assert!(cluster.reads("one"));
+    }
+}
+
+#[test]
+fn a_server_that_writes_need_stays_until_another_is_added() {
+    for settings in NEED_TWO {
+        let settings = format!("cluster.servers = 2\n{settings}");
+        let fixed = Cluster(opened(&format!("{FILE}{settings}")));
+        for mut cluster in [fixed, Cluster::new("primary-replica", EVERYWHERE, &settings)] {
+            assert!(cluster.give("remove S2").settle().can_write());
+            assert!(first(&cluster.0, |kind| matches!(kind, EventKind::RemovalWaits { needed: 2, .. })).is_some());
+            assert_eq!(cluster.give("add server").settle().servers(), [1, 3]);
+            assert!(cluster.can_write());
+        }
+    }
+}
+
+#[test]
+fn a_copy_that_writes_need_stays_until_a_crashed_server_returns() {
+    for line in ["remove S2", "copies a 2 S2"] {
+        let mut cluster = Cluster::new("primary-replica", EVERYWHERE, "protocol.acks = 1");
+        assert!(cluster.give("crash S3").settle().give(line).settle().can_write(), "{line}");
+        assert_eq!(cluster.give("restart S3").settle().holders(), [1, 3], "{line}");
+    }
+}
