@@ -63,3 +63,24 @@ fn the_stars_in_a_name_are_kept_in_a_saved_find() {
     let run = replicarium(&["run", &saved]).out;
     assert!(run.lines().any(|line| line.contains("met at") && line.contains("only **a*** had it")), "{run}");
 }
+
+#[test]
+fn the_fewest_disks_are_stated_and_every_shard_tries_them_first() {
+    let design = [
+        "search",
+        "three-copies",
+        "--file",
+        "notes.txt",
+        "--set",
+        "protocol.min_in_sync=2",
+        "--schedules",
+        "4",
+        "--no-remedy",
+    ];
+    let survived = replicarium(&[&design[..], &["--goal", "lost-write"]].concat());
+    assert!(survived.code == Some(0) && survived.out.contains("may be on just 2 disks"), "{}", survived.out);
+    let lost = assert_merges("search-bound", &[&design[..], &["--lost-disks", "2"]].concat(), 2).json();
+    assert_eq!(lost["counterexample"]["faults"], 3);
+    assert_eq!(lost["coverage"]["fewestDisks"], 2);
+    assert_eq!(lost["coverage"]["schedules"], 0);
+}

@@ -114,6 +114,11 @@ pub struct CoverageReport {
     pub cases_total: u64,
     /// How many random schedules it tried.
     pub walks: u64,
+    /// On how few disks the protocol's contract lets an acknowledged write be, for the file that is easiest to lose. Null
+    /// if there is no contract, or lost writes were no goal.
+    pub fewest_disks: Option<usize>,
+    /// How many of those must be destroyed to lose the write. That is all of them, unless they hold shards.
+    pub fatal_disks: Option<usize>,
 }
 
 impl SearchReport {
@@ -173,6 +178,8 @@ impl CoverageReport {
             cases: coverage.cases,
             cases_total: coverage.cases_total,
             walks: coverage.walks,
+            fewest_disks: coverage.fewest_disks(),
+            fatal_disks: coverage.fatal_disks(),
         }
     }
 }

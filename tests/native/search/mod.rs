@@ -1,5 +1,7 @@
 //! The search finds each known bug, and what it says of a find holds when the find is replayed.
 
+mod adjustable;
+mod bound;
 mod cases;
 mod database;
 mod scope;

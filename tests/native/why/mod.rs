@@ -1,6 +1,7 @@
 //! *Why* a file is lost, stale or unavailable. Each test checks the chain of events and the cheapest remedy, and many
 //! rerun the scenario to confirm that the remedy saves the file.
 
+mod adjustable;
 mod cases;
 mod causes;
 mod chain;

@@ -1,6 +1,7 @@
 //! Analyses of a session: why a file was lost, which failures it would not survive, which schedule breaks it, how two
 //! runs differ, and what caused an event.
 
+mod adjustable;
 mod audit;
 mod causality;
 mod compare;

@@ -2,7 +2,7 @@
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ClientId, Content, ServerId, Span};
-use replicarium_engine::world::ledger::LedgerRow;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, FileRequest, OutcomeView, Placement, World};
 use replicarium_session::Session;
 
@@ -31,7 +31,8 @@ impl Cost {
     pub(super) fn of(session: &Session) -> Self {
         let mut world = session.copy_of_world();
         world.silence_clients();
-        let rows = world.ledger().rows;
+        let mut rows = world.ledger().rows;
+        rows.retain(|row| row.verdict != Verdict::Deleted);
         let unit = if session.description().splits_files() { " shards" } else { "" };
         let copies = range(rows.iter().map(|row| row.copies.len() as u64), unit);
         let measured = &rows[..rows.len().min(FILES)];

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
-use replicarium_scenario::{Override, Scenario};
+use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::analysis::{Counterexample, Progress, RemedySearch, Search, SearchRemedy, SearchResult};
 use replicarium_session::{Opening, Session};
 
@@ -13,22 +13,35 @@ use super::form::{Change, Form};
 use super::{given, rerun, verdict};
 use crate::settings;
 
-/// The time that each of the visitor's writes gets to reach its servers.
-const WRITE_TIME: Span = Span::from_millis(500);
+/// The time that each of the visitor's commands gets to take effect.
+const COMMAND_TIME: Span = Span::from_millis(500);
 
-/// The run that a game starts from: the visitor's servers and files, without the faults and the rest of the script.
+/// The run that a game starts from: the visitor's servers, files and copies, without the faults and the script.
 fn healthy(session: &Session) -> Session {
     let mut healthy = Session::new(session.scenario(), session.seed());
-    let is_kept = |command: &Command| matches!(*command.plain(), Command::Write { .. } | Command::AddServer { .. });
+    let is_kept = |command: &Command| {
+        matches!(
+            *command.plain(),
+            Command::Write { .. }
+                | Command::Delete { .. }
+                | Command::SetCopies { .. }
+                | Command::AddServer { .. }
+                | Command::RemoveServer { .. }
+        )
+    };
     let kept: Vec<Command> = given(session).map(|timed| timed.command).filter(is_kept).collect();
     let starts_broken = session.scenario().plan.iter().any(|timed| timed.at == Time::ZERO && timed.command.is_fault());
     if kept.is_empty() || starts_broken {
         return healthy;
     }
     for command in [Command::EndPlan].into_iter().chain(kept) {
-        // A write may name a server that only the script had added.
-        healthy.apply(command).ok();
-        healthy.advance(healthy.now() + WRITE_TIME);
+        // A command may name a server that only the script had added, or that only a fault had left without a copy.
+        if healthy.apply(command.clone()).is_err()
+            && let Command::SetCopies { file, copies, .. } = command
+        {
+            healthy.apply(Command::SetCopies { file, copies, server: None }).ok();
+        }
+        healthy.advance(healthy.now() + COMMAND_TIME);
     }
     healthy
 }
@@ -53,6 +66,10 @@ pub(super) struct Game {
     /// The run with the fixes so far.
     pub(super) session: Session,
     pub(super) fixes: Vec<Override>,
+    /// The remedies that made those fixes. They may also have changed the visitor's commands.
+    pub(super) applied: Vec<SearchRemedy>,
+    /// The overrides of the present remedy, if it can be applied.
+    next_fixes: Option<Vec<Override>>,
     pub(super) form: Form,
     pub(super) work: Option<Work>,
     pub(super) progress: Progress,
@@ -64,8 +81,8 @@ pub(super) struct Game {
     change: Option<String>,
     /// Whether the remedy is applied as soon as it is found.
     pub(super) wants_fix: bool,
-    /// Whether only those remedies are tried that leave the picture as it is.
-    keeps_layout: bool,
+    /// Outside the lab, a remedy leaves the picture as it is, and may change the visitor's commands.
+    is_simple_view: bool,
     /// The failure that the last fix was for.
     fixed: Option<Counterexample>,
     /// The story in which the design with the fixes survives that failure.
@@ -80,6 +97,8 @@ impl Game {
             form: Form::new(&session, is_game),
             session,
             fixes: Vec::new(),
+            applied: Vec::new(),
+            next_fixes: None,
             work: None,
             progress: Progress { done: 0, total: 1 },
             result: None,
@@ -87,7 +106,7 @@ impl Game {
             rounds: Vec::new(),
             change: Some("The design as it was".to_owned()),
             wants_fix: false,
-            keeps_layout: is_game,
+            is_simple_view: is_game,
             fixed: None,
             rerun: None,
         };
@@ -136,26 +155,34 @@ impl Game {
         self.result.as_ref()?.as_ref().ok()?.counterexample.as_ref()
     }
 
-    /// The remedy, if settings alone make it.
+    /// The remedy, if it can be applied.
     pub(super) fn fix(&self) -> Option<&SearchRemedy> {
-        self.remedy.as_ref()?.1.as_ref().filter(|remedy| !remedy.settings.is_empty())
+        self.next_fixes.as_ref()?;
+        self.remedy.as_ref()?.1.as_ref()
+    }
+
+    /// The commands that a run was given, as the fixes so far change them.
+    pub(super) fn fixed_commands(&self, session: &Session) -> Vec<TimedCommand> {
+        self.applied.iter().fold(given(session).collect(), |commands: Vec<_>, remedy| remedy.translate(&commands))
     }
 
     /// Begins the next round, or does so once the remedy is known.
     pub(super) fn apply_fix(&mut self) {
         self.wants_fix = self.remedy.is_none();
-        let Some(SearchRemedy { settings, advice, .. }) = self.fix().cloned() else { return };
+        let Some(remedy) = self.fix().cloned() else { return };
+        let settings = self.next_fixes.take().unwrap_or_default();
         let old = &self.session;
         let scenario = match settings::with(old.scenario(), &settings) {
             Ok(scenario) => Arc::new(scenario),
             Err(error) => return self.fail(&error),
         };
-        let commands = given(old).collect();
+        let commands = remedy.translate(&given(old).collect::<Vec<_>>());
         let opening = Opening::like_until(&scenario, old.seed(), commands, old.now().since(old.start()));
         self.fixes.retain(|old| settings.iter().all(|new| new.key != old.key));
         self.fixes.extend(settings);
         (self.fixed, self.rerun) = (self.found().cloned(), None);
-        self.change = Some(advice.split_inclusive(". ").next().unwrap_or_default().trim_end().to_owned());
+        self.change = Some(remedy.advice.split_inclusive(". ").next().unwrap_or_default().trim_end().to_owned());
+        self.applied.push(remedy);
         (self.work, self.result, self.remedy) = (Some(Work::Opening(Box::new(opening))), None, None);
     }
 
@@ -165,9 +192,22 @@ impl Game {
             _ => remedies.sentence(),
         };
         self.remedy = Some((sentence, remedies.remedy().cloned()));
+        self.next_fixes = match remedies.remedy() {
+            Some(remedy) if !remedy.settings.is_empty() => Some(remedy.settings.clone()),
+            Some(remedy) if self.is_simple_view && self.translates_commands(remedy) => {
+                remedy.settings_with_translation()
+            }
+            _ => None,
+        };
         if self.wants_fix {
             self.apply_fix();
         }
+    }
+
+    /// Whether a remedy changes a command of the visitor's. Those of the script can't be changed.
+    fn translates_commands(&self, remedy: &SearchRemedy) -> bool {
+        let commands: Vec<TimedCommand> = given(&self.session).collect();
+        self.form.is_from_now && remedy.translate(&commands) != commands
     }
 
     fn fail(&mut self, error: &dyn std::fmt::Display) {
@@ -205,8 +245,10 @@ impl Game {
         if let Some((round, Ok(result))) = self.rounds.last_mut().zip(self.result.as_ref()) {
             round.result = verdict::sentence(result);
         }
-        self.rerun = self.fixed.as_ref().and_then(|fixed| rerun::of(fixed, &self.fixes));
-        let remedies = search.remedies().map(|all| if self.keeps_layout { all.keeping_one_group() } else { all });
+        self.rerun = self.fixed.as_ref().and_then(|fixed| rerun::of(fixed, &self.fixes, self.applied.last()?));
+        let remedies = search
+            .remedies()
+            .map(|all| if self.is_simple_view { all.keeping_one_group().confirming_briefly() } else { all });
         self.work = remedies.map(|remedies| Work::Remedy(Box::new(remedies)));
     }
 }

@@ -45,6 +45,8 @@ struct Shared {
     /// The [`Game`]. Its type is hidden, so that its code stays in the part of the program that has the panel.
     game: OnceCell<Rc<dyn Any>>,
     wants_fix: Cell<bool>,
+    /// The commands that the run was given, as the adopted fixes change them.
+    commands: RefCell<Vec<TimedCommand>>,
 }
 
 impl Searched {
@@ -60,12 +62,23 @@ impl Searched {
     }
 
     fn of(session: &Session, is_game: bool) -> Self {
-        Self(Rc::new(Shared { session: session.clone(), is_game, game: OnceCell::new(), wants_fix: Cell::new(false) }))
+        Self(Rc::new(Shared {
+            session: session.clone(),
+            is_game,
+            game: OnceCell::new(),
+            wants_fix: Cell::new(false),
+            commands: RefCell::new(given(session).collect()),
+        }))
     }
 
     /// The next panel applies the remedy at once.
     pub(crate) fn ask_for_fix(&self) {
         self.0.wants_fix.set(true);
+    }
+
+    /// The commands for a rerun with the fixes.
+    pub(crate) fn commands(&self) -> Vec<TimedCommand> {
+        self.0.commands.borrow().clone()
     }
 
     pub(crate) fn session(&self) -> &Session {
@@ -131,7 +144,7 @@ impl Component for SearchPanel {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let Shared { session, is_game, game, wants_fix } = &*ctx.props().searched.0;
+        let Shared { session, is_game, game, wants_fix, .. } = &*ctx.props().searched.0;
         let new = || Rc::new(RefCell::new(Game::new(session, *is_game)));
         let game = Rc::clone(game.get_or_init(|| new())).downcast().unwrap_or_else(|_| new());
         ctx.link().send_message(Message(if wants_fix.take() { Input::Fix } else { Input::Slice }));
@@ -145,7 +158,11 @@ impl Component for SearchPanel {
             Input::Toggle => game.toggle(),
             Input::Slice => game.go_on(time_slice()),
             Input::Fix => game.apply_fix(),
-            Input::Adopt => ctx.props().fix.emit(game.fixes.clone()),
+            Input::Adopt => {
+                let Searched(shared) = &ctx.props().searched;
+                shared.commands.replace(game.fixed_commands(&shared.session));
+                ctx.props().fix.emit(game.fixes.clone());
+            }
             Input::Level(disks, word) => game.raise_level(disks, word),
             Input::Watch => game.found().iter().for_each(|found| ctx.props().watch.emit(Arc::clone(&found.scenario))),
             Input::WatchRerun => game.rerun.iter().for_each(|rerun| ctx.props().watch.emit(Arc::clone(rerun))),
@@ -163,19 +180,21 @@ impl Component for SearchPanel {
                 ("searching", "Removing what the failure doesn't need…".to_owned())
             }
             Some(Work::Search(_)) => ("searching", format!("Trying run {} of {total}…", total.min(done + 1))),
-            Some(Work::Remedy(_)) => ("remedy", "Searching for a remedy…".to_owned()),
+            Some(Work::Remedy(remedies)) => {
+                ("remedy", format!("Searching for a remedy: testing a change in run {}…", remedies.schedule() + 1))
+            }
             None => ("ended", String::new()),
         };
         let result = match &game.result {
             Some(Ok(result)) => outcome::draw(result, &game, &send),
-            None if game.fixes.is_empty() => {
+            None if game.applied.is_empty() => {
                 html! { <p>{ "The search places crashes, partitions and other faults at the moments that matter, and checks what the clients see." }</p> }
             }
             Some(Err(_)) | None => outcome::rounds(&game, &send),
         };
         let sentence = game.result.as_ref().map(|result| match result {
             Ok(result) => match verdict::next_level(result) {
-                Some((_, word)) => format!("{} Try {word}?", verdict::sentence(result)),
+                Some((_, word)) => format!("{} Try destroying {word}?", verdict::sentence(result)),
                 None => verdict::sentence(result),
             },
             Err(error) => error.clone(),

@@ -3,11 +3,11 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, exact_span, toml_string};
+use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, command_text, exact_span, toml_string};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Counterexample, SearchGoal};
+use replicarium_session::analysis::{Counterexample, SearchGoal, SearchRemedy};
 
 use super::RERUN;
 use crate::moments::moments;
@@ -18,8 +18,14 @@ use crate::settings;
 const SETTLING: Span = Span::from_millis(3_000);
 
 /// None unless it was about a lost write, and this run loses none.
-pub(super) fn of(found: &Counterexample, fixes: &[Override]) -> Option<Arc<Scenario>> {
-    let fixed = Arc::new(settings::with(&found.scenario, fixes).ok().filter(|_| found.goal == SearchGoal::LostWrite)?);
+pub(super) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchRemedy) -> Option<Arc<Scenario>> {
+    if found.goal != SearchGoal::LostWrite {
+        return None;
+    }
+    let mut fixed = settings::with(&found.scenario, fixes).ok()?;
+    let plan = plan_text(&fixed, remedy)?;
+    fixed.plan = remedy.translate(&fixed.plan);
+    let fixed = Arc::new(fixed);
     let until = fixed.until + SETTLING;
     let mut run = Run::new(Session::new(&fixed, fixed.seed));
     let start = run.session().start();
@@ -29,8 +35,7 @@ pub(super) fn of(found: &Counterexample, fixes: &[Override]) -> Option<Arc<Scena
         exact_span(until),
         fixed.design_text()
     );
-    // The search writes the plan between the design and the expectation, with a size in place of any long text.
-    text.push_str(fixed.source.get(fixed.source.find("\n[[at]]")?..fixed.source.find("\n[[expect]]")?)?);
+    text.push_str(&plan);
     let mut step = |at: Span, caption: &str| {
         let _ = write!(text, "\n[[step]]\ntime = \"{}\"\ntext = {}\n", exact_span(at), toml_string(caption));
     };
@@ -47,8 +52,38 @@ pub(super) fn of(found: &Counterexample, fixes: &[Override]) -> Option<Arc<Scena
     run.seek(start + until);
     step(until, &format!("**No acknowledged write is lost this time.** {}", run.caption().text()));
     // A fault that was refused, as one of a server that is down already, would make the comparison unfair.
-    let has_survived = run.session().refused() == 0
+    let has_survived = run.session().refused() == refused_before_faults(&fixed)
         && run.view().ledger.rows.iter().all(|row| row.verdict != Verdict::LostAcknowledged);
     let name = format!("{}{RERUN}.toml", fixed.slug);
     Scenario::parse(&name, &text).ok().filter(|_| has_survived).map(Arc::new)
+}
+
+/// The plan of a find, with the commands that the remedy changes. None if one of those can't be written.
+fn plan_text(found: &Scenario, remedy: &SearchRemedy) -> Option<String> {
+    const HEADER: &str = "\n[[at]]";
+    // The search writes the plan between the design and the expectation, with a size in place of any long text.
+    let written = found.source.get(found.source.find(HEADER)?..found.source.find("\n[[expect]]")?)?;
+    let mut text = String::new();
+    for (entry, old) in written.split(HEADER).skip(1).zip(&found.plan) {
+        let Some(new) = remedy.translate(std::slice::from_ref(old)).pop() else { continue };
+        text.push_str(HEADER);
+        if new == *old {
+            text.push_str(entry);
+        } else {
+            let time = exact_span(new.at.since(Time::ZERO));
+            let _ = writeln!(text, "\ntime = \"{time}\"\n{}", command_text(&new.command)?);
+        }
+    }
+    Some(text)
+}
+
+/// A fix may make the cluster refuse a command of the visitor's that left another file with too few copies.
+fn refused_before_faults(fixed: &Arc<Scenario>) -> usize {
+    let first_fault = fixed.plan.iter().find(|timed| timed.command.is_fault()).map_or(Time::ZERO, |timed| timed.at);
+    if first_fault == Time::ZERO {
+        return 0;
+    }
+    let mut session = Session::new(fixed, fixed.seed);
+    session.advance(session.start() + first_fault.since(Time::ZERO) - Span::from_micros(1));
+    session.refused()
 }

@@ -1,6 +1,9 @@
 //! The loop of "Fix it and try again", without a browser.
 
-use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::replication::CopyCount;
+use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{Command, Placement};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
@@ -47,7 +50,7 @@ fn captions(scenario: &Arc<Scenario>) -> Vec<String> {
 
 #[test]
 fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails() {
-    let mut run = Run::new(Session::new(&Arc::new(Scenario::first_look()), 61));
+    let mut run = Run::new(Session::new(&Arc::new(Scenario::free_play()), 61));
     run.take_over(Action::WriteFile("mine.txt".to_owned(), Content::new(b"My own text"))).unwrap();
     run.take_over(Action::Kill(ServerId(1))).unwrap();
     let mut game = Game::new(run.session(), true);
@@ -60,7 +63,8 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     finish(&mut game);
     assert_eq!(
         headline(&game),
-        "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed."
+        "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed. \
+         An acknowledged write to notes.txt may be on just 2 disks, and destroying those loses it."
     );
     let told = captions(game.rerun.as_ref().expect("the design survives what broke it"));
     assert!(told[1].starts_with("S1 is gone.") && told.last().unwrap().starts_with("No acknowledged write is lost"));
@@ -74,6 +78,78 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     let failure = next_failure(&mut game);
     assert!(headline(&game).contains("an acknowledged write to"), "{}", headline(&game));
     assert!(captions(&failure).last().unwrap().contains("was lost"));
+}
+
+fn give(session: &mut Session, commands: impl IntoIterator<Item = Command>) {
+    for command in commands {
+        session.apply(command).unwrap();
+    }
+    session.advance(session.now() + Span::from_millis(2_000));
+}
+
+fn write(file: &str, placement: Placement) -> Command {
+    Command::Write { file: file.to_owned(), content: Content::new(b"My own text"), placement: placement.adjustable() }
+}
+
+/// A game with few schedules, once its first round has ended.
+fn short_game(session: &Session) -> Game {
+    let mut game = Game::new(session, true);
+    game.form.apply(Change::Schedules(10));
+    game.raise_level(1, "one");
+    finish(&mut game);
+    game
+}
+
+#[test]
+fn the_design_at_the_end_of_the_game_survives_three_destroyed_disks() {
+    let mut game = short_game(&Session::new(&Arc::new(Scenario::free_play()), 61));
+    for disks in 1..=3 {
+        assert!(game.fix().is_some(), "{}", headline(&game));
+        game.apply_fix();
+        finish(&mut game);
+        assert!(headline(&game).contains(&format!("may be on just {} disks", disks + 1)), "{}", headline(&game));
+        if let Some((disks, word)) = verdict::next_level(game.result.as_ref().unwrap().as_ref().unwrap()) {
+            game.raise_level(disks, word);
+            finish(&mut game);
+        }
+    }
+    let mut session = game.session.clone();
+    give(&mut session, []);
+    let others = session.view().servers.into_iter().skip(3);
+    give(&mut session, others.map(|server| Command::Crash { server: server.id }));
+    give(&mut session, ["notes.txt", "draft.txt", "mine.txt"].map(|file| write(file, Placement::EveryServer)));
+    give(&mut session, (1..=3).map(|number| Command::Kill { server: ServerId(number) }));
+    for row in session.ledger().rows {
+        assert_ne!(row.verdict, Verdict::LostAcknowledged, "{}", row.name);
+        assert!(session.describe(row.file).unwrap().wanted.is_some(), "{} is still adjustable", row.name);
+    }
+}
+
+#[test]
+fn the_game_keeps_the_visitors_copies_and_deletions_and_a_fix_changes_them() {
+    let reduce = Command::SetCopies { file: "notes.txt".to_owned(), copies: CopyCount::Exactly(1), server: None };
+    for (command, file) in [(reduce, "notes.txt"), (write("mine.txt", Placement::Ring { factor: 1 }), "mine.txt")] {
+        let mut session = Session::new(&Arc::new(Scenario::free_play()), 61);
+        give(&mut session, [Command::Delete { file: "draft.txt".to_owned() }, command.clone()]);
+        let mut game = short_game(&session);
+        assert_eq!(headline(&game), format!("With 1 fault, an acknowledged write to {file} is lost."));
+        game.apply_fix();
+        finish(&mut game);
+        assert!(headline(&game).contains("no acknowledged write was lost"), "{}", headline(&game));
+        assert_eq!(game.rounds.last().unwrap().cost.copies, "3");
+        assert!(game.rerun.is_some(), "{file}");
+        assert_ne!(game.fixed_commands(&session)[1].command, command);
+    }
+}
+
+#[test]
+fn too_few_faults_for_a_possible_loss_give_no_reassurance() {
+    let mut game = Game::new(&Session::new(Scenario::by_slug("updates-and-acks").unwrap(), 61), true);
+    game.form.apply(Change::Faults(1));
+    game.form.apply(Change::Schedules(10));
+    game.raise_level(1, "one");
+    finish(&mut game);
+    assert!(headline(&game).starts_with("This design can lose a write"), "{}", headline(&game));
 }
 
 #[test]

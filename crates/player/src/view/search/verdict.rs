@@ -26,6 +26,10 @@ pub(super) fn sentence(result: &SearchResult) -> String {
     if !coverage.goals.contains(&SearchGoal::LostWrite) {
         return result.sentence.clone();
     }
+    let bound = coverage.bound_sentence().map(|bound| format!(" {bound}")).unwrap_or_default();
+    if coverage.faults > 0 && coverage.fatal_disks().is_some_and(|fatal| fatal <= lost_disks(coverage)) {
+        return format!("This design can lose a write, although {runs} with the chosen faults didn't show it.{bound}");
+    }
     let limit = match lost_disks(coverage) {
         _ if coverage.faults == 0 => "without any fault".to_owned(),
         0 => "while every disk was kept".to_owned(),
@@ -36,7 +40,7 @@ pub(super) fn sentence(result: &SearchResult) -> String {
         ),
     };
     let service = if coverage.goals.contains(&SearchGoal::Outage) { "the service always came back, and " } else { "" };
-    format!("In {runs}, {service}no acknowledged write was lost {limit}.")
+    format!("In {runs}, {service}no acknowledged write was lost {limit}.{bound}")
 }
 
 /// The number of disks to destroy next, and its word, after a whole search has found nothing.

@@ -13,6 +13,7 @@ use super::idle::injection;
 use super::in_flight::WritesInFlight;
 use super::probe::losses;
 use super::report::{DURING, Harm, as_clause};
+use crate::analysis::adjustable::adjustable_groups;
 use crate::analysis::experiment::repair::repair_of;
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::analysis::experiment::{Action, Awaited, NOTES, Request, Trial};
@@ -103,6 +104,8 @@ impl DuringCase {
 /// Whether the coordinator will replace a leader that is still running.
 fn cuts_off_leader(world: &World, fault: Fault) -> bool {
     let Fault::LinkCut { first, second } = fault else { return false };
-    let leader = world.group_status(MAIN_GROUP).and_then(|status| status.leader).map(NodeId::Server);
-    [first, second].iter().all(|end| matches!(end, NodeId::Coordinator(_)) || Some(*end) == leader)
+    core::iter::once(MAIN_GROUP).chain(adjustable_groups(world)).any(|group| {
+        let leader = world.group_status(group).and_then(|status| status.leader).map(NodeId::Server);
+        [first, second].iter().all(|end| matches!(end, NodeId::Coordinator(_)) || Some(*end) == leader)
+    })
 }

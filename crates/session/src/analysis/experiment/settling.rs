@@ -5,6 +5,8 @@ use replicarium_engine::replication::{ControlPolicy, Detector};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::World;
 
+use crate::analysis::adjustable::adjustable_groups;
+
 /// The time for elections beyond the policy's timeouts: the coordinator's own election, the promises, and a few
 /// messages. Like the other durations here, it is scaled for clusters slower than the default.
 const ELECTIONS: Span = Span::from_millis(1_000);
@@ -26,7 +28,8 @@ pub(crate) const STEPS_PER_SLICE: usize = 100;
 pub(crate) fn settling_time(world: &World) -> Span {
     let elections = world.settings().timing().stretch(ELECTIONS);
     let repair_after = world.settings().policy.control.repair_after;
-    let repair = if world.has_ring_files() { repair_after + elections } else { Span::ZERO };
+    let replaces_copies = world.has_ring_files() || adjustable_groups(world).next().is_some();
+    let repair = if replaces_copies { repair_after + elections } else { Span::ZERO };
     failover_time(world) + elections + repair
 }
 

@@ -3,12 +3,13 @@
 use std::sync::Arc;
 
 use replicarium_engine::check::LostWrite;
-use replicarium_engine::replication::{DataType, Description, Failover, Roles};
+use replicarium_engine::replication::{DataType, Description, Failover, Policy, Roles};
 use replicarium_engine::sim::EventId;
 use replicarium_engine::world::{Command, FileRequest};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{FileCopies, RemedyChange, by_cost};
+use super::change::{RemedyChange, by_cost};
+use super::copies::FileCopies;
 use super::policy::weakest_since;
 use super::setting::settings_for;
 use super::system;
@@ -24,8 +25,8 @@ pub(crate) fn helpful(
     since: EventId,
 ) -> Vec<Vec<RemedyChange>> {
     let (scenario, commands) = (session.scenario(), session.commands_since_entry());
-    let mut singles =
-        RemedyChange::candidates(scenario, &weakest_since(session, file, since), copies, edited_as(session));
+    let policy = weakest_since(session, file, since);
+    let mut singles = RemedyChange::candidates(scenario, &policy, copies, edited_as(session));
     let lost =
         session.world.files().find(|id| session.file_name(*id) == file).and_then(|id| session.world.lost_write(id));
     let is_undone = lost.is_some_and(|lost| lost.undone_by.is_some());
@@ -37,10 +38,37 @@ pub(crate) fn helpful(
         singles.retain(|change| !matches!(change, RemedyChange::OneMoreServer | RemedyChange::Copies { .. }));
     }
     singles.retain(|change| change.has_effect(scenario, &commands, file));
-    match scenario.system() {
+    let mut sets = match scenario.system() {
         Some(configuration) => system::sets(scenario, &configuration, singles, trouble, session.events().incidents()),
         None => by_cost(&singles),
+    };
+    if copies.is_adjustable {
+        // The cluster would add the missing copies by itself, and the advice would hide what saves the file.
+        sets.retain(|changes| !copies.are_too_few_for(changes, &policy));
     }
+    sets
+}
+
+/// The rules that only a cluster with one more server can have, each with that server. The server alone doesn't put a
+/// write on more disks.
+pub(crate) fn with_one_more_server(
+    session: &Session,
+    file: &str,
+    copies: FileCopies,
+    since: EventId,
+) -> Vec<Vec<RemedyChange>> {
+    let policy = weakest_since(session, file, since);
+    let servers = session.scenario().settings.servers.len();
+    let possible = policy.remedies(servers, false);
+    let rules = policy.remedies(servers + 1, false).into_iter().filter(|rule| !possible.contains(rule));
+    let with_server = |rule| {
+        let mut changes = vec![RemedyChange::OneMoreServer, RemedyChange::Rule(rule)];
+        if copies.are_too_few_for(&changes, &policy) {
+            changes.extend(u8::try_from(servers + 1).map(|copies| RemedyChange::Copies { copies }));
+        }
+        changes
+    };
+    rules.map(with_server).collect()
 }
 
 /// Whether the order of operations is at fault. More servers would only shift their timing.
@@ -61,7 +89,7 @@ fn edited_as(session: &Session) -> Option<DataType> {
 }
 
 /// A scenario, and the file that changes of it are to save.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Design {
     pub scenario: Arc<Scenario>,
     pub file: String,
@@ -91,6 +119,13 @@ impl Design {
     /// The overrides that make the changes; empty if overrides alone can't.
     pub(crate) fn overrides(&self, changes: &[RemedyChange]) -> Vec<Override> {
         settings_for(changes, &self.scenario, &self.changed(changes))
+    }
+
+    /// The same, but leaving the plan as it is.
+    pub(crate) fn overrides_without_plan(&self, changes: &[RemedyChange]) -> Vec<Override> {
+        let mut changed = self.changed(changes);
+        changed.plan.clone_from(&self.scenario.plan);
+        settings_for(changes, &self.scenario, &changed)
     }
 
     /// What to change and what it costs, in the words of the protocol that the file has in the `changed` run.
@@ -127,4 +162,25 @@ fn order_and_cost(changes: &[RemedyChange], scenario: &Scenario) -> String {
     };
     let warning = if changes.iter().any(|change| change.weakens()) { " This weakens a guarantee." } else { "" };
     format!("{order}{warning} About this setting: {about}")
+}
+
+impl FileCopies {
+    /// Whether the changes raise the number of servers that a write needs above the copies that they leave the file.
+    fn are_too_few_for(self, changes: &[RemedyChange], policy: &Policy) -> bool {
+        let Some(mut copies) = self.now else { return false };
+        let mut changed = *policy;
+        for change in changes {
+            match *change {
+                RemedyChange::Rule(remedy) => remedy.apply(&mut changed),
+                RemedyChange::Setting(setting) => setting.apply(&mut changed),
+                RemedyChange::Copies { copies: more } => copies = more,
+                _ => {}
+            }
+        }
+        servers_needed(&changed) > servers_needed(policy).max(copies.into())
+    }
+}
+
+fn servers_needed(policy: &Policy) -> usize {
+    (policy.files.replicas_needed(policy) + 1).max(policy.promises().acks.in_sync_min)
 }

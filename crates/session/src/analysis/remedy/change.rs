@@ -6,13 +6,14 @@ use replicarium_engine::notation::exact;
 use replicarium_engine::replication::{
     Acks, ControlRemedy, DataType, OperationOptions, Policy, PolicyChange, PolicyRemedy, Price, Property, Standbys,
 };
-use replicarium_engine::sim::{ServerId, ZoneId};
-use replicarium_engine::world::{Command, Event, EventKind, FileRequest, Placement, ReadFrom, WorldSettings};
+use replicarium_engine::sim::ZoneId;
+use replicarium_engine::world::{Command, Event, EventKind, FileRequest, ReadFrom};
 use replicarium_scenario::{Scenario, TimedCommand};
 use replicarium_systems::Safeguard;
 
 use super::ack_level;
 use super::backups::{LOG_ARCHIVE, log_archives, off_site};
+use super::copies::{FileCopies, raised_count, raised_placement};
 use super::offers::SettingValue;
 use crate::analysis::trouble::Trouble;
 
@@ -209,10 +210,9 @@ impl RemedyChange {
                 }
             }
             Self::Copies { copies } => {
-                let placement = placement_of(copies, settings);
                 for (name, _, of) in &mut scenario.files {
                     if name == file {
-                        *of = placement;
+                        *of = raised_placement(*of, copies, settings);
                     }
                 }
             }
@@ -284,16 +284,28 @@ impl RemedyChange {
             }
             (
                 Self::Copies { copies },
-                Command::ByClient { client, via, request: FileRequest::Write { file: name, content, .. } },
+                Command::ByClient { client, via, request: FileRequest::Write { file: name, content, placement } },
             ) if name == file && !scenario.files.iter().any(|(opening, ..)| opening == file) => {
-                let placement = placement_of(copies, &scenario.settings);
+                let placement = raised_placement(placement, copies, &scenario.settings);
                 Some(Command::ByClient { client, via, request: FileRequest::Write { file: name, content, placement } })
             }
             // A write can choose the placement only of a file that doesn't exist yet.
-            (Self::Copies { copies }, Command::Write { file: name, content, .. })
+            (Self::Copies { copies }, Command::Write { file: name, content, placement })
                 if name == file && !scenario.files.iter().any(|(opening, ..)| opening == file) =>
             {
-                Some(Command::Write { file: name, content, placement: placement_of(copies, &scenario.settings) })
+                Some(Command::Write {
+                    file: name,
+                    content,
+                    placement: raised_placement(placement, copies, &scenario.settings),
+                })
+            }
+            // The server that was to gain a copy may have one by now, and would lose it.
+            (Self::Copies { copies }, Command::SetCopies { file: name, copies: old, .. }) if name == file => {
+                Some(Command::SetCopies {
+                    file: name,
+                    copies: raised_count(old, copies, &scenario.settings),
+                    server: None,
+                })
             }
             // The changed rule holds for the whole run, so drop the operator's changes to it.
             (Self::Rule(_) | Self::Setting(_) | Self::AnyStandby, Command::SetPolicy { changes }) => {
@@ -377,41 +389,4 @@ pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
     let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).chain(pairs).collect();
     sets.sort_by_key(|set| set.iter().rev().map(|change| change.price()).collect::<Vec<_>>());
     sets
-}
-
-/// What a search for a remedy needs to know about the file and the run.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct FileCopies {
-    /// How many copies the file has by its placement, unless it is on every server.
-    pub(crate) now: Option<u8>,
-    /// Whether an operator promoted a server manually.
-    pub(super) promoted_by_hand: bool,
-}
-
-impl FileCopies {
-    pub(crate) fn of<'a>(scenario: &Scenario, commands: impl Iterator<Item = &'a Command> + Clone, file: &str) -> Self {
-        let opening = scenario.files.iter().find(|(name, _, _)| name == file).map(|(_, _, placement)| *placement);
-        let written = |command: &Command| match &*command.plain() {
-            Command::Write { file: name, placement, .. } if name == file => Some(*placement),
-            _ => None,
-        };
-        let placement = opening.or_else(|| commands.clone().find_map(written));
-        let now = match placement {
-            Some(Placement::OneServer(_)) => Some(1),
-            Some(Placement::Ring { factor }) => Some(factor),
-            Some(Placement::EveryServer) | None => None,
-        };
-        let mut commands = commands;
-        Self { now, promoted_by_hand: commands.any(|command| matches!(command, Command::Promote { .. })) }
-    }
-}
-
-fn placement_of(copies: u8, settings: &WorldSettings) -> Placement {
-    match copies {
-        0 | 1 => Placement::OneServer(ServerId(1)),
-        // "Every server" would mean the protocol's own number of copies.
-        factor if settings.policy.description().places_files() => Placement::Ring { factor },
-        copies if usize::from(copies) >= settings.servers.len() => Placement::EveryServer,
-        factor => Placement::Ring { factor },
-    }
 }

@@ -7,6 +7,7 @@ mod ack_level;
 mod backups;
 mod candidates;
 mod change;
+mod copies;
 mod offers;
 pub(super) mod policy;
 mod setting;
@@ -14,9 +15,9 @@ mod system;
 
 use replicarium_systems::{Configuration, Safeguard};
 
-pub(super) use self::candidates::{Design, helpful};
-pub(super) use self::change::FileCopies;
+pub(super) use self::candidates::{Design, helpful, with_one_more_server};
 pub use self::change::RemedyChange;
+pub(super) use self::copies::FileCopies;
 pub use self::offers::SettingValue;
 use super::Progress;
 
@@ -94,6 +95,13 @@ impl<R> Selection<R> {
                 self.best = Some(remedy);
             }
         }
+    }
+
+    /// Puts the current candidate behind all the recommended ones.
+    pub(super) fn postpone(&mut self) {
+        let Some(changes) = self.waiting.pop() else { return };
+        let speculative = self.waiting.iter().take_while(|other| is_speculative(other)).count();
+        self.waiting.insert(speculative, changes);
     }
 
     /// Leaves out the changes that nothing recommends, because luck could not be told from a cure.

@@ -1,8 +1,9 @@
 //! Expresses a change as overrides that anyone can apply to the scenario's text.
 
 use replicarium_engine::notation::Value;
+use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::ClientId;
-use replicarium_engine::world::{Command, FileRequest, ReadFrom};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 use replicarium_scenario::values;
 use replicarium_scenario::{Override, Scenario};
 
@@ -57,6 +58,10 @@ fn all_values(scenario: &Scenario) -> Vec<(String, Value)> {
             }
             _ if matches!(timed.command, Command::ByClient { request: FileRequest::Edit { .. }, .. }) => continue,
             Command::Write { placement, .. } => ("write", vec![("copies", values::of_placement(placement))]),
+            Command::SetCopies { copies: CopyCount::Exactly(count), .. } => {
+                ("set_copies", vec![("copies", usize::from(count).into())])
+            }
+            Command::SetCopies { .. } => ("set_copies", vec![("copies", values::of_placement(Placement::EveryServer))]),
             Command::Read { from: ReadFrom::Primary, .. } => ("read", vec![("from", Value::Word("primary"))]),
             Command::Read { .. } => ("read", vec![]),
             _ => ("delete", vec![]),

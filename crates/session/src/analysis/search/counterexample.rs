@@ -29,7 +29,8 @@ pub struct Counterexample {
     pub invariant: Option<Invariant>,
     /// The file or service that the clients use.
     pub file: String,
-    /// The number of the schedule that it was shrunk from, counted from 0. The closing experiments follow the last.
+    /// The number of the schedule that it was shrunk from, counted from 0. The closing experiments follow the last, and
+    /// the opening trial of the fewest disks has the number 0.
     pub schedule: u64,
     /// The number of faults that the search added to the run.
     pub faults: usize,

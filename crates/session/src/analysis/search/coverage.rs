@@ -3,6 +3,7 @@
 use replicarium_engine::replication::counted;
 use replicarium_engine::text::{listed, shortened};
 
+use super::bound::DiskBound;
 use super::explorer::Explorer;
 use super::origin::OTHER_FILE;
 use super::settings::{SearchFault, SearchGoal};
@@ -41,6 +42,7 @@ pub struct Coverage {
     pub walks: u64,
     /// What it left out or changed, in sentences.
     pub notes: Vec<String>,
+    pub(super) bound: Option<DiskBound>,
 }
 
 impl Coverage {
@@ -70,9 +72,35 @@ impl Coverage {
             pairs_total: space.pairs,
             cases: tried.cases,
             cases_total: space.cases.len() as u64,
+            bound: explorer.bound_trials.bound.clone(),
             walks: tried.walks + tried.loads,
             notes: has_experimented.then_some(experiments).into_iter().chain(origin.notes.clone()).collect(),
         }
+    }
+
+    /// On how few disks the protocol's contract lets an acknowledged write be, for the file that is easiest to lose. None
+    /// if there is no contract, lost writes were no goal, or the experiments were off.
+    #[must_use]
+    pub fn fewest_disks(&self) -> Option<usize> {
+        self.bound.as_ref().map(DiskBound::fewest_disks)
+    }
+
+    /// How many of the [fewest disks](Self::fewest_disks) must be destroyed to lose the write. That is all of them,
+    /// unless they hold shards.
+    #[must_use]
+    pub fn fatal_disks(&self) -> Option<usize> {
+        self.bound.as_ref().map(DiskBound::fatal_disks)
+    }
+
+    /// Those two numbers as a sentence.
+    #[must_use]
+    pub fn bound_sentence(&self) -> Option<String> {
+        self.bound.as_ref().map(DiskBound::sentence)
+    }
+
+    pub(super) fn note_opening_find(&mut self) {
+        let note = self.bound_sentence().map(|bound| format!("{bound} The search tried that first."));
+        self.notes.splice(..0, note);
     }
 
     /// How far the schedules go, as the end of a sentence. Only those with one fault are ever all tried.
@@ -123,10 +151,14 @@ impl Coverage {
         if self.walks > 0 {
             parts.push(format!("{} {}", counted(self.walks, "random one"), with_faults(self.faults)));
         }
-        let mut sentences = vec![format!("The search tried {}.", listed(&parts))];
+        let mut sentences = Vec::new();
+        if self.schedules > 0 {
+            sentences.push(format!("The search tried {}.", listed(&parts)));
+        }
         let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.plural()).collect();
         if self.faults > 0 && !kinds.is_empty() {
-            sentences.push(format!("It chose from {}.", listed(&kinds)));
+            let subject = if self.schedules == 0 { "The search" } else { "It" };
+            sentences.push(format!("{subject} chose from {}.", listed(&kinds)));
         }
         if self.faults > 0 && self.kinds.iter().any(|kind| matches!(kind, SearchFault::DiskLoss | SearchFault::Rot)) {
             sentences

@@ -1,7 +1,9 @@
 //! Tries the schedules of a search in order, until one fails.
 
+use super::bound_trials::BoundTrials;
 use super::experiments::Experiments;
 use super::origin::Origin;
+use super::settings::SearchGoal;
 use super::space::Space;
 use super::trial::ScheduleRun;
 
@@ -18,6 +20,9 @@ pub(super) struct Explorer {
     /// The distance between the numbers that it tries.
     stride: u64,
     trial: Option<Box<ScheduleRun>>,
+    pub bound_trials: BoundTrials,
+    /// Whether the latest trial is one of those that precede the numbered schedules.
+    pub is_opening: bool,
     /// They follow the last schedule.
     pub experiments: Experiments,
     /// The first anomaly that the policy allows, and its number. It would hide worse failures, so the search goes on.
@@ -36,6 +41,8 @@ impl Explorer {
         let space = Space::new(&origin, schedules, seed);
         let (number, experiments) = (first.min(schedules), Experiments::new(&origin));
         Self {
+            bound_trials: BoundTrials::new(&origin),
+            is_opening: false,
             origin,
             space,
             number,
@@ -50,7 +57,23 @@ impl Explorer {
     }
 
     pub(super) fn is_exhausted(&self) -> bool {
-        self.number >= self.schedules && self.trial.is_none() && self.experiments.have_ended()
+        let has_tried_bound = self.bound_trials.opening.is_empty() && self.bound_trials.closing.is_empty();
+        self.number >= self.schedules && self.trial.is_none() && self.experiments.have_ended() && has_tried_bound
+    }
+
+    fn next_trial(&mut self) -> Option<ScheduleRun> {
+        let origin = &self.origin;
+        let for_loss = |schedule| ScheduleRun::new(origin, schedule, Some(SearchGoal::LostWrite));
+        self.is_opening = !self.bound_trials.opening.is_empty();
+        if self.is_opening {
+            self.bound_trials.opening.pop().map(for_loss)
+        } else if self.number < self.schedules {
+            Some(ScheduleRun::new(origin, self.space.schedule(origin, self.number), None))
+        } else if self.experiments.have_ended() {
+            self.bound_trials.closing.pop().map(for_loss)
+        } else {
+            self.experiments.step(origin).map(|schedule| ScheduleRun::new(origin, schedule, None))
+        }
     }
 
     /// Does one small unit of work.
@@ -59,9 +82,7 @@ impl Explorer {
             return Explored::Exhausted;
         }
         let Some(mut trial) = self.trial.take() else {
-            let numbered = (self.number < self.schedules).then(|| self.space.schedule(&self.origin, self.number));
-            let schedule = numbered.or_else(|| self.experiments.step(&self.origin));
-            self.trial = schedule.map(|schedule| Box::new(ScheduleRun::new(&self.origin, schedule, None)));
+            self.trial = self.next_trial().map(Box::new);
             return Explored::Open;
         };
         if !trial.step(&self.origin) {
@@ -71,6 +92,12 @@ impl Explorer {
         self.events += trial.events(&self.origin);
         self.most_faults = self.most_faults.max(trial.faults);
         match trial.failure {
+            None if self.is_opening => return Explored::Open,
+            Some(_) if self.is_opening => {
+                // Every shard finds it, and all must report the same.
+                self.number = 0;
+                return Explored::Failed(trial);
+            }
             Some(failure) if failure.is_allowed && self.origin.goals.len() > 1 => {
                 self.fallback.get_or_insert((self.number, trial));
             }

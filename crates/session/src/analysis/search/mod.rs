@@ -4,6 +4,8 @@
 //! that fails. The result is a scenario with a story. It knows no protocol: faults wait for the `moment`s that all
 //! protocols report, and name servers by `role`.
 
+mod bound;
+mod bound_trials;
 mod counterexample;
 mod coverage;
 mod database;
@@ -150,7 +152,11 @@ impl Search {
         let Some((explorer, shrinker)) = self.parts() else { return Ok(None) };
         let has_ended = matches!(self.stage, SearchStage::Ended(..));
         let is_early = shrinker.is_some_and(|shrinker| !shrinker.is_fallback);
-        let coverage = Coverage::of(explorer, explorer.schedules.min(explorer.number + u64::from(is_early)));
+        let tried = explorer.number + u64::from(is_early && !explorer.is_opening);
+        let mut coverage = Coverage::of(explorer, explorer.schedules.min(tried));
+        if is_early && explorer.is_opening {
+            coverage.note_opening_find();
+        }
         let is_complete = is_early || explorer.is_exhausted();
         let found = shrinker.map(|shrinker| Counterexample::new(&explorer.origin, shrinker, has_ended));
         let counterexample = found.transpose()?.flatten();
@@ -160,6 +166,7 @@ impl Search {
         if !is_early {
             sentences.push(coverage.nothing_found(counterexample.as_ref().map(|found| found.goal)));
             sentences.extend(coverage.small_cases().filter(|_| explorer.origin.has_only_loads));
+            sentences.extend(coverage.bound_sentence());
             sentences.push("Other schedules may still fail.".to_owned());
         }
         Ok(Some(SearchResult { counterexample, coverage, is_complete, sentence: sentences.join(" ") }))

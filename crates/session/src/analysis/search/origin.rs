@@ -8,8 +8,10 @@ use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, EventKind, MAIN_GROUP, Placement, World};
 use replicarium_scenario::Scenario;
 
+use super::bound::DiskBound;
 use super::role::Roles;
 use super::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
+use crate::analysis::adjustable::wanted_copies;
 use crate::analysis::experiment::repair::repair_of;
 use crate::analysis::experiment::settling::{failover_time, settling_limit, settling_time};
 use crate::session::patience::client_timeout;
@@ -91,6 +93,15 @@ impl Origin {
         }
         let names = choose_names(&mut session, settings.file.as_deref(), planned, &mut notes)?;
         let mut targets: Vec<Target> = names.into_iter().filter_map(|name| Target::new(&session.world, name)).collect();
+        drop_equivalent(&session.world, &mut targets);
+        if settings.runs_experiments && targets.len() > TARGETS_LIMIT {
+            // The verdict must cover the file that is easiest to lose.
+            targets.sort_by_cached_key(|target| {
+                let bound = target.bound(&session.world);
+                bound.map_or((usize::MAX, 0), |bound| (bound.fatal_disks(), target.roles.members.len()))
+            });
+        }
+        targets.truncate(TARGETS_LIMIT);
         // The one with the fewest copies is the most likely to fail.
         targets.sort_by_key(|target| target.roles.members.len());
         let mut history = HistoryRecorder::default();
@@ -162,6 +173,11 @@ impl Origin {
 }
 
 impl Target {
+    /// A service has none.
+    pub(super) fn bound(&self, world: &World) -> Option<DiskBound> {
+        self.file.and_then(|_| DiskBound::of(world, &self.name, self.group, self.roles.members.len()))
+    }
+
     /// The same, for its other file.
     pub(super) fn other(&self, world: &World) -> Option<Self> {
         let file = world.files().find(|file| self.has_other_file && world.file_name(*file) == OTHER_FILE)?;
@@ -220,7 +236,19 @@ fn stop_workloads(session: &mut Session) -> bool {
     commands.into_iter().filter(|command| session.apply(command.clone()).is_ok()).count() > 0
 }
 
-/// The files and services to use. It writes a file if there is none.
+/// Each adjustable file has its own group, but those with the same protocol, servers and leader fail alike.
+fn drop_equivalent(world: &World, targets: &mut Vec<Target>) {
+    let mut seen = Vec::new();
+    targets.retain(|target| {
+        let Some(wanted) = target.file.and_then(|file| wanted_copies(world, file)) else { return true };
+        let key = (wanted, world.contract(target.group), target.roles.members.clone(), target.roles.leader);
+        let is_new = !seen.contains(&key);
+        seen.push(key);
+        is_new
+    });
+}
+
+/// A file or service of each group. It writes a file if there is none.
 fn choose_names(
     session: &mut Session,
     wanted: Option<&str>,
@@ -257,11 +285,15 @@ fn choose_names(
     if rows.iter().any(|row| has_failed(&row.name)) {
         notes.push("Files that were already lost or inconsistent were left out.".to_owned());
     }
-    let files = rows.iter().filter(|row| row.acknowledged.is_some() && !has_failed(&row.name)).map(|row| &row.name);
+    let files = rows.iter().filter(|row| row.acknowledged.is_some() && !has_failed(&row.name));
+    // No other file will ever use the group of a deleted adjustable file.
+    let files =
+        files.filter(|row| row.verdict != Verdict::Deleted || wanted_copies(&session.world, row.file).is_none());
+    let files = files.map(|row| &row.name);
     let (mut names, mut groups) = (Vec::new(), Vec::new());
     for name in files.chain(session.settings().services.iter().map(|service| &service.name)) {
         let group = session.world.group_named(name);
-        if !groups.contains(&group) && names.len() < TARGETS_LIMIT {
+        if !groups.contains(&group) {
             names.push(name.clone());
             groups.push(group);
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{EventId, Span};
 use replicarium_engine::world::Placement;
-use replicarium_scenario::{Override, Scenario};
+use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use super::coverage::Coverage;
 use super::explorer::{Explored, Explorer};
@@ -20,7 +20,8 @@ use super::shrink::Shrinker;
 use super::space::Counts;
 use super::trial::ScheduleRun;
 use crate::analysis::Progress;
-use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
+use crate::analysis::adjustable::wanted_copies;
+use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful, with_one_more_server};
 use crate::session::{Opening, Session};
 
 /// The fewest and the most schedules that confirm a change, unless the search itself had fewer.
@@ -28,13 +29,15 @@ const FEWEST_SCHEDULES: u64 = 2_000;
 const MOST_SCHEDULES: u64 = 15_000;
 /// Between those, a change is confirmed with this many times the schedules that the failure took to find.
 const MARGIN: u64 = 3;
+/// The schedules of a [brief](RemedySearch::confirming_briefly) confirmation.
+const BRIEF_SCHEDULES: u64 = 200;
 const ONLY_HELPS: &str = " This only helps: with more faults, the search still finds such a failure.";
 
 /// A change after which the search finds no such failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct SearchRemedy {
-    /// One change or two, or up to four of a real database.
+    /// Up to three changes, or up to four of a real database.
     pub changes: Vec<RemedyChange>,
     /// The overrides that make the changes; empty if overrides alone can't.
     pub settings: Vec<Override>,
@@ -42,6 +45,25 @@ pub struct SearchRemedy {
     pub advice: String,
     /// What the search tried with the change.
     pub coverage: Coverage,
+    design: Design,
+}
+
+impl SearchRemedy {
+    /// The overrides that make the changes in a run whose commands go through [`Self::translate`]. None if none do.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn settings_with_translation(&self) -> Option<Vec<Override>> {
+        let settings = self.design.overrides_without_plan(&self.changes);
+        let needs_none = matches!(self.changes[..], [RemedyChange::Copies { .. }]);
+        (needs_none || !settings.is_empty()).then_some(settings)
+    }
+
+    /// The equivalent commands in a run with the changes. Some may be dropped.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn translate(&self, commands: &[TimedCommand]) -> Vec<TimedCommand> {
+        self.design.translate(&self.changes, commands)
+    }
 }
 
 enum RemedyStage {
@@ -66,6 +88,10 @@ pub struct RemedySearch {
     selection: Selection<SearchRemedy>,
     /// Whether the current candidate has failed with more faults.
     has_fewer_faults: bool,
+    /// All such candidates. Their second test waits, because it is long and needless if another candidate works.
+    postponed: Vec<Vec<RemedyChange>>,
+    /// Whether the failure is the loss of the fewest disks that the contract allows.
+    is_at_bound: bool,
     stage: RemedyStage,
 }
 
@@ -78,20 +104,29 @@ impl RemedySearch {
     ) -> Option<Self> {
         let (origin, found) = (&explorer.origin, &shrinker.best);
         let goal = found.failure?.goal;
-        let file = &origin.targets[found.schedule.target].name;
+        let target = &origin.targets[found.schedule.target];
+        let file = &target.name;
         let trouble = goal.sought().trouble;
         let mut settings = settings.clone();
         (settings.goals, settings.kinds, settings.file) = (vec![goal], Some(origin.kinds.clone()), Some(file.clone()));
         settings.schedules =
             settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(FEWEST_SCHEDULES, MOST_SCHEDULES));
-        let copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
+        let mut copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
+        if let Some(wanted) = target.file.and_then(|file| wanted_copies(&origin.session.world, file)) {
+            copies.set(wanted);
+        }
         let since = found.session.events().last_id().unwrap_or(EventId(0));
         let mut sets = helpful(&found.session, &found.failed_target(origin).name, trouble, copies, since);
+        // A real database has its own safeguards for this.
+        if explorer.is_opening && past.system().is_none() {
+            sets.extend(with_one_more_server(&found.session, file, copies, since));
+        }
         sets.sort_by_key(|changes| changes.iter().any(|change| change.is_speculative()));
         let mut selection = Selection::new(sets);
         // All single faults are tried again. A rarer failure may stay hidden just because the timing has shifted.
         let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
-        if shrinker.number >= faultless + singles || settings.schedules < faultless + singles {
+        let is_rare = if explorer.is_opening { found.faults > 1 } else { shrinker.number >= faultless + singles };
+        if is_rare || settings.schedules < faultless + singles {
             selection.drop_speculative();
         }
         Some(Self {
@@ -102,20 +137,40 @@ impl RemedySearch {
             settings,
             selection,
             has_fewer_faults: false,
+            postponed: Vec::new(),
+            is_at_bound: explorer.is_opening,
             stage: RemedyStage::Next,
         })
     }
 
-    /// Where other files are on every server, a file that needs more copies joins them. A group of its own would be
+    /// Where other files are on every server, a file that needs more copies joins them. Fewer copies would be
     /// cheaper, but could move it off the server that it was on.
     #[doc(hidden)]
     #[must_use]
     pub fn keeping_one_group(mut self) -> Self {
         let Scenario { files, settings, .. } = &*self.design.scenario;
-        if files.iter().any(|(.., placement)| *placement == Placement::EveryServer) {
+        if files.iter().any(|(.., placement)| placement.fixed() == Placement::EveryServer) {
             self.selection.drop_copies_below(settings.servers.len());
         }
         self
+    }
+
+    /// For a caller that searches the changed design anyway. A loss of the fewest disks doesn't depend on luck, so few
+    /// schedules show whether a change prevents it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn confirming_briefly(mut self) -> Self {
+        if self.is_at_bound {
+            self.settings.schedules = self.settings.schedules.min(BRIEF_SCHEDULES);
+        }
+        self
+    }
+
+    /// The number of the schedule that the current candidate is being tested with.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn schedule(&self) -> u64 {
+        if let RemedyStage::Exploring(explorer) = &self.stage { explorer.number } else { 0 }
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns none once the search has ended.
@@ -125,10 +180,7 @@ impl RemedySearch {
             let stage = core::mem::replace(&mut self.stage, RemedyStage::Next);
             match self.step(&changes, stage).unwrap_or(ControlFlow::Break(Verdict::Fails)) {
                 ControlFlow::Continue(stage) => self.stage = stage,
-                ControlFlow::Break(verdict) => {
-                    self.selection.conclude(verdict);
-                    self.has_fewer_faults = false;
-                }
+                ControlFlow::Break(verdict) => self.selection.conclude(verdict),
             }
             if !has_time() {
                 return self.selection.current().map(|_| self.selection.progress());
@@ -148,10 +200,11 @@ impl RemedySearch {
         let noun = self.settings.goals.first().map_or("failure", |goal| goal.noun());
         match (self.remedy(), self.selection.current(), self.selection.tested) {
             (Some(remedy), ..) => format!(
-                "{} With this change, the search found no {noun} in {}{}. It looked for no other failure.",
+                "{} With this change, the search found no {noun} in {}{}. It looked for no other failure.{}",
                 remedy.advice,
                 counted(remedy.coverage.schedules, "schedule"),
-                remedy.coverage.depth()
+                remedy.coverage.depth(),
+                remedy.coverage.bound_sentence().map(|bound| format!(" {bound}")).unwrap_or_default()
             ),
             (None, None, 0) => "There is no change of the settings to try.".to_owned(),
             (None, None, tested) => {
@@ -172,6 +225,10 @@ impl RemedySearch {
     ) -> Option<ControlFlow<Verdict<SearchRemedy>, RemedyStage>> {
         Some(ControlFlow::Continue(match stage {
             RemedyStage::Next => {
+                self.has_fewer_faults = self.postponed.iter().any(|other| other == changes);
+                if self.has_fewer_faults && self.selection.fallback.is_some() {
+                    return Some(ControlFlow::Break(Verdict::Fails));
+                }
                 let changed = Arc::new(self.design.changed(changes));
                 RemedyStage::Opening(Box::new(Opening::like_until(&changed, changed.seed, Vec::new(), self.until)))
             }
@@ -200,6 +257,7 @@ impl RemedySearch {
                     let limit = if self.has_fewer_faults { ONLY_HELPS } else { "" };
                     let remedy = SearchRemedy {
                         changes: changes.to_vec(),
+                        design: self.design.clone(),
                         settings: if is_planned { self.design.overrides(changes) } else { Vec::new() },
                         advice: session.named(self.design.advice(changes, session)) + limit,
                         coverage: Coverage {
@@ -220,7 +278,10 @@ impl RemedySearch {
     /// A change that doesn't withstand all the faults may still withstand as many as the failure took.
     fn after_failure(&mut self, trial: &ScheduleRun) -> Option<RemedyStage> {
         let is_open = !self.has_fewer_faults && self.selection.fallback.is_none() && trial.faults > self.needed_faults;
-        self.has_fewer_faults = true;
+        if is_open {
+            self.postponed.push(self.selection.current()?.to_vec());
+            self.selection.postpone();
+        }
         is_open.then_some(RemedyStage::Next)
     }
 

@@ -45,7 +45,7 @@ fn write(
     let original = session.scenario();
     let until = exact_span(until.max(Span::from_millis(1)));
     let mut text = format!("version = 2\n{head}seed = {}\nuntil = \"{until}\"\n", session.seed());
-    text.push_str(&original.design_text());
+    text.push_str(&design_text(original));
     for timed in plan {
         let time = exact_span(timed.at.since(session.start()));
         let _ = write!(text, "\n[[at]]\ntime = \"{time}\"\n{}\n", entry(timed.command));
@@ -59,6 +59,17 @@ fn write(
         ));
     }
     Ok(Arc::new(scenario))
+}
+
+/// A planned `set_copies` makes a file adjustable. Without that plan, the design has to say so itself.
+fn design_text(scenario: &Scenario) -> String {
+    let mut explicit: Option<Scenario> = None;
+    for (number, (name, ..)) in (1_usize..).zip(&scenario.files) {
+        if scenario.plan.iter().any(|timed| matches!(&timed.command, Command::SetCopies { file, .. } if file == name)) {
+            explicit = explicit.as_ref().unwrap_or(scenario).set(&format!("files[{number}].adjustable"), "true").ok();
+        }
+    }
+    explicit.as_ref().unwrap_or(scenario).design_text()
 }
 
 fn entry(mut command: Command) -> String {

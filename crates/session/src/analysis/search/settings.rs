@@ -169,8 +169,9 @@ pub struct SearchSettings {
     pub seed: u64,
     /// The file or service that clients use. By default, one of each group, up to three.
     pub file: Option<String>,
-    /// Whether a search that finds no lost write ends with the audit's experiments. By default it does. The criteria of
-    /// exercises leave it off, so that earlier submissions keep their grades.
+    /// Whether a search for a lost write tries the fewest disks that the contract allows, and ends with the audit's
+    /// experiments. By default it does. The criteria of exercises leave it off, so that earlier submissions keep their
+    /// grades.
     pub runs_experiments: bool,
     /// Whether the last tenth of the schedules are loads, which have overlapping requests and faults on single messages.
     /// By default they are, and criteria leave this off too. A protocol in JavaScript always gets only loads.

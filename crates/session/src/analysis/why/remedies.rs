@@ -11,9 +11,10 @@ use replicarium_scenario::{Override, Scenario, TimedCommand};
 use super::changed_run::{ChangedRun, Outcome};
 use super::evidence::{Evidence, Goal, Told};
 use super::symptom::Symptom;
-use super::variation::{Layout, OriginalFailure, Variation, elected};
+use super::variation::{Layout, OriginalFailure, Variation, elected, onset};
 use super::{EVENTS_BUDGET, Trouble, WhyError};
 use crate::analysis::Progress;
+use crate::analysis::adjustable::holders_before;
 use crate::analysis::experiment::settling::settling_time;
 use crate::analysis::experiment::{self, LossSearch, Onsets};
 use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
@@ -120,7 +121,10 @@ impl Remedies {
         let scenario = Arc::clone(session.scenario());
         let commands = session.commands_since_entry();
         let planned = scenario.plan.iter().map(|timed| &timed.command);
-        let copies = FileCopies::of(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
+        let mut copies = FileCopies::of(&scenario, commands.iter().map(|timed| &timed.command).chain(planned), file);
+        if let Some(holders) = holders_before(session, file, onset(session, &explanation)) {
+            copies.now = u8::try_from(holders.len()).ok();
+        }
         let since = explanation.steps.first().map_or(EventId(0), |step| step.event);
         Ok(Self {
             names: session.names(),

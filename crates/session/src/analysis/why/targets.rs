@@ -46,6 +46,7 @@ pub(super) fn retarget(
         | Command::Promote { server }
         | Command::ForceTimeout { server }
         | Command::ForceConfiguration { server }
+        | Command::SetCopies { server: Some(server), .. }
         | Command::ByClient { via: Some(server), .. }
         | Command::WithOptions { via: Some(server), .. }
         | Command::Read { from: ReadFrom::Server(server), .. } => {
@@ -102,6 +103,7 @@ pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Opti
         }
         Command::Promote { .. }
         | Command::ForceConfiguration { .. }
+        | Command::SetCopies { .. }
         | Command::Read { .. }
         | Command::ByClient { .. }
         | Command::WithOptions { .. }

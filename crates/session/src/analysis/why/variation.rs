@@ -11,6 +11,7 @@ use replicarium_scenario::TimedCommand;
 
 use super::targets::{is_about_links, is_fault, mirror, retarget, servers_hit};
 use super::{Explanation, Trouble};
+use crate::analysis::adjustable::holders_before;
 use crate::analysis::remedy::RemedyChange;
 use crate::session::{Session, Subject};
 
@@ -65,7 +66,9 @@ pub(super) struct OriginalFailure {
     zones: Vec<ZoneId>,
     /// How many faults hit each server that ever was in the cluster.
     hits: BTreeMap<ServerId, usize>,
-    /// The servers that initially held the file, unless it is on every server.
+    /// The time of the first fault that matters, since the start.
+    onset: Span,
+    /// The servers that held the file, unless it is on every server.
     holders: Vec<ServerId>,
     trouble: Trouble,
 }
@@ -104,7 +107,9 @@ impl OriginalFailure {
         let done = events.clone().find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
         let first_fault = commands.iter().find(|timed| is_fault(&timed.command)).map(|timed| timed.at);
         let after_first = first_fault.filter(|_| !explanation.trouble.is_loss()).map(|at| at + Span::from_micros(1));
+        let onset = onset(session, explanation);
         Self {
+            onset,
             seed: session.seed(),
             commands,
             delayed_from: done.map(|event| since_start(event.at)).or(after_first),
@@ -120,6 +125,7 @@ impl OriginalFailure {
                 session,
                 &explanation.file,
                 copies.map(usize::from).or(own_count(session, &explanation.file)).unwrap_or(0),
+                onset,
             ),
             trouble: explanation.trouble,
         }
@@ -134,7 +140,7 @@ impl OriginalFailure {
         });
         // Another server on the ring can move a file, too.
         let copies = copies.or(own_count(changed, file)).unwrap_or(if adds_server { self.holders.len() } else { 0 });
-        let mut holders = holders(changed, file, copies);
+        let mut holders = holders(changed, file, copies, self.onset);
         if holders.len() == self.holders.len() && holders.iter().all(|holder| self.holders.contains(holder)) {
             holders.clear();
         }
@@ -349,8 +355,19 @@ fn own_count(session: &Session, name: &str) -> Option<usize> {
     session.world.description(session.world.group_named(name)?).servers()
 }
 
-/// The first `count` servers that held a file, starting with its primary.
-fn holders(session: &Session, name: &str, count: usize) -> Vec<ServerId> {
+/// The time since the start of the first fault that an explanation names, or else of the end of the run.
+pub(super) fn onset(session: &Session, explanation: &Explanation) -> Span {
+    let is_named = |timed: &TimedCommand| explanation.steps.iter().any(|step| step.at == timed.at);
+    let fault = session.command_history().into_iter().find(|timed| is_fault(&timed.command) && is_named(timed));
+    fault.map_or(session.now(), |timed| timed.at).max(session.start()).since(session.start())
+}
+
+/// The first `count` servers that held a file, starting with its primary. If its copies have changed, those at `onset`.
+fn holders(session: &Session, name: &str, count: usize, onset: Span) -> Vec<ServerId> {
+    if let Some(mut holders) = holders_before(session, name, onset) {
+        holders.truncate(count);
+        return holders;
+    }
     let is_named = |file: &FileId| session.file_name(*file) == name;
     let Some(file) = session.world.files().find(is_named) else { return Vec::new() };
     let events = session.events().about(Subject::File(file)).take(PLACEMENT_EVENTS);

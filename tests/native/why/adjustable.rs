@@ -1,0 +1,34 @@
+//! The remedy for a file whose number of copies has changed starts from the copies that it had at the failure.
+
+use replicarium::session::{RemedyChange, Session};
+
+use super::texts::{FILE, at, lines, remedy_by_settings, run_text};
+use super::{changes, explained};
+
+const ON_S1: &str = "copies = \"one server S1\"\n";
+
+fn story(placement: &str, copies: &str, faults: &[String]) -> Session {
+    let command = at("100 ms", &format!("set_copies = {{ file = \"a\", {copies} }}"));
+    run_text(&["until = \"4 s\"\n", FILE, placement, &command, &faults.concat()].concat())
+}
+
+#[test]
+fn a_file_that_was_reduced_to_one_copy_should_have_kept_two() {
+    let session = story("", "copies = 1", &[at("2 s", "kill = \"S1\"")]);
+    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["at[1].set_copies.copies=2"]);
+}
+
+#[test]
+fn a_copy_that_came_too_late_should_have_been_there_from_the_start() {
+    let session = story(ON_S1, "copies = 3", &[at("101 ms", "kill = \"S1\"")]);
+    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["files[1].copies=2"]);
+}
+
+#[test]
+fn a_file_that_lost_its_new_copy_too_needs_a_third() {
+    let session =
+        story(ON_S1, "copies = 2, server = \"S3\"", &[at("2 s", "kill = \"S1\""), at("2 s", "kill = \"S3\"")]);
+    let summary = explained(&session, "a").summary;
+    assert!(summary.contains("the disks of S1 and S3 were lost"), "{summary}");
+    assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+}
