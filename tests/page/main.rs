@@ -9,6 +9,7 @@ mod browser;
 mod challenge;
 mod commands;
 mod compare;
+mod copies;
 mod course;
 #[path = "../support/depth.rs"]
 mod depth;

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use crate::labels::Shared;
 use replicarium_consistency::formats::HistoryFile;
 use replicarium_engine::sim::{Content, FileId, ServerId, Time};
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, CopyCount};
 use replicarium_player::view::search::Searched;
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
@@ -77,7 +77,7 @@ pub(crate) struct FilePreview {
 pub(crate) struct Draft {
     pub(crate) name: String,
     pub(crate) text: String,
-    /// Whether the file already exists, so that its placement is fixed.
+    /// Whether the file already exists, so that a write keeps its placement.
     pub(crate) known: bool,
     /// The client that writes, unless it is the first one.
     pub(crate) client: Option<replicarium_engine::sim::ClientId>,
@@ -220,6 +220,8 @@ pub(crate) enum Act {
     Try(Option<usize>),
     /// Restarts with the settings of a remedy found by *Why*.
     RunRemedy(Vec<Override>),
+    /// Restarts with this many copies of the file of this name.
+    RerunWithCopies(String, CopyCount),
     /// Opens the search for a failure.
     Search,
     /// Opens a failure that the search has found as a branch.

@@ -9,6 +9,7 @@ mod browser;
 mod card;
 mod challenge;
 mod compare;
+mod copies;
 mod course;
 mod dialogs;
 mod editor;

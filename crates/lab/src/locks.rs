@@ -92,6 +92,7 @@ fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
             scenario.overrides.iter().skip(given).find_map(|one| opened.setting_lock(&one.key))
         }
         Act::RunRemedy(settings) => settings.iter().find_map(|one| opened.setting_lock(&one.key)),
+        Act::RerunWithCopies(..) => Some(opened.lock_message("A rerun with other copies")),
         Act::PlayFaults(..) if opened.exercise.kind == Kind::Build => None,
         Act::Try(_) | Act::PlayFaults(..) | Act::Search | Act::WatchFailure(_) => {
             Some("In an exercise, you have to find the faults yourself.".to_owned())

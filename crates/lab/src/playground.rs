@@ -3,6 +3,7 @@
 mod acts;
 mod branches;
 mod compare;
+mod copies;
 mod course;
 mod engine_notice;
 mod export;
@@ -56,6 +57,7 @@ use crate::browser::theme;
 use crate::card::attempts::Attempts;
 use crate::card::{CompactStory, Story, steps as story_steps};
 use crate::compare::state::ComparisonState;
+use crate::copies::stepper::WantedCopies;
 use crate::course::source::asked;
 use crate::course::state::CourseState;
 use crate::course::{CourseAct, addressed};
@@ -393,7 +395,7 @@ impl Component for Playground {
                     if self.panels.is_open {
                         <Drawer key="policy" scenario={scenario.clone()} settings={self.settings_now()} allowed={self.allowed()} act={act.clone()} />
                     } else {
-                    <Panes key="panes" tab={self.tab} backups={crate::panes::backups::Backups::of(self.session())} view={calm.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()} failures={self.failures(calm)}
+                    <Panes key="panes" tab={self.tab} wanted={WantedCopies::of(self.session(), calm)} backups={crate::panes::backups::Backups::of(self.session())} view={calm.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()} failures={self.failures(calm)}
                         audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.pinned_details()}
                         moment={self.moments.shown.clone()} {locks} act={act.clone()} />
                     }

@@ -107,7 +107,7 @@ fn moment(session: &Session) -> Vec<String> {
     let panes = tabs.into_iter().chain(view.servers.iter().map(|server| (Tab::Inspect, Some(server.id)))).map(|(tab, selected)| {
         let lines = selected.map(|id| [session.server_lines(id), pieces::lines(session, &view, id)].concat());
         html! {
-            <Panes {tab} backups={crate::panes::backups::Backups::of(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
+            <Panes {tab} wanted={crate::copies::stepper::WantedCopies::of(session, &view)} backups={crate::panes::backups::Backups::of(session)} view={view.clone()} {start} figures={figures.clone()} broken={broken.clone()} {selected}
                 lines={lines.unwrap_or_default()} failures={failures.clone()} audit={None} event={None} moment={None} act={act.clone()} />
         }
     });

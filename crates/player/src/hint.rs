@@ -1,13 +1,13 @@
 //! The lab's hint: the narrator's summary of the present, and one thing to try.
 
-use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{
     Command, Importance, OperationKind, OutcomeView, ReadFrom, ServerStatus, ServerView, View,
 };
 use replicarium_session::Session;
 
 use crate::action::is_service;
-use crate::story::{Beat, caption};
+use crate::story::{Beat, caption, short_name};
 
 /// What is true of a run now, and what to try.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,9 +21,7 @@ pub struct Hint {
 /// The hint for a run that is now as `view` shows it.
 #[must_use]
 pub fn hint(session: &Session, view: &View) -> Hint {
-    let blocked = view.ledger.rows.iter().find_map(|row| session.outage(row.file).filter(|_| !row.is_reachable));
-    let state = blocked
-        .map_or_else(|| caption(&Beat::Summary, session, view).text(), |why| format!("Requests wait, because {why}."));
+    let state = outage(session, view).unwrap_or_else(|| caption(&Beat::Summary, session, view).text());
     let button = promotion(view).or_else(|| read(session, view)).or_else(|| repair(view));
     let advice = match &button {
         Some((label, Command::Promote { .. })) => {
@@ -35,6 +33,19 @@ pub fn hint(session: &Session, view: &View) -> Hint {
         None => "Write a file and watch it spread, or click a server to break it.".to_owned(),
     };
     Hint { text: format!("{state} {advice}"), button }
+}
+
+/// Why requests wait. A lost file with a group of its own waits forever, which the summary explains better.
+fn outage(session: &Session, view: &View) -> Option<String> {
+    let rows = &view.ledger.rows;
+    let has_own_group = |row: &LedgerRow| session.describe(row.file).is_some_and(|file| file.wanted.is_some());
+    let mut blocked = rows.iter().filter(|row| !row.is_reachable && (row.verdict.is_intact() || !has_own_group(row)));
+    blocked.find_map(|row| {
+        let why = session.outage(row.file)?;
+        let is_partial = has_own_group(row) && rows.iter().any(|other| other.is_reachable);
+        let scope = if is_partial { format!(" for {}", short_name(&row.name)) } else { String::new() };
+        Some(format!("Requests{scope} wait, because {why}."))
+    })
 }
 
 /// The running server that is most up to date, while the coordinator waits for an operator.

@@ -14,7 +14,7 @@ pub mod hue;
 pub mod interpreter;
 pub mod layout;
 pub mod logs;
-mod media;
+pub mod media;
 pub mod painter;
 pub mod scene;
 pub mod shapes;

@@ -1,7 +1,8 @@
 //! Which files are pictures.
 
 /// The media type of a picture, by its first bytes: a scenario's `photo.png` is often filler.
-pub(crate) fn media_type(bytes: &[u8]) -> Option<&'static str> {
+#[must_use]
+pub fn media_type(bytes: &[u8]) -> Option<&'static str> {
     let signatures: [(usize, &[u8], &str); 5] = [
         (0, b"\x89PNG", "image/png"),
         (0, b"\xff\xd8\xff", "image/jpeg"),

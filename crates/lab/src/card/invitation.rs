@@ -25,7 +25,7 @@ pub(super) fn current(invitation: &str, view: &View) -> String {
 }
 
 /// If a clause is an instruction that can't be followed now, a sentence that says why.
-fn outdated(clause: &str, view: &View) -> Option<String> {
+pub(super) fn outdated(clause: &str, view: &View) -> Option<String> {
     let clause = clause.to_lowercase();
     let words: Vec<&str> =
         clause.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();

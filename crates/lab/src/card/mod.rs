@@ -82,8 +82,15 @@ fn question_card(props: &Props) -> Html {
         let act = props.act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::SetSpeed(REAL_TIME)))
     };
+    let mut choices = props.choices.clone();
+    // "Kill S1" would be a puzzling offer once the user has done that.
+    for choice in choices.iter_mut().filter(|choice| !choice.on) {
+        if invitation::outdated(&choice.title, &props.view).is_some() {
+            choice.title.insert_str(0, "Rerun: ");
+        }
+    }
     html! {
-        <Question question={invitation::current(props.scenario.invitation(), &props.view)} choices={props.choices.clone()} answered={props.answered} {choose} {hurry} />
+        <Question question={invitation::current(props.scenario.invitation(), &props.view)} {choices} answered={props.answered} {choose} {hurry} />
     }
 }
 

@@ -28,10 +28,12 @@ type Example = (&'static str, &'static str);
 type OwnExample = (AttrValue, AttrValue);
 
 /// Every kind of command.
-const COMMANDS: [Example; 35] = [
+const COMMANDS: [Example; 37] = [
     ("kill S1", "Kills a server. You can also use the scenario syntax shown below"),
     ("drop 20% S1 S2", "Drops one message in five on a link"),
     ("write notes.txt Hello there", "Writes a file"),
+    ("copies draft.txt 2", "Sets how many copies a file should have, as a number or “all”"),
+    ("copies draft.txt 2 S3", "Also names the server that gains or loses a copy"),
     ("checksums = off", "Changes a policy setting in the running cluster"),
     ("rate = 20", "Sets the background workload, in operations per second"),
     ("chaos 20 s", "Injects random crashes, cuts and slow links. Type “stop chaos” to end it early"),
@@ -111,7 +113,7 @@ fn applies(line: &str, settings: &WorldSettings) -> bool {
     match line.split(' ').next().unwrap_or_default() {
         "crash_coordinator" | "restart_coordinator" => settings.coordinators > 0,
         "write" if line.contains("copies") => !settings.policy.description().splits_files(),
-        "promote" => settings.policy.description().has_leader(),
+        "copies" | "promote" => settings.policy.description().has_leader(),
         key => relevance::applies(key, settings),
     }
 }

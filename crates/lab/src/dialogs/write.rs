@@ -6,6 +6,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use crate::act::{Act, Draft};
+use crate::copies::placement_label;
 use crate::dialogs::modal::Modal;
 use crate::labels::Shared;
 
@@ -95,7 +96,8 @@ impl Component for WriteDialog {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { draft, view, act } = ctx.props();
-        let known = view.ledger.rows.iter().any(|row| row.name == self.name.trim());
+        let existing = view.ledger.rows.iter().find(|row| row.name == self.name.trim());
+        let known = existing.is_some();
         let on_name = ctx.link().callback(|event: InputEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
             Msg::Name(field.value())
@@ -129,15 +131,19 @@ impl Component for WriteDialog {
                         <textarea data-testid="write-text" rows="6" ref={self.text_field.clone()} defaultvalue={draft.text.clone()} />
                     </label>
                     <label key="copies">{ "Copies" }
-                        <select data-testid="write-copies" disabled={known} ref={self.copies_field.clone()}>
-                            <option key="every" value="every" selected=true>{ if view.policy.description().places_files() { "As the protocol places them" } else { "On every server" } }</option>
-                            { for [2_usize, 3].into_iter().filter(|factor| *factor < view.servers.len() && !view.policy.description().places_files()).map(|factor| html! {
-                                <option key={format!("ring-{factor}")} value={format!("ring-{factor}")}>{ format!("{factor} copies, placed by the hash ring") }</option>
-                            }) }
-                            { for servers.map(|server| html! {
-                                <option key={server.id.to_string()} value={server.id.0.to_string()}>{ format!("One copy, on {} only", server.id) }</option>
-                            }) }
-                        </select>
+                        if let Some(row) = existing {
+                            <input type="text" data-testid="write-placement" disabled=true value={placement_label(row, view)} />
+                        } else {
+                            <select data-testid="write-copies" ref={self.copies_field.clone()}>
+                                <option key="every" value="every" selected=true>{ if view.policy.description().places_files() { "As the protocol places them" } else { "On every server" } }</option>
+                                { for [2_usize, 3].into_iter().filter(|factor| *factor < view.servers.len() && !view.policy.description().places_files()).map(|factor| html! {
+                                    <option key={format!("ring-{factor}")} value={format!("ring-{factor}")}>{ format!("{factor} copies, placed by the hash ring") }</option>
+                                }) }
+                                { for servers.map(|server| html! {
+                                    <option key={server.id.to_string()} value={server.id.0.to_string()}>{ format!("One copy, on {} only", server.id) }</option>
+                                }) }
+                            </select>
+                        }
                     </label>
                     <p key="note" class="note" role="status">
                         { if let Some(error) = self.error { error.to_owned() }

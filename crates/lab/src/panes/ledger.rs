@@ -8,6 +8,7 @@ use yew::prelude::*;
 
 use crate::act::{Act, FilePreview, PolicyAct};
 use crate::broken::ViolationView;
+use crate::copies::stepper::WantedCopies;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
@@ -19,6 +20,7 @@ use crate::stage::service;
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
+    pub(crate) wanted: WantedCopies,
     pub(crate) backups: Backups,
     pub(crate) broken: Shared<Vec<ViolationView>>,
     #[prop_or_default]
@@ -52,12 +54,12 @@ impl Component for LedgerPane {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { view, backups, broken, locks, act } = ctx.props();
+        let Props { view, wanted, backups, broken, locks, act } = ctx.props();
         if service::serves_only(view) {
             return services(view, broken, act);
         }
         let (verdict, title, sentence) = view.ledger.headline();
-        let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, view, locks, act)) }</ul> };
+        let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, view, wanted, locks, act)) }</ul> };
         let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()} protocol={view.policy.description()}
         unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
         // The invariants go below the files, unless one is violated.
@@ -162,12 +164,14 @@ fn condition(row: &LedgerRow) -> &'static str {
     }
 }
 
-fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
+fn row(row: &LedgerRow, view: &View, wanted: &WantedCopies, locks: &Locks, act: &Callback<Act>) -> Html {
     let acknowledged = match row.acknowledged {
         None => "not acknowledged yet".to_owned(),
         Some(version) if row.is_deletion => format!("deletion acknowledged as {version}"),
         Some(version) => format!("{version} acknowledged"),
     };
+    let is_gone = row.copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
+    let has_stepper = locks.is_empty() && !row.is_deletion && !is_gone && !view.policy.description().splits_files();
     // With many copies, draw a bar instead of one pip each.
     let is_many = row.copies.len() > MOST_PIPS;
     let fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
@@ -193,7 +197,10 @@ fn row(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html
             if !(is_many && row.verdict == Verdict::Safe) {
                 <p key="reason" class="reason" title={row.reason.clone()}>{ &row.reason }</p>
             }
-            <div class="row-actions">{ actions(row, view, locks, act) }</div>
+            <div class="row-actions">
+                { actions(row, view, locks, act) }
+                if has_stepper { { wanted.stepper(row, act) } }
+            </div>
         </li>
     }
 }

@@ -17,6 +17,7 @@ use yew::prelude::*;
 use crate::act::{Act, Tab};
 use crate::broken::ViolationView;
 use crate::browser::dom;
+use crate::copies::stepper::WantedCopies;
 use crate::labels::Shared;
 use crate::locks::Locks;
 use crate::names;
@@ -45,6 +46,7 @@ pub(crate) struct Props {
     pub(crate) failures: Vec<(OperationId, Statement)>,
     #[prop_or_default]
     pub(crate) backups: backups::Backups,
+    pub(crate) wanted: WantedCopies,
     pub(crate) audit: Option<Shown>,
     /// The details of the event selected in the space-time diagram.
     pub(crate) event: Option<Shared<EventDetails>>,
@@ -76,6 +78,7 @@ impl Component for Panes {
             lines,
             failures,
             backups,
+            wanted,
             audit,
             event,
             moment,
@@ -84,7 +87,7 @@ impl Component for Panes {
         } = ctx.props();
         let pane = match tab {
             Tab::Ledger => {
-                html! { <LedgerPane key="ledger" view={view.clone()} backups={backups.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
+                html! { <LedgerPane key="ledger" view={view.clone()} wanted={wanted.clone()} backups={backups.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
             }
             Tab::Figures => html! { <FiguresPane key="figures" figures={figures.clone()} /> },
             Tab::Inspect => {

@@ -109,6 +109,7 @@ impl Playground {
             Act::RestartWith(scenario, setting) => self.redesign(&scenario, setting),
             Act::Try(number) => self.try_out(number),
             Act::RunRemedy(settings) => self.run_remedy(&settings),
+            Act::RerunWithCopies(file, copies) => self.rerun_with_copies(&file, copies),
             Act::PlayFaults(at, faults, writes) => self.play_faults(at, &faults, writes.as_ref()),
             Act::Search => {
                 self.play(false);
@@ -345,7 +346,11 @@ impl Playground {
         self.spoken = sentences.join(" ");
     }
 
-    pub(super) fn apply(&mut self, command: Command) {
+    pub(super) fn apply(&mut self, mut command: Command) {
+        if let Command::SetCopies { file, copies, .. } = &command {
+            return self.set_copies(command.clone(), file, *copies);
+        }
+        self.adapt_new_file(&mut command);
         self.give(command, Branches::apply);
     }
 
@@ -359,27 +364,34 @@ impl Playground {
     }
 
     fn give_with(&mut self, carry_out: impl FnOnce(&mut Branches) -> Result<Vec<Begun>, BranchError>) {
-        let before = self.track_of_current();
-        match carry_out(&mut self.runs) {
-            Ok(begun) => {
-                // The error was about an earlier action.
-                if self.toast.as_ref().is_some_and(|toast| toast.error) {
-                    self.toast = None;
-                }
-                if let Some(branch) = begun.iter().find_map(|one| one.branch) {
-                    self.forked(branch, before);
-                }
-                self.asked.extend(begun.iter().filter_map(|one| one.operation));
-                self.scene.hurry();
-                self.turns.hurry();
-                self.refresh();
-                self.changed();
-                if begun.iter().any(|one| one.operation.is_some()) && !self.playing {
-                    self.notify("The run is paused. Play or step to see what happens.".to_owned(), false);
-                }
-            }
-            Err(error) => self.notify(labels::sentence(&error.to_string()), true),
+        if let Err(error) = self.try_give(carry_out) {
+            self.notify(labels::sentence(&error.to_string()), true);
         }
+    }
+
+    /// Shows the result of some commands, and leaves a refusal to the caller.
+    pub(super) fn try_give(
+        &mut self,
+        carry_out: impl FnOnce(&mut Branches) -> Result<Vec<Begun>, BranchError>,
+    ) -> Result<(), BranchError> {
+        let before = self.track_of_current();
+        let begun = carry_out(&mut self.runs)?;
+        // The error was about an earlier action.
+        if self.toast.as_ref().is_some_and(|toast| toast.error) {
+            self.toast = None;
+        }
+        if let Some(branch) = begun.iter().find_map(|one| one.branch) {
+            self.forked(branch, before);
+        }
+        self.asked.extend(begun.iter().filter_map(|one| one.operation));
+        self.scene.hurry();
+        self.turns.hurry();
+        self.refresh();
+        self.changed();
+        if begun.iter().any(|one| one.operation.is_some()) && !self.playing {
+            self.notify("The run is paused. Play or step to see what happens.".to_owned(), false);
+        }
+        Ok(())
     }
 
     fn select(&mut self, server: Option<ServerId>) {

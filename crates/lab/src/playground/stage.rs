@@ -41,7 +41,10 @@ impl Playground {
         let is_change = |one: &OperationView| matches!(one.kind, OperationKind::Write | OperationKind::Delete);
         let is_new = |one: &OperationView| one.ended.is_none_or(|ended| ended >= start);
         let has_update = view.operations.iter().any(|one| is_change(one) && is_new(one));
-        let ripple = view.ripple().filter(|_| has_update && !labels::is_sharded(view) && !serves_only(view));
+        let has_own_groups = self.scene.scene.focus.is_some();
+        let is_shown = has_update && (has_own_groups || !labels::is_sharded(view)) && !serves_only(view);
+        // Without a file, the steps would be those of the empty main group.
+        let ripple = view.ripple().filter(|ripple| is_shown && (ripple.file.is_some() || !has_own_groups));
         let Some(ripple) = ripple else {
             let summary = self.scene.calls.as_ref().map(|calls| service::summary(view, calls));
             return summary.unwrap_or_else(|| html! { <span key="no-ripple" class="grow"></span> });

@@ -38,7 +38,11 @@ impl Playground {
         let server = self.inspected.filter(|_| self.tab == Tab::Inspect);
         if !self.playing || self.due.has(Topic::Panes) || self.lines.0 != server {
             let (session, view) = (self.session(), &self.scene.live);
-            let lines = |server| [session.server_lines(server), pieces::lines(session, view, server)].concat();
+            let of_protocol = |server| match self.scene.scene.focus {
+                Some(focus) => session.server_lines_of(server, focus.group),
+                None => session.server_lines(server),
+            };
+            let lines = |server| [of_protocol(server), pieces::lines(session, view, server)].concat();
             self.lines = (server, server.map(lines).unwrap_or_default());
         }
     }

@@ -203,6 +203,8 @@ fn wanted_height(scene: &Scene) -> usize {
     match scene.topology {
         Topology::Crowd => (140 + 56 * scene.zones.len() + 5 * servers).min(720),
         Topology::Ring | Topology::Row => 440,
+        // The first few added servers leave the buttons below the stage in their place.
+        Topology::Fan => (100 + 60 * servers).clamp(400, 640),
         _ => (160 + 60 * servers).clamp(380, 640),
     }
 }

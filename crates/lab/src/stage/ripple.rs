@@ -3,7 +3,7 @@
 use replicarium_engine::replication::{Acks, Roles};
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{
-    Event, EventKind, MAIN_GROUP, MessageKind, OperationKind, OperationView, OutcomeView, Ripple, RippleStep, View,
+    Event, EventKind, MessageKind, OperationKind, OperationView, OutcomeView, Ripple, RippleStep, View,
 };
 use replicarium_session::Session;
 use yew::prelude::*;
@@ -32,7 +32,8 @@ pub(crate) struct Props {
 
 /// What is shown of an update. If nobody can follow it, that is nothing that changes from frame to frame.
 pub(crate) fn followed(mut ripple: Ripple, view: &View, session: &Session, can_follow: bool) -> Ripple {
-    let update = shown_update(view).filter(|_| can_follow && ripple.under_way <= MOST_UNDER_WAY);
+    let update =
+        shown_update(view, ripple.file.as_deref()).filter(|_| can_follow && ripple.under_way <= MOST_UNDER_WAY);
     let Some((update, history)) = update.and_then(|update| Some((update, history(update, session)?))) else {
         return unmarked(ripple);
     };
@@ -62,10 +63,12 @@ fn unmarked(ripple: Ripple) -> Ripple {
     Ripple { step: None, file: None, under_way: 0, replicas, ..ripple }
 }
 
-/// The oldest pending update, or else the last one if it succeeded.
-fn shown_update(view: &View) -> Option<&OperationView> {
-    let mut updates =
-        view.operations.iter().filter(|one| matches!(one.kind, OperationKind::Write | OperationKind::Delete));
+/// A file's oldest pending update, or else the last one if it succeeded.
+fn shown_update<'a>(view: &'a View, file: Option<&str>) -> Option<&'a OperationView> {
+    let mut updates = view
+        .operations
+        .iter()
+        .filter(|one| Some(&*one.name) == file && matches!(one.kind, OperationKind::Write | OperationKind::Delete));
     let pending = updates.clone().find(|one| one.outcome == OutcomeView::Pending);
     pending.or_else(|| updates.next_back().filter(|last| matches!(last.outcome, OutcomeView::Ok { .. })))
 }
@@ -81,14 +84,15 @@ enum History {
 /// to check.
 fn history(update: &OperationView, session: &Session) -> Option<History> {
     let mut history = History::Unanswered;
+    let own = session.describe(update.file)?.group;
     let events = session.events();
     for (age, event) in events.iter().rev().take_while(|event| event.at >= update.started).enumerate() {
         let has_ended = update.ended.is_some_and(|ended| event.at >= ended);
         match event.kind {
             _ if age >= MOST_HISTORY_EVENTS => return None,
-            EventKind::BecamePrimary { group: MAIN_GROUP, .. } => return None,
-            EventKind::InSyncChanged { group: MAIN_GROUP, .. }
-            | EventKind::ServerAdded { .. }
+            EventKind::BecamePrimary { group, .. } if group == own => return None,
+            EventKind::InSyncChanged { group, .. } if group == own && has_ended => return None,
+            EventKind::ServerAdded { .. }
             | EventKind::ServerRemoved { .. }
             | EventKind::ServerCrashed { .. }
             | EventKind::ServerKilled { .. }

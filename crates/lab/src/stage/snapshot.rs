@@ -5,6 +5,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageView, Traffic, View};
 use replicarium_player::hint::{Hint, hint};
 use replicarium_session::Session;
+use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::{Detail, Scene};
 
 use super::handle::Frame;
@@ -46,7 +47,7 @@ pub(crate) struct Snapshot {
 
 impl Snapshot {
     pub(crate) fn new(session: &Session, detail: Detail) -> Self {
-        let live = Shared::new(session.view());
+        let live = Shared::new(shown_view(session));
         Self {
             scene: Shared::new(Scene::of(session, &live, detail, None)),
             calls: calls(session, &live),
@@ -130,7 +131,7 @@ impl Snapshot {
     }
 
     fn take(&mut self, session: &Session) {
-        self.live = Shared::new(session.view());
+        self.live = Shared::new(shown_view(session));
         self.incidents = session.events().incidents().len();
         (self.messages, self.ahead) = (None, Span::ZERO);
         if !same(&self.live, &self.still) {
@@ -142,6 +143,15 @@ impl Snapshot {
             self.scene = Shared::new(scene);
         }
     }
+}
+
+/// The menus and panes show the same roles as the stage.
+fn shown_view(session: &Session) -> View {
+    let mut view = session.view();
+    if let Some(focus) = Focus::of(session) {
+        focus.apply(&mut view);
+    }
+    view
 }
 
 fn calls(session: &Session, view: &View) -> Option<Operations> {

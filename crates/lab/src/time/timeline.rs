@@ -7,6 +7,7 @@ use replicarium_engine::replication::{Describe as _, Topic as FactTopic};
 use replicarium_engine::sim::{EventId, Span, Time};
 use replicarium_engine::world::{Event, EventKind, Importance};
 use replicarium_session::{EventList, Session};
+use replicarium_stage::scene::focus::Focus;
 
 use crate::labels::Shared;
 use crate::time::turns::{Due, Topic};
@@ -119,6 +120,11 @@ const FIRST_SPACING: Span = Span::from_millis(1);
 /// The maximum spacing, which is enough for the longest run.
 const WIDEST_SPACING: Span = Span::from_millis(3_600_000);
 
+/// Whether an event is about a group without files.
+fn concerns_nobody(event: &Event, session: &Session, focus: Option<Focus>) -> bool {
+    session.concerns_nobody(event) || focus.is_some_and(|focus| focus.is_of_empty_group(&event.kind))
+}
+
 impl Timeline {
     /// Starts scanning a session from its beginning.
     pub(crate) fn new(session: &Session) -> Self {
@@ -183,8 +189,11 @@ impl Timeline {
     /// Appends the newest events to the log. Only the lines that fit are formatted.
     fn append_lines(&mut self, session: &Session) {
         let events = session.events();
+        let focus = Focus::of(session);
         let is_logged = |event: &Event| {
-            event.importance() != Importance::Routine && event.at >= session.start() && !session.concerns_nobody(event)
+            event.importance() != Importance::Routine
+                && event.at >= session.start()
+                && !concerns_nobody(event, session, focus)
         };
         let is_shown = |event: &Event| self.all || is_logged(event);
         let unlogged = events.skip(self.logged);
@@ -198,18 +207,22 @@ impl Timeline {
 
     /// Marks new events on the track, and records server failures and new epochs.
     fn mark(&mut self, session: &Session, new: EventList<'_>, announcements: &mut Vec<Rc<Line>>) {
+        let focus = Focus::of(session);
         let known = self.next_track.marks.last().map(|mark| mark.id);
         let is_good = |mark: &&Mark| mark.importance == Importance::Good;
         let mut last_good = self.next_track.marks.iter().rev().find(is_good).map(|mark| mark.at);
         for (place, event) in (self.read..).zip(new) {
             let importance = event.importance();
-            if place >= self.old && is_recovery(&event) {
+            if place >= self.old
+                && is_recovery(&event)
+                && focus.is_none_or(|focus| !focus.is_of_empty_group(&event.kind))
+            {
                 announcements.push(Rc::new(Line::of(session, &event)));
             }
             let is_marked = !matches!(importance, Importance::Routine | Importance::Notable | Importance::Waiting);
             let is_crowded =
                 importance == Importance::Good && last_good.is_some_and(|last| event.at.since(last) < self.spacing);
-            if !is_marked || is_crowded || session.concerns_nobody(&event) {
+            if !is_marked || is_crowded || concerns_nobody(&event, session, focus) {
                 continue;
             }
             let line = Rc::new(Line::of(session, &event));
@@ -226,7 +239,9 @@ impl Timeline {
                 self.next_track.bands.push(Band { from: Time::ZERO, epoch: 1, word });
             }
             let latest = self.next_track.bands.last().map_or(0, |band| band.epoch);
-            if let Some((epoch, word)) = line.epoch.filter(|epoch| *epoch > latest).zip(word) {
+            if let Some((epoch, word)) = line.epoch.filter(|epoch| *epoch > latest).zip(word)
+                && focus.is_none_or(|focus| !focus.excludes(&event.kind))
+            {
                 self.next_track.bands.push(Band { from: line.at, epoch, word });
                 self.has_new_marks = true;
             }

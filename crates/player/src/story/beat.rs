@@ -135,11 +135,16 @@ pub(crate) enum Beat {
         server: ServerId,
         is_empty: bool,
     },
+    /// With a group, the server gains a copy of that group's adjustable file.
     CatchingUp {
         server: ServerId,
         from: NodeId,
+        group: Option<GroupId>,
     },
-    CaughtUp(ServerId),
+    CaughtUp {
+        server: ServerId,
+        group: Option<GroupId>,
+    },
     /// An event that the engine's own sentence explains well.
     Other(Event),
 }
@@ -201,7 +206,7 @@ impl Beat {
             | Self::SteppedDown(_)
             | Self::Fenced { .. } => Topic::Failover,
             Self::Discarded(..) => Topic::Loss,
-            Self::Added(_) | Self::Restarted { .. } | Self::CatchingUp { .. } | Self::CaughtUp(_) => Topic::Repair,
+            Self::Added(_) | Self::Restarted { .. } | Self::CatchingUp { .. } | Self::CaughtUp { .. } => Topic::Repair,
             Self::Links { .. } | Self::Other(_) => Topic::Other,
         }
     }
@@ -213,7 +218,8 @@ impl Beat {
             Self::Request(_) => 1,
             Self::Ack { .. } | Self::Update { after_ack: false, .. } => 2,
             Self::Confirmed { .. } | Self::Stored { .. } => 3,
-            Self::Update { after_ack: true, .. } => 4,
+            // Whatever forces a new placement explains more than the placement does.
+            Self::Update { after_ack: true, .. } | Self::Other(Event { kind: EventKind::CopiesPlaced { .. }, .. }) => 4,
             Self::Other(Event {
                 kind: EventKind::RestoreStarted { .. } | EventKind::RestoreFinished { .. }, ..
             }) => 9,

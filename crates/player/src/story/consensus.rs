@@ -6,17 +6,21 @@ use replicarium_engine::world::{ConsensusServerView, ConsensusView, ServerStatus
 use replicarium_session::Session;
 
 use super::beat::{Beat, Campaign, Trigger, Update};
-use super::words::{list, short_name};
+use super::words::{adjustable_name, list, short_name};
 use super::{Caption, Claim, Tone};
 
 /// Writes the caption of a beat that has its own words in such a group; returns whether it has.
 pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, group: &ConsensusView) -> bool {
     let name = |file| short_name(session.file_name(file));
-    // A file on one server is in no log.
-    let is_logged = |update: Update| session.describe(update.file).is_some_and(|file| file.protocol.has_leader());
+    // A file on one server has no followers.
+    let is_logged = |update: Update| {
+        session
+            .describe(update.file)
+            .is_some_and(|file| file.protocol.has_leader() && (file.wanted.is_none() || file.holders.len() > 1))
+    };
     match *beat {
         Beat::Campaign(ref campaign) => asks(caption, campaign, session, group),
-        Beat::Takeover(server, id, term) => wins(caption, (server, id, term), group),
+        Beat::Takeover(server, id, term) => wins(caption, (server, id, term), group, session),
         Beat::Resigned(server, ref reason) => {
             if let Some(reason) = reason {
                 caption.say(&session.sentence(reason));
@@ -79,7 +83,12 @@ fn asks(caption: &mut Caption, campaign: &Campaign, session: &Session, group: &C
     }
 }
 
-fn wins(caption: &mut Caption, (server, id, term): (ServerId, GroupId, Epoch), group: &ConsensusView) {
+fn wins(
+    caption: &mut Caption,
+    (server, id, term): (ServerId, GroupId, Epoch),
+    group: &ConsensusView,
+    session: &Session,
+) {
     let name = caption.claim(Claim::TookOver { server, group: id, epoch: term });
     let leaders = || running(group, ConsensusRole::Leader).filter(|_| group.group == id);
     let winner = leaders().find(|one| one.id == server && one.term == term);
@@ -91,7 +100,8 @@ fn wins(caption: &mut Caption, (server, id, term): (ServerId, GroupId, Epoch), g
     } else {
         format!(", with votes from {}", caption.claim(Claim::VotedFor { server, term, voters }))
     };
-    caption.sentence(Tone::Good, &format!("{name} is elected leader")).then(&format!(" for term {term}{by}."));
+    let scope = adjustable_name(id, session).map(|file| format!(" of {file}")).unwrap_or_default();
+    caption.sentence(Tone::Good, &format!("{name} is elected leader{scope}")).then(&format!(" for term {term}{by}."));
     if let Some(rival) = leaders().find(|other| other.id != server && other.term <= term) {
         deposed(caption, rival, id);
     }

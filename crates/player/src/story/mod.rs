@@ -2,6 +2,7 @@
 
 mod answers;
 mod beat;
+mod catch_ups;
 mod claim;
 mod consensus;
 mod elections;

@@ -6,9 +6,11 @@ use replicarium_engine::replication::{Property, Version};
 use replicarium_engine::sim::{GroupId, NodeId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Cargo, Command, Event, EventKind, LossReason, MAIN_GROUP, MessageKind, OperationKind};
 use replicarium_session::Session;
+use replicarium_stage::scene::focus::Focus;
 
 use super::Caption;
 use super::beat::{Beat, Failure, Request, Topic, Update};
+use super::catch_ups::CatchUps;
 use super::elections::Elections;
 use super::own_writes::OwnWrites;
 use super::quorum_tracker::QuorumTracker;
@@ -19,8 +21,6 @@ use super::vocabulary::Vocabulary;
 pub(crate) const QUIET: Span = Span::from_millis(400);
 /// After a jump in time, only so many events are read again.
 const MOST_EVENTS: usize = 50_000;
-/// A server that doesn't catch up within this time no longer keeps the run going.
-const CATCH_UP_LIMIT: Span = Span::from_millis(3_000);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
@@ -75,8 +75,11 @@ pub(crate) struct Narrator {
     /// By file.
     acknowledged: Vec<Option<Version>>,
     primaries: Vec<(GroupId, ServerId)>,
-    /// With the time at which each began, and whether data was sent to it.
-    catching_up: Vec<(ServerId, Time, bool)>,
+    /// The servers whose takeover was reported since the last fault.
+    successors: Vec<ServerId>,
+    /// Only if each file has its own group.
+    focus: Option<Focus>,
+    catching_up: CatchUps,
     /// Only if the servers elect their own leader.
     elections: Option<Elections>,
     /// Only if operations wait for quorums.
@@ -108,7 +111,9 @@ impl Narrator {
             last_server: None,
             acknowledged: Vec::new(),
             primaries: Vec::new(),
-            catching_up: Vec::new(),
+            successors: Vec::new(),
+            focus: Focus::of(session),
+            catching_up: CatchUps::default(),
             elections: session.consensus_view().map(|_| Elections::default()),
             tracker: session.description().has(Property::AnyMemberServes).then(QuorumTracker::default),
             takeover: None,
@@ -164,6 +169,9 @@ impl Narrator {
         let events = session.events();
         let mut has_changed = false;
         self.takeover = takeover_time(session);
+        if events.len() > self.read {
+            self.focus = Focus::of(session);
+        }
         for event in events.skip(self.read) {
             if self.takeover.is_some_and(|at| event.at >= at) {
                 self.drop_the_script();
@@ -171,7 +179,13 @@ impl Narrator {
             self.note_arrival(&event);
             has_changed |=
                 self.has_elections() || cargo(&event.kind).is_none_or(|one| one.kind != MessageKind::Heartbeat);
-            let elections = self.elections.as_mut().filter(|_| event.at >= session.start());
+            if self.focus.is_some_and(|focus| focus.is_of_empty_group(&event.kind))
+                && cargo(&event.kind).is_none_or(|cargo| cargo.file.is_none())
+            {
+                continue;
+            }
+            let is_told = event.at >= session.start() && self.is_shown(&event);
+            let elections = if is_told { self.elections.as_mut() } else { None };
             let beat = elections.and_then(|elections| elections.read(&event));
             let follows = |id| self.operations.iter().any(|one| one.id == id && one.is_followed);
             let beat = beat.or_else(|| {
@@ -192,11 +206,16 @@ impl Narrator {
         }
         self.read = events.len();
         let now = session.now();
-        self.catching_up.retain(|(_, since, _)| now.since(*since) < CATCH_UP_LIMIT);
+        self.catching_up.expire(now);
         if !self.is_lasting() && !self.is_following() && !self.is_restoring && now.since(self.at) >= QUIET {
             self.report(self.conclusion().cloned().unwrap_or(Beat::Summary), self.at + QUIET);
         }
         has_changed
+    }
+
+    /// False for an event of a group whose roles are not on the stage.
+    fn is_shown(&self, event: &Event) -> bool {
+        self.focus.is_none_or(|focus| !focus.excludes(&event.kind))
     }
 
     /// Once the visitor has acted, the caption no longer follows what the script has begun.
@@ -404,11 +423,7 @@ impl Narrator {
                         receivers.push(to);
                         None
                     }
-                    (MessageKind::Update | MessageKind::FullCopy, _) => {
-                        let (.., was_sent) = self.catching_up.iter_mut().find(|(server, ..)| *server == to)?;
-                        let is_first = !std::mem::replace(was_sent, true);
-                        is_first.then_some(Beat::CatchingUp { server: to, from: from.into() })
-                    }
+                    (MessageKind::Update | MessageKind::FullCopy, _) => self.catching_up.on_sent(from, to, cargo.group),
                     (MessageKind::Ack, _) if self.elections.is_none() => {
                         let followed = self.followed.as_mut().filter(|one| !one.is_acked && is_about(&one.update))?;
                         followed.is_acked = true;
@@ -434,6 +449,8 @@ impl Narrator {
                 Beat::Restarted { server, is_empty: with_empty_disk }
             }
             EventKind::ServerLeaves { .. }
+            | EventKind::RemovalWaits { .. }
+            | EventKind::CopiesPlaced { .. }
             | EventKind::ServerResumed { .. }
             | EventKind::CopyRotted { .. }
             | EventKind::DiskChanged { .. }
@@ -462,12 +479,13 @@ impl Narrator {
                 let server = servers[0];
                 // Acks that are still under way would distract from the failure.
                 self.followed.iter_mut().for_each(|followed| followed.is_acked = true);
-                self.catching_up.retain(|(other, ..)| *other != server);
+                self.catching_up.cancel(server);
             }
-            Beat::Added(server) | Beat::Restarted { server, .. } => self.begin_catch_up(server, event.at),
+            Beat::Added(server) | Beat::Restarted { server, .. } => self.begin_catch_up(server, None, event.at),
             _ => {}
         }
         self.reported.clear();
+        self.successors.clear();
         self.elections = self.elections.take().map(|_| Elections::default());
         self.tracker.iter_mut().for_each(QuorumTracker::on_fault);
         self.faults += 1;
@@ -475,12 +493,9 @@ impl Narrator {
         Some(beat)
     }
 
-    fn begin_catch_up(&mut self, server: ServerId, at: Time) {
-        if !self.has_elections()
-            && self.tracker.is_none()
-            && self.catching_up.iter().all(|(other, ..)| *other != server)
-        {
-            self.catching_up.push((server, at, false));
+    fn begin_catch_up(&mut self, server: ServerId, group: Option<GroupId>, at: Time) {
+        if !self.has_elections() && self.tracker.is_none() {
+            self.catching_up.begin(server, group, at);
         }
     }
 
@@ -491,23 +506,36 @@ impl Narrator {
                 let before = self.primaries.iter().position(|(known, _)| *known == group);
                 let before = before.map(|index| self.primaries.swap_remove(index).1);
                 self.primaries.push((group, server));
-                self.catching_up.retain(|(other, ..)| *other != server);
+                if self.is_shown(event) {
+                    self.catching_up.cancel(server);
+                }
                 let services = &session.settings().services;
-                let all_serve =
-                    group != MAIN_GROUP && !services.is_empty() && services.iter().all(|one| one.protocol.all_answer());
+                let all_serve = group != MAIN_GROUP
+                    && self.focus.is_none()
+                    && !services.is_empty()
+                    && services.iter().all(|one| one.protocol.all_answer());
                 if before.is_none_or(|before| before == server) || all_serve || session.concerns_nobody(event) {
                     return None;
                 }
+                // Files with groups of their own may fail over to different servers.
+                if self.focus.is_some() {
+                    let is_news = !self.successors.contains(&server);
+                    self.successors.push(server);
+                    return is_news.then_some(Beat::Takeover(server, group, epoch));
+                }
                 Beat::Takeover(server, group, epoch)
             }
-            EventKind::InSyncChanged { ref servers, .. } => {
-                let index = self.catching_up.iter().position(|(server, ..)| servers.contains(server))?;
-                let (server, _, was_sent) = self.catching_up.swap_remove(index);
-                return was_sent.then_some(Beat::CaughtUp(server));
+            EventKind::InSyncChanged { ref servers, group } => {
+                let is_shown = self.is_shown(event);
+                return self.catching_up.on_in_sync(servers, group, is_shown);
             }
-            EventKind::RepairStarted { server, .. } => {
-                self.begin_catch_up(server, event.at);
+            EventKind::RepairStarted { server, group } => {
+                self.begin_catch_up(server, self.focus.map(|_| group), event.at);
                 return None;
+            }
+            _ if !self.is_shown(event) => return None,
+            EventKind::GroupDropped { group, .. } if self.focus.is_some() && group != MAIN_GROUP => {
+                Beat::Other(event.clone())
             }
             EventKind::RestoreStarted { .. } | EventKind::RestoreFinished { .. } | EventKind::RestoreFailed { .. } => {
                 self.is_restoring = matches!(event.kind, EventKind::RestoreStarted { .. });
@@ -518,7 +546,7 @@ impl Narrator {
             EventKind::NoCandidate { .. } => Beat::NoCandidate,
             EventKind::WaitsForOperator { .. } => Beat::WaitsForOperator,
             EventKind::SteppedDown { group, .. } | EventKind::Fenced { group, .. }
-                if is_rebalancing(group, session) =>
+                if self.focus.is_none() && is_rebalancing(group, session) =>
             {
                 return None;
             }

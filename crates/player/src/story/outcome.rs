@@ -4,6 +4,7 @@ use replicarium_engine::replication::Roles;
 use replicarium_engine::sim::{GroupId, NodeId, ServerId, Time};
 use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, MessageKind, OperationKind, OperationView, View};
 use replicarium_session::Session;
+use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::primaries;
 
 use super::beat::Request;
@@ -18,7 +19,9 @@ use super::{Caption, Claim, Tone, Topic, answers};
 pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
     let given = session.commands().get(..session.given())?;
     let since = given.last()?.at;
-    let events: Vec<Event> = session.events().iter().filter(|event| event.at >= since).collect();
+    let focus = Focus::of(session);
+    let is_shown = |event: &Event| focus.is_none_or(|focus| !focus.excludes(&event.kind));
+    let events: Vec<Event> = session.events().iter().filter(|event| event.at >= since && is_shown(event)).collect();
     let mut caption = Caption { topic: Topic::Summary, parts: Vec::new(), claims: Vec::new() };
     let asked = given.iter().rfind(|timed| is_operation(&timed.command)).map(|timed| timed.at);
     let own = view.operations.iter().rfind(|one| Some(one.started) == asked);
@@ -36,7 +39,7 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
     if let Some(operation) = own.or_else(|| view.operations.iter().find(|one| Some(one.id) == went_wrong)) {
         request(&mut caption, operation, &events, session, view);
     }
-    leadership(&mut caption, &events, since, session, view);
+    leadership(&mut caption, &events, since, focus.map_or(MAIN_GROUP, |focus| focus.group), session, view);
     if caption.parts.is_empty() {
         return None;
     }
@@ -82,8 +85,8 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
     }
 }
 
-fn leadership(caption: &mut Caption, events: &[Event], since: Time, session: &Session, view: &View) {
-    let (role, group) = (session.description().roles().unwrap_or(Roles::PRIMARY).leader, MAIN_GROUP);
+fn leadership(caption: &mut Caption, events: &[Event], since: Time, group: GroupId, session: &Session, view: &View) {
+    let role = session.description().roles().unwrap_or(Roles::PRIMARY).leader;
     let takeover = events.iter().rev().find_map(|event| match event.kind {
         EventKind::BecamePrimary { server, group: of, epoch } if of == group && !session.concerns_nobody(event) => {
             Some((server, epoch, event.at))

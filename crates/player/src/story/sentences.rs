@@ -4,18 +4,22 @@ use replicarium_engine::replication::{Epoch, Roles, Station, counted};
 use replicarium_engine::sim::{FileId, GroupId, NodeId, ServerId};
 use replicarium_engine::world::{Event, EventKind, MAIN_GROUP, OperationKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
+use replicarium_stage::scene::focus::{self, Focus};
 use replicarium_stage::scene::primaries;
 
 use super::beat::{Beat, Failure, Request, Update};
 use super::survival::{losses, outlook, restorable, summary};
 use super::vocabulary::Vocabulary;
-use super::words::{client_subject, first_sentence, in_plain_words, list, short_name, with_names};
+use super::words::{adjustable_name, client_subject, first_sentence, in_plain_words, list, short_name, with_names};
 use super::{Caption, Claim, Tone, answers, consensus, quorums, shards, sites};
 use crate::action::is_service;
 
 /// The caption for a beat of a run that is now as `view` shows it.
 pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
-    let (group, protocol) = (session.consensus_view(), session.description());
+    let focus = Focus::of(session);
+    let view = &*focus::focused(view, focus);
+    let group = focus::consensus_view(session, focus);
+    let protocol = session.description();
     let mut caption = Caption { topic: beat.topic(), parts: Vec::new(), claims: Vec::new() };
     let vocabulary = Vocabulary::of(protocol);
     let is_written = match vocabulary {
@@ -26,7 +30,7 @@ pub(crate) fn caption(beat: &Beat, session: &Session, view: &View) -> Caption {
     };
     // Services have a primary whatever protocol keeps the files.
     let roles = protocol.roles().unwrap_or(Roles::PRIMARY);
-    let mut writer = Writer { session, view, vocabulary, roles, has_elections: group.is_some(), caption };
+    let mut writer = Writer { session, view, focus, vocabulary, roles, has_elections: group.is_some(), caption };
     if !is_written {
         writer.beat(beat);
     }
@@ -53,6 +57,7 @@ pub(super) fn named(mut caption: Caption, session: &Session, view: &View) -> Cap
 struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
+    focus: Option<Focus>,
     vocabulary: Vocabulary,
     roles: Roles,
     has_elections: bool,
@@ -66,6 +71,10 @@ impl Writer<'_> {
 
     fn file(&self, file: FileId) -> String {
         short_name(self.session.file_name(file))
+    }
+
+    fn gained_file(&self, group: Option<GroupId>) -> Option<String> {
+        adjustable_name(group?, self.session)
     }
 
     fn server(&self, id: ServerId) -> Option<&ServerView> {
@@ -173,10 +182,14 @@ impl Writer<'_> {
             Beat::Restarted { server, is_empty: false } => {
                 self.say(&format!("{server} restarts with the data on its disk."));
             }
-            Beat::CatchingUp { server, from } => {
-                self.say(&format!("{from} sends {server} the data that it is missing."));
-            }
-            Beat::CaughtUp(server) => self.say(&format!("{server} has caught up.")),
+            Beat::CatchingUp { server, from, group } => self.say(&match self.gained_file(group) {
+                Some(file) => format!("{from} sends {server} a copy of {file}."),
+                None => format!("{from} sends {server} the data that it is missing."),
+            }),
+            Beat::CaughtUp { server, group } => self.say(&match self.gained_file(group) {
+                Some(file) => format!("{server}'s copy of {file} is now in sync."),
+                None => format!("{server} has caught up."),
+            }),
             Beat::Other(ref event) => self.other(event),
         }
     }
@@ -208,6 +221,10 @@ impl Writer<'_> {
             } else {
                 format!("The coordinator crashes. Its job is to detect failures and choose the {}.", self.roles.leader)
             });
+        }
+        if let EventKind::CopiesPlaced { file, copies, servers } = &event.kind {
+            let servers = list(servers, 3, "servers");
+            return self.say(&format!("{} should have {copies}, so it belongs on {servers}.", self.file(*file)));
         }
         self.say(&in_plain_words(&self.session.sentence(event), self.view));
         if matches!(event.kind, EventKind::CopyRotted { .. }) {
@@ -289,11 +306,31 @@ impl Writer<'_> {
         }
     }
 
+    /// The files that a new leader has, if they have their own groups and it doesn't get all that are replicated.
+    fn partial_takeover(&self, server: ServerId, group: GroupId) -> Vec<String> {
+        if self.focus.is_none() {
+            return Vec::new();
+        }
+        let is_led = |id: GroupId| {
+            id == group || self.view.coordinator.groups.iter().any(|one| one.id == id && one.primary == Some(server))
+        };
+        let files = self.view.ledger.rows.iter().filter_map(|row| self.session.describe(row.file));
+        let (led, others): (Vec<_>, Vec<_>) = files.partition(|file| is_led(file.group));
+        if others.iter().any(|file| self.is_replicated(file.file)) {
+            led.iter().map(|file| self.file(file.file)).collect()
+        } else {
+            Vec::new()
+        }
+    }
+
     fn takeover(&mut self, server: ServerId, group: GroupId, epoch: Epoch) {
         let (name, leader) = (self.caption.claim(Claim::TookOver { server, group, epoch }), self.roles.leader);
+        let files = self.partial_takeover(server, group);
+        let of_files = format!(" of {}", list(&files, 2, "files"));
         let scope = match self.station(server) {
             _ if is_service(self.view) => return self.say(&format!("Failover: {name} takes over the service.")),
-            _ if group != MAIN_GROUP => " for some of the files",
+            _ if !files.is_empty() => &of_files,
+            _ if self.focus.is_none() && group != MAIN_GROUP => " for some of the files",
             Some(_) => " of the chain",
             None => "",
         };

@@ -3,7 +3,7 @@
 use replicarium_engine::check::{self, CopyHealth};
 use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Duty, OperationKind, ServerStatus, View};
+use replicarium_engine::world::{Duty, EventKind, OperationKind, ServerStatus, View};
 use replicarium_session::Session;
 use replicarium_stage::scene::loss;
 
@@ -104,12 +104,12 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
         rows if rows.iter().all(|row| is_gone(row)) => {
             claim_each(caption, rows, &Claim::NoCopyLeft);
             caption.sentence(Tone::Bad, &format!("{files} {verb} lost{}", if with_reason { ":" } else { "." }));
-            // The one member of a larger group may have replaced the servers that had the file.
-            let is_unreplicated = |file| session.describe(file).is_some_and(|file| !file.protocol.has_leader());
             let has_backup = !session.backups().is_empty();
             match rows {
                 _ if !with_reason => {}
-                [LedgerRow { file, copies, .. }] if copies.len() == 1 && is_unreplicated(*file) && !has_backup => {
+                [LedgerRow { file, copies, .. }]
+                    if copies.len() == 1 && has_never_moved(*file, session) && !has_backup =>
+                {
                     let server = caption.claim(Claim::HadOnlyCopy { file: *file, server: copies[0].0 });
                     caption.then(&format!(" {server} had the only copy."));
                 }
@@ -123,6 +123,13 @@ pub(super) fn losses(caption: &mut Caption, session: &Session, view: &View, with
             caption.sentence(Tone::Bad, &format!("Acknowledged writes to {files} {verb} lost."));
         }
     }
+}
+
+/// The one member of a larger group may have replaced the servers that had the file.
+fn has_never_moved(id: FileId, session: &Session) -> bool {
+    let mut incidents = session.events().incidents().iter();
+    let was_placed = incidents.any(|event| matches!(event.kind, EventKind::CopiesPlaced { file, .. } if file == id));
+    session.describe(id).is_some_and(|file| !file.protocol.has_leader() || file.wanted.is_some() && !was_placed)
 }
 
 /// What a backup has of the first file that was deleted, or is lost and on no server.

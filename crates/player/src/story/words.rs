@@ -1,9 +1,10 @@
 //! Names and lists as a caption writes them.
 
 use replicarium_engine::notation::Names;
-use replicarium_engine::sim::{Content, NodeId};
+use replicarium_engine::sim::{Content, FileId, GroupId, NodeId};
 use replicarium_engine::text::visible;
 use replicarium_engine::world::View;
+use replicarium_session::Session;
 pub(crate) use replicarium_stage::words::{client_name, list, short_name};
 
 const EXCERPT_LIMIT_BYTES: usize = 24;
@@ -76,6 +77,12 @@ pub(super) fn with_names(text: &str, names: &Names, view: &View) -> String {
         }
     }
     names.apply(result + &text[copied..])
+}
+
+/// The name of the adjustable file that has this group to itself.
+pub(super) fn adjustable_name(group: GroupId, session: &Session) -> Option<String> {
+    let file = (0..).map_while(|file| session.describe(FileId(file))).find(|file| file.group == group)?;
+    file.wanted.map(|_| short_name(session.file_name(file.file)))
 }
 
 /// The first sentence of a text.

@@ -10,7 +10,8 @@ use crate::geometry::Rect;
 use crate::shapes::colour_of;
 
 /// The stage and its surroundings as a drawing. The SVG elements of `messages` pass behind the cards.
-pub(crate) fn drawing(stage: &Element, messages: &str, surroundings: &Surroundings<'_>) -> Option<Drawing> {
+#[must_use]
+pub fn drawing(stage: &Element, messages: &str, surroundings: &Surroundings<'_>) -> Option<Drawing> {
     let Surroundings { parts, omitted, margin } = *surroundings;
     let bounds = |element: &Element| {
         let rect = element.get_bounding_client_rect();

@@ -15,7 +15,7 @@ use web_sys::{
     CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlAnchorElement, HtmlCanvasElement, HtmlImageElement,
 };
 
-pub(crate) use self::html::drawing;
+pub use self::html::drawing;
 pub(crate) use self::messages::messages;
 
 /// Image pixels per CSS pixel, so that the image is sharp on a slide.

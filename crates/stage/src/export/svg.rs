@@ -8,11 +8,12 @@ use web_sys::{Element, Node};
 use super::{computed, escaped, style_of};
 
 /// The style properties to inline, with their default values.
-const STYLES: [(&str, &str); 17] = [
+const STYLES: [(&str, &str); 18] = [
     ("fill", "rgb(0, 0, 0)"),
     ("fill-opacity", "1"),
     ("stroke", "none"),
     ("stroke-width", "1px"),
+    ("vector-effect", "none"),
     ("stroke-dasharray", "none"),
     ("stroke-linecap", "butt"),
     ("stroke-linejoin", "miter"),

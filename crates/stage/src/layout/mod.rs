@@ -17,6 +17,7 @@ mod route;
 mod row;
 #[cfg(test)]
 mod tests;
+mod waiting;
 mod wall;
 mod zones;
 
@@ -29,6 +30,7 @@ pub use self::callout::Callout;
 pub(crate) use self::column::BRACKETS_WIDTH;
 pub use self::node::{Adjustments, Input, MOST_BOXES, Node, Style, number};
 pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
+pub(crate) use self::waiting::WaitingPlace;
 pub use self::zones::Area;
 use crate::geometry::{Point, Rect, Way};
 use crate::scene::Topology;
@@ -283,20 +285,5 @@ impl Layout {
     #[must_use]
     pub fn is_free(&self, area: &Rect) -> bool {
         area.kept_in(&self.bounds) == *area && !self.taken().any(|rect| rect.overlaps(area))
-    }
-
-    /// A place for a line of text below or above a server, clear of its links; or else for three lines in a corner.
-    pub(crate) fn beside(&self, server: ServerId, width: f64) -> Option<Rect> {
-        let card = self.node(server.into())?.rect;
-        let at = |y: f64| Rect { x: card.centre().x - width / 2.0, y, width, height: 20.0 };
-        let ways = self.nodes.iter().filter_map(|node| self.way(server.into(), node.id));
-        let points: Vec<Point> = ways.flat_map(|way| way.samples().map(|(_, at)| at).collect::<Vec<_>>()).collect();
-        let is_clear = |area: &Rect| self.is_free(area) && !points.iter().any(|point| area.contains(*point));
-        let (width, height) = (width / 2.4, 52.0);
-        let (right, bottom) = (self.room.width - width - 4.0, self.room.height - height - 4.0);
-        let left = self.nodes.iter().map(|node| node.rect.x).fold(right, f64::min).min(self.bounds.width / 8.0);
-        let corners = [(left, 4.0), (left, bottom), (right, 4.0), (right, bottom)];
-        let lines = [at(card.bottom() + 12.0), at(card.y - 30.0)];
-        lines.into_iter().chain(corners.map(|(x, y)| Rect { x, y, width, height })).find(is_clear)
     }
 }

@@ -140,6 +140,7 @@ fn at_server(
     view: &View,
 ) -> Option<(NodeId, String)> {
     let (server, text) = match *event {
+        _ if scene.focus.is_some_and(|focus| focus.excludes(event)) => return None,
         // In a mesh, nothing would say which file's group is meant.
         EventKind::Protocol { .. }
         | EventKind::Fenced { .. }

@@ -12,13 +12,14 @@ use replicarium_session::{Session, Subject};
 
 use super::chip::{AppliedChange, Chip};
 use super::detail::Detail;
+use super::focus::Focus;
 use super::topology::{Topology, has_several_groups};
 use super::values::{self, Value};
 use super::zones::status_word;
 use super::{holders, loss};
 use crate::contents::short_text;
 use crate::media::media_type;
-use crate::words::short_name;
+use crate::words::{list, short_name};
 
 /// No card has room for more chips than this.
 const MOST_CHIPS: usize = 12;
@@ -72,6 +73,7 @@ pub(super) struct Cards<'a> {
     names: Names,
     view: &'a View,
     topology: Topology,
+    focus: Option<Focus>,
     detail: Detail,
     featured: Option<&'a FileDescription>,
     /// By file, the newest version on a primary.
@@ -87,6 +89,7 @@ impl<'a> Cards<'a> {
         session: &'a Session,
         view: &'a View,
         topology: Topology,
+        focus: Option<Focus>,
         detail: Detail,
         featured: Option<&'a FileDescription>,
     ) -> Self {
@@ -98,12 +101,13 @@ impl<'a> Cards<'a> {
         }
         let running = view.servers.iter().filter(|server| server.status == ServerStatus::Up);
         let newest_index = running.map(|server| server.last_index).max().unwrap_or(0);
-        let has_several_groups = topology == Topology::Crowd && has_several_groups(view);
+        let has_several_groups = topology == Topology::Crowd && focus.is_none() && has_several_groups(view);
         Self {
             session,
             names: session.names(),
             view,
             topology,
+            focus,
             detail,
             featured,
             newest_versions,
@@ -171,7 +175,11 @@ impl<'a> Cards<'a> {
         }
         chips.iter_mut().filter_map(|chip| chip.remark.as_mut()).for_each(|remark| self.names.apply_to(remark));
         let is_tail = server.station.is_some_and(|station| station.next.is_none());
-        let has_epoch = self.detail.is_full && server.status == ServerStatus::Up && !role.is_empty() && !is_crowd;
+        let has_epoch = !self.is_outside_focus(server)
+            && self.detail.is_full
+            && server.status == ServerStatus::Up
+            && !role.is_empty()
+            && !is_crowd;
         let epoch = self.view.policy.description().roles().filter(|_| has_epoch && self.topology != Topology::Pair);
         Card {
             id: server.id,
@@ -188,7 +196,11 @@ impl<'a> Cards<'a> {
             changes: Vec::new(),
             more,
             has_shards: self.view.policy.description().splits_files(),
-            lag: if is_crowd && !role.is_empty() { self.newest_index.saturating_sub(server.last_index) } else { 0 },
+            lag: if is_crowd && !self.is_outside_focus(server) && !role.is_empty() {
+                self.newest_index.saturating_sub(server.last_index)
+            } else {
+                0
+            },
         }
     }
 
@@ -207,6 +219,12 @@ impl<'a> Cards<'a> {
             },
             Topology::Mesh => ("", false),
             Topology::Crowd if self.has_several_groups => ("", false),
+            _ if self.is_outside_focus(server)
+                && server.copies.iter().all(|copy| copy.is_primary)
+                && server.role != Role::Joining =>
+            {
+                ("", false)
+            }
             _ if roles.is_none() => ("", false),
             Topology::Fan | Topology::Line if !self.detail.is_full && (view.servers.len() == 1 || !replicates()) => {
                 ("", false)
@@ -219,6 +237,23 @@ impl<'a> Cards<'a> {
                 (None, _) => (follower, false),
             },
         }
+    }
+
+    fn is_outside_focus(&self, server: &ServerView) -> bool {
+        self.focus.is_some_and(|focus| server.groups.iter().all(|own| own.group != focus.group))
+    }
+
+    /// "primary of a.txt", where a server leads replicated files although its card has another role.
+    fn other_leadership(&self, server: &ServerView) -> Option<String> {
+        if self.focus.is_none() || server.status != ServerStatus::Up || server.role == Role::Primary {
+            return None;
+        }
+        let leader = self.view.policy.description().roles()?.leader;
+        let is_replicated =
+            |file: FileId| self.view.ledger.rows.iter().any(|row| row.file == file && row.copies.len() > 1);
+        let led = server.copies.iter().filter(|copy| copy.is_primary && is_replicated(copy.file));
+        let names: Vec<String> = led.map(|copy| short_name(&copy.name)).collect();
+        (!names.is_empty()).then(|| format!("{leader} of {}", list(&names, 1, "files")))
     }
 
     fn notes(&self, server: &ServerView, chips: &[Chip]) -> Vec<String> {
@@ -258,6 +293,7 @@ impl<'a> Cards<'a> {
             .chain(self.overwritten(server).filter(|_| is_up && self.topology == Topology::Ring))
             .chain(clock)
             .chain(notes)
+            .chain(self.other_leadership(server))
             .collect()
     }
 
@@ -357,7 +393,8 @@ impl<'a> Cards<'a> {
         }
     }
 
-    /// The files that existed when the server was killed, and that it should have.
+    /// The files that existed when the server was killed, and that it should have. Lost ones come last, where they keep
+    /// their names.
     fn lost_copies(&self, server: ServerId) -> (Vec<Chip>, usize) {
         let events = self.session.events();
         let is_kill =
@@ -373,13 +410,13 @@ impl<'a> Cards<'a> {
                 && ![Verdict::Deleted, Verdict::Pending].contains(&row.verdict)
                 && (row.file.0 as usize) < existing
         };
-        let chip = |row: &LedgerRow| {
-            let is_left = row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
-            Chip::new(row.file, short_name(&row.name), if is_left { "gone" } else { "lost" })
-        };
+        let is_left = |row: &LedgerRow| row.copies.iter().any(|(_, health)| *health != CopyHealth::Missing);
+        let chip =
+            |row: &LedgerRow| Chip::new(row.file, short_name(&row.name), if is_left(row) { "gone" } else { "lost" });
         let rows = self.view.ledger.rows.iter().filter(was_here);
         let more = rows.clone().count().saturating_sub(MOST_CHIPS);
-        (rows.skip(more).map(chip).collect(), more)
+        let lost = rows.clone().filter(|row| !is_left(row));
+        (rows.filter(|row| is_left(row)).chain(lost).skip(more).map(chip).collect(), more)
     }
 
     fn instances(&self, server: ServerId) -> impl Iterator<Item = Chip> {

@@ -4,6 +4,7 @@ use replicarium_engine::sim::CoordinatorId;
 use replicarium_engine::world::{CoordinatorNodeView, View};
 
 use super::detail::Detail;
+use super::focus::Focus;
 use super::topology::has_several_groups;
 
 /// One node of the coordinator.
@@ -20,7 +21,7 @@ pub struct Coordinator {
 
 impl Coordinator {
     /// None where nothing needs a coordinator.
-    pub(super) fn all(view: &View, detail: Detail) -> Vec<Self> {
+    pub(super) fn all(view: &View, focus: Option<Focus>, detail: Detail) -> Vec<Self> {
         let is_appointed = view.policy.description().has_appointed_leader();
         let is_needed = is_appointed || view.contracts.len() > 1 || !view.services.is_empty();
         let nodes = &view.coordinator.nodes;
@@ -28,14 +29,14 @@ impl Coordinator {
             let word = view.policy.coordinator_word.unwrap_or(if nodes.len() == 1 { "coordinator" } else { "coord." });
             let mut name = if nodes.len() == 1 { word.to_owned() } else { format!("{word} {}", node.id.0) };
             name[..1].make_ascii_uppercase();
-            let (tone, state) = state(*node, view, detail);
+            let (tone, state) = state(*node, view, focus, detail);
             Self { id: node.id, name, state, tone }
         };
         nodes.iter().filter(|_| is_needed).map(node).collect()
     }
 }
 
-fn state(node: CoordinatorNodeView, view: &View, detail: Detail) -> (&'static str, String) {
+fn state(node: CoordinatorNodeView, view: &View, focus: Option<Focus>, detail: Detail) -> (&'static str, String) {
     let all = &view.coordinator;
     let (tone, state) = match all.suspects.as_slice() {
         _ if !node.is_up => ("down", "crashed"),
@@ -47,9 +48,10 @@ fn state(node: CoordinatorNodeView, view: &View, detail: Detail) -> (&'static st
         [first, more @ ..] => return ("alert", format!("suspects {first} +{}", more.len())),
         [] if all.nodes.len() > 1 => ("", "leader"),
         [] if !detail.is_full => ("", ""),
-        [] if has_several_groups(view) => ("", "no suspects"),
+        [] if focus.is_none() && has_several_groups(view) => ("", "no suspects"),
         [] if view.has_diverged_copies() => ("alert", "copies differ"),
         [] if all.in_sync.len() < view.servers.len() => return ("", format!("{} in sync", all.in_sync.len())),
+        [] if focus.is_some() && all.groups.iter().any(|group| !group.joining.is_empty()) => ("", "no suspects"),
         [] => ("", "all in sync"),
     };
     (tone, state.to_owned())

@@ -56,6 +56,9 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
         return links.all;
     }
     links.add_topology(scene);
+    if scene.focus.is_some() && scene.topology == Topology::Fan {
+        links.add_file_leaders();
+    }
     if scene.topology == Topology::Column {
         links.add_requests(scene, session, file);
     } else if matches!(scene.topology, Topology::Fan | Topology::Line | Topology::Ring | Topology::Sites) {
@@ -150,7 +153,8 @@ impl Links<'_> {
         let view = self.view;
         let servers: Vec<NodeId> = view.servers.iter().map(|server| server.id.into()).collect();
         let clients: Vec<NodeId> = scene.clients.iter().map(|client| NodeId::Client(client.id)).collect();
-        let mut leaders: Vec<NodeId> = primaries(MAIN_GROUP, view).into_iter().map(NodeId::Server).collect();
+        let group = scene.focus.map_or(MAIN_GROUP, |focus| focus.group);
+        let mut leaders: Vec<NodeId> = primaries(group, view).into_iter().map(NodeId::Server).collect();
         match scene.topology {
             Topology::Fan => {
                 leaders.extend(scene.hub.filter(|_| leaders.is_empty()).map(NodeId::Server));
@@ -198,6 +202,17 @@ impl Links<'_> {
                 }
             }
             Topology::Mesh | Topology::Crowd => {}
+        }
+    }
+
+    /// Links the primary of each file to its replicas.
+    fn add_file_leaders(&mut self) {
+        let view = self.view;
+        for group in view.coordinator.groups.iter().filter(|group| group.id != MAIN_GROUP) {
+            let Some(primary) = group.primary else { continue };
+            for replica in group.in_sync.iter().chain(&group.joining) {
+                self.add(primary.into(), (*replica).into(), "live");
+            }
         }
     }
 

@@ -7,7 +7,7 @@ use super::featured::Sets;
 use super::panels::Panel;
 use super::rebuilt::Rebuilt;
 use super::topology::{Topology, has_several_groups};
-use super::{Scene, annotations, bad_values, edits};
+use super::{Scene, annotations, bad_values, edits, focus};
 use crate::logs::Logs;
 
 pub(super) fn add(
@@ -18,7 +18,8 @@ pub(super) fn add(
     before: Option<&Scene>,
 ) {
     let is_crowd = scene.topology == Topology::Crowd;
-    let group = session.consensus_view().filter(|_| !is_crowd || !has_several_groups(view));
+    let has_logs = !is_crowd || scene.focus.is_some() || !has_several_groups(view);
+    let group = if has_logs { focus::consensus_view(session, scene.focus) } else { None };
     scene.logs = group.as_ref().map(|group| Logs::of(group, session));
     if is_crowd {
         return;
@@ -32,6 +33,12 @@ pub(super) fn add(
         scene.sets = (scene.topology == Topology::Column).then(|| Sets::of(file, view));
     }
     scene.panels = Panel::all(session, view, before.map_or(&[], |before| &before.panels));
+    // The window's panel draws the queue itself.
+    if let Some(waiting) = &mut scene.waiting
+        && scene.panels.iter().any(|panel| matches!(panel, Panel::Window(_)))
+    {
+        waiting.queue = None;
+    }
     edits::add_to_cards(scene, session, view);
     bad_values::mark(scene, session, view);
     // The lab has its event log for this.

@@ -8,6 +8,9 @@ mod coordinator;
 mod detail;
 mod edits;
 pub mod featured;
+pub mod focus;
+#[cfg(test)]
+mod focus_tests;
 mod holders;
 mod links;
 pub mod loss;
@@ -24,12 +27,13 @@ mod story_tests;
 mod tests;
 mod topology;
 mod values;
+mod waiting;
 mod zones;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::{Description, ElectionTimer};
 use replicarium_engine::sim::{ClientId, FileId, MessageId, NodeId, ServerId};
-use replicarium_engine::world::{MessageKind, MessageView, Placement, Role, ServerStatus, ServerView, View};
+use replicarium_engine::world::{MessageKind, MessageView, Placement, Role, ServerStatus, View};
 use replicarium_session::Session;
 
 pub use self::annotations::Annotation;
@@ -39,6 +43,7 @@ pub use self::chip::{AppliedChange, Chip};
 pub use self::coordinator::Coordinator;
 pub use self::detail::Detail;
 use self::featured::{Sets, followed};
+use self::focus::{Focus, focused};
 pub use self::links::{Link, primaries};
 pub use self::outcome::Outcome;
 use self::panels::Panel;
@@ -46,10 +51,11 @@ use self::partition::{CUT_OFF, Partition};
 use self::rebuilt::Rebuilt;
 pub use self::topology::{Topology, is_service};
 pub use self::values::Value;
+pub use self::waiting::{Queue, Waiting};
 pub use self::zones::Zone;
 pub use crate::contents::{change_label, short_text};
 use crate::logs::Logs;
-use crate::words::{client_name, list};
+use crate::words::client_name;
 
 /// The last box of so many stands for all further clients too.
 const MOST_CLIENTS: usize = 3;
@@ -76,6 +82,8 @@ pub struct Scene {
     pub topology: Topology,
     pub detail: Detail,
     pub names: Names,
+    /// Whose roles are shown, if each file has its own group.
+    pub focus: Option<Focus>,
     /// The newest primary.
     pub hub: Option<ServerId>,
     /// The members of a chain, from its head to its tail.
@@ -94,7 +102,7 @@ pub struct Scene {
     /// What nodes have just done, or can't do, where their cards don't show it.
     pub annotations: Vec<Annotation>,
     /// Which server waits for what.
-    pub waiting: Option<(ServerId, String)>,
+    pub waiting: Option<Waiting>,
     /// The terms and logs, where the servers elect their leader.
     pub logs: Option<Logs>,
     /// The brackets of a column.
@@ -116,24 +124,30 @@ impl Scene {
     /// arrangement while every server is down.
     #[must_use]
     pub fn of(session: &Session, view: &View, detail: Detail, before: Option<&Self>) -> Self {
+        let focus = Focus::of(session);
+        let view = &*focused(view, focus);
         // No copy shows that a file without replicas is placed by the ring.
         let is_sharded =
             session.scenario().files.iter().any(|(.., placement)| *placement == Placement::Ring { factor: 1 });
-        let topology =
-            Topology::of(view, if is_sharded { Some(Topology::Mesh) } else { before.map(|before| before.topology) });
+        let topology = Topology::of(
+            view,
+            focus,
+            if is_sharded { Some(Topology::Mesh) } else { before.map(|before| before.topology) },
+        );
         let is_crowd = topology == Topology::Crowd;
         let file = followed(session, view, before.and_then(|before| before.featured)).filter(|_| !is_crowd);
         let leading = view.servers.iter().filter(|server| server.role == Role::Primary);
         let hub = leading.max_by_key(|server| server.epoch).map(|server| server.id);
         let hub = hub.or(view.coordinator.primary).or(before.and_then(|before| before.hub));
-        let coordinators = if detail.coordinator { Coordinator::all(view, detail) } else { Vec::new() };
+        let coordinators = if detail.coordinator { Coordinator::all(view, focus, detail) } else { Vec::new() };
         let shown = Detail { coordinator: !coordinators.is_empty(), ..detail };
-        let cards = Cards::new(session, view, topology, shown, file.as_ref());
+        let cards = Cards::new(session, view, topology, focus, shown, file.as_ref());
         let names = session.names();
         let mut scene = Self {
             protocol: session.description(),
             topology,
             detail,
+            focus,
             hub,
             chain: if topology == Topology::Line { chain(view, hub) } else { Vec::new() },
             cards: view.servers.iter().map(|server| cards.of(server)).collect(),
@@ -144,7 +158,7 @@ impl Scene {
             partitions: if is_crowd { Vec::new() } else { partition::partitions(view) },
             payloads: edits::payloads(session, view),
             annotations: Vec::new(),
-            waiting: view.servers.iter().find_map(|server| waiting(server, session)).filter(|_| !is_crowd),
+            waiting: view.servers.iter().find_map(|server| Waiting::of(server, session, view)).filter(|_| !is_crowd),
             logs: None,
             sets: None,
             panels: Vec::new(),
@@ -155,7 +169,9 @@ impl Scene {
             names,
         };
         let states = scene.coordinators.iter_mut().map(|node| &mut node.state);
-        states.chain(scene.waiting.iter_mut().map(|(_, text)| text)).for_each(|text| scene.names.apply_to(text));
+        states
+            .chain(scene.waiting.iter_mut().map(|waiting| &mut waiting.text))
+            .for_each(|text| scene.names.apply_to(text));
         // Only the lab's wall has a label that can say "one way".
         let is_drawn = |node: &NodeId| {
             matches!(node, NodeId::Server(_)) || shown.coordinator && !matches!(node, NodeId::Client(_))
@@ -297,20 +313,4 @@ fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, n
         Client { id, name, outcome, uses, is_cut_off: cuts.count() == view.servers.len().max(1) }
     };
     view.clients.iter().map(|client| client.id).take(most).enumerate().map(client).collect()
-}
-
-fn waiting(server: &ServerView, session: &Session) -> Option<(ServerId, String)> {
-    let waiting = server.waiting.as_ref().filter(|_| server.status == ServerStatus::Up && server.station.is_none())?;
-    let needed = waiting.acks_needed.checked_sub(waiting.acks).filter(|needed| *needed > 0)?;
-    let more = if waiting.acks > 0 { " more" } else { "" };
-    let more = if needed == 1 { format!("one{more} ack") } else { format!("{needed}{more} acks") };
-    let acks = match waiting.missing.as_slice() {
-        [] => format!("{more}, but none can come"),
-        few if few.len() < needed => format!("{more}, but only {} can come", few.len()),
-        [only] => format!("{only}'s ack"),
-        all if all.len() == needed => format!("acks from {}", list(all, 2, "replicas")),
-        _ => more,
-    };
-    let what = if waiting.queued > 0 { "The next update" } else { "The write" };
-    Some((server.id, session.reword(format!("{what} waits for {acks}."))))
 }

@@ -3,7 +3,7 @@
 use replicarium_engine::check::{CopyHealth, LostWrite};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView};
+use replicarium_engine::world::{EventKind, OperationKind, OperationView, OutcomeView, ServerView};
 use replicarium_scenario::{Condition, Highlight, Scenario, StoryStep};
 use replicarium_session::Subject;
 

@@ -12,7 +12,7 @@ pub(super) fn at(slug: &str, milliseconds: u64) -> Session {
     session
 }
 
-fn full(session: &Session) -> Scene {
+pub(super) fn full(session: &Session) -> Scene {
     Scene::of(session, &session.view(), Detail::FULL, None)
 }
 
@@ -20,11 +20,11 @@ pub(super) fn story(session: &Session) -> Scene {
     Scene::of(session, &session.view(), Detail::for_story(session), None)
 }
 
-fn roles(scene: &Scene) -> String {
+pub(super) fn roles(scene: &Scene) -> String {
     scene.cards.iter().map(|card| card.role).collect::<Vec<_>>().join(" ")
 }
 
-fn live_links(scene: &Scene) -> String {
+pub(super) fn live_links(scene: &Scene) -> String {
     let between_servers = |link: &&Link| matches!((link.from, link.to), (NodeId::Server(_), NodeId::Server(_)));
     let live = scene.links.iter().filter(between_servers).filter(|link| link.state == "live");
     live.map(|link| format!("{}{}", link.from, link.to)).collect::<Vec<_>>().join(" ")
@@ -188,4 +188,21 @@ fn brackets_vanish_while_another_operation_is_in_flight_or_has_failed() {
     assert!(!has_brackets(&session));
     session.advance(session.now() + Span::from_millis(20_000));
     assert!(session.view().operations.iter().all(|one| one.ended.is_some()) && !has_brackets(&session));
+}
+
+#[test]
+fn a_queued_update_is_drawn_next_to_its_primary() {
+    for slug in ["first-look", "free-play"] {
+        let scene = story(&at(slug, 25));
+        let queue = scene.waiting.as_ref().and_then(|waiting| waiting.queue.as_ref()).expect("the second write waits");
+        assert_eq!((queue.label.as_str(), queue.more), ("“Meet at 7”", 0));
+        for size in [(1_300.0, 470.0), (680.0, 260.0), (370.0, 420.0)] {
+            let layout = Layout::new(&Input::of(&scene, size, &Adjustments::default()));
+            let place = layout.waiting(&scene).expect("a place");
+            let card = layout.node(ServerId(1).into()).expect("the primary").rect;
+            assert!(place.has_queue && layout.is_free(&place.rect), "{size:?}");
+            assert!(card.grown(32.0).overlaps(&place.rect), "{size:?}");
+        }
+        assert_eq!(story(&at(slug, 300)).waiting, None);
+    }
 }

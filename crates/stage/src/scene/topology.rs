@@ -3,6 +3,7 @@
 use replicarium_engine::replication::Layout;
 use replicarium_engine::world::{CopyView, MAIN_GROUP, View};
 
+use super::focus::Focus;
 use crate::snippet::FIGURE_SERVERS_LIMIT;
 
 /// How the servers are connected, which decides their layout.
@@ -30,14 +31,14 @@ pub enum Topology {
 
 impl Topology {
     /// A mesh stays one while no server has a copy to show it.
-    pub(super) fn of(view: &View, before: Option<Self>) -> Self {
+    pub(super) fn of(view: &View, focus: Option<Focus>, before: Option<Self>) -> Self {
         match view.policy.description().layout() {
             _ if view.servers.len() > FIGURE_SERVERS_LIMIT => Self::Crowd,
             _ if is_service(view) => Self::Pair,
             Layout::Column => Self::Column,
             Layout::Row => Self::Row,
             Layout::Sites => Self::Sites,
-            _ if before == Some(Self::Mesh) || has_several_groups(view) => Self::Mesh,
+            _ if focus.is_none() && (before == Some(Self::Mesh) || has_several_groups(view)) => Self::Mesh,
             Layout::Ring => Self::Ring,
             Layout::Line => Self::Line,
             _ => Self::Fan,

@@ -301,8 +301,8 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
     let text = chip.values.last().and_then(|value| value.text.clone());
     let is_one_of_several = card.chips.len() + card.more > 1 && chip.picture.is_none() && member.is_none();
     let inside = match (width, &chip.on_disk) {
-        // Several files are told apart by their names, unless one has a mark to show.
-        (None, _) if is_one_of_several && mark == version => {
+        // Several files are told apart by their names, unless one has a warning to show.
+        (None, _) if (is_one_of_several && mark == version) || matches!(chip.state, "gone" | "lost") => {
             html! { <><span class="name" dir="auto">{ stem(&chip.name) }</span><b>{ mark }</b></> }
         }
         (None, _) => html! { if chip.picture.is_none() { <b>{ mark }</b> } },
@@ -334,13 +334,16 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
     }
 }
 
+/// What a thumbnail shows.
 #[derive(PartialEq, Properties)]
-struct ThumbnailProps {
-    content: Content,
+pub struct ThumbnailProps {
+    /// A picture.
+    pub content: Content,
 }
 
+/// A file that is a picture, as an image.
 #[function_component]
-fn Thumbnail(ThumbnailProps { content }: &ThumbnailProps) -> Html {
+pub fn Thumbnail(ThumbnailProps { content }: &ThumbnailProps) -> Html {
     let url = use_memo(content.clone(), |content| {
         ObjectUrl::from(Blob::new_with_options(content.bytes(), media_type(content.bytes())))
     });

@@ -24,7 +24,7 @@ pub struct Labelled<'a> {
 
 impl<'a> Labelled<'a> {
     pub(super) fn new(layout: &'a Layout, scene: &'a Scene, view: &'a View) -> Self {
-        Self { layout, scene, view, waiting: super::waiting_note(scene, layout).map(|(_, place)| place) }
+        Self { layout, scene, view, waiting: layout.waiting(scene).map(|place| place.rect) }
     }
 
     /// The short text that an update or the reply to a read carries.
@@ -120,6 +120,7 @@ impl Surface for Labelled<'_> {
             MessageKind::Update => format!("{name} {version}").into(),
             MessageKind::Ack => format!("ack {version}").trim_end().to_owned().into(),
             MessageKind::Answer if verb == "write" && !version.is_empty() => format!("ok {version}").into(),
+            MessageKind::FullCopy if version.is_empty() && self.scene.focus.is_some() => "copy".into(),
             MessageKind::FullCopy if version.is_empty() => "all files".into(),
             _ => version.into(),
         }

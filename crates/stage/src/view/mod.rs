@@ -14,6 +14,7 @@ pub mod placed;
 mod rebuilt;
 mod ring;
 mod values;
+mod waiting;
 
 use std::rc::Rc;
 
@@ -21,6 +22,7 @@ use replicarium_engine::world::{MessageView, Traffic, View};
 use web_sys::Element;
 use yew::prelude::*;
 
+pub use self::card::Thumbnail;
 use self::card::{Member, ServerCard};
 pub use self::controls::{Controls, Part, ServerButton};
 use self::hover::Hover;
@@ -106,14 +108,12 @@ impl Stage {
             })
         });
         let drawing = self.layout().map(|layout| {
-            let waiting = waiting_note(scene, layout);
+            let waiting = layout.waiting(scene);
             let walls = controls.diagrams.map(|diagrams| (diagrams.walls)(layout, scene)).unwrap_or_default();
-            let callouts = layout.callouts(scene, waiting.map(|(_, place)| place), &walls);
-let mut reserved: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
-reserved.extend(waiting.map(|(_, place)| place));
-            let waiting = waiting.map(|(text, place)| {
-                html! { <div class="wait" data-testid="waiting" data-box={data_box(place)}><span>{ text.clone() }</span></div> }
-            });
+            let callouts = layout.callouts(scene, waiting.map(|place| place.rect), &walls);
+            let mut reserved: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
+            reserved.extend(waiting.map(|place| place.rect));
+            let waiting = scene.waiting.as_ref().zip(waiting).map(|(waiting, place)| waiting::draw(waiting, place));
             let class = classes!("drawing", layout.is_roomy().then_some("spacious"), layout.logs.map(|_| "circles"));
             // Each optional part keeps its slot. Otherwise Yew would recreate the cards, and they would lose the focus.
             html! {
@@ -207,11 +207,6 @@ reserved.extend(waiting.map(|(_, place)| place));
             ring::turn_timers(&room, scene, traffic.now);
         }
     }
-}
-
-fn waiting_note<'a>(scene: &'a Scene, layout: &Layout) -> Option<(&'a String, Rect)> {
-    let (server, text) = scene.waiting.as_ref()?;
-    Some((text, layout.beside(*server, text_width(text) * 1.05)?))
 }
 
 fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Option<Html> {

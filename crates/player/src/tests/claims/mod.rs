@@ -4,6 +4,7 @@
 
 #[cfg(not(target_arch = "wasm32"))]
 mod challenges;
+mod copies;
 mod evidence;
 mod files;
 mod judge;
