@@ -1,6 +1,6 @@
 // Downloads and starts the program of the view that `route.js` chose, and shows the progress in a card.
 
-import { showPlaceholder } from "./placeholder/placeholder.js";
+import { hasSavedRun, showPlaceholder } from "./placeholder/placeholder.js";
 import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
@@ -23,7 +23,7 @@ const program = /** @type {HTMLMetaElement} */ (
 );
 const front = /** @type {HTMLElement} */ (document.querySelector("#front"));
 const placeholderHost = /** @type {HTMLElement} */ (document.querySelector("#placeholder"));
-const placeholder = isLab || location.hash ? undefined : showPlaceholder(placeholderHost);
+const placeholder = isLab || location.hash || hasSavedRun() ? undefined : showPlaceholder(placeholderHost);
 if (!placeholder) {
   placeholderHost.remove();
 }
@@ -82,7 +82,7 @@ function showFront(bindings) {
     const message = Object.assign(document.createElement("p"), { textContent: STOPPED, role: "alert" });
     root.replaceWith(message);
   });
-  bindings.mountFront(root, placeholder?.stop());
+  bindings.mountFront(root);
   void placeholder?.handOver(shadow);
 }
 

@@ -40,10 +40,25 @@ async function recordUntil(text, seconds) {
   }
 }
 
-await recordUntil("allows the next update", 3);
-await page.getByTestId("button-S1").click();
-await page.mouse.move(0, 0);
-await recordUntil("takes over", 1);
+/** @param {string} id */
+async function press(id) {
+  await page.getByTestId(id).click();
+  await page.mouse.move(0, 0);
+}
+
+// The recording begins after the opening.
+while ((await page.getByText("is only on S1").count()) === 0) {
+  await page.clock.runFor(5 * FRAME_MS);
+}
+await recordUntil("which files survive", 2.5);
+await press("button-S1");
+await recordUntil("Undo, and save it", 4);
+await press("offer");
+await recordUntil("Copy it to S2", 2);
+await press("offer");
+await recordUntil("Kill S1 again", 2);
+await press("offer");
+await recordUntil("The second copy saved", 1.5);
 await browser.close();
 
 const samples = Buffer.concat(frames.filter((_, index) => index % 40 === 0));

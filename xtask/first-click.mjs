@@ -1,4 +1,4 @@
-// Times the front page on a slow connection, with gzip: its first paint, and the answer to a click on Kill.
+// Times the front page on a slow connection, with gzip: its first paint, and the answer to a click on Kill. Then it times its frames.
 // `cargo xtask bench --page` gives it the folder of the site.
 
 import { readFileSync } from "node:fs";
@@ -6,6 +6,8 @@ import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
+
+import { timeFrames } from "./table-frames.mjs";
 
 const { chromium } = createRequire(join(String(process.env.NPM_PACKAGES), "from-here.js"))("playwright-core");
 
@@ -53,6 +55,7 @@ for (let run = 0; run <= RUNS; run++) {
   times.push(await page.evaluate(CLICK));
   await page.close();
 }
+const frames = await timeFrames(await browser.newPage({ viewport: { width: 1366, height: 768 } }), `http://127.0.0.1:${port}/`);
 await browser.close();
 server.close();
 
@@ -60,3 +63,4 @@ server.close();
 const median = (index) => times.slice(1).map((run) => run[index]).sort((a, b) => a - b)[Math.floor(RUNS / 2)].toFixed(0);
 console.log(`figure: front page at 1.6 Mbit/s, first paint = ${median(0)} ms (at most 1000)`);
 console.log(`figure: front page at 1.6 Mbit/s, first click answered = ${median(1)} ms (at most 4500)`);
+console.log(`figure: front page with 8 servers and 20 files, mean frame = ${frames.toFixed(1)} ms (at most 4)`);

@@ -4,7 +4,7 @@ export default function init(options: { module_or_path: URL | Response }): Promi
 
 export function onPanic(report: () => void): void;
 
-export function mountFront(root: Element, playedMicros?: number): void;
+export function mountFront(root: Element): void;
 
 export function loadStories(): Promise<boolean>;
 

@@ -1,18 +1,20 @@
-// The front page until its program has arrived. It plays the first update, and keeps the visitor's clicks for later.
+// The front page until its program has arrived. It shows the cluster, and keeps the visitor's clicks for later.
 
-import { draw, momentAt, write } from "./picture.js";
-
-/** A frame never counts for more than this, so that a tab that slept doesn't leap. */
-const LONGEST_FRAME_MS = 100;
-/** The buttons that open a dialog. Only one of them can be carried out, and only as the last. */
-const DIALOGS = ["write", "search", "share"];
+/** Whether the tab has kept a run, which the placeholder can't show. */
+export function hasSavedRun() {
+  try {
+    return sessionStorage.getItem("replicarium-free-play") !== null;
+  } catch {
+    return false;
+  }
+}
 
 /**
  * The program's control that stands for one of the placeholder.
  *
  * @type {(page: ParentNode, control: HTMLElement) => HTMLElement | null}
  */
-const twinOf = (page, control) => page.querySelector(`[data-testid=${control.dataset.for}]`);
+const twinOf = (page, control) => page.querySelector(`[data-testid="${control.dataset.for}"]`);
 
 /**
  * Shows the placeholder in an element, until `handOver` is called with the program's page.
@@ -27,36 +29,26 @@ export function showPlaceholder(host) {
   const [play, picture] = [root.querySelector(".play"), /** @type {HTMLInputElement} */ (root.querySelector("[type=file]"))];
   /** @type {HTMLElement[]} */
   let clicks = [];
-  let [ms, lastFrame, isPlaying, hasStopped] = [0, NaN, !isStill, false];
+  let isPlaying = !isStill;
 
-  const redraw = () => draw(root, momentAt(ms), isStill);
-  /** @param {number} now */
-  const onFrame = (now) => {
-    if (isPlaying && !hasStopped && clicks.length === 0) {
-      ms += Math.min(now - lastFrame || 0, LONGEST_FRAME_MS);
-      redraw();
-    }
-    lastFrame = now;
-    if (!hasStopped && !momentAt(ms).isLast) {
-      requestAnimationFrame(onFrame);
-    }
-  };
   /** @param {HTMLElement} control */
   const keep = (control) => {
-    const others = clicks.filter((one) => !DIALOGS.includes(String(one.dataset.for)));
-    const isRepeated = others.includes(control) && control.dataset.for !== "add";
+    // Only one dialog can open, and only as the last click.
+    const others = clicks.filter((one) => !one.hasAttribute("aria-haspopup"));
+    const isRepeated = others.includes(control) && !control.matches(".board-add, .board-count *");
     clicks = isRepeated ? others : [...others, control];
     root.querySelectorAll("[data-for]").forEach((one) => one.classList.toggle("kept", clicks.some((click) => click === one)));
     const names = new Set(clicks.map((one) => (one.ariaLabel ?? one.textContent ?? "").toLowerCase().replace(/ s(\d)/, " S$1")));
-    write(root.querySelector(".caption strong"), `Loading… Then: ${[...names].join(", ")}.`);
+    root.querySelector(".caption strong")?.replaceChildren(`Loading… Then: ${[...names].join(", ")}.`);
   };
 
   root.addEventListener("click", ({ target }) => {
-    if (target === play) {
+    const button = target instanceof Element ? target.closest("button") : null;
+    if (button === play) {
       isPlaying = !isPlaying;
-      write(play, isPlaying ? "Pause" : "Play");
-    } else if (target instanceof HTMLButtonElement) {
-      keep(target);
+      play?.replaceChildren(isPlaying ? "Pause" : "Play");
+    } else if (button) {
+      keep(button);
     }
   });
   picture.addEventListener("change", () => keep(picture));
@@ -66,18 +58,9 @@ export function showPlaceholder(host) {
     picture.files = event.dataTransfer?.files ?? null;
     keep(picture);
   });
-  write(play, isPlaying ? "Pause" : "Play");
-  redraw();
-  new ResizeObserver(() => host.isConnected && redraw()).observe(host);
-  requestAnimationFrame(onFrame);
+  play?.replaceChildren(isPlaying ? "Pause" : "Play");
 
   return {
-    /** Stops the picture, and returns the run's time in microseconds. */
-    stop() {
-      hasStopped = true;
-      return momentAt(ms).micros;
-    },
-
     /**
      * Makes way once the program has drawn its stage, and repeats the clicks there.
      *
@@ -86,7 +69,7 @@ export function showPlaceholder(host) {
      */
     async handOver(page) {
       const nextFrame = () => new Promise(requestAnimationFrame);
-      while (location.hash === "" && !page.querySelector(".server, [role=alert]")) {
+      while (location.hash === "" && !page.querySelector(".board, [role=alert]")) {
         await nextFrame();
       }
       const focused = root.activeElement;

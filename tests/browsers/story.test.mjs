@@ -123,19 +123,19 @@ async function followTheCaptions(browser) {
     speed.selectedIndex = [...speed.options].findIndex((option) => option.text === "Fast");
     speed.dispatchEvent(new Event("change", { bubbles: true }));
   });
-  await page.hasSaid(/allows the next update: notes.txt v3/);
-  await page.hasSaid(/notes.txt has 3 copies/);
-  await page.says(byId("suggestion"), /^Kill S1/);
-  await page.click(".next button");
-  await page.hasSaid(/notes.txt survives on S2 and S3. draft.txt is lost: S1 had the only copy/);
-  await page.says(byId("suggestion"), /^Write a file/);
-  await page.says(".server.leader", /^S2\s*primary/);
-  await page.click("button.next");
+  await page.hasSaid(/notes.txt is on S1, S2 and S3/);
+  await page.click(byId("button-S1"));
+  await page.hasSaid(/notes.txt survives on S2 and S3. draft.txt is lost/);
+  for (const label of [/^Undo, and save it/, /^Copy it to S2/, /^Kill S1 again/]) {
+    await page.says(byId("offer"), label);
+    await page.click(byId("offer"));
+  }
+  await page.says(byId("suggestion"), /^The second copy saved draft.txt/);
+  await page.says(byId("server-S2"), /primary/);
+  await page.click(byId("write"));
   await page.says(byId("file-write"), /^Write/);
   await page.click(byId("file-write"));
-  await page.says(byId("suggestion"), /^Add a server/);
-  await page.click("button.next");
-  await page.says(byId("tally-notes.txt"), /3 copies/);
+  await page.says(byId("tally-todo.txt"), /2 copies/);
   await page.assertNoErrors();
 }
 

@@ -16,7 +16,6 @@ const site = await serve({
   },
 });
 const address = `${site.origin}/some/path/`;
-const CONTROLS = "#front :is(a, button, input, select)";
 /** The Wasm programs that were fetched: `program` is the simple view's, and `playground` the lab's. */
 const programs = () => requested.flatMap((path) => /(\w+)-\w+_bg\.wasm$/.exec(path)?.[1] ?? []);
 
@@ -47,20 +46,19 @@ test("following the caption by mouse shows update, ack, loss, survival, failover
   const page = await open();
   const [caption, suggestion] = [page.getByTestId("caption"), page.getByTestId("suggestion")];
   await page.getByTestId("speed").selectOption("Fast");
-  await hasSaid(caption, /allows the next update: notes.txt v3/);
-  await hasSaid(caption, /notes.txt has 3 copies/);
+  await hasSaid(caption, /The next update waits for those acks/);
+  await hasSaid(caption, /notes.txt is on S1, S2 and S3/);
   await assertAccessible(page);
   await says(suggestion, /^Kill S1/);
-  await page.locator(".next button").click();
-  await hasSaid(caption, /notes.txt survives on S2 and S3. draft.txt is lost: S1 had the only copy/);
-  await says(suggestion, /^Write a file/);
-  assert.match(await page.locator(".server.leader").innerText(), /^S2\s+primary/);
-  await page.locator("button.next").click();
-  await page.getByTestId("file-write").click();
-  await says(suggestion, /^Add a server/);
-  await page.locator("button.next").click();
-  await says(page.getByTestId("tally-notes.txt"), /3 copies/);
-  await says(suggestion, /Or open Examples, under Learn\.$/);
+  await page.getByTestId("button-S1").click();
+  await hasSaid(caption, /notes.txt survives on S2 and S3. draft.txt is lost/);
+  for (const name of ["Undo, and save it", "Copy it to S2", "Kill S1 again"]) {
+    await page.getByRole("button", { name }).click();
+  }
+  await says(suggestion, /^The second copy saved draft.txt/);
+  await says(page.getByTestId("server-S2"), /primary/);
+  await says(page.getByTestId("copy-S3-draft.txt"), /Dear Ann/);
+  await says(page.getByTestId("tally-draft.txt"), /2 copies/);
   await page.emulateMedia({ colorScheme: "dark" });
   await assertAccessible(page);
   assert.deepEqual(requested.filter((path) => /playground|offline|exercises/.test(path)), [], "it loads only what it needs");
@@ -124,7 +122,7 @@ test("a run is kept behind the gallery", async () => {
   await close(page);
 });
 
-test("by keyboard everything can be killed, and the caption then offers to start over", async () => {
+test("by keyboard everything can be killed, and the caption then offers a way back", async () => {
   const page = await open();
   await page.getByTestId("speed").selectOption("Fast");
   for (const server of ["S1", "S2", "S3"]) {
@@ -133,7 +131,7 @@ test("by keyboard everything can be killed, and the caption then offers to start
     await hasSaid(page.getByTestId("caption"), new RegExp(`^${server} is gone`));
   }
   await hasSaid(page.getByTestId("caption"), /notes.txt and draft.txt are lost/);
-  await says(page.getByTestId("suggestion"), /^Start over/);
+  await says(page.getByTestId("suggestion"), /^S3 had the only copy of notes.txt/);
   await tabTo(page, "undo");
   await page.keyboard.press("Space");
   await says(page.getByTestId("server-S3"), /Kill/);
@@ -146,12 +144,11 @@ test("by keyboard everything can be killed, and the caption then offers to start
   await close(page);
 });
 
-test("three to eight servers fit every screen with their buttons, and there are at most 20 controls", async () => {
+test("three to eight servers fit every screen with their buttons", async () => {
   for (const [width, height] of sample([[1366, 768], [390, 844], [700, 450], [360, 640]], 2)) {
     const page = await open("", { width, height });
     for (let servers = 3; servers <= 8; servers++) {
       await page.getByTestId(`button-S${servers}`).waitFor();
-      assert.ok((await page.locator(CONTROLS).count()) <= 20);
       if ([3, 5, 8].includes(servers)) {
         assert.deepEqual(await misplaced(page.locator("#front")), [], `${servers} servers at ${width}×${height}`);
       }
@@ -159,7 +156,8 @@ test("three to eight servers fit every screen with their buttons, and there are 
         await page.getByTestId("add").click();
       }
     }
-    assert.equal(await page.getByTestId("add").count(), 0);
+    await page.getByTestId("add").click();
+    await says(page.getByTestId("notice"), /room for 8 servers/);
     const overflow = ({ scrollWidth, scrollHeight }) => [scrollWidth - innerWidth, scrollHeight - innerHeight];
     assert.deepEqual(await page.locator("html").evaluate(overflow), [0, 0]);
     await close(page);
@@ -169,10 +167,10 @@ test("three to eight servers fit every screen with their buttons, and there are 
 test("a dropped picture shows on each server that has a copy, and goes along to the lab", async () => {
   const page = await open();
   await page.getByTestId("speed").selectOption("Fast");
-  await hasSaid(page.getByTestId("caption"), /notes.txt has 3 copies/);
+  await hasSaid(page.getByTestId("caption"), /notes.txt is on S1, S2 and S3/);
   await dropPicture(page, 700);
   await says(page.getByTestId("notice"), /me.png was scaled down/);
-  const widths = () => page.locator(".server img").evaluateAll((images) => images.map((image) => image.naturalWidth));
+  const widths = () => page.locator(".board-cell img").evaluateAll((images) => images.map((image) => image.naturalWidth));
   await until(async () => String(await widths()) === "700,700,700", "three servers show the picture");
   await says(page.getByTestId("tally-me.jpg"), /3 copies/);
   await page.getByTestId("button-S2").click();
@@ -280,52 +278,6 @@ test("without its program the front page still shows the cluster, and reports th
   await page.getByRole("group", { name: "Server S1 primary" }).waitFor();
   await page.getByRole("button", { name: "Try again" }).waitFor();
   await close(page);
-});
-
-/** The right end and the middle of each button, which stay when its label changes. */
-const places = (page, selector) =>
-  page.locator(selector).evaluateAll(async (buttons) => {
-    await globalThis.probe.settled();
-    return buttons.map((button) => button.getBoundingClientRect()).map(({ right, top, bottom }) => [right, (top + bottom) / 2].map(Math.round));
-  });
-
-test("after an early kill the guide returns to the ack, buttons stay in place, and file names stay readable", async () => {
-  for (const [width, height] of sample([[1366, 768], [900, 700], [390, 844]], 1)) {
-    const page = await open("", { width, height });
-    const [caption, suggestion] = [page.getByTestId("caption"), page.getByTestId("suggestion")];
-    const controls = () => places(page, ".controls :is(button, .button, .timeline)");
-    const cards = () => places(page, ".server-button");
-    await page.getByTestId("timeline").press("Home");
-    await page.getByTestId("speed").evaluate((speed) => Object.assign(speed, { selectedIndex: 2 }).dispatchEvent(new Event("change", { bubbles: true })));
-    const [firstControls, firstCards] = [await controls(), await cards()];
-    await page.getByTestId("button-S1").click();
-    await says(suggestion, /^Write twice/);
-    assert.deepEqual([await controls(), await cards()], [firstControls, firstCards], `after a failover at ${width}`);
-
-    await page.getByTestId("write").click();
-    await page.getByTestId("tally-todo.txt").waitFor();
-    const beforeCopies = await cards();
-    await hasSaid(caption, /allows the next update/);
-    await says(suggestion, /^Add a server/);
-    assert.deepEqual(await cards(), beforeCopies, `after the copies have arrived at ${width}`);
-
-    await page.getByTestId("add").click();
-    await page.getByTestId("picture").setInputFiles({ name: "my holiday photos of 2024.zip", mimeType: "application/zip", buffer: Buffer.alloc(900) });
-    await says(suggestion, /^Kill S2/);
-    const cut = (names) => names.filter((name) => /\.txt$/.test(name.textContent) && name.scrollWidth > name.clientWidth).map((name) => name.textContent);
-    assert.deepEqual(await page.locator(".tallies li > :first-child, .copy .name").evaluateAll(cut), [], `at ${width}`);
-
-    const beforeFailover = await cards();
-    await page.getByTestId("button-S2").click();
-    await until(async () => /^S[34]/.test(await page.locator(".server.leader:not(.down)").innerText()), "another server leads");
-    assert.deepEqual(await cards(), beforeFailover, `with the pointer on a button at ${width}`);
-    for (let servers = 5; servers <= 8; servers++) {
-      await page.getByTestId("add").click();
-    }
-    await page.getByTestId("button-S8").waitFor();
-    assert.deepEqual(await controls(), firstControls, `with eight servers at ${width}`);
-    await close(page);
-  }
 });
 
 test("Share saves the picture with its caption", async () => {

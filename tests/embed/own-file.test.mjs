@@ -11,7 +11,7 @@ const site = await serve({ "/": folder(dist) });
 
 test("a typed file reaches each copy, and after a failure it is read back, edited and downloaded", async () => {
   const page = await visit(site.origin, { width: 1366, height: 768 });
-  const [copy, told] = [page.getByTestId("copy-S2-my list.txt"), page.getByTestId("told-C1")];
+  const [copy, caption] = [page.getByTestId("copy-S2-my list.txt"), page.getByTestId("caption")];
   await page.getByTestId("speed").selectOption("Fast");
   await says(page.getByTestId("suggestion"), /^Kill S1/);
   await page.getByTestId("write").click();
@@ -22,13 +22,13 @@ test("a typed file reaches each copy, and after a failure it is read back, edite
   await assertAccessible(page);
   await page.keyboard.press("Enter");
   await says(copy, /<b>Grüße<\/b>/);
-  await says(told, /“<b>Grüße<\/b>”\s*write ok/);
+  await says(caption, /^The write is acknowledged/);
 
   await page.getByTestId("button-S1").click();
   await page.locator('[data-testid="server-S2"][data-role="primary"]').waitFor();
   await copy.press("Enter");
   await page.getByTestId("file-read").click();
-  await says(told, /“<b>Grüße<\/b>”\s*read ok/);
+  await says(caption, /^The client read “<b>Grüße<\/b>”/);
 
   await copy.click();
   await page.getByTestId("file-text").fill("Later");

@@ -1,4 +1,4 @@
-// The front page while its program downloads. That its recording is the engine's is tested in crates/player.
+// The front page while its program downloads.
 
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
@@ -34,7 +34,7 @@ async function waitingPage(prepare) {
 const picture = (host) =>
   host.evaluate((element) =>
     globalThis.probe.settled(() =>
-      [...element.shadowRoot.querySelectorAll(".server, .client, .told, .caption, .actions > *, .tallies li, .play, .open")].map((part) => {
+      [...element.shadowRoot.querySelectorAll(".board-server, .board-client, .board-file, .board-cell, .board-warnings, .caption, .actions > *, .play, .open")].map((part) => {
         const { x, y, width, height } = part.getBoundingClientRect();
         return { text: part.textContent.replaceAll(/\s/g, ""), box: [x, y, width, height] };
       }),
@@ -58,11 +58,6 @@ test("on every screen the picture has the program's layout, and with reduced mot
     const pictures = [];
     for (const [width, height] of SCREENS) {
       await page.setViewportSize({ width, height });
-      await page.waitForFunction((host) => {
-        const root = document.querySelector(host).shadowRoot;
-        const [stage, drawing] = [".stage", ".drawing"].map((part) => root.querySelector(part).getBoundingClientRect());
-        return Math.abs(stage.width - drawing.width) < 2 && Math.abs(stage.height - drawing.height) < 2;
-      }, host);
       pictures.push(await picture(page.locator(host)));
     }
     return pictures;
@@ -72,17 +67,6 @@ test("on every screen the picture has the program's layout, and with reduced mot
   await arrive();
   const after = await onEveryScreen("#front");
   SCREENS.forEach((screen, index) => assertSame(before[index], after[index], screen.join("×")));
-  await close(page);
-});
-
-test("it plays the first update, and the program continues from that moment", async () => {
-  const { page, arrive } = await waitingPage();
-  await says(page.locator("#placeholder .caption"), /sends an ack back|allows the next update/);
-  await page.getByRole("button", { name: "Pause" }).click();
-  const before = await picture(page.locator("#placeholder"));
-  await arrive();
-  await page.getByRole("button", { name: "Play" }).waitFor();
-  assertSame(before, await picture(page.locator("#front")), "after the first update");
   await close(page);
 });
 
@@ -96,7 +80,7 @@ test("clicks are confirmed at once, and carried out in order when the program ar
   await arrive();
   await page.getByTestId("file-text").waitFor();
   await hasSaid(page.getByTestId("caption"), /^S1 is gone/);
-  const statuses = await page.locator(".server").evaluateAll((servers) => servers.map((server) => server.dataset.status));
+  const statuses = await page.locator(".board-server").evaluateAll((servers) => servers.map((server) => server.dataset.status));
   assert.deepEqual(statuses, ["killed", "up", "up", "up"]);
   await close(page);
 });

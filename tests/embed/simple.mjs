@@ -39,7 +39,7 @@ export function misplaced(host) {
   return host.evaluate(async (element) => {
     await globalThis.probe.settled();
     const frame = element.getBoundingClientRect();
-    const selector = ".server, .client, .caption [data-testid], .controls :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
+    const selector = ".server, .board-server, .board-add, .client, .caption [data-testid], .controls :is(button, select, .button, .timeline), .toolbar :is(h1, button, a)";
     const parts = [...element.shadowRoot.querySelectorAll(selector)].filter((part) => part.getClientRects().length > 0);
     const name = (part) => part.dataset.testid ?? part.className;
     const isInside = (box, outer) =>

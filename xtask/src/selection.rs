@@ -98,12 +98,14 @@ pub const PLATFORMS: BrowserTests = BrowserTests {
         DATABASE_PAGE,
         FRONT_PAGE,
         OWN_FILE,
+        RELOAD,
         SAVED_PICTURE,
         SEARCH,
         SHARED_LINK,
         STORY,
         test("figure", "one script and one element make a figure"),
         test("figure", "a Raft figure shows its timers and logs"),
+        test("free-play", "copies are dragged"),
         test("front", "the gallery has an index by topic"),
         test("manual", "the search leads to a page with"),
         test("nines", "the page follows its inputs"),
@@ -125,6 +127,7 @@ pub const PLATFORMS: BrowserTests = BrowserTests {
 const DATABASE_PAGE: Test = test("database", "a loss is shown, and its remedy is tried");
 const FRONT_PAGE: Test = test("front", "following the caption by mouse");
 const OWN_FILE: Test = test("own-file", "a typed file reaches each copy");
+const RELOAD: Test = test("free-play", "a reload keeps the run");
 const SAVED_PICTURE: Test = test("front", "Share saves the picture");
 const SEARCH: Test = test("search", "the game starts healthy");
 const SHARED_LINK: Test = test("front", "a shared link replays the run");
@@ -135,6 +138,7 @@ pub const SMOKE: &[Test] = &[
     DATABASE_PAGE,
     FRONT_PAGE,
     OWN_FILE,
+    RELOAD,
     SAVED_PICTURE,
     SEARCH,
     SHARED_LINK,

@@ -56,6 +56,8 @@ pub enum Action {
     Heal,
     /// Restores a backup.
     Restore,
+    /// A command that only free play offers.
+    Give(Command),
 }
 
 /// A control that a figure can have.
@@ -122,6 +124,7 @@ impl Action {
             Self::Split => "split",
             Self::Heal => "heal",
             Self::Restore => "restore",
+            Self::Give(_) => "command",
         }
     }
 
@@ -162,11 +165,14 @@ impl Action {
         let placement = session.scenario().files.iter().map(|(.., placement)| *placement);
         let placement = placement.into_iter().find(|one| matches!(one, Placement::Ring { .. }));
         let placement = placement.unwrap_or(Placement::EveryServer);
+        let is_adjustable =
+            session.scenario().files.iter().any(|(.., known)| matches!(known, Placement::Adjustable(_)));
+        let placement = if is_adjustable { placement.adjustable() } else { placement };
         match self {
             Self::Write | Self::Read if is_service(view) => Command::Call { service: view.services[0].name.clone() },
             Self::Write => {
                 let known = newest_text_file(view).filter(|_| view.ledger.rows.len() >= MOST_FILES);
-                let file = featured.or(known).unwrap_or_else(|| new_file(view));
+                let file = featured.or(known).or_else(|| unstored_file(view)).unwrap_or_else(|| new_file(view));
                 Command::Write {
                     file,
                     content: Content::new(TEXTS[session.given() % TEXTS.len()].as_bytes()),
@@ -206,6 +212,7 @@ impl Action {
                 Command::Partition { side, direction: Direction::Both }
             }
             Self::Heal => Command::HealAll,
+            Self::Give(command) => command,
             // If no restore can start, the engine says why.
             Self::Restore => session.suggested_restore().unwrap_or(Command::Restore { backup: None, to: None }),
         }
@@ -232,7 +239,16 @@ fn newest_text_file(view: &View) -> Option<String> {
         .map(|row| row.name.clone())
 }
 
-fn new_file(view: &View) -> String {
-    let is_free = |name: &&str| view.ledger.rows.iter().all(|row| row.name != *name);
-    NEW_FILES.into_iter().find(is_free).unwrap_or(NEW_FILES[0]).to_owned()
+pub(crate) fn new_file(view: &View) -> String {
+    let stored = view.ledger.rows.iter().map(|row| row.name.as_str());
+    let taken: Vec<&str> = stored.chain(view.operations.iter().map(|operation| &*operation.name)).collect();
+    let numbered = (1..=taken.len()).map(|number| format!("note-{number}.txt"));
+    let mut names = NEW_FILES.into_iter().map(str::to_owned).chain(numbered);
+    names.find(|name| !taken.contains(&name.as_str())).unwrap_or_default()
+}
+
+/// The file that a figure's *Write* is still sending, so that a second press updates the same one.
+fn unstored_file(view: &View) -> Option<String> {
+    let write = view.operations.last().filter(|operation| NEW_FILES.contains(&&*operation.name))?;
+    view.ledger.rows.iter().all(|row| row.file != write.file).then(|| write.name.to_string())
 }

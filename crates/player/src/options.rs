@@ -3,10 +3,9 @@
 use std::sync::Arc;
 
 use replicarium_engine::replication::Property;
-use replicarium_engine::sim::Span;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
-use replicarium_session::Opening;
+use replicarium_session::{Opening, StoredBranches};
 
 use crate::action::Button;
 use crate::gallery::GALLERY;
@@ -47,6 +46,8 @@ const PAGE_THEME: &str = "inherited";
 pub(crate) enum Source {
     Scenario(Arc<Scenario>, u64),
     Link(String),
+    /// The run that the tab has kept, in the format of saved runs.
+    Saved(Arc<[u8]>),
 }
 
 impl Source {
@@ -54,6 +55,7 @@ impl Source {
         match self {
             Self::Scenario(scenario, seed) => Ok(Opening::new(scenario, *seed)),
             Self::Link(link) => (loaded_stories()?.of_link)(link),
+            Self::Saved(bytes) => (loaded_stories()?.of_saved)(bytes),
         }
     }
 }
@@ -78,8 +80,6 @@ pub(crate) struct Options {
     pub(crate) autoplay: bool,
     /// The index of the step at which a story opens. Without one, the narrator has the run.
     pub(crate) step: Option<usize>,
-    /// How far the page's placeholder has played the run.
-    pub(crate) played: Span,
     /// Whether a step was named, so that a run without steps is a mistake.
     pub(crate) requires_steps: bool,
     /// Whether a story goes from step to step by itself.
@@ -103,7 +103,6 @@ impl Options {
             history: false,
             autoplay: true,
             step: None,
-            played: Span::ZERO,
             requires_steps: false,
             plays_steps: false,
             loops: false,
@@ -148,7 +147,6 @@ impl Options {
         let loops = switch("loop", false)?;
         Ok(Self {
             step: step.or(has_story.then_some(0)),
-            played: Span::ZERO,
             requires_steps: step.is_some(),
             plays_steps: switch("autoplay", loops)?,
             loops,
@@ -209,6 +207,7 @@ impl Options {
 pub(crate) struct Stories {
     pub(crate) built_in: fn(&str) -> Result<Arc<Scenario>, String>,
     of_link: fn(&str) -> Result<Opening, String>,
+    of_saved: fn(&[u8]) -> Result<Opening, String>,
     /// The next example in the gallery.
     pub(crate) after: fn(&str) -> Option<&'static Arc<Scenario>>,
     /// Most stories need these too, so they come in the same download.
@@ -218,6 +217,10 @@ pub(crate) struct Stories {
 part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     built_in,
     of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
+    of_saved: |bytes| match StoredBranches::read(bytes) {
+        Ok(stored) => Ok(stored.opening()),
+        Err(error) => Err(format!("The run that this tab kept can't be opened: {error}.")),
+    },
     after: |slug| Scenario::by_slug(GALLERY.after(slug)?),
     diagrams: diagrams::ALL,
 }));

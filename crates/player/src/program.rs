@@ -1,14 +1,13 @@
 //! What `static/figure/figure.js` and the front page's loader call. `static/figure/program.d.ts` has the types.
 
 use js_sys::{Array, Function, Promise};
-use replicarium_engine::sim::Span;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
 use crate::options::{Options, STORIES};
 use crate::parts::{part, with_reader};
-use crate::view::front::{self, Front};
+use crate::view::front::Front;
 use crate::view::player::{Message, Move, Notice, Player, Props};
 use crate::view::shared_run::SharedRun;
 use crate::view::{save, style};
@@ -26,13 +25,12 @@ pub fn on_panic(report: JsValue) {
     }));
 }
 
-/// Shows the front page in an element of a shadow tree. Its run continues where the placeholder has got to.
+/// Shows the front page in an element of a shadow tree.
 #[wasm_bindgen(js_name = mountFront)]
-pub fn mount_front(root: Element, played_micros: Option<u32>) {
+pub fn mount_front(root: Element) {
     replicarium_stage::interpreter::install();
     style::adopt(&root);
-    let played = Span::from_micros(played_micros.unwrap_or(0).into());
-    Renderer::<Front>::with_root_and_props(root, front::Props { played }).render();
+    Renderer::<Front>::with_root(root).render();
 }
 
 /// Downloads what a figure needs if it names a built-in scenario or has a link. Returns whether that has arrived.

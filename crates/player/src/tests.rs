@@ -5,7 +5,6 @@ mod claims;
 mod guide;
 mod hints;
 mod names;
-mod placeholder;
 mod quorums;
 mod sites;
 mod steps;
@@ -127,7 +126,7 @@ fn the_opening_shows_an_update_that_waits_for_an_ack() {
     let mut notes = Vec::new();
     while !visit.run.is_over() {
         visit.frame();
-        notes.extend(visit.run.scene().waiting.clone().map(|(_, text)| text));
+        notes.extend(visit.run.scene().waiting.clone().map(|waiting| waiting.text));
     }
     assert!(notes.iter().any(|text| text == "The next update waits for acks from S2 and S3."), "{notes:?}");
     assert!(visit.has_seen("allows the next update: notes.txt v3"), "{}", visit.transcript());

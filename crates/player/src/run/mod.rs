@@ -1,9 +1,11 @@
 //! A session as the simple view plays it: paced by its messages and captions, and at rest when nothing is left to see.
 
+mod free_play;
 mod motion;
 mod takeover;
 
 use std::mem::{Discriminant, discriminant};
+use std::rc::Rc;
 
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
@@ -11,6 +13,8 @@ use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use replicarium_stage::scene::{Detail, Scene};
 
+use self::free_play::FreePlay;
+pub(crate) use self::free_play::Table;
 use crate::action::Action;
 use crate::history::{HistoryPanel, Judge};
 use crate::pace::{Pace, milliseconds};
@@ -41,6 +45,8 @@ pub(crate) struct Shown {
     pub(crate) scene: Scene,
     pub(crate) tallies: Vec<Tally>,
     pub(crate) history: Option<HistoryPanel>,
+    /// In free play, this is shown in place of the rest.
+    pub(crate) table: Option<Rc<Table>>,
 }
 
 /// A run that is being watched.
@@ -74,6 +80,7 @@ pub struct Run {
     target: Option<(Time, Option<f64>)>,
     /// The visitor's write until a server has it, and for how many milliseconds it has been under way.
     awaited: Option<(OperationId, f64)>,
+    free_play: Option<FreePlay>,
 }
 
 impl Run {
@@ -89,7 +96,7 @@ impl Run {
         let (narrator, view) = (Narrator::new(&session), session.view());
         let scene = Scene::of(&session, &view, Detail::default(), None);
         let mut run = Self {
-            shown: Shown { scene, tallies: Vec::new(), history: None },
+            shown: Shown { scene, tallies: Vec::new(), history: None, table: None },
             messages: Vec::new(),
             caption: Caption::plain(Topic::Opening, ""),
             beat: 0,
@@ -107,6 +114,7 @@ impl Run {
             highlight: None,
             target: None,
             awaited: None,
+            free_play: None,
             session,
             narrator,
             view,
@@ -217,7 +225,7 @@ impl Run {
 
     /// Whether the caption reports the latest beat. If not, time waits until the caption has been read.
     pub(crate) fn is_caption_current(&self) -> bool {
-        self.beat == self.narrator.number()
+        self.free_play.as_ref().map_or(self.beat == self.narrator.number(), |state| !state.is_waiting)
     }
 
     /// Whether nothing is left to see.
@@ -276,6 +284,7 @@ impl Run {
             scene,
             tallies: view.ledger.rows.iter().map(|row| tally(row, session, view)).collect(),
             history: self.judge.map(|judge| judge(session, view, self.shown.history.take())),
+            table: None,
         };
         self.keep_drawn(self.view.messages.clone());
     }
@@ -344,6 +353,9 @@ impl Run {
 
     /// Shows the present at once, whether the last caption has been read or not.
     fn show_now(&mut self) {
+        if self.free_play.is_some() {
+            return self.show_table();
+        }
         if self.unread_ms > 0.0 {
             self.seen.pop();
         }
@@ -373,7 +385,7 @@ impl Run {
     fn apply_all(&mut self, commands: impl IntoIterator<Item = Command>) -> Result<Option<OperationId>, CommandError> {
         let before = self.session.clone();
         // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
-        if self.narrator.at() == self.session.now() && self.narrator.number() > 0 {
+        if self.free_play.is_some() || (self.narrator.at() == self.session.now() && self.narrator.number() > 0) {
             self.session.advance(self.session.now() + Span::from_micros(1));
         }
         let applied = commands.into_iter().try_fold(None, |_, command| self.session.apply(command));
@@ -385,13 +397,17 @@ impl Run {
             }
             return applied;
         }
+        self.keep_for_undo(before);
+        self.horizon = planned_end(&self.session);
+        self.show_now();
+        applied
+    }
+
+    fn keep_for_undo(&mut self, before: Session) {
         if self.before_actions.len() == UNDO_LIMIT {
             self.before_actions.remove(0);
         }
         self.before_actions.push(before);
-        self.horizon = planned_end(&self.session);
-        self.show_now();
-        applied
     }
 
     /// Takes back the last action.

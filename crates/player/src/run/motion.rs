@@ -18,6 +18,7 @@ impl Run {
     /// Lets so many milliseconds of the wall clock pass, at the usual speed.
     pub fn tick(&mut self, frame_ms: f64) {
         match self.awaited {
+            _ if self.free_play.is_some() => self.tick_table(frame_ms),
             Some((write, moved_ms)) => self.hurry_write(write, moved_ms, frame_ms),
             None => self.tick_until(frame_ms, Time::from_micros(u64::MAX)),
         }

@@ -11,7 +11,7 @@ use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::shared_run::SharedRun;
-use crate::action::Action;
+use crate::action::{Action, new_file};
 use crate::parts::part;
 use crate::run::Run;
 
@@ -43,6 +43,10 @@ struct Opened {
     state: String,
     /// The site that takes the requests, and what the file is there.
     site: Option<(ServerId, Option<DataType>)>,
+    /// In free play, a file can be deleted, and written again without a copy to start from.
+    is_free_play: bool,
+    /// The command that takes this copy away.
+    removal: Option<Command>,
 }
 
 impl Opened {
@@ -50,7 +54,10 @@ impl Opened {
         match Action::Write.command(run.session(), run.view()) {
             Command::Write { file, content, .. } => {
                 let text = Content::new(content.bytes().trim_ascii_end());
-                Self { name: file, content: Some(text), ..Self::default() }
+                // Where a story is about one file, a visitor's write goes to that file.
+                let is_featured = run.scene().protocol.has(Property::AnyMemberServes);
+                let name = if is_featured { file } else { new_file(run.view()) };
+                Self { name, content: Some(text), ..Self::default() }
             }
             _ => Self::default(),
         }
@@ -87,10 +94,15 @@ impl Opened {
             content: copy.filter(|_| !is_shard).map(|copy| copy.content.clone()),
             state: session.named(format!("{state} {reason}")),
             site,
+            is_free_play: run.table().is_some(),
+            removal: run.table().and_then(|table| table.board.row(session.file_name(file))?.drop_from(server)),
         }
     }
 
     fn text(&self) -> Option<String> {
+        if self.is_free_play && self.content.is_none() {
+            return Some(String::new());
+        }
         let content = self.content.as_ref().filter(|content| content.bytes().len() <= EDITABLE_BYTES)?;
         let is_text = content.is_corrupt() || std::str::from_utf8(content.bytes()).is_ok();
         is_text.then(|| String::from_utf8_lossy(content.bytes()).into_owned())
@@ -190,7 +202,20 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
                     <button data-testid="file-read">{ "Read it through the client" }</button>
                     if let Some(onclick) = save { <button type="button" data-testid="file-download" {onclick}>{ "Download this copy" }</button> }
                 </form>
+                if opened.is_free_play { { deletions(&opened, act) } }
             }
         </>
+    }
+}
+
+fn deletions(opened: &Opened, act: &Callback<Action>) -> Html {
+    let give = |command: Command| act.reform(move |_| Action::Give(command.clone()));
+    html! {
+        <form method="dialog" class="actions">
+            if let Some(removal) = opened.removal.clone() {
+                <button data-testid="copy-remove" onclick={give(removal)}>{ "Remove this copy" }</button>
+            }
+            <button data-testid="file-delete" onclick={give(Command::Delete { file: opened.name.clone() })}>{ "Delete the file" }</button>
+        </form>
     }
 }

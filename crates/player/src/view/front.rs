@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use gloo::events::EventListener;
-use replicarium_engine::sim::Span;
 use replicarium_scenario::Scenario;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
@@ -16,10 +15,10 @@ use super::lab_link::LabLink;
 use super::player::{Notice, Player};
 use super::save::Save;
 use super::shared_run::SharedRun;
-use super::{loading, share};
+use super::{loading, saved_run, share};
 use crate::action::Button;
+use crate::free_play;
 use crate::options::{Options, STORIES, Source};
-use crate::suggestion::OPENING;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 pub(crate) const BUTTONS: [Button; 11] = [
@@ -35,12 +34,6 @@ pub(crate) const BUTTONS: [Button; 11] = [
     Button::Undo,
     Button::Replay,
 ];
-
-#[derive(PartialEq, Properties)]
-pub(crate) struct Props {
-    /// How far the page's placeholder has played the first run.
-    pub(crate) played: Span,
-}
 
 pub(crate) enum Message {
     Routed,
@@ -89,19 +82,22 @@ fn fragment() -> String {
 
 /// The run of a fragment; `static/route.js` sends all other fragments to the lab.
 fn source(fragment: &str) -> Option<Result<Source, String>> {
+    if let Some(bytes) = saved_run::load() {
+        return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
+    }
     if let Some(link) = fragment.strip_prefix("#/view/") {
         return STORIES.get().map(|_| Ok(Source::Link(link.to_owned())));
     }
     let scenario = match fragment.strip_prefix("#/example/") {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
-        None => Ok(Arc::new(Scenario::first_look())),
+        None => Ok(Arc::new(Scenario::free_play())),
     };
     Some(scenario.map(|scenario| Source::Scenario(Arc::clone(&scenario), scenario.seed)))
 }
 
 impl Component for Front {
     type Message = Message;
-    type Properties = Props;
+    type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
         let link = ctx.link().clone();
@@ -133,7 +129,10 @@ impl Component for Front {
             }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Open(sheet) => self.sheet = sheet,
-            Message::Failed(error) => self.source = Some(Err(error)),
+            Message::Failed(error) => {
+                saved_run::set_aside();
+                self.source = Some(Err(error));
+            }
         }
         true
     }
@@ -221,7 +220,7 @@ impl Front {
     /// The scenario that was chosen from the gallery.
     fn example(&self) -> Option<&Arc<Scenario>> {
         match &self.source {
-            Some(Ok(Source::Scenario(scenario, _))) if scenario.slug != OPENING => Some(scenario),
+            Some(Ok(Source::Scenario(scenario, _))) if scenario.slug != free_play::SLUG => Some(scenario),
             _ => None,
         }
     }
@@ -247,8 +246,8 @@ impl Front {
             buttons.retain(|button| *button != Button::Picture);
             buttons.push(Button::Variations);
         }
-        let (step, played) = (self.example().map(|_| 0), if self.moves == 0 { ctx.props().played } else { Span::ZERO });
-        let options = Options { has_usual_buttons: true, step, played, ..Options::in_page(source, buttons) };
+        let step = self.example().map(|_| 0);
+        let options = Options { has_usual_buttons: true, step, ..Options::in_page(source, buttons) };
         let notify = ctx.link().batch_callback(|notice| match notice {
             Notice::Error(error) => Some(Message::Failed(error)),
             _ => None,
@@ -283,7 +282,7 @@ fn failure(error: String) -> Html {
     html! {
         <div key="failed" class="failed">
             <p role="alert">{ error }</p>
-            <a class="button next" href="#">{ "Go to the front page" }</a>
+            <a class="button next" href="?">{ "Go to the front page" }</a>
         </div>
     }
 }

@@ -1,6 +1,7 @@
 //! The components of the simple view. They live in a shadow tree, and set no `style` attributes, so that a page's own
 //! styles and its content security policy leave them alone.
 
+mod board;
 pub mod caption;
 mod database;
 mod dialog;
@@ -16,6 +17,7 @@ pub mod modal;
 mod pictures;
 pub(crate) mod player;
 pub(crate) mod save;
+mod saved_run;
 pub mod search;
 mod share;
 pub(crate) mod shared_run;

@@ -4,12 +4,13 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 10] = [
+const STYLES: [&str; 11] = [
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
     view::STYLES[2],
     include_str!("front.css"),
+    include_str!("board/board.css"),
     include_str!("steps.css"),
     history::STYLES,
     include_str!("save.css"),

@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use super::controls::Controls;
 use super::step_controls::{self, StepControls};
-use super::{FileDialog, Message, Player};
+use super::{FileDialog, Message, Player, free_play};
 use crate::action::{Action, Button};
 use crate::options::{Captions, STORIES};
 use crate::parts::part;
@@ -21,7 +21,7 @@ use crate::run::Run;
 use crate::story::Tone;
 use crate::suggestion::{NextPress, OPENING, Suggestion};
 use crate::view::dialog::Dialog;
-use crate::view::{caption, file, history, loading};
+use crate::view::{board, caption, file, history, loading};
 use crate::walkthrough::Walkthrough;
 
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
@@ -99,7 +99,9 @@ impl Player {
             Some(story) if props.options.captions == Captions::Narrated => {
                 step_controls::caption(story, self.is_announced)
             }
-            _ => self.caption(ctx, run, suggestion),
+            _ => run
+                .table()
+                .map_or_else(|| self.caption(ctx, run, suggestion), |table| free_play::caption(ctx, run, table)),
         };
         // A step can replay the story with other settings, and the picture alone wouldn't show that.
         let scenario = run.session().scenario();
@@ -109,17 +111,18 @@ impl Player {
         html! {
             <>
                 { above }
-                { self.stage.draw(run.scene(), &controls) }
+                { run.table().map_or_else(|| self.stage.draw(run.scene(), &controls), |table| board::draw(table, &self.board, &self.request)) }
                 { history::HISTORY.get().map(|history| (history.draw)(run, Some(&ctx.link().callback(Message::SeekTime)))) }
                 <div class={classes!("notices", story.filter(|story| story.has_several_runs()).map(|_| "reruns"))} role="status">
                     if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>
-                if controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {
+                if run.table().is_none() && controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {
                     <div class="awaited">{ loading::wait_for(&DIAGRAMS, ctx.link().callback(|()| Message::Loaded)) }</div>
                 }
                 { below }
                 { self.file_dialog(ctx, run) }
+                { self.server_menu(ctx, run) }
                 { self.why_dialog(ctx) }
                 { self.search_dialog(ctx) }
             </>

@@ -1,13 +1,14 @@
 //! The buttons, the tally of copies and the timeline below the stage.
 
 use replicarium_engine::replication::Property;
+use replicarium_engine::sim::Content;
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::scene::Topology;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{FileDialog, Message, Move, Props};
-use crate::action::{Action, Button, MOST_SERVERS, is_service};
+use crate::action::{Action, Button, MOST_SERVERS, is_service, new_file};
 use crate::run::Run;
 use crate::settings::Selector;
 use crate::suggestion::NextPress;
@@ -64,11 +65,10 @@ impl Controls<'_> {
                         { self.button("to-story", label, false, || Message::Story(Move::Return)) }
                     }
                     if has(Button::Settings) { { self.settings() } }
-                    if let Some((label, action)) = write { { if self.next == Some(&NextPress::WriteTwice) { self.write_twice() } else { act(label, action) } } }
+                    if let Some((label, action)) = write { { act(label, action) } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }
-                    if has(Button::Add) && self.run.scene().topology != Topology::Pair {
-                        // The gap keeps the next button from sliding under the pointer.
-                        if view.servers.len() < MOST_SERVERS { { act("Add a server", Action::AddServer) } } else { <span class="button gap">{ "Add a server" }</span> }
+                    if has(Button::Add) && self.run.table().is_none() && self.run.scene().topology != Topology::Pair {
+                        if view.servers.len() < MOST_SERVERS { { act("Add a server", Action::AddServer) } } else { { self.button("add", "Add a server", false, no_room) } }
                     }
                     if has(Button::Restore) { { act("Restore", Action::Restore) } }
                     if has(Button::Split) && view.servers.len() > 1 {
@@ -78,8 +78,9 @@ impl Controls<'_> {
                     if has(Button::Picture) && !is_service(view) { { self.picture(is_next(Button::Picture)) } }
                     if has(Button::Search) { { self.button("search", "Try to break it", false, || Message::Search(true)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
+                    if self.next == Some(&NextPress::WriteTwice) { { self.write_twice() } }
                 </div>
-                if self.props.is_front && !self.run.scene().protocol.has(Property::AnyMemberServes) { { tallies(&self.run.shown().tallies) } }
+                if self.props.is_front && self.run.table().is_none() && !self.run.scene().protocol.has(Property::AnyMemberServes) { { tallies(&self.run.shown().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
                         { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }
@@ -114,8 +115,13 @@ impl Controls<'_> {
 
     fn write_twice(&self) -> Html {
         let send = self.send.clone();
-        let onclick = move |_| (0..2).for_each(|_| send.emit(Message::Act(Action::Write)));
-        html! { <button type="button" class="write twice next" data-testid="write" {onclick}>{ "Write twice" }</button> }
+        let file = new_file(self.run.view());
+        let onclick = move |_| {
+            for text in ["Buy milk", "Call Bob"] {
+                send.emit(Message::Act(Action::WriteFile(file.clone(), Content::new(text.as_bytes()))));
+            }
+        };
+        html! { <button type="button" class="next" data-testid="write-twice" {onclick}>{ "Write twice" }</button> }
     }
 
     fn picture(&self, is_next: bool) -> Html {
@@ -223,4 +229,8 @@ fn tallies(all: &[Tally]) -> Html {
             if all.len() > chosen.len() { <li class="more">{ format!("{} more", all.len() - chosen.len()) }</li> }
         </ul>
     }
+}
+
+fn no_room() -> Message {
+    Message::Notice(format!("This view has room for {MOST_SERVERS} servers. The lab has room for more."))
 }

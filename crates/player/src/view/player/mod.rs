@@ -2,6 +2,7 @@
 
 mod content;
 mod controls;
+mod free_play;
 mod opening;
 mod picture;
 mod search;
@@ -25,11 +26,13 @@ use yew::prelude::*;
 
 use self::controls::{SPEEDS, TIMELINE_STEPS};
 pub(crate) use self::story::Move;
+use super::board::Request;
 use super::pictures::{self, Upload};
 use super::search::Searched;
 use super::shared_run::SharedRun;
 use super::time_slice::NextSlice;
 use crate::action::{Action, Button};
+use crate::free_play::advice::Rescue;
 use crate::options::{Options, Source, varied};
 use crate::run::{Run, Shown};
 use crate::settings::{self, Selector};
@@ -114,6 +117,9 @@ pub(crate) enum Message {
     Uploaded(Result<Upload, String>),
     Notice(String),
     NoticeRead,
+    /// Opens or closes the menu of a server.
+    Menu(Option<ServerId>),
+    Rescue(Rescue),
 }
 
 impl Message {
@@ -160,6 +166,13 @@ pub(crate) struct Player {
     rested_ms: f64,
     drawn: Option<Drawn>,
     stage: Stage,
+    board: NodeRef,
+    /// It stays the same, so that the table's rows can tell that they have not changed.
+    request: Callback<Request>,
+    menu: Option<ServerId>,
+    /// The run of free play, while the story of a failure is shown.
+    parked: Option<Run>,
+    is_saved: bool,
     timeline: NodeRef,
     is_playing: bool,
     is_visible: bool,
@@ -204,6 +217,11 @@ impl Component for Player {
             rested_ms: 0.0,
             drawn: None,
             stage: Stage::default(),
+            board: NodeRef::default(),
+            request: ctx.link().callback(Message::from),
+            menu: None,
+            parked: None,
+            is_saved: true,
             timeline: NodeRef::default(),
             is_playing: options.autoplay && !prefers_reduced_motion(),
             is_visible: options.is_in_page(),
@@ -227,8 +245,7 @@ impl Component for Player {
         let has_changed = self.refresh(ctx);
         if is_frame && !has_changed {
             ctx.props().run.read(|run| {
-                self.stage.paint(run.scene(), run.view(), run.traffic());
-                self.move_playhead(run);
+                self.paint(run);
             });
         }
         has_changed || !is_frame
@@ -264,8 +281,7 @@ impl Component for Player {
         let resized = ctx.link().callback(|()| Message::Resized);
         ctx.props().run.read(|run| {
             self.stage.rendered(run.scene(), &resized);
-            self.stage.paint(run.scene(), run.view(), run.traffic());
-            self.move_playhead(run);
+            self.paint(run);
         });
     }
 }
@@ -303,16 +319,20 @@ fn is_erasure_coded(ctx: &Context<Player>) -> bool {
 }
 
 impl Player {
+    fn on_frame(&mut self, ctx: &Context<Self>, at_ms: f64) {
+        self.frame = None;
+        let frame_ms = (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS);
+        self.tick(ctx, frame_ms, SPEEDS[self.speed].1);
+        if ctx.props().run.read(Run::is_over) == Some(true) {
+            self.save(ctx);
+        }
+    }
+
     fn handle(&mut self, ctx: &Context<Self>, message: Message) {
         let run = &ctx.props().run;
         match message {
             Message::Slice => self.slice(ctx),
-            Message::Frame(at_ms) => {
-                self.frame = None;
-                let frame_ms =
-                    (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS);
-                self.tick(ctx, frame_ms, SPEEDS[self.speed].1);
-            }
+            Message::Frame(at_ms) => self.on_frame(ctx, at_ms),
             Message::Resized => drop(self.stage.measure()),
             Message::Visible(is_visible) => self.is_visible = is_visible,
             Message::Play(is_playing) => self.play(ctx, is_playing),
@@ -332,7 +352,10 @@ impl Player {
                 run.change(|run| run.seek(run.session().start() + Span::from_micros(micros)));
             }
             Message::Speed(index) => self.speed = index.min(SPEEDS.len() - 1),
-            Message::Act(action) => self.act(ctx, action),
+            Message::Act(action) => {
+                self.notice = None;
+                self.act(ctx, action);
+            }
             Message::Drop(click) => {
                 let action = run.read(|run| match click {
                     Some(click) => self
@@ -345,8 +368,15 @@ impl Player {
             }
             Message::Undo => {
                 run.change(Run::undo);
+                self.save(ctx);
                 ctx.props().notify.emit(Notice::Action("undo", None));
             }
+            Message::Menu(server) => self.menu = server,
+            Message::Rescue(rescue) => {
+                run.change(|run| run.begin_rescue(rescue));
+                self.save(ctx);
+            }
+            Message::Replay if free_play::is_free_play(ctx) => self.start_over(ctx),
             Message::Replay if self.story().is_some() => {
                 self.move_story(ctx, Move::To(0));
                 ctx.props().notify.emit(Notice::Action("replay", None));
@@ -379,7 +409,7 @@ impl Player {
             Message::Why(file) => self.question = file,
             Message::Loaded => {}
             Message::Search(is_open) => self.show_search(ctx, is_open),
-            Message::LeaveFailure => self.tell(ctx, ctx.props().options.source.clone(), ctx.props().options.step),
+            Message::LeaveFailure => self.leave_failure(ctx),
             Message::Watch(scenario) => self.tell(ctx, Source::Scenario(Arc::clone(&scenario), scenario.seed), Some(0)),
             Message::Files(files) => self.upload(ctx, files),
             Message::Uploaded(Ok(Upload { name, content, .. })) if is_erasure_coded(ctx) => {
@@ -398,7 +428,7 @@ impl Player {
     }
 
     fn has_dialog(&self) -> bool {
-        self.question.is_some() || self.is_searching || self.file.is_some()
+        self.question.is_some() || self.is_searching || self.file.is_some() || self.menu.is_some()
     }
 
     fn upload(&mut self, ctx: &Context<Self>, files: Vec<File>) {
@@ -423,6 +453,10 @@ impl Player {
     }
 
     fn act(&mut self, ctx: &Context<Self>, action: Action) {
+        self.menu = None;
+        if let Some(limit) = ctx.props().run.read(|run| free_play::limit(run, &action)).flatten() {
+            return self.show_notice(ctx, limit);
+        }
         let notice = Notice::Action(action.name(), action.server());
         match ctx
             .props()
@@ -432,6 +466,7 @@ impl Player {
             Some(Ok(())) => {
                 self.leave_story(ctx);
                 (self.is_playing, self.is_announced) = (true, true);
+                self.save(ctx);
                 ctx.props().notify.emit(notice);
             }
             Some(Err(error)) => self.show_notice(ctx, format!("That isn't possible: {error}.")),
@@ -460,7 +495,8 @@ impl Player {
             self.frame = Some(request_animation_frame(move |at_ms| link.send_message(Message::Frame(at_ms))));
         }
         self.stage.prepare(run.scene(), &content::adjustments(run));
-        let suggestion = story.is_none().then(|| suggest(run, &options.buttons_for(run))).flatten();
+        let suggestion =
+            (story.is_none() && run.table().is_none()).then(|| suggest(run, &options.buttons_for(run))).flatten();
         let caption = story.map_or_else(|| Some(run.caption().clone()), Walkthrough::caption);
         let (step, before) = (story.map(Walkthrough::index), self.drawn.as_ref());
         let is_same_caption = before.is_some_and(|before| before.caption == caption);

@@ -10,9 +10,9 @@ use super::{Message, Notice, Player, Props};
 use crate::options::{STORIES, Source};
 use crate::parts::NOT_LOADED;
 use crate::run::Run;
-use crate::settings;
 use crate::view::history::HISTORY;
 use crate::view::time_slice::{NextSlice, time_slice};
+use crate::{free_play, settings};
 
 /// A large cluster is drawn as a grid without buttons, which is enough for a story.
 const STORY_SERVERS_LIMIT: usize = 48;
@@ -39,7 +39,7 @@ impl Player {
     pub(super) fn seed(ctx: &Context<Self>, run: &Run) -> u64 {
         match ctx.props().options.source {
             Source::Scenario(_, seed) => seed,
-            Source::Link(_) => run.session().seed(),
+            Source::Link(_) | Source::Saved(_) => run.session().seed(),
         }
     }
 
@@ -88,23 +88,27 @@ impl Player {
                     )));
                 }
                 // A link names a moment. A figure that plays shows how the run got there.
-                if self.is_playing {
+                if self.is_playing && !matches!(self.source, Source::Saved(_)) {
                     session.seek(session.start());
-                }
-                if run.read(|_| ()).is_none() {
-                    session.advance(session.start() + ctx.props().options.played);
                 }
                 if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
                     self.show_notice(ctx, notice);
                 }
+                if ctx.props().is_front && free_play::suits(&session) {
+                    return self.show_free_play(ctx, session);
+                }
                 let judge = HISTORY.get().filter(|_| has_history).map(|history| history.judge);
                 self.selectors = settings::selectors(session.scenario());
-                if run.replace(Some(Run::new(session).judged_by(judge))).is_none() {
+                let before = run.replace(Some(Run::new(session).judged_by(judge)));
+                if before.is_none() {
                     notify.emit(self.open_story(ctx).map_or_else(Notice::Error, |()| Notice::Ready));
                 } else if core::mem::take(&mut self.has_new_story)
                     && let Err(error) = self.open_story(ctx)
                 {
                     self.show_notice(ctx, error);
+                }
+                if let Some(before) = before.filter(|before| before.table().is_some()) {
+                    self.parked = Some(before);
                 }
                 self.own_file.clone().into_iter().for_each(|write| self.act(ctx, write));
             }

@@ -1,6 +1,7 @@
 //! The player as a picture: its caption, stage and history, without the controls.
 
-use replicarium_stage::export::{Drawing, Surroundings};
+use replicarium_stage::export::{self, Drawing, Surroundings};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::Player;
@@ -9,7 +10,8 @@ use crate::run::Run;
 
 const PARTS: [&str; 2] = [".caption", ".history-panel"];
 /// The suggestion names a button, which a picture doesn't have.
-const OMITTED: &str = "button, .button, [data-testid=suggestion]";
+const OMITTED: &str =
+    "button:not(.board-cell, .board-name), .button, .board-count, .board-wanted, [data-testid=suggestion]";
 const MARGIN: f64 = 12.0;
 
 type Take = fn(&Player, &Run) -> Option<Drawing>;
@@ -29,8 +31,12 @@ pub(super) fn offer(ctx: &Context<Player>) {
 }
 
 fn take(player: &Player, run: &Run) -> Option<Drawing> {
-    let root = player.stage.element()?.closest(".player").ok()??;
+    let stage = if run.table().is_some() { player.board.cast::<Element>()? } else { player.stage.element()? };
+    let root = stage.closest(".player").ok()??;
     let parts: Vec<_> = PARTS.into_iter().filter_map(|part| root.query_selector(part).ok()?).collect();
     let surroundings = Surroundings { parts: &parts, omitted: Some(OMITTED), margin: MARGIN };
+    if run.table().is_some() {
+        return export::drawing(&stage, "", &surroundings);
+    }
     player.stage.picture(run.scene(), run.view(), run.traffic(), &surroundings)
 }

@@ -13,7 +13,7 @@ use crate::parts::{part, with_reader};
 use crate::settings;
 use crate::view::dialog::Dialog;
 use crate::view::loading;
-use crate::view::search::{SearchPanel, Searched, TITLE, given};
+use crate::view::search::{SearchPanel, Searched, TITLE};
 use crate::view::shared_run::SharedRun;
 use crate::view::why::Why;
 
@@ -82,7 +82,7 @@ impl Player {
             Ok(scenario) => Arc::new(scenario),
             Err(error) => return self.show_notice(ctx, format!("That isn't possible: {error}")),
         };
-        let commands = given(session).filter(|timed| !timed.command.is_fault()).collect();
+        let commands = searched.commands().into_iter().filter(|timed| !timed.command.is_fault()).collect();
         self.opening = Some((Opening::like(&scenario, session.seed(), commands), None));
         (self.source, self.is_playing, self.is_announced) = (Source::Scenario(scenario, session.seed()), true, true);
         self.slice(ctx);

@@ -105,7 +105,7 @@ impl StepControls<'_> {
 
     fn way_back(&self) -> Option<Html> {
         let onclick = self.send.reform(|_| Message::LeaveFailure);
-        self.is_failure.then(|| html! { <button type="button" class="try" data-testid="leave-failure" {onclick}>{ "Start over" }</button> })
+        self.is_failure.then(|| html! { <button type="button" class="try" data-testid="leave-failure" {onclick}>{ "Back to the cluster" }</button> })
     }
 
     fn next_example(&self) -> Option<Html> {

@@ -1,0 +1,279 @@
+//! What the visitor can do next. Whatever is broken comes first, with the action that helps and its risk.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{Command, CopyCount, OutcomeView, View};
+use replicarium_session::Session;
+
+use super::board::Board;
+use super::caption::receivers;
+use super::column::{Column, ServerState};
+use super::given;
+use super::row::{Row, Status};
+use crate::story::short_name;
+
+/// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Rescue {
+    pub(crate) file: String,
+    pub(crate) server: ServerId,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Step {
+    Give(Command),
+    Rescue(Rescue),
+}
+
+/// A button beside the advice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Offer {
+    pub(crate) label: String,
+    pub(crate) step: Step,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Advice {
+    pub(crate) text: String,
+    pub(crate) offer: Option<Offer>,
+    /// Whether it is about something that is broken.
+    pub(crate) is_cure: bool,
+}
+
+impl Advice {
+    fn hint(text: impl Into<String>) -> Self {
+        Self { text: text.into(), ..Self::default() }
+    }
+
+    fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
+        Self { offer: Some(Offer { label: label.into(), step: Step::Give(command) }), ..Self::hint(text) }
+    }
+}
+
+/// What advice depends on.
+pub(crate) struct Situation<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) view: &'a View,
+    pub(crate) board: &'a Board,
+    /// Whether the cluster has done all that it does by itself.
+    pub(crate) is_at_rest: bool,
+    /// A loss that one undo would take back.
+    pub(crate) loss: Option<&'a Rescue>,
+    /// The rescue that the visitor has begun.
+    pub(crate) rescue: Option<&'a Rescue>,
+}
+
+impl Situation<'_> {
+    pub(crate) fn advice(&self) -> Advice {
+        if self.session.given() < self.session.commands().len() {
+            return Advice::hint("This is a replay, and more actions follow. An action of yours takes their place.");
+        }
+        if self.is_at_rest
+            && let Some(cure) = self.cure()
+        {
+            return Advice { is_cure: true, ..cure };
+        }
+        self.undo_loss()
+            .or_else(|| self.while_copying())
+            .or_else(|| self.continue_rescue())
+            .unwrap_or_else(|| self.next_idea())
+    }
+
+    fn cure(&self) -> Option<Advice> {
+        if let Some((row, request)) = self.failed_request() {
+            if !self.takes_writes(row) {
+                return self.restore_service(row);
+            }
+            let text = format!("The servers of {} are ready now.", short_name(&row.name));
+            return Some(Advice::offer(text, "Retry the request", request.clone()));
+        }
+        if let Some(row) = self.board.files().find(|row| row.exists() && !self.takes_writes(row)) {
+            return self.restore_service(row);
+        }
+        self.finish_removal()
+    }
+
+    /// The last request with its file, if it failed and the visitor has only repaired things since.
+    fn failed_request(&self) -> Option<(&Row, &Command)> {
+        let operation = self.view.operations.last()?;
+        if !matches!(operation.outcome, OutcomeView::Refused(_) | OutcomeView::Unknown) {
+            return None;
+        }
+        let is_request = |command: &Command| {
+            matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
+        };
+        let last = given(self.session).rfind(|command| is_request(command) || command.is_fault())?;
+        is_request(last).then_some((self.board.row(&operation.name)?, last))
+    }
+
+    fn takes_writes(&self, row: &Row) -> bool {
+        let running =
+            self.board.columns.iter().filter(|column| column.is_running() && row.in_sync.contains(&column.id));
+        match row.wanted {
+            Some(_) => row.primary.is_some() && running.count() >= row.fewest,
+            None => row.status != Status::Unavailable,
+        }
+    }
+
+    /// The least risky step towards a file that can be read and written.
+    fn restore_service(&self, row: &Row) -> Option<Advice> {
+        let name = short_name(&row.name);
+        let columns = || self.board.columns.iter();
+        let is_involved = |column: &&Column| {
+            row.placed.contains(&column.id) || row.in_sync.contains(&column.id) || row.has_copy_on(column.id)
+        };
+        let away = columns().filter(is_involved).filter(|column| !column.is_running());
+        let best = away.min_by_key(|column| {
+            (column.state == ServerState::Killed, !row.in_sync.contains(&column.id), !row.has_copy_on(column.id))
+        });
+        if row.primary.is_some() {
+            let reason = format!("A write of {name} needs {} servers in sync.", row.fewest);
+            return Some(best.map_or_else(|| self.another_server(&reason), |column| bring_back(column, &reason)));
+        }
+        let reason = format!("{name} has no primary.");
+        if let Some(column) = best.filter(|column| column.state != ServerState::Killed) {
+            return Some(bring_back(column, &reason));
+        }
+        let candidates = columns().filter(is_involved).filter(|column| column.is_running()).map(|column| column.id);
+        let candidate = candidates.min_by_key(|server| (!row.holders.contains(server), !row.has_copy_on(*server)));
+        let Some(server) = candidate else {
+            return best
+                .map(|column| bring_back(column, &format!("{name} belongs on {}, which was killed.", column.id)));
+        };
+        let text = if !row.has_copy_on(server) {
+            format!("{reason} {server} can take over, but it starts without the file.")
+        } else if row.holders.contains(&server) && row.in_sync.contains(&server) {
+            format!("{reason} {server} is in sync, and can take over.")
+        } else if row.holders.contains(&server) {
+            format!(
+                "{server} has {name}, but the cluster can't confirm that it is in sync. Promoting such a server can lose the latest writes."
+            )
+        } else {
+            format!("{server} has only an older version of {name}. If you promote it, clients get that version.")
+        };
+        Some(Advice::offer(text, format!("Promote {server}"), Command::Promote { server }))
+    }
+
+    fn finish_removal(&self) -> Option<Advice> {
+        let leaving = self.board.columns.iter().find(|column| column.is_leaving)?.id;
+        let Some(away) = self.board.columns.iter().find(|column| !column.is_running()) else {
+            return Some(self.another_server(&format!("{leaving} can't leave, because writes need it.")));
+        };
+        let reason = format!("{leaving} can't leave until every other server is in sync.");
+        let has_successor = self.board.columns.iter().any(|column| column.is_running() && !column.is_leaving);
+        if away.state == ServerState::Killed && !away.is_leaving && has_successor {
+            let server = away.id;
+            let text = format!("{reason} {server} is dead, so restart it or remove it too.");
+            return Some(Advice::offer(text, format!("Remove {server}"), Command::RemoveServer { server }));
+        }
+        Some(bring_back(away, &reason))
+    }
+
+    /// Offers to add a server, or to bring one back if there is no room for more.
+    fn another_server(&self, reason: &str) -> Advice {
+        let add = Command::AddServer { zone: None };
+        match self.board.columns.iter().find(|column| !column.is_running()) {
+            Some(away) if self.board.limit(&add).is_some() => bring_back(away, reason),
+            _ => Advice::offer(reason, "Add a server", add),
+        }
+    }
+
+    fn undo_loss(&self) -> Option<Advice> {
+        let loss = self.loss?;
+        let offer = Offer { label: "Undo, and save it".to_owned(), step: Step::Rescue(loss.clone()) };
+        let text = format!("{} had the only copy of {}.", loss.server, short_name(&loss.file));
+        Some(Advice { offer: Some(offer), ..Advice::hint(text) })
+    }
+
+    fn while_copying(&self) -> Option<Advice> {
+        let is_exposed = |row: &Row| {
+            let copies = row.cells.iter().filter(|cell| row.has_copy_on(cell.server)).count();
+            row.status == Status::AtRisk && copies == 1 && !receivers(row, self.board).is_empty()
+        };
+        let row = self.board.files().find(|row| is_exposed(row))?;
+        Some(Advice::hint(format!(
+            "Until the new copy is on disk, one failure can still lose {}.",
+            short_name(&row.name)
+        )))
+    }
+
+    fn continue_rescue(&self) -> Option<Advice> {
+        let Rescue { file, server } = self.rescue?;
+        let row = self.board.row(file).filter(|row| row.exists())?;
+        let has_standby = row.holders.iter().any(|holder| holder != server && row.in_sync.contains(holder));
+        let kill = Command::Kill { server: *server };
+        if self.board.column(*server)?.state == ServerState::Killed {
+            let is_saved = has_standby && given(self.session).next_back() == Some(&kill);
+            return is_saved.then(|| {
+                Advice::hint(format!("The second copy saved {}. Now write a file of your own.", short_name(file)))
+            });
+        }
+        if has_standby {
+            return Some(Advice::offer(
+                format!("Does {} survive the same failure now?", short_name(file)),
+                format!("Kill {server} again"),
+                kill,
+            ));
+        }
+        if !receivers(row, self.board).is_empty() {
+            return Some(Advice::default());
+        }
+        Some(self.second_copy(row))
+    }
+
+    fn second_copy(&self, row: &Row) -> Advice {
+        let name = short_name(&row.name);
+        match row.free_servers().next() {
+            Some(server) => Advice::offer(
+                format!("Give {name} a second copy."),
+                format!("Copy it to {server}"),
+                row.copy_to(server),
+            ),
+            None => self.another_server(&format!("Another copy of {name} needs another running server.")),
+        }
+    }
+
+    fn next_idea(&self) -> Advice {
+        if !self.board.columns.iter().any(Column::is_running)
+            && let Some(first) = self.board.columns.first()
+        {
+            return bring_back(first, "No server can be reached.");
+        }
+        let lacks_server =
+            |row: &Row| matches!(row.wanted, Some(CopyCount::Exactly(count)) if usize::from(count) > row.places);
+        if self.is_at_rest
+            && let Some(row) = self.board.files().find(|row| row.exists() && lacks_server(row))
+        {
+            return self.another_server(&format!("No server is free for another copy of {}.", short_name(&row.name)));
+        }
+        let primary = self.board.files().find_map(|row| row.primary);
+        if let Some(server) = primary
+            && !given(self.session).any(Command::is_fault)
+        {
+            return Advice::hint(format!("Kill {server}: which files survive?"));
+        }
+        if !self.is_at_rest {
+            return Advice::default();
+        }
+        match self.board.files().find(|row| row.status == Status::AtRisk && row.holders.len() == 1) {
+            Some(row) => self.second_copy(row),
+            None => Advice::hint("Write a file, change its copies with − and +, or break another server."),
+        }
+    }
+}
+
+fn bring_back(column: &Column, reason: &str) -> Advice {
+    let server = column.id;
+    let restart = |text| Advice::offer(text, format!("Restart {server}"), Command::Restart { server });
+    match column.state {
+        ServerState::Killed => restart(format!("{reason} {server} can come back, but with an empty disk.")),
+        ServerState::Crashed => restart(format!("{reason} {server} has crashed, and can come back with its disk.")),
+        ServerState::Paused => Advice::offer(
+            format!("{reason} {server} is paused."),
+            format!("Resume {server}"),
+            Command::Resume { server },
+        ),
+        ServerState::CutOff | ServerState::Running => {
+            Advice::offer(format!("{reason} {server} is cut off."), "Reconnect", Command::HealAll)
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! The table of a cluster: a column for each server, and a row for each file.
+
+use std::rc::Rc;
+
+use replicarium_engine::sim::{FileId, NodeId, ServerId};
+use replicarium_engine::text::listed;
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
+use replicarium_session::Session;
+
+use super::column::{Column, ServerState};
+use super::row::{Row, Status};
+use crate::action::MOST_SERVERS;
+use crate::story::short_name;
+
+pub(crate) const MOST_FILES: usize = 20;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Board {
+    pub(crate) columns: Vec<Column>,
+    pub(crate) rows: Vec<Rc<Row>>,
+}
+
+/// The ledger's rows, and one for each new file whose write has not reached a server.
+fn entries(view: &View) -> Vec<LedgerRow> {
+    let mut entries = view.ledger.rows.clone();
+    for write in view.operations.iter().rev().filter(|operation| operation.kind == OperationKind::Write) {
+        if entries.iter().all(|entry| entry.file != write.file) {
+            entries.push(LedgerRow {
+                file: write.file,
+                name: write.name.to_string(),
+                acknowledged: None,
+                copies: Vec::new(),
+                verdict: if write.ended.is_none() { Verdict::Pending } else { Verdict::LostUnacknowledged },
+                reason: String::new(),
+                is_reachable: false,
+                obstacle: None,
+                is_deletion: false,
+            });
+        }
+    }
+    entries.sort_by_key(|entry| entry.file);
+    entries
+}
+
+impl Board {
+    pub(crate) fn of(session: &Session, view: &View) -> Self {
+        let columns: Vec<Column> = view.servers.iter().map(|server| Column::of(server, session, view)).collect();
+        let rows = entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(Rc::new).collect();
+        Self { columns, rows }
+    }
+
+    pub(crate) fn column(&self, server: ServerId) -> Option<&Column> {
+        self.columns.iter().find(|column| column.id == server)
+    }
+
+    pub(crate) fn row(&self, name: &str) -> Option<&Row> {
+        self.rows.iter().find(|row| row.name == name).map(Rc::as_ref)
+    }
+
+    /// The files that have not been deleted.
+    pub(crate) fn files(&self) -> impl Iterator<Item = &Rc<Row>> {
+        self.rows.iter().filter(|row| row.status != Status::Deleted)
+    }
+
+    /// Whether a server is the primary of some file.
+    pub(crate) fn is_primary(&self, server: ServerId) -> bool {
+        self.files().any(|row| row.exists() && row.primary == Some(server))
+    }
+
+    pub(crate) fn has_several_primaries(&self) -> bool {
+        self.columns.iter().filter(|column| self.is_primary(column.id)).count() > 1
+    }
+
+    /// The word below a server's name.
+    pub(crate) fn role(&self, column: &Column) -> &'static str {
+        match column.state {
+            ServerState::Killed => "killed",
+            ServerState::Crashed => "crashed",
+            ServerState::Paused => "paused",
+            ServerState::CutOff => "cut off",
+            ServerState::Running if column.is_leaving => "leaving",
+            ServerState::Running if self.is_primary(column.id) => "primary",
+            ServerState::Running if self.files().any(|row| row.has_copy_on(column.id)) => "replica",
+            ServerState::Running => "empty",
+        }
+    }
+
+    /// Names every file that is not safe, since its row may be out of sight.
+    pub(crate) fn warnings(&self) -> String {
+        let kinds = [
+            (Status::AtRisk, "At risk"),
+            (Status::Unavailable, "Unavailable"),
+            (Status::NotAcknowledged, "Not acknowledged"),
+            (Status::WriteLost, "Last write lost"),
+            (Status::Lost, "Lost"),
+        ];
+        let mut sentences = Vec::new();
+        for (status, label) in kinds {
+            let names: Vec<String> =
+                self.files().filter(|row| row.status == status).map(|row| short_name(&row.name)).collect();
+            if !names.is_empty() {
+                sentences.push(format!("{label}: {}.", listed(&names)));
+            }
+        }
+        sentences.join(" ")
+    }
+
+    /// Why the table has no room for what a command would add.
+    pub(crate) fn limit(&self, command: &Command) -> Option<String> {
+        match command {
+            Command::AddServer { .. } if self.columns.len() >= MOST_SERVERS => Some(format!(
+                "This page has room for {MOST_SERVERS} servers, dead ones included. Remove one through its menu (⋯), or open the lab."
+            )),
+            Command::Write { file, .. } if self.files().filter(|row| row.name != *file).count() >= MOST_FILES => {
+                Some(format!(
+                    "This page has room for {MOST_FILES} files. Press a file's name to delete it, or open the lab."
+                ))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// Whether messages of this kind travel above the table.
+pub(crate) fn carries_data(kind: MessageKind, file: Option<FileId>) -> bool {
+    match kind {
+        MessageKind::Request | MessageKind::Answer | MessageKind::Update | MessageKind::FullCopy => true,
+        MessageKind::Ack => file.is_some(),
+        _ => false,
+    }
+}
+
+pub(crate) fn is_drawn(message: &MessageView) -> bool {
+    let has_coordinator = [message.from, message.to].iter().any(|end| matches!(end, NodeId::Coordinator(_)));
+    carries_data(message.kind, message.file) && !has_coordinator && message.from != message.to
+}

@@ -1,0 +1,33 @@
+//! The front page's own run: a table of servers and files, a caption, and advice on what to do next.
+//!
+//! All three are computed from the present state and the visitor's commands, so they stay true after any undo or seek.
+
+pub(crate) mod advice;
+pub(crate) mod board;
+pub(crate) mod caption;
+pub(crate) mod column;
+pub(crate) mod row;
+#[cfg(test)]
+mod tests;
+
+use replicarium_engine::world::Command;
+use replicarium_session::Session;
+
+use crate::action::MOST_SERVERS;
+
+/// The slug of the front page's scenario.
+pub(crate) const SLUG: &str = "free-play";
+
+/// Whether the table can show a run. A link from the lab may have another protocol, or more servers.
+pub(crate) fn suits(session: &Session) -> bool {
+    session.scenario().slug == SLUG
+        && session.scenario().variation.is_none()
+        && session.settings().policy.files == replicarium_engine::replication::Policy::default().files
+        && session.view().servers.len() <= MOST_SERVERS
+}
+
+/// The visitor's commands until now.
+fn given(session: &Session) -> impl DoubleEndedIterator<Item = &Command> {
+    let commands = session.commands()[..session.given()].iter().map(|timed| &timed.command);
+    commands.filter(|command| **command != Command::EndPlan)
+}

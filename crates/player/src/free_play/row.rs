@@ -1,0 +1,246 @@
+//! One file in the table: its verdict, its copies, and the commands that change their number.
+
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::replication::GroupPlacement;
+use replicarium_engine::sim::{Content, FileId, ServerId};
+use replicarium_engine::world::ledger::{LedgerRow, Verdict};
+use replicarium_engine::world::{Command, CopyCount, CopyView, View};
+use replicarium_session::Session;
+
+use super::column::{Column, ServerState};
+use super::given;
+use crate::story::short_name;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Status {
+    Safe,
+    AtRisk,
+    Unavailable,
+    BeingWritten,
+    /// A server has it, but its first write got no answer.
+    NotAcknowledged,
+    /// Its first write failed, and no server has it.
+    NotStored,
+    /// Only other versions than the acknowledged one are served.
+    WriteLost,
+    Lost,
+    Deleted,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum CellState {
+    /// The server has no copy, and can't take one now.
+    Empty,
+    /// The server has no copy, and could take one.
+    Free,
+    /// The server is getting a copy.
+    Coming,
+    /// The copy went with the server's disk.
+    Gone,
+    Copy {
+        content: Content,
+        flaw: Option<Flaw>,
+    },
+}
+
+/// Why a copy is not as good as the primary's.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Flaw {
+    Corrupt,
+    Stale,
+    Unreachable,
+    NotInSync,
+    Surplus,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Cell {
+    pub(crate) server: ServerId,
+    pub(crate) state: CellState,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Row {
+    pub(crate) file: FileId,
+    pub(crate) name: String,
+    pub(crate) status: Status,
+    pub(crate) cells: Vec<Cell>,
+    /// How many copies it should have, if that can be changed.
+    pub(crate) wanted: Option<CopyCount>,
+    /// The servers that should have a copy.
+    pub(crate) placed: Vec<ServerId>,
+    /// How many of those have not been killed.
+    pub(crate) places: usize,
+    /// The running servers whose disks have the acknowledged version.
+    pub(crate) holders: Vec<ServerId>,
+    /// The servers that the coordinator counts as in sync, running or not.
+    pub(crate) in_sync: Vec<ServerId>,
+    /// Its primary, if that is running.
+    pub(crate) primary: Option<ServerId>,
+    /// How many servers a write needs.
+    pub(crate) fewest: usize,
+}
+
+impl Row {
+    pub(super) fn of(entry: &LedgerRow, columns: &[Column], session: &Session, view: &View) -> Option<Self> {
+        let description = session.describe(entry.file)?;
+        let group = view.coordinator.groups.iter().find(|group| group.id == description.group);
+        let state_of =
+            |server: &ServerId| columns.iter().find(|column| column.id == *server).map(|column| column.state);
+        let is_running = |server: &ServerId| state_of(server) == Some(ServerState::Running);
+        let copies: Vec<Option<&CopyView>> =
+            view.servers.iter().map(|server| server.copies.iter().find(|copy| copy.file == entry.file)).collect();
+        let placed = match description.placement {
+            GroupPlacement::Adjustable(servers) => servers,
+            _ => entry.copies.iter().map(|(server, _)| *server).collect(),
+        };
+        let fresh = entry.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).map(|(server, _)| *server);
+        let mut row = Self {
+            file: entry.file,
+            name: entry.name.clone(),
+            status: status(entry, copies.iter().any(Option::is_some), view),
+            cells: Vec::new(),
+            wanted: description.wanted,
+            places: placed.iter().filter(|server| state_of(server) != Some(ServerState::Killed)).count(),
+            placed,
+            holders: fresh.filter(is_running).collect(),
+            in_sync: group.map(|group| group.in_sync.clone()).unwrap_or_default(),
+            primary: description.leader.filter(is_running),
+            fewest: session.fewest_copies(entry.file),
+        };
+        let cell = |(column, copy): (&Column, Option<&CopyView>)| {
+            let is_on_disk =
+                entry.copies.iter().any(|(server, health)| *server == column.id && *health != CopyHealth::Missing);
+            let state = match copy {
+                Some(copy) if is_on_disk => {
+                    CellState::Copy { content: copy.content.clone(), flaw: row.flaw(column, copy) }
+                }
+                _ => row.without_copy(column, session),
+            };
+            Cell { server: column.id, state }
+        };
+        row.cells = columns.iter().zip(copies).map(cell).collect();
+        row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();
+        Some(row)
+    }
+
+    fn flaw(&self, column: &Column, copy: &CopyView) -> Option<Flaw> {
+        match copy.health {
+            CopyHealth::Corrupt => Some(Flaw::Corrupt),
+            CopyHealth::Stale | CopyHealth::Diverged | CopyHealth::Missing => Some(Flaw::Stale),
+            CopyHealth::Fresh if !column.is_running() => Some(Flaw::Unreachable),
+            CopyHealth::Fresh if !self.placed.contains(&column.id) => Some(Flaw::Surplus),
+            CopyHealth::Fresh if self.wanted.is_some() && !self.in_sync.contains(&column.id) => Some(Flaw::NotInSync),
+            CopyHealth::Fresh => None,
+        }
+    }
+
+    fn without_copy(&self, column: &Column, session: &Session) -> CellState {
+        let is_placed = self.placed.contains(&column.id);
+        match column.state {
+            ServerState::Killed if is_placed && self.is_older_than_kill(column.id, session) => CellState::Gone,
+            ServerState::Running if !self.exists() || column.is_leaving => CellState::Empty,
+            ServerState::Running if is_placed && self.primary.is_some() => CellState::Coming,
+            ServerState::Running if !is_placed && self.wanted.is_some() => CellState::Free,
+            _ => CellState::Empty,
+        }
+    }
+
+    fn is_older_than_kill(&self, server: ServerId, session: &Session) -> bool {
+        let is_declared = session.scenario().files.iter().any(|(name, ..)| *name == self.name);
+        let mut earlier = given(session).rev().skip_while(|command| **command != Command::Kill { server });
+        is_declared || earlier.any(|command| matches!(command, Command::Write { file, .. } if *file == self.name))
+    }
+
+    /// Whether there is something to copy, or will be soon.
+    pub(crate) fn exists(&self) -> bool {
+        !matches!(self.status, Status::Lost | Status::NotStored | Status::Deleted)
+    }
+
+    pub(crate) fn has_copy_on(&self, server: ServerId) -> bool {
+        self.cells.iter().any(|cell| cell.server == server && matches!(cell.state, CellState::Copy { .. }))
+    }
+
+    pub(crate) fn free_servers(&self) -> impl Iterator<Item = ServerId> + '_ {
+        self.cells.iter().filter(|cell| cell.state == CellState::Free).map(|cell| cell.server)
+    }
+
+    /// The words below its name.
+    pub(crate) fn verdict(&self) -> String {
+        match self.status {
+            Status::Safe => format!("{} copies", self.holders.len()),
+            Status::AtRisk if self.holders.len() == 1 => "only 1 copy".to_owned(),
+            Status::AtRisk => "at risk".to_owned(),
+            Status::Unavailable => "unavailable".to_owned(),
+            Status::BeingWritten => "being written".to_owned(),
+            Status::NotAcknowledged => "not acknowledged".to_owned(),
+            Status::NotStored => "not stored".to_owned(),
+            Status::WriteLost => "last write lost".to_owned(),
+            Status::Lost => "lost".to_owned(),
+            Status::Deleted => "deleted".to_owned(),
+        }
+    }
+
+    /// The command for one more copy, or why there can't be one.
+    pub(crate) fn more(&self) -> Result<Command, String> {
+        match self.changeable()? {
+            CopyCount::EveryServer => {
+                Err(format!("{} already goes to every server. For another copy, add a server.", short_name(&self.name)))
+            }
+            CopyCount::Exactly(count) if usize::from(count) >= self.cells.len() => {
+                Ok(Command::SetCopies { file: self.name.clone(), copies: CopyCount::EveryServer, server: None })
+            }
+            CopyCount::Exactly(count) => Ok(self.set_copies(usize::from(count) + 1, None)),
+        }
+    }
+
+    /// The command for one copy less, or why all are needed.
+    pub(crate) fn fewer(&self) -> Result<Command, String> {
+        let name = short_name(&self.name);
+        match self.changeable()? {
+            CopyCount::EveryServer => Ok(self.set_copies(self.places.saturating_sub(1).max(self.fewest), None)),
+            CopyCount::Exactly(1) => Err(format!("{name} needs at least one copy. To delete it, press its name.")),
+            CopyCount::Exactly(count) => Ok(self.set_copies(usize::from(count) - 1, None)),
+        }
+    }
+
+    /// The command that gives a server a copy. It takes the place of a killed server, if there is one.
+    pub(crate) fn copy_to(&self, server: ServerId) -> Command {
+        self.set_copies((self.places + 1).max(self.placed.len()), Some(server))
+    }
+
+    /// The command that takes a server's copy away, unless it is needed.
+    pub(crate) fn drop_from(&self, server: ServerId) -> Option<Command> {
+        let is_spare = self.wanted.is_some() && self.placed.contains(&server) && self.places > self.fewest;
+        (is_spare && self.has_copy_on(server)).then(|| self.set_copies(self.places - 1, Some(server)))
+    }
+
+    fn changeable(&self) -> Result<CopyCount, String> {
+        let name = short_name(&self.name);
+        if !self.exists() {
+            return Err(format!("No server has {name}, so there is nothing to copy."));
+        }
+        self.wanted
+            .ok_or_else(|| format!("The copies of {name} were fixed when it was created. Write it under a new name."))
+    }
+
+    fn set_copies(&self, count: usize, server: Option<ServerId>) -> Command {
+        let copies = CopyCount::Exactly(u8::try_from(count).unwrap_or(u8::MAX));
+        Command::SetCopies { file: self.name.clone(), copies, server }
+    }
+}
+
+fn status(entry: &LedgerRow, has_copy: bool, view: &View) -> Status {
+    let is_under_way = || view.operations.iter().any(|one| one.file == entry.file && one.ended.is_none());
+    match entry.verdict {
+        Verdict::Safe => Status::Safe,
+        Verdict::AtRisk => Status::AtRisk,
+        Verdict::Unavailable => Status::Unavailable,
+        Verdict::Pending if is_under_way() => Status::BeingWritten,
+        Verdict::Pending => Status::NotAcknowledged,
+        Verdict::LostUnacknowledged => Status::NotStored,
+        Verdict::LostAcknowledged if has_copy => Status::WriteLost,
+        Verdict::LostAcknowledged => Status::Lost,
+        Verdict::Deleted => Status::Deleted,
+    }
+}

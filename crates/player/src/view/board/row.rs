@@ -1,0 +1,141 @@
+//! A file's row. It is drawn again only when that file has changed.
+
+use std::rc::Rc;
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::text::visible;
+use replicarium_engine::world::{Command, CopyCount};
+use replicarium_stage::hue::hue_index;
+use replicarium_stage::media::media_type;
+use replicarium_stage::scene::short_text;
+use replicarium_stage::view::Thumbnail;
+use web_sys::Element;
+use yew::prelude::*;
+
+use super::Request;
+use crate::free_play::row::{Cell, CellState, Flaw, Row, Status};
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) row: Rc<Row>,
+    /// Whether the files have different primaries, so that each row has to show its own.
+    pub(super) marks_primary: bool,
+    pub(super) request: Callback<Request>,
+}
+
+#[function_component]
+pub(super) fn FileRow(props: &Props) -> Html {
+    let Props { row, request, .. } = props;
+    let is_dragging = use_state_eq(|| false);
+    let element = use_node_ref();
+    let is_new = row.status == Status::BeingWritten;
+    use_effect_with(element.clone(), move |element| {
+        if is_new && let Some(element) = element.cast::<Element>() {
+            element.scroll_into_view_with_bool(false);
+        }
+    });
+    let name = visible(&row.name).to_string();
+    let ask = |one: Request| request.reform(move |_| one.clone());
+    let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
+        html! {
+            <button type="button" class={command.is_err().then_some("at-limit")} aria-label={format!("{label} copies of {name}")}
+                data-testid={format!("{label}-{name}")} onclick={ask(command.map_or_else(Request::Explain, Request::Give))}>{ sign }</button>
+        }
+    };
+    let tone = match row.status {
+        Status::Safe => "safe",
+        Status::BeingWritten | Status::Deleted => "quiet",
+        Status::AtRisk | Status::Unavailable | Status::NotAcknowledged => "risk",
+        Status::NotStored | Status::WriteLost | Status::Lost => "bad",
+    };
+    let wanted = match row.wanted {
+        Some(CopyCount::EveryServer) => "all".to_owned(),
+        Some(CopyCount::Exactly(count)) => count.to_string(),
+        None => row.placed.len().to_string(),
+    };
+    let servers = row.cells.iter().map(|cell| cell.server);
+    let best = servers
+        .min_by_key(|server| (!row.holders.contains(server), !row.has_copy_on(*server), !row.placed.contains(server)));
+    let open = best.map(|server| ask(Request::OpenCopy(server, row.file)));
+    let ondragstart = {
+        let is_dragging = is_dragging.clone();
+        move |event: DragEvent| {
+            // Some browsers start no drag without data.
+            event.data_transfer().and_then(|data| data.set_data("application/x-replicarium-copy", "copy").ok());
+            is_dragging.set(true);
+        }
+    };
+    let cells: Html = row.cells.iter().map(|one| cell(props, one, *is_dragging)).collect();
+    let class = classes!("board-row", format!("hue-{}", hue_index(row.file)), is_dragging.then_some("is-dragging"));
+    html! {
+        <div {class} ref={element} role="group" aria-label={name.clone()} {ondragstart} ondragend={move |_| is_dragging.set(false)}>
+            <div class="board-file">
+                <button type="button" class="board-name" title={name.clone()} aria-haspopup="dialog" data-testid={format!("file-{name}")} onclick={open}>
+                    <b dir="auto">{ name.clone() }</b>
+                    <small class={tone} data-testid={format!("tally-{name}")}>{ row.verdict() }</small>
+                </button>
+                <div class="board-count">
+                    { step("−", "fewer", row.fewer()) }
+                    <b data-testid={format!("wanted-{name}")}>{ wanted }</b>
+                    { step("+", "more", row.more()) }
+                </div>
+            </div>
+            <div class="board-columns">{ cells }</div>
+        </div>
+    }
+}
+
+fn cell(Props { row, marks_primary, request }: &Props, Cell { server, state }: &Cell, is_dragging: bool) -> Html {
+    let name = visible(&row.name);
+    let id = format!("copy-{server}-{name}");
+    let open = Request::OpenCopy(*server, row.file);
+    let button = |class: &'static str, content: Html| {
+        let open = open.clone();
+        let draggable = matches!(state, CellState::Copy { .. }).then_some("true");
+        html! {
+            <button key={server.0} type="button" class={classes!("board-cell", class)} {draggable} data-testid={id.clone()}
+                onclick={request.reform(move |_| open.clone())}>
+                <span class="unseen">{ format!("On {server}: ") }</span>{ content }
+            </button>
+        }
+    };
+    match state {
+        CellState::Empty => html! { <div key={server.0} /> },
+        CellState::Coming => button("is-coming", html! { <small>{ "on its way…" }</small> }),
+        CellState::Gone if row.status == Status::Lost => button("is-lost", html! { <b>{ "lost" }</b> }),
+        CellState::Gone => button("is-gone", html! { <small>{ "gone" }</small> }),
+        CellState::Copy { content, flaw: None } if *marks_primary && row.primary == Some(*server) => {
+            button("is-fresh", html! { <>{ preview(content) }<small>{ "primary" }</small></> })
+        }
+        CellState::Copy { content, flaw: None } => button("is-fresh", preview(content)),
+        CellState::Copy { content, flaw: Some(flaw) } => {
+            button("is-flawed", html! { <>{ preview(content) }<small>{ label(*flaw) }</small></> })
+        }
+        CellState::Free => {
+            let command = row.copy_to(*server);
+            let copy = request.reform(move |()| Request::Give(command.clone()));
+            html! {
+                <button key={server.0} type="button" class="board-cell is-free" aria-label={format!("Copy {name} to {server}")} data-testid={id}
+                    onclick={copy.reform(drop)} ondrop={is_dragging.then(|| copy.reform(drop))} />
+            }
+        }
+    }
+}
+
+fn preview(content: &Content) -> Html {
+    if media_type(content.bytes()).is_some() {
+        return html! { <Thumbnail content={content.clone()} /> };
+    }
+    let text = short_text(content).unwrap_or_else(|| format!("{} bytes", content.size_bytes()));
+    html! { <b dir="auto">{ text }</b> }
+}
+
+fn label(flaw: Flaw) -> &'static str {
+    match flaw {
+        Flaw::Corrupt => "corrupt",
+        Flaw::Stale => "stale",
+        Flaw::Unreachable => "offline",
+        Flaw::NotInSync => "not in sync",
+        Flaw::Surplus => "surplus",
+    }
+}

@@ -1,0 +1,94 @@
+// The controls of the front page's table. What it says and advises is tested in crates/player.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { dist, folder, serve, visit } from "./browser.mjs";
+import { assertAccessible, says } from "./simple.mjs";
+
+const site = await serve({ "/": folder(dist) });
+
+async function open(options = { width: 1366, height: 768 }) {
+  const page = await visit(site.origin, options);
+  // A phone hides the list of speeds.
+  await page.getByTestId("speed").evaluate((speed) => Object.assign(speed, { selectedIndex: 2 }).dispatchEvent(new Event("change", { bubbles: true })));
+  await page.locator("#placeholder").waitFor({ state: "detached" });
+  return page;
+}
+
+async function close(page) {
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+}
+
+const choose = (page, name) => page.getByRole("dialog").getByRole("button", { name }).click();
+
+test("copies are dragged, counted up and down by keyboard, and deleted", async () => {
+  const page = await open();
+  const tally = page.getByTestId("tally-draft.txt");
+  await page.getByTestId("copy-S1-draft.txt").dragTo(page.getByTestId("copy-S3-draft.txt"));
+  await says(page.getByTestId("copy-S3-draft.txt"), /Dear Ann/);
+  await page.getByTestId("more-draft.txt").press("Enter");
+  await says(tally, /3 copies/);
+  await page.getByTestId("copy-S1-draft.txt").click();
+  await choose(page, "Remove this copy");
+  await page.getByRole("button", { name: "Copy draft.txt to S1" }).waitFor();
+  await page.getByTestId("fewer-draft.txt").press("Space");
+  await says(tally, /only 1 copy/);
+  await page.getByTestId("fewer-draft.txt").press("Space");
+  await says(page.getByTestId("notice"), /needs at least one copy/);
+  await page.getByTestId("file-draft.txt").click();
+  await choose(page, "Delete the file");
+  await tally.waitFor({ state: "detached" });
+  await close(page);
+});
+
+test("a reload keeps the run, and Start over can be undone", async () => {
+  const page = await open();
+  await page.getByTestId("button-S3").click();
+  await says(page.getByTestId("server-S3"), /killed/);
+  await page.reload();
+  await says(page.getByTestId("server-S3"), /killed/);
+  await page.getByTestId("replay").click();
+  await says(page.getByTestId("server-S3"), /replica/);
+  await page.getByTestId("undo").click();
+  await says(page.getByTestId("server-S3"), /killed/);
+  await close(page);
+});
+
+test("a kept run that can't be read is reported and set aside", async () => {
+  const page = await open();
+  await page.goto(`${site.origin}/favicon.svg`);
+  await page.evaluate(() => sessionStorage.setItem("replicarium-free-play", "damaged"));
+  await page.goto(site.origin);
+  await says(page.getByRole("alert"), /can't be opened/);
+  await page.getByRole("link", { name: "Go to the front page" }).click();
+  await page.getByTestId("server-S1").waitFor();
+  assert.equal(await page.evaluate(() => sessionStorage.getItem("replicarium-free-play-unreadable")), "damaged");
+  await close(page);
+});
+
+test("on a phone, servers are crashed, cut off and removed by touch, and nothing moves after a failure", async () => {
+  const first = await visit(`${site.origin}/favicon.svg`);
+  const context = await first.context().browser().newContext({ viewport: { width: 390, height: 844 }, hasTouch: true });
+  await close(first);
+  const page = await open({ context });
+  const places = () =>
+    page.locator(".board-server, .board-file, .controls button").evaluateAll((parts) => parts.map((part) => JSON.stringify(part.getBoundingClientRect())));
+  const before = await places();
+  for (const [fault, cure] of [["Crash", "Restart S1"], ["Cut off", "Reconnect"]]) {
+    await page.getByTestId("menu-S1").tap();
+    await choose(page, fault);
+    await says(page.getByTestId("offer"), new RegExp(cure));
+    await says(page.getByTestId("warnings"), /Unavailable: draft.txt/);
+    assert.deepEqual(await places(), before);
+    await assertAccessible(page);
+    await page.getByTestId("offer").tap();
+    await says(page.getByTestId("suggestion"), /^Give draft.txt a second copy/);
+  }
+  await page.getByTestId("menu-S1").tap();
+  await choose(page, "Remove");
+  await page.getByTestId("server-S1").waitFor({ state: "detached" });
+  await says(page.getByTestId("tally-draft.txt"), /only 1 copy/);
+  await close(page);
+});
