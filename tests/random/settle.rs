@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use replicarium::check::{CopyHealth, Oracle as _};
+use replicarium::check::CopyHealth;
 use replicarium::client::Refusal;
 use replicarium::replication::primary_replica::Fact;
 use replicarium::replication::{Failover, ProtocolFact, ReadsAnywhere, Version};

@@ -126,7 +126,10 @@ fn the_remedy_is_the_rule_that_was_switched_off() {
 #[test]
 fn a_remedy_that_withstands_only_as_many_faults_as_the_failure_says_so() {
     let scenario = Scenario::by_slug("one-copy").expect("it is built in");
-    let mut search = Search::from_start(&Session::new(scenario, 1), SearchSettings::default()).expect("it starts");
+    // One more server can't make up for two lost disks.
+    let mut settings = SearchSettings::default();
+    settings.lost_disks = 2;
+    let mut search = Search::from_start(&Session::new(scenario, 1), settings).expect("it starts");
     search.finish().expect("it runs");
     let mut remedies = search.remedies().expect("it has found a loss");
     remedies.go_on(|| true);
