@@ -132,7 +132,8 @@ fn an_unknown_exercise_shows_an_error_and_the_map() {
 fn a_dropped_folder_opens_as_a_course() {
     with_page(DESKTOP, "#/course", async |page| {
         page.find("course").await;
-        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../exercises");
+        // Chrome refuses a path with `..` in it.
+        let folder = std::fs::canonicalize(concat!(env!("CARGO_MANIFEST_DIR"), "/../../exercises")).expect("it exists");
         for kind in ["dragEnter", "dragOver", "drop"] {
             let data = json!({ "items": [], "files": [folder], "dragOperationsMask": 1 });
             let event = json!({ "type": kind, "x": 500, "y": 400, "data": data });

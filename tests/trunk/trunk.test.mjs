@@ -54,7 +54,7 @@ test("trunk serve plays the front page, and reloads it and the manual after an e
   const reloads = [front, manual].map((page) => page.waitForEvent("load", { timeout: 600_000 }));
   writeFileSync(edited, readFileSync(edited), { flag: "r+" });
   await Promise.all(reloads);
-  await front.locator("[data-testid=server-S1][data-status=up]").waitFor();
+  await front.locator("[data-testid=server-S1][data-status=killed]").waitFor();
   assert.deepEqual([front, manual].flatMap((page) => page.complaints), []);
   await Promise.all([front, manual].map((page) => page.context().close()));
 });

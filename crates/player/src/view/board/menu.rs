@@ -12,17 +12,17 @@ pub(crate) fn draw(column: &Column, request: &Callback<Request>) -> Html {
     let is_up = matches!(column.state, ServerState::Running | ServerState::CutOff);
     let item = |label: &'static str, effect: &'static str, is_possible: bool, command: Command| {
         let onclick = request.reform(move |_| Request::Give(command.clone()));
-        html! { <><button disabled={!is_possible} {onclick}>{ label }</button><span>{ effect }</span></> }
+        html! { <><button type="button" disabled={!is_possible} {onclick}>{ label }</button><span>{ effect }</span></> }
     };
     let cut_off = Command::Partition { side: vec![server.into()], direction: Direction::Both };
     html! {
-        <form method="dialog" class="board-menu">
+        <div class="board-menu">
             { item("Crash", "It stops, and keeps its disk.", is_up, Command::Crash { server }) }
             { item("Kill", "It stops, and its disk is destroyed.", column.state != ServerState::Killed, Command::Kill { server }) }
             { item("Cut off", "It keeps running, but no message gets in or out.", column.is_running(), cut_off) }
             { item("Reconnect", "Every server that is cut off can be reached again.", column.state == ServerState::CutOff, Command::HealAll) }
             { item("Promote", "It becomes the primary of its files. Writes that it lacks are lost.", column.is_running(), Command::Promote { server }) }
             { item("Remove", "Its copies move, and it leaves once all other servers are in sync.", !column.is_leaving, Command::RemoveServer { server }) }
-        </form>
+        </div>
     }
 }

@@ -41,7 +41,7 @@ pub(super) fn draw(table: &Table, root: &NodeRef, request: &Callback<Request>) -
     let add = request.reform(|_| Request::Give(Command::AddServer { zone: None }));
     html! {
         <>
-            <div {class} style={format!("--servers: {}", board.columns.len())} data-testid="board">
+            <div {class} style={format!("--servers: {}", board.columns.len())} data-testid="stage">
                 <div class="board-sheet" ref={root}>
                     <div class="board-frames board-columns">{ for frames }</div>
                     <div class="board-top">
