@@ -371,7 +371,7 @@ fn the_example_in_the_documentation_meets_its_expectations() {
     }
 }
 
-#[cfg(feature = "schema")]
+#[cfg(all(feature = "schema", not(target_arch = "wasm32")))]
 mod schema {
     use replicarium::session::{Scenario, scenario_schema};
     use serde_json::Value;
