@@ -50,7 +50,17 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
         ("format", &["fmt", "--all", "--check"]),
         (
             "lints, everything",
-            &["clippy", "--workspace", "--all-targets", "--test", "page", "--all-features", "--", "-D", "warnings"],
+            &[
+                "clippy",
+                "--workspace",
+                "--all-targets",
+                "--test=page",
+                "--test=tikv",
+                "--all-features",
+                "--",
+                "-D",
+                "warnings",
+            ],
         ),
         (
             "lints, engine only",

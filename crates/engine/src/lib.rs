@@ -1,6 +1,6 @@
 //! The deterministic core of Replicarium. Programs use it through the crate `replicarium`.
 //!
-//! The modules are layers, lowest first: [`sort`], [`text`], [`sim`], [`notation`], [`replication`], [`client`],
+//! The modules are layers, lowest first: [`text`], [`sim`], [`notation`], [`replication`], [`client`],
 //! [`event`], [`check`], [`world`]. Each uses only those before it.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
