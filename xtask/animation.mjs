@@ -18,6 +18,13 @@ const browser = await chromium.launch({ executablePath: process.env.CHROME_BINAR
 const page = await browser.newPage({ viewport: { width, height }, colorScheme: "light" });
 await page.clock.install({ time: 0 });
 await page.clock.pauseAt(1_000);
+// The fake clock's IDs don't fit into the 32 bits that Wasm keeps of them, so no frame could be cancelled.
+await page.addInitScript(`{
+  const { requestAnimationFrame: request, cancelAnimationFrame: cancel } = window;
+  const ids = [];
+  window.requestAnimationFrame = (callback) => ids.push(request(callback));
+  window.cancelAnimationFrame = (number) => cancel(ids[number - 1]);
+}`);
 await page.goto(address);
 await page.getByTestId("server-S1").waitFor();
 
