@@ -12,9 +12,8 @@ use crate::{apt, files, project};
 /// The compiler that the system's packages install.
 const RUSTC: &str = "/usr/bin/rustc";
 
-/// The programs that come with it.
+/// The cargo that comes with it.
 const CARGO: &str = "/usr/bin/cargo";
-const RUSTDOC: &str = "/usr/bin/rustdoc";
 
 /// Where that compiler looks for the standard libraries of its targets.
 const TARGETS: &str = "/usr/lib/rustlib";
@@ -72,8 +71,6 @@ fn build() -> Result<PathBuf> {
 }
 
 /// Makes a toolchain's folder from the built libraries and from links to the system's Rust, and returns it.
-///
-/// A rustc that is started through a link looks for its libraries beside that link.
 fn assemble(built: &Path) -> Result<PathBuf> {
     let libraries = libraries(built)?;
     if libraries.is_empty() {
@@ -95,7 +92,13 @@ fn assemble(built: &Path) -> Result<PathBuf> {
     // The programs come last, so that a partial toolchain is never used.
     let programs = toolchain.join("bin");
     files::empty(&programs)?;
-    quietly(command("ln").args(["-s", CARGO, RUSTDOC, RUSTC]).arg(programs), None)?;
+    quietly(command("ln").args(["-s", CARGO]).arg(&programs), None)?;
+    for name in ["rustdoc", "rustc"] {
+        // By themselves, the system's programs look for their libraries only below /usr.
+        let script = programs.join(name);
+        files::write(&script, format!("#!/bin/sh\nexec /usr/bin/{name} --sysroot \"${{0%/*}}/..\" \"$@\"\n"))?;
+        quietly(command("chmod").arg("+x").arg(script), None)?;
+    }
     Ok(toolchain)
 }
 
