@@ -114,14 +114,14 @@ mod tests {
         {
             files::write(&site.path().join(name), "wasm").unwrap();
         }
-        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 5, failed: 0, skipped: 0 });
+        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 5, failed: 0, ..Tally::default() });
         let mut state = 1_u64;
         let noise = std::iter::repeat_with(|| {
             state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             state.to_be_bytes()[0]
         });
         files::write(&site.path().join("nines/b.js"), noise.take(OTHER_VIEWS[1].budget).collect::<Vec<_>>()).unwrap();
-        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 4, failed: 1, skipped: 0 });
+        assert_eq!(check_site(site.path()).unwrap(), Tally { passed: 4, failed: 1, ..Tally::default() });
     }
 
     #[test]

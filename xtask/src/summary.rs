@@ -6,7 +6,6 @@ use crate::headings::human;
 use crate::tally::Tally;
 
 /// What became of a step.
-#[derive(Clone, Copy)]
 pub enum Outcome {
     /// It prepares suites, and has no tests.
     Prepared,
@@ -24,7 +23,7 @@ impl Row {
     fn line(&self) -> String {
         let counts = match self.outcome {
             Outcome::Prepared => String::new(),
-            Outcome::Tested(Tally { passed, failed, skipped }) => {
+            Outcome::Tested(Tally { passed, failed, skipped, .. }) => {
                 format!("{passed:>5} passed {failed:>3} failed {skipped:>3} skipped")
             }
             Outcome::NotRun => "could not be run".to_owned(),
@@ -37,14 +36,15 @@ impl Row {
 pub fn summary(rows: &[Row]) -> (String, bool) {
     let (mut total, mut not_run) = (Tally::default(), Vec::new());
     for row in rows {
-        match row.outcome {
+        match &row.outcome {
             Outcome::Prepared => {}
-            Outcome::Tested(tally) => total.add(tally),
+            Outcome::Tested(tally) => total.add(tally.clone()),
             Outcome::NotRun => not_run.push(row.name),
         }
     }
-    let Tally { passed, failed, skipped } = total;
-    let table: String = rows.iter().map(Row::line).collect();
+    let Tally { passed, failed, skipped, failures } = total;
+    let failures = failures.iter().map(|name| format!("failed: {name}\n"));
+    let table: String = rows.iter().map(Row::line).chain(failures).collect();
     let missing = if not_run.is_empty() { String::new() } else { format!("; not run: {}", not_run.join("; ")) };
     (
         format!("{table}\n{passed} passed, {failed} failed, {skipped} skipped{missing}"),
@@ -57,7 +57,8 @@ mod tests {
     use super::*;
 
     fn row(name: &'static str, counts: Option<(u64, u64, u64)>) -> Row {
-        let tested = |(passed, failed, skipped)| Outcome::Tested(Tally { passed, failed, skipped });
+        let tested =
+            |(passed, failed, skipped)| Outcome::Tested(Tally { passed, failed, skipped, failures: Vec::new() });
         Row { name, outcome: counts.map_or(Outcome::NotRun, tested), took: Duration::from_secs(2) }
     }
 

@@ -7,7 +7,7 @@ use anyhow::Result;
 use crate::process::{Beside, tee};
 
 /// The tests of one or more suites.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
     /// Tests that passed.
     pub passed: u64,
@@ -15,12 +15,14 @@ pub struct Tally {
     pub failed: u64,
     /// Tests that were left out.
     pub skipped: u64,
+    /// The names of the failed tests, where the runner gave them.
+    pub failures: Vec<String>,
 }
 
 impl Tally {
     /// One test.
     pub fn of_one(has_passed: bool) -> Self {
-        Self { passed: has_passed.into(), failed: (!has_passed).into(), skipped: 0 }
+        Self { passed: has_passed.into(), failed: (!has_passed).into(), ..Self::default() }
     }
 
     /// Runs Rust's or Node's test runner, and counts its tests.
@@ -35,7 +37,14 @@ impl Tally {
 
     fn of_lines(run: impl FnOnce(&mut dyn FnMut(&str)) -> Result<ExitStatus>) -> Result<Self> {
         let mut tally = Self::default();
-        let status = run(&mut |line| tally.add(Self::of_line(line).or(Self::of_node_line(line)).unwrap_or_default()))?;
+        let mut filtered_out = 0;
+        let status = run(&mut |line| {
+            tally.add(Self::of_line(line).or(Self::of_node_line(line)).unwrap_or_default());
+            tally.failures.extend(failed_test(line).map(str::to_owned));
+            filtered_out += u64::from(line.contains("# SKIP test name does not match"));
+        })?;
+        // Node 20 counts the tests that a filter leaves out as skipped, unlike Rust and later versions.
+        tally.skipped = tally.skipped.saturating_sub(filtered_out);
         if status.success() && tally.passed + tally.failed == 0 {
             println!("error: this suite ran no test");
         }
@@ -47,6 +56,7 @@ impl Tally {
         self.passed += other.passed;
         self.failed += other.failed;
         self.skipped += other.skipped;
+        self.failures.extend(other.failures);
     }
 
     /// Reads `test result: ok. 3 passed; 0 failed; 1 ignored; …`, which Rust's and wasm-bindgen's test runners print.
@@ -55,7 +65,12 @@ impl Tally {
         let count = |what: &str| {
             counts.split([';', '.']).find_map(|part| part.trim().strip_suffix(what)?.trim().parse::<u64>().ok())
         };
-        Some(Self { passed: count("passed")?, failed: count("failed")?, skipped: count("ignored").unwrap_or(0) })
+        Some(Self {
+            passed: count("passed")?,
+            failed: count("failed")?,
+            skipped: count("ignored").unwrap_or(0),
+            failures: Vec::new(),
+        })
     }
 
     /// Parses one of the TAP summary lines of Node's test runner, such as `# pass 3`.
@@ -82,12 +97,21 @@ impl Tally {
     }
 }
 
+/// The name in `test NAME ... FAILED`, or in TAP's `not ok 3 - NAME`.
+fn failed_test(line: &str) -> Option<&str> {
+    let line = line.trim();
+    match line.strip_prefix("not ok ") {
+        Some(rest) => Some(rest.split_once(" - ")?.1),
+        None => Some(line.strip_prefix("test ")?.split_once(" ... FAIL")?.0),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn tally(passed: u64, failed: u64, skipped: u64) -> Tally {
-        Tally { passed, failed, skipped }
+        Tally { passed, failed, skipped, failures: Vec::new() }
     }
 
     #[test]
@@ -109,6 +133,18 @@ mod tests {
         for other in ["# tests 3", "# Subtest: pass 3", "ok 1 - # pass 3", "# duration_ms 43.1"] {
             assert_eq!(Tally::of_node_line(other), None, "{other}");
         }
+    }
+
+    #[test]
+    fn failed_tests_are_named_and_filtered_ones_are_not_counted() {
+        let output = "test a ... ok\ntest b ... FAILED\nnot ok 1 - c\nok 2 - d # SKIP test name does not match pattern\n# skipped 2";
+        let tally = Tally::of_lines(|on_line| {
+            output.lines().for_each(on_line);
+            Ok(ExitStatus::default())
+        });
+        let tally = tally.unwrap();
+        assert_eq!(tally.failures, ["b", "c"]);
+        assert_eq!(tally.skipped, 1);
     }
 
     #[test]
