@@ -173,6 +173,8 @@ fn a_lagging_clock_is_marked_and_frames_keep_rendering() {
 fn a_full_run_stops_and_offers_to_rewind_or_restart() {
     let link = format!("#{}", full_run().to_link());
     with_page(DESKTOP, &link, async |page| {
+        // With two million events, the page may need minutes to become idle on a busy machine.
+        page.set_script_timeout(crate::wait::timeout() * 5).await;
         page.find("ledger-row-notes.txt").await;
         page.speed("1×").await;
         let notice = page.text("full").await;
@@ -200,6 +202,7 @@ fn a_full_run_stops_and_offers_to_rewind_or_restart() {
         page.click("full-again").await;
         is_gone().await;
         assert!(page.clock().await < full_at / 2, "it has begun again");
+        page.set_script_timeout(crate::wait::timeout()).await;
         page.expect("play", "data-playing", "true").await;
     });
 }

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use fantoccini::wd::TimeoutConfiguration;
 use serde_json::Value;
 
 use crate::browser::Page;
@@ -35,6 +36,12 @@ pub async fn eventually<T>(mut probe: impl AsyncFnMut() -> Result<T, String>) ->
 }
 
 impl Page {
+    /// Sets how long a script may wait for the page to become idle. It holds for later tests in this browser too.
+    pub async fn set_script_timeout(&self, limit: Duration) {
+        let timeouts = TimeoutConfiguration::new(Some(limit), Some(timeout()), Some(Duration::ZERO));
+        self.client.update_timeouts(timeouts).await.expect("the timeout is set");
+    }
+
     /// Waits until a JavaScript expression is truthy, and returns its value.
     pub async fn until(&self, expression: &str, error: &str) -> Value {
         let script = format!("return ({expression}) || null;");
