@@ -93,7 +93,13 @@ impl Merger {
         let file = unit.file;
         for (earlier, later) in file.segments.iter().zip(file.segments.iter().skip(1)) {
             let line = later.lines_before + 1;
-            unit.warn(line, &format!("This file is merged after {}, and overrides it.", earlier.file.name));
+            unit.warn(
+                line,
+                &format!(
+                    "This file is merged after {}, and overrides it. Change a setting in the last file that has it.",
+                    earlier.file.name
+                ),
+            );
             if later.file.is_base_layer() && !self.overridden.is_empty() {
                 unit.gap(line, "A file with this name usually comes first. Give the files in the order of `-f`.", None);
             }

@@ -116,7 +116,9 @@ pub(super) fn read(
     let folders: Vec<&str> = moved.unwrap_or(default).split(',').chain(parts).filter(|path| !path.is_empty()).collect();
     for folder in folders.iter().filter(|_| keeps_data) {
         if holder(folder).is_none() {
-            unit.storage_gap(container.line, NOT_KEPT);
+            // No message quotes a file, so only the image's own folder is named.
+            let place = if *folder == default.as_str() { default.trim_end_matches("/18/docker") } else { "its data folder" };
+            unit.storage_gap(container.line, &format!("{NOT_KEPT} Mount a volume at {place}."));
         }
     }
     for mount in mounts {

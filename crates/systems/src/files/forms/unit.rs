@@ -28,7 +28,7 @@ enum Finding {
     Warning(String),
     Gap(String, Option<&'static str>),
     /// A gap that a server's status can't close.
-    Storage(&'static str),
+    Storage(String),
     /// What a server does, where its settings suggest otherwise.
     Difference(String),
 }
@@ -172,8 +172,8 @@ impl<'a> Unit<'a> {
         self.findings.push((line, Finding::Gap(sentence.to_owned(), setting)));
     }
 
-    pub fn storage_gap(&mut self, line: usize, sentence: &'static str) {
-        self.findings.push((line, Finding::Storage(sentence)));
+    pub fn storage_gap(&mut self, line: usize, sentence: &str) {
+        self.findings.push((line, Finding::Storage(sentence.to_owned())));
     }
 
     pub fn differ(&mut self, sentence: &str) {

@@ -11,6 +11,8 @@ const MAX_DEPTH: usize = 10;
 const MAX_EXTENDING_SERVICES: usize = 100;
 const SERVER_WORDS: &[&str] =
     &["db", "database", "pg", "sql", "primary", "master", "arb", "sentinel", "broker", "node"];
+/// A service such as `db-migrate` is a client of the database.
+const CLIENT_WORDS: &[&str] = &["migrat", "seeder", "exporter", "admin"];
 
 /// Applies `extends` within one document. A service keeps that key if its base is elsewhere.
 pub(super) fn resolve(document: &Node, merger: &mut Merger) -> Node {
@@ -67,7 +69,9 @@ pub(super) fn report_unresolved(services: Item, containers: &[Container], unit: 
     for ((_, service), container) in services.members().zip(containers) {
         let Some(extends) = service.any("extends") else { continue };
         let base = base_name(extends);
-        let names = [container.name, base, extends.get("file").text()].join(" ").to_ascii_lowercase();
+        let is_client = CLIENT_WORDS.iter().any(|word| container.name.contains(word));
+        let own_name = if is_client { "" } else { container.name };
+        let names = [own_name, base, extends.get("file").text()].join(" ").to_ascii_lowercase();
         let may_be_server = !extends.has("file")
             || words.iter().any(|word| names.contains(word))
             || containers.iter().any(|other| other.name == base && other.system() == Some(system));
