@@ -1,72 +1,74 @@
 import { parseArgs } from "node:util";
 import { UserError } from "./errors.js";
-import { RUST_COMMANDS, RUST_INSTALLATION, SIMULATION_USAGE, WASM_COMMANDS } from "./help.js";
 
 /**
+ * @typedef {import("./course.js").Course} Course
  * @typedef {{ command: "help" }
- *   | { command: "version" }
- *   | { command: "wasm" | "simulate", args: string[] }
- *   | { command: "serve", port?: number, open: boolean }
- *   | { command: "site", directory: string }} Request
+ *   | { command: "wasm", args: string[] }
+ *   | { command: "serve", port?: number, open: boolean, course?: Course }
+ *   | { command: "site", directory: string, course?: Course }} Request
  */
 
 const OPTIONS = /** @type {const} */ ({
   port: { type: "string" },
   "no-open": { type: "boolean" },
+  course: { type: "string" },
+  "no-lint": { type: "boolean" },
   help: { type: "boolean", short: "h" },
   version: { type: "boolean", short: "V" },
 });
-
-const COMMANDS = "`grade`, `lint`, `package`, `run`, `sweep`, `search`, `serve` and `site DIR`";
-const SEE_HELP = "See `replicarium --help`.";
 
 /**
  * @param {string[]} args the words after the program's name
  * @returns {Request}
  */
 export function parse(args) {
-  if (WASM_COMMANDS.includes(args[0] === "help" ? args[1] : args[0])) {
-    return { command: "wasm", args };
-  }
-  if (Object.hasOwn(SIMULATION_USAGE, args[0])) {
-    return { command: "simulate", args };
-  }
   // Node's strict mode has messages for programmers, so the options are validated below.
   const { values, positionals, tokens } = parseArgs({ args, options: OPTIONS, strict: false, tokens: true });
   const [command, ...operands] = positionals;
-  if (RUST_COMMANDS.includes(command)) {
-    throw new UserError(
-      `\`${command}\` is a command of the Rust program, not of the npm package.\n${RUST_INSTALLATION}`,
-    );
+  const topic = command === "help" ? operands[0] : command;
+  if (topic !== "serve" && topic !== "site") {
+    return { command: "wasm", args: args.length === 0 ? ["--help"] : args };
   }
-  if (values.help || command === "help" || args.length === 0) {
+  if (values.help || command === "help") {
     return { command: "help" };
   }
   if (values.version) {
-    return { command: "version" };
+    return { command: "wasm", args: ["--version"] };
   }
-  if (WASM_COMMANDS.includes(command) || Object.hasOwn(SIMULATION_USAGE, command)) {
-    throw new UserError(`\`${command}\` must come before its options. ${SEE_HELP}`);
-  }
-  if (command !== "serve" && command !== "site") {
-    const problem = command === undefined ? `\`${args[0]}\` needs a command` : `unknown command \`${command}\``;
-    throw new UserError(`${problem}. The commands are ${COMMANDS}. ${SEE_HELP}`);
-  }
+  const allowed = ["course", "no-lint", ...(command === "serve" ? ["port", "no-open"] : [])];
   for (const token of tokens) {
-    if (token.kind === "option" && !(command === "serve" && ["port", "no-open"].includes(token.name))) {
-      throw new UserError(`\`${command}\` has no option \`${token.rawName}\`. ${SEE_HELP}`);
+    if (token.kind === "option" && !allowed.includes(token.name)) {
+      throw new UserError(`\`${command}\` has no option \`${token.rawName}\`. See \`replicarium ${command} --help\`.`);
     }
   }
-  return command === "serve" ? serveRequest(operands, values.port, values["no-open"]) : siteRequest(operands);
+  const course = courseOption(values.course, values["no-lint"]);
+  return command === "serve" ? serveRequest(operands, values.port, values["no-open"], course) : siteRequest(operands, course);
+}
+
+/**
+ * @param {string | boolean | undefined} folder
+ * @param {string | boolean | undefined} noLint
+ * @returns {Course | undefined}
+ */
+function courseOption(folder, noLint) {
+  if (typeof noLint === "string" || (noLint && folder === undefined)) {
+    throw new UserError("`--no-lint` takes no value, and needs `--course FOLDER`.");
+  }
+  if (typeof folder === "boolean" || folder === "") {
+    throw new UserError("`--course` needs the course's folder. For example: `--course my-course`.");
+  }
+  return folder === undefined ? undefined : { folder, lint: !noLint };
 }
 
 /**
  * @param {string[]} operands
  * @param {string | boolean | undefined} port
  * @param {string | boolean | undefined} noOpen
+ * @param {Course} [course]
  * @returns {Request}
  */
-function serveRequest(operands, port, noOpen) {
+function serveRequest(operands, port, noOpen, course) {
   if (port !== undefined && (typeof port !== "string" || !/^\d+$/.test(port) || Number(port) > 65535)) {
     const given = typeof port === "string" ? `, not \`${port}\`` : "";
     throw new UserError(`\`--port\` needs a number from 0 to 65535${given}. For example: \`--port 8000\`.`);
@@ -79,19 +81,20 @@ function serveRequest(operands, port, noOpen) {
       `\`serve\` takes no argument, but got \`${operands[0]}\`. To choose a port, use \`--port PORT\`.`,
     );
   }
-  return { command: "serve", port: port === undefined ? undefined : Number(port), open: !noOpen };
+  return { command: "serve", port: port === undefined ? undefined : Number(port), open: !noOpen, course };
 }
 
 /**
  * @param {string[]} operands
+ * @param {Course} [course]
  * @returns {Request}
  */
-function siteRequest([directory, ...rest]) {
+function siteRequest([directory, ...rest], course) {
   if (!directory) {
     throw new UserError("`site` needs the folder to write to. For example: `replicarium site public`.");
   }
   if (rest.length > 0) {
-    throw new UserError(`\`site\` takes one folder, but also got \`${rest[0]}\`. Put a name with spaces in quotes.`);
+    throw new UserError(`\`site\` takes one folder, but also got \`${rest[0]}\`. Put a name with spaces in quotes, and \`--course\` before a course.`);
   }
-  return { command: "site", directory };
+  return { command: "site", directory, course };
 }

@@ -1,25 +1,30 @@
-// Runs `grade`, `lint` and `package` in the Wasm, with Node's files and output. `crates/api/src/command.rs` is the other half.
+// The command line's `Host` in Node. `crates/api/src/command.rs` is the other half.
 import * as fs from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
-import { errorCode } from "./errors.js";
-import { loadInterpreter } from "./interpreter.js";
-import { leadJobs } from "./threads.js";
+import { getSystemErrorMap } from "node:util";
+import { receivedSignal, watchSignals } from "./signals.js";
+import { clearProgress, close, readBytes, showProgress, writeBytes } from "./streams.js";
+import { followJobs, leadJobs } from "./threads.js";
 
-const CHUNK_BYTES = 1 << 16;
+/** @typedef {(...values: any[]) => unknown} Method */
+/** @typedef {{ value?: unknown, error?: { code?: string, message: string } }} Result */
+
+/** The commands that start further threads. The others need not keep their input, which may be large. */
+const THREADED_COMMANDS = ["grade", "sweep"];
+/** The native program's words, where Node has others. @type {Record<string, string | undefined>} */
+const REASONS = { EISDIR: "is a directory", EEXIST: "file exists", ENAMETOOLONG: "file name too long" };
 
 /**
  * Calls `action`, and reduces an error of the system to its reason, such as "permission denied".
- * @template T
- * @param {() => T} action
- * @returns {T}
+ * @param {() => unknown} action
+ * @returns {Result}
  */
-function withReason(action) {
+function attempt(action) {
   try {
-    return action();
+    return { value: action() };
   } catch (error) {
-    const reason = error instanceof Error && /^E[A-Z]+: ([^,]+)/.exec(error.message);
-    throw reason ? new Error(reason[1]) : error;
+    const { code = "", errno = 0, message } = /** @type {NodeJS.ErrnoException} */ (error);
+    return { error: { code, message: REASONS[code] ?? getSystemErrorMap().get(errno)?.[1] ?? message } };
   }
 }
 
@@ -31,29 +36,6 @@ function metadata(path) {
   const stats = fs.statSync(path);
   const kind = stats.isDirectory() ? "folder" : stats.isFile() ? "file" : "other";
   return [kind, stats.size, fs.lstatSync(path).isSymbolicLink()];
-}
-
-/**
- * @param {string} path
- * @param {number} limit the most bytes to read
- */
-function read(path, limit) {
-  const descriptor = fs.openSync(path, "r");
-  try {
-    const chunks = [];
-    for (let left = limit; left > 0; ) {
-      const chunk = Buffer.allocUnsafe(Math.min(left, CHUNK_BYTES));
-      const length = fs.readSync(descriptor, chunk);
-      if (length === 0) {
-        break;
-      }
-      chunks.push(chunk.subarray(0, length));
-      left -= length;
-    }
-    return Buffer.concat(chunks);
-  } finally {
-    fs.closeSync(descriptor);
-  }
 }
 
 /**
@@ -93,49 +75,73 @@ function builtInExercises(site) {
   return names.sort().map((name) => [name.slice(0, -".toml".length), fs.readFileSync(join(folder, name), "utf8")]);
 }
 
+/** @type {Record<string, Method>} */
+const INPUT = {
+  metadata,
+  list: fs.readdirSync,
+  canonicalPath: fs.realpathSync,
+  open: (path) => fs.openSync(path, "r"),
+  readBytes,
+};
+
+/** @type {Record<string, Method>} */
+const OUTPUT = {
+  write,
+  create: (path) => fs.openSync(path, "w"),
+  createFolder: (path) => fs.mkdirSync(path, { recursive: true }),
+  writeBytes,
+  close,
+  showProgress,
+  clearProgress,
+};
+
 /**
- * @param {string[]} args the command and its arguments
- * @param {string} site the folder of the bundled site
- * @returns {Promise<number>} the exit code
+ * @param {Record<string, Method>} methods
+ * @param {(call: () => unknown) => Result} perform gives the result of each call
  */
-export async function runInWasm(args, site) {
-  process.stdout.on("error", (error) => {
-    // A reader that closes the pipe has read enough.
-    if (errorCode(error) !== "EPIPE") {
-      console.error(`error: the report can't be written: ${error.message}`);
-      process.exitCode = 2;
+function performedBy(methods, perform) {
+  /** @type {(method: Method) => Method} */
+  const wrap = (method) => (...values) => {
+    const { value, error } = perform(() => method(...values));
+    if (error) {
+      throw error;
     }
-  });
-  const command = { args, site, inputs: new Map() };
-  return runWithHost(command, {
-    ...leadJobs(command),
-    write: (/** @type {string} */ path, /** @type {Uint8Array} */ bytes) => withReason(() => write(path, bytes)),
-    print: (/** @type {string} */ text) => process.stdout.write(text),
-    log: (/** @type {string} */ line) => console.error("%s", line),
-  });
+    return value;
+  };
+  return Object.fromEntries(Object.entries(methods).map(([name, method]) => [name, wrap(method)]));
+}
+
+/** @param {import("./threads.js").Command} command */
+function commonMethods({ site, signals }) {
+  return {
+    builtInExercises: () => builtInExercises(site),
+    bundledSite: () => site,
+    watchSignals: () => watchSignals(signals),
+    signal: () => receivedSignal(signals),
+  };
 }
 
 /**
- * @param {Pick<import("./threads.js").Share, "args" | "site" | "inputs">} command
- * @param {object} own the thread's own methods of the host
- * @returns {Promise<number>} the exit code
+ * The host of the first thread, which records its input for the others.
+ * @param {import("./threads.js").Command} command
  */
-export async function runWithHost({ args, site, inputs }, own) {
-  await loadInterpreter();
-  /** Every thread must see the same files. @type {(action: (...values: any[]) => unknown, ...values: unknown[]) => unknown} */
-  const once = (action, ...values) => {
-    const key = JSON.stringify([action.name, ...values]);
-    const result = inputs.get(key) ?? withReason(() => action(...values));
-    // Only grading has threads, and it writes nothing before they have ended.
-    args[0] === "grade" && inputs.set(key, result);
+export function leaderHost(command) {
+  const input = performedBy(INPUT, (call) => {
+    const result = attempt(call);
+    if (THREADED_COMMANDS.includes(command.args[0])) {
+      command.inputs.push(result);
+    }
     return result;
-  };
-  return createRequire(import.meta.url)("../node.cjs").__runCommand(args, {
-    metadata: (/** @type {string} */ path) => once(metadata, path),
-    list: (/** @type {string} */ folder) => once(fs.readdirSync, folder),
-    read: (/** @type {string} */ path, /** @type {number} */ limit) => once(read, path, limit),
-    builtInExercises: () => builtInExercises(site),
-    bundledSite: () => site,
-    ...own,
   });
+  return { ...commonMethods(command), ...leadJobs(command), ...input, ...performedBy(OUTPUT, attempt) };
+}
+
+/**
+ * The host of a further thread, which replays that input and has no output.
+ * @param {import("./threads.js").Share} share
+ */
+export function followerHost(share) {
+  let position = 0;
+  const input = performedBy(INPUT, () => share.inputs[position++]);
+  return { ...commonMethods(share), ...followJobs(share), ...input, ...performedBy(OUTPUT, () => ({})) };
 }

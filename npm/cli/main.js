@@ -1,16 +1,16 @@
 #!/usr/bin/env node
 // The `replicarium` command of the npm package.
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "./arguments.js";
+import { runInWasm } from "./command.js";
+import { courseSite } from "./course.js";
 import { UserError, errorCode } from "./errors.js";
 import { HELP } from "./help.js";
-import { runInWasm } from "./host.js";
 import { openInBrowser } from "./open.js";
 import { DEFAULT_PORT, HOST, serve } from "./serve.js";
-import { simulate } from "./simulate.js";
-import { writeSite } from "./site.js";
+import { checkOutside, readSite, writeSite } from "./site.js";
 
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
 
@@ -22,9 +22,13 @@ function bundledSite() {
   return site;
 }
 
-/** @param {{ port?: number, open: boolean }} options */
+/** @param {{ port?: number, open: boolean, course?: import("./course.js").Course }} options */
 async function runServe(options) {
-  const port = await serve(bundledSite(), options.port);
+  const site = options.course ? await courseSite(bundledSite(), options.course) : bundledSite();
+  if (!site) {
+    return;
+  }
+  const port = await serve(site, options.port);
   if (options.port === undefined && port !== DEFAULT_PORT) {
     console.log(`Port ${DEFAULT_PORT} is in use. Your browser keeps progress and saved runs separately for each port.`);
   }
@@ -35,9 +39,19 @@ async function runServe(options) {
   }
 }
 
-/** @param {string} directory */
-function runSite(directory) {
-  const { written, removed, kept } = writeSite(bundledSite(), directory);
+/**
+ * @param {string} directory
+ * @param {import("./course.js").Course} [course]
+ */
+async function runSite(directory, course) {
+  if (course) {
+    checkOutside(course.folder, directory);
+  }
+  const files = course ? await courseSite(bundledSite(), course) : readSite(bundledSite());
+  if (!files) {
+    return;
+  }
+  const { written, removed, kept } = writeSite(files, directory);
   console.log(`Wrote the site to ${directory} (${written} files).`);
   if (removed.length > 0) {
     console.log(`Removed from the earlier site: ${removed.join(", ")}`);
@@ -54,20 +68,14 @@ try {
     case "help":
       console.log(HELP);
       break;
-    case "version":
-      console.log(`replicarium ${JSON.parse(readFileSync(join(PACKAGE, "package.json"), "utf8")).version}`);
-      break;
     case "wasm":
       process.exitCode = await runInWasm(request.args, bundledSite());
-      break;
-    case "simulate":
-      process.exitCode = await simulate(request.args);
       break;
     case "serve":
       await runServe(request);
       break;
     case "site":
-      runSite(resolve(request.directory));
+      await runSite(resolve(request.directory), request.course);
       break;
   }
 } catch (error) {

@@ -1,7 +1,9 @@
-// A further thread of a command. It has no output of its own.
+// A thread that runs a command in the Wasm.
+import { createRequire } from "node:module";
 import { workerData } from "node:worker_threads";
-import { runWithHost } from "./host.js";
-import { followJobs } from "./threads.js";
+import { followerHost, leaderHost } from "./host.js";
+import { loadInterpreter } from "./interpreter.js";
 
-const share = /** @type {import("./threads.js").Share} */ (workerData);
-await runWithHost(share, { ...followJobs(share), log() {}, print() {}, write() {} });
+await loadInterpreter();
+const host = workerData.port ? followerHost(workerData) : leaderHost(workerData);
+process.exit(createRequire(import.meta.url)("../node.cjs").__runCommand(workerData.args, host));

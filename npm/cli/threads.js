@@ -1,6 +1,7 @@
 // Spreads the jobs of a command over all processors. Each thread runs the whole command, and takes the next free job.
 import os from "node:os";
 import { MessageChannel, Worker, receiveMessageOnPort } from "node:worker_threads";
+import { receivedSignal } from "./signals.js";
 
 /** The places in the memory that the threads share. */
 const [NEXT_JOB, FINISHED] = [0, 1];
@@ -8,13 +9,14 @@ const [NEXT_JOB, FINISHED] = [0, 1];
 const PATIENCE_MS = 120_000;
 
 /**
- * @typedef {object} Share what a further thread is given
+ * @typedef {object} Command what every thread is given
  * @property {string[]} args
  * @property {string} site
- * @property {Map<string, unknown>} inputs what the first thread has read, since a pipe can be read only once
- * @property {Int32Array} counters
- * @property {import("node:worker_threads").MessagePort} port
+ * @property {Int32Array} signals
+ * @property {import("./host.js").Result[]} inputs what the first thread has read, since a pipe can be read only once
  */
+
+/** @typedef {Command & { counters: Int32Array, port: import("node:worker_threads").MessagePort }} Share what a further thread is given */
 
 /** @type {(counters: Int32Array, count: number) => number | undefined} */
 function take(counters, count) {
@@ -25,7 +27,7 @@ function take(counters, count) {
 /**
  * The first thread's side of `run_jobs_apart` in `crates/api/src/command.rs`.
  *
- * @param {Pick<Share, "args" | "site" | "inputs">} command
+ * @param {Command} command
  */
 export function leadJobs(command) {
   const counters = new Int32Array(new SharedArrayBuffer(8));
@@ -67,6 +69,10 @@ export function leadJobs(command) {
     /** @type {(index: number, result: string) => number | undefined} */
     finishJob(index, result) {
       results.set(index, result);
+      if (receivedSignal(command.signals)) {
+        // Only the jobs that were already taken are finished.
+        count = Math.min(count, Atomics.exchange(counters, NEXT_JOB, 2 ** 30));
+      }
       return take(counters, count) ?? waitForOthers();
     },
     jobResults() {

@@ -19,7 +19,7 @@ const TASKS: [&[&str]; 9] = [
 /// Runs the program through a shell, with its output redirected.
 fn redirected(arguments: &[&str], redirection: &str) -> Ended {
     let mut command = std::process::Command::new("sh");
-    command.args(["-c", &format!("exec \"$0\" \"$@\" {redirection}"), env!("CARGO_BIN_EXE_replicarium")]);
+    command.args(["-c", &format!("exec \"$0\" \"$@\" {redirection}")]).arg(crate::program_path());
     command.args(arguments).stdin(Stdio::null());
     ended(command.output().expect("there is a shell"))
 }

@@ -5,6 +5,7 @@ mod authoring;
 mod check;
 mod class;
 mod compare;
+mod course;
 mod database;
 mod designs;
 mod durability;
@@ -27,6 +28,7 @@ mod names;
 #[cfg(unix)]
 mod outside;
 mod package;
+mod programs;
 mod released;
 mod run;
 mod search;
@@ -65,8 +67,19 @@ impl Ended {
     }
 }
 
+/// Names the installed command of the npm package, which is then tested in place of the native program.
+const NPM_COMMAND: &str = "REPLICARIUM_NPM_COMMAND";
+
+fn is_npm() -> bool {
+    std::env::var_os(NPM_COMMAND).is_some()
+}
+
+fn program_path() -> PathBuf {
+    std::env::var_os(NPM_COMMAND).unwrap_or_else(|| env!("CARGO_BIN_EXE_replicarium").into()).into()
+}
+
 fn program(arguments: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_replicarium"));
+    let mut command = Command::new(program_path());
     command.args(arguments).stdin(Stdio::null()).current_dir(env!("CARGO_MANIFEST_DIR"));
     command
 }

@@ -30,7 +30,8 @@ pub trait Host {
     /// `unit` names the jobs in a progress bar.
     fn run_jobs(&self, count: usize, unit: &str, threads: Option<u16>, job: &(dyn Fn(usize) + Sync)) -> Result<()>;
     /// The results of `job` for each number below `count`, in order, if the host has threads that share no memory. Each
-    /// of those runs the whole command again, and takes some of the jobs.
+    /// of those runs the whole command again, and takes some of the jobs. After an interruption, the last results are
+    /// missing.
     fn run_jobs_apart(
         &self,
         _count: usize,

@@ -1,39 +1,28 @@
-//! Runs `grade`, `lint` and `package` with this machine's files, threads and terminal.
+//! This machine's files, threads and terminal.
 
-use std::cell::OnceCell;
 use std::ffi::OsString;
 use std::fs::{self, File};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
-use anyhow::{Result, anyhow};
-use indicatif::ParallelProgressIterator as _;
+use anyhow::{Context as _, Result, anyhow};
+use indicatif::{ParallelProgressIterator as _, ProgressBar};
 use rayon::ThreadPoolBuilder;
-use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
+use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use replicarium::exercise::{BUILT_IN, EARLIER_REVISIONS, WORKSHOP};
-use replicarium_classroom::{Command, FileKind, Host, Metadata, Outcome};
+use replicarium_classroom::{FileKind, Host, Metadata};
 
-use crate::interruption::Interruption;
-use crate::output::{Target, sentence};
-use crate::{ExitStatus, progress};
-
-pub fn run(command: &Command) -> Result<ExitStatus> {
-    Ok(match command.run(&NativeHost::default())? {
-        Outcome::Success => ExitStatus::Success,
-        Outcome::Failure => ExitStatus::Failure,
-        Outcome::Interrupted => ExitStatus::Interrupted,
-    })
-}
+use crate::{progress, signals};
 
 #[derive(Default)]
-struct NativeHost {
-    /// Set when the first jobs start. Until then, a signal ends the program at once.
-    interruption: OnceCell<Interruption>,
+pub struct NativeHost {
+    bar: OnceLock<ProgressBar>,
 }
 
-/// The system's reason, without its error number.
+#[expect(clippy::needless_pass_by_value, reason = "it is an argument of `map_err`")]
 fn reason(error: io::Error) -> anyhow::Error {
-    anyhow!(sentence(&error.into()))
+    anyhow!(replicarium_cli::reason(&error))
 }
 
 impl Host for NativeHost {
@@ -75,7 +64,7 @@ impl Host for NativeHost {
     }
 
     fn print(&self, text: &str) -> Result<()> {
-        Target::Output.write(text)
+        replicarium_cli::print(self, text)
     }
 
     fn log(&self, line: &str) {
@@ -94,22 +83,71 @@ impl Host for NativeHost {
     }
 
     fn run_jobs(&self, count: usize, unit: &str, threads: Option<u16>, job: &(dyn Fn(usize) + Sync)) -> Result<()> {
-        let pool = ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from)).build()?;
-        let interruption = self.interruption.get().copied().map_or_else(Interruption::watch, Ok)?;
-        self.interruption.get_or_init(|| interruption);
+        let pool = ThreadPoolBuilder::new().num_threads(threads.map_or(0, usize::from)).build();
+        let pool = pool.context("the threads can't be started")?;
+        signals::watch()?;
         let bar = progress::bar(count as u64, unit);
-        pool.install(|| {
-            (0..count)
-                .into_par_iter()
-                .progress_with(bar.clone())
-                .filter(|_| !interruption.is_requested())
-                .for_each(job);
-        });
+        // Jobs are handed out one by one, so an interrupted command has done the first ones.
+        let jobs = (0..count).take_while(|_| !self.is_interrupted());
+        pool.install(|| jobs.par_bridge().progress_with(bar.clone()).for_each(job));
         bar.finish_and_clear();
         Ok(())
     }
 
     fn is_interrupted(&self) -> bool {
-        self.interruption.get().is_some_and(|interruption| interruption.is_requested())
+        signals::received().is_some()
+    }
+}
+
+impl replicarium_cli::Host for NativeHost {
+    fn open(&self, path: &Path) -> io::Result<Box<dyn Read>> {
+        Ok(Box::new(File::open(path)?))
+    }
+
+    fn create(&self, path: &Path) -> io::Result<Box<dyn Write>> {
+        Ok(Box::new(File::create(path)?))
+    }
+
+    fn create_folder(&self, path: &Path) -> io::Result<()> {
+        fs::create_dir_all(path)
+    }
+
+    fn canonical_path(&self, path: &Path) -> Option<PathBuf> {
+        path.canonicalize().ok()
+    }
+
+    fn standard_input(&self) -> Box<dyn Read> {
+        Box::new(io::stdin())
+    }
+
+    fn standard_output(&self) -> Box<dyn Write> {
+        Box::new(io::stdout())
+    }
+
+    fn standard_error(&self) -> Box<dyn Write> {
+        Box::new(io::stderr())
+    }
+
+    fn watch_signals(&self) -> Result<()> {
+        signals::watch()
+    }
+
+    fn signal(&self) -> Option<u8> {
+        signals::received()
+    }
+
+    fn show_progress(&self, done: usize, total: usize, unit: &str) {
+        self.bar.get_or_init(|| progress::bar(total as u64, unit)).set_position(done as u64);
+    }
+
+    fn clear_progress(&self) {
+        if let Some(bar) = self.bar.get() {
+            bar.finish_and_clear();
+        }
+    }
+
+    /// Uses colours on a terminal.
+    fn print_usage(&self, message: &clap::Error) -> io::Result<()> {
+        message.print()
     }
 }

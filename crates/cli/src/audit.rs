@@ -1,0 +1,138 @@
+//! `replicarium audit`: the effects of single faults, and of pairs, from a given time.
+
+use anyhow::{Result, bail};
+use clap::Args;
+use replicarium_engine::sim::Span;
+use replicarium_report::{AuditReport, FaultReport, NameReport};
+use replicarium_session::analysis::{Audit, AuditSettings, Progress};
+use serde::Serialize;
+
+use crate::advance::RunEnd;
+use crate::host::Host;
+use crate::input::Ran;
+use crate::lines::Lines;
+use crate::load::Choice;
+use crate::{ExitStatus, value};
+
+#[derive(Args)]
+#[command(allow_negative_numbers = true)]
+pub struct Arguments {
+    #[command(flatten)]
+    choice: Choice,
+    /// The random seed. Defaults to the seed of the link or scenario.
+    #[arg(long, value_name = "S", value_parser = value::seed)]
+    seed: Option<u64>,
+    /// When to inject each fault, measured from when the initial files are written. Defaults to the start of the run,
+    /// or to the time saved in the link.
+    #[arg(long, value_name = "TIME", value_parser = value::span)]
+    at: Option<Span>,
+    /// Also try pairs of faults, after the single faults.
+    #[arg(long)]
+    pairs: bool,
+    /// Print the report as JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+/// The result of an audit.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Audited {
+    /// When the faults were injected, measured from when the initial files were written.
+    #[serde(skip)]
+    from: Span,
+    #[serde(flatten)]
+    report: AuditReport,
+    /// The names that the sentences use in place of IDs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    names: Vec<NameReport>,
+    /// Whether it was interrupted before all faults were tried.
+    interrupted: bool,
+    /// How many cases were tried: the cluster without a fault, the single faults, and the pairs.
+    cases_tried: usize,
+    /// The total number of cases.
+    cases: usize,
+}
+
+/// Tries every single fault, and pairs on request, and reports the smallest sets that cause harm.
+pub fn audit(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
+    let target = host.output();
+    let input = arguments.choice.load(host)?;
+    host.watch_signals()?;
+    let at = arguments.at.or(input.link_moment()).unwrap_or(Span::ZERO);
+    let Ran { session, end, .. } = input.run(host, arguments.seed.unwrap_or(input.seed()), &[], at)?;
+    if let RunEnd::Full(full) = end {
+        bail!("the audit can't start at {}: {full}", value::shown(at));
+    }
+    let mut audit = Audit::new(&session, AuditSettings { pairs: arguments.pairs, ..AuditSettings::default() });
+    while let Some(progress) = if host.is_interrupted() { None } else { audit.step() } {
+        host.show_progress(progress.done, progress.total, "faults");
+    }
+    host.clear_progress();
+    let Progress { done, total } = audit.progress();
+    let report = AuditReport::new(&audit.finish(), &session.names());
+    let names = NameReport::all(&session.names());
+    let audited =
+        Audited { names, from: at, interrupted: !report.is_complete, report, cases_tried: done, cases: total };
+    if arguments.json {
+        target.json(&audited)?;
+    } else {
+        target.lines(&audited.lines(input.scenario.title()))?;
+    }
+    Ok(if audited.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
+}
+
+impl Audited {
+    fn lines(&self, title: &str) -> Lines {
+        let report = &self.report;
+        let mut lines = Lines::default();
+        lines.add(format_args!("{title}, starting at {}", value::shown(self.from)));
+        if self.interrupted {
+            lines.add(format_args!("Interrupted after {} of {} cases.", self.cases_tried, self.cases));
+        }
+        let mut section = |heading: &str, items: Vec<String>| {
+            lines.blank();
+            lines.add(heading);
+            for line in items {
+                lines.add(format_args!("  {line}"));
+            }
+        };
+        let already = report.already.iter().map(|done| format!("The cluster {}.", done.description));
+        if !report.already.is_empty() {
+            section("Existing problems, before any further fault:", already.collect());
+        }
+        let sentences = |faults: usize| {
+            let of_size = report.findings.iter().filter(|finding| finding.faults.len() == faults);
+            of_size.map(|finding| finding.sentence.clone()).collect::<Vec<_>>()
+        };
+        let none = |mut items: Vec<String>| {
+            if items.is_empty() {
+                items.push(if self.interrupted { "none so far" } else { "none" }.to_owned());
+            }
+            items
+        };
+        section("Single points of failure:", none(sentences(1)));
+        if report.pairs_tried > 0 {
+            section("Pairs of faults that cause harm only in combination:", none(sentences(2)));
+        }
+        let described =
+            |faults: &[FaultReport]| faults.iter().map(|fault| fault.description.clone()).collect::<Vec<_>>();
+        if report.unsettled.is_empty() {
+            section("Faults survived:", none(described(&report.survived)));
+        } else {
+            section("No harm so far, but the cluster had not settled:", described(&report.unsettled));
+        }
+        let tried = format!("The audit tried {} single faults and {} pairs.", report.singles_tried, report.pairs_tried);
+        let method = [
+            "Faults strike an idle cluster, and at the ack of a write, also while replicas lag. They last, unless they name a restart.",
+            "A harm is listed only for the mildest fault that causes it.",
+            "A fault is survived if no acknowledged write is lost, and clients can read and write. The audit does not examine stale reads or edits.",
+            "A survived fault may still lose a write at another moment, such as during its failover. `replicarium search` tries those.",
+        ];
+        section(
+            "Coverage:",
+            [tried].into_iter().chain(method.map(str::to_owned)).chain(report.notes.iter().cloned()).collect(),
+        );
+        lines
+    }
+}

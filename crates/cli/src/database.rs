@@ -1,0 +1,158 @@
+//! `replicarium database`: what a real database would lose with its settings.
+
+mod text;
+
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser as _};
+use replicarium_engine::sim::Span;
+use replicarium_report::DatabaseReport;
+use replicarium_scenario::{Decoded, Scenario};
+use replicarium_session::analysis::{DatabaseFailure, DatabaseSearch};
+use replicarium_systems::{Configuration, MAX_FILE_BYTES, Reading, System, read_files};
+
+use crate::ExitStatus;
+use crate::host::Host;
+use crate::lines::Lines;
+
+#[derive(Args)]
+pub struct Arguments {
+    /// The output of the command that --print-command prints, or the configuration files of one system, such as
+    /// postgresql.conf, my.cnf or a Compose file, or one scenario with a system. `-` is standard input.
+    #[arg(value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// The system, if there are no files or they don't show it.
+    #[arg(long, ignore_case = true, value_parser = PossibleValuesParser::new(System::names()).try_map(|name| System::from_name(&name).ok_or("no such system")))]
+    system: Option<System>,
+    /// Only print a read-only command that asks a running server for its settings and its replication.
+    #[arg(long, requires = "system", conflicts_with_all = ["files", "set", "fail_on", "max_loss", "max_outage", "save", "json"])]
+    print_command: bool,
+    /// Change a setting, or give one that no file holds, as in standbys=1 or backups=nightly. Can be repeated.
+    #[arg(long, value_name = "NAME=VALUE")]
+    set: Vec<String>,
+    /// The failures whose loss makes the exit code 1, separated by commas. Defaults to all.
+    #[arg(long, value_name = "FAILURE", value_delimiter = ',', value_parser = PossibleValuesParser::new(DatabaseFailure::ALL.iter().map(|failure| failure.name())))]
+    fail_on: Vec<String>,
+    /// Accept the loss of the writes of this long a time, as in 1s or 24h. Defaults to none.
+    #[arg(long, value_name = "TIME", value_parser = crate::value::any_span)]
+    max_loss: Option<Span>,
+    /// Also exit with 1 if writes stop for longer than this, or until someone acts.
+    #[arg(long, value_name = "TIME", value_parser = crate::value::any_span)]
+    max_outage: Option<Span>,
+    /// Don't search for remedies.
+    #[arg(long)]
+    no_remedy: bool,
+    /// Save the run of each row in this folder, as a scenario.
+    #[arg(long, value_name = "FOLDER")]
+    save: Option<PathBuf>,
+    /// Print the report as JSON.
+    #[arg(long)]
+    json: bool,
+}
+
+/// Searches each kind of failure, and prints the answer.
+pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
+    if let Some(system) = arguments.system.filter(|_| arguments.print_command) {
+        let mut lines = Lines::default();
+        lines.add(system.status_command());
+        host.output().lines(&lines)?;
+        host.note(&format!(
+            "run this on {}, and pipe its output into `replicarium database -`",
+            system.status_server()
+        ));
+        return Ok(ExitStatus::Success);
+    }
+    let mut reading = load(host, arguments)?;
+    for setting in &arguments.set {
+        let (name, value) = setting.split_once('=').context("--set needs a name and a value, as in backups=nightly")?;
+        let value = value.trim();
+        let unquoted = value.strip_prefix('\'').and_then(|value| value.strip_suffix('\''));
+        // The other commands name the same settings with this prefix.
+        let name = name.trim().strip_prefix("system.").unwrap_or(name.trim());
+        reading.set(name, unquoted.unwrap_or(value)).context("--set")?;
+    }
+    let answer = DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions());
+    let answer = answer.with_unread_input(!reading.gaps.is_empty()).with_remedies(!arguments.no_remedy).finish()?;
+    let counts = |name: &str| arguments.fail_on.is_empty() || arguments.fail_on.iter().any(|chosen| chosen == name);
+    if let Some(name) = arguments.fail_on.iter().find(|name| answer.rows.iter().all(|row| row.failure.name() != *name))
+    {
+        ensure!(!answer.is_writable, "--fail-on: {name} doesn't apply to this cluster; try primary-destroyed");
+    }
+    let exceeds = |bound: Option<Span>, limit| bound.is_none_or(|bound| bound > limit);
+    let failed = answer.rows.iter().filter(|row| counts(row.failure.name())).filter(|row| {
+        exceeds(row.loss.bound(), arguments.max_loss.unwrap_or(Span::ZERO))
+            || arguments.max_outage.is_some_and(|limit| exceeds(row.outage.bound(), limit))
+    });
+    let failed: Vec<&str> = failed.map(|row| row.failure.name()).collect();
+    let report = DatabaseReport::new(answer, Some(&reading));
+    if let Some(folder) = &arguments.save {
+        host.create_folder(folder).with_context(|| format!("{} can't be created", folder.display()))?;
+        for row in &report.rows {
+            let path = folder.join(format!("{}.toml", row.failure));
+            host.save(&path, &row.scenario)?;
+        }
+    }
+    if arguments.json {
+        host.output().json(&report)?;
+    } else {
+        host.output().lines(&text::lines(&reading, &report))?;
+    }
+    let is_check = !arguments.fail_on.is_empty() || arguments.max_loss.or(arguments.max_outage).is_some();
+    if is_check && !failed.is_empty() {
+        host.note(&format!("the check fails on {}", failed.join(", ")));
+    }
+    if !report.is_writable || !failed.is_empty() {
+        return Ok(ExitStatus::Failure);
+    }
+    if let Some(first) = report.unread.first() {
+        bail!("the check can't pass while input is unread, as in {first}");
+    }
+    Ok(ExitStatus::Success)
+}
+
+fn load(host: &dyn Host, arguments: &Arguments) -> Result<Reading> {
+    let files = arguments.files.iter().map(|path| read(host, path)).collect::<Result<Vec<_>>>()?;
+    let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+    match files[..] {
+        [] => {
+            let system =
+                arguments.system.context("name a configuration file, or a system as in --system postgresql")?;
+            Ok(Configuration::new(system).into())
+        }
+        [(name, text)] if Path::new(name).extension().is_some_and(|extension| extension == "toml") => {
+            let configuration = Scenario::parse(name, text)?.system();
+            let configuration =
+                configuration.with_context(|| format!("{name} has no [system]; use `replicarium search` for it"))?;
+            let system = configuration.system();
+            ensure!(
+                arguments.system.is_none_or(|chosen| chosen == system),
+                "{name} is for {}; leave out --system",
+                system.title()
+            );
+            host.note(&format!("only the table [system] of {name} is used"));
+            Ok(configuration.into())
+        }
+        _ => read_files(&files, arguments.system).map_err(|error| {
+            let system = arguments.system.map_or("NAME", System::name);
+            let hint = format!(". For that, `replicarium database --system {system} --print-command` prints a command");
+            anyhow!("{error}{}", if error.message.ends_with("ask the server") { &hint } else { "" })
+        }),
+    }
+}
+
+fn read(host: &dyn Host, path: &Path) -> Result<(String, String)> {
+    let is_piped = path == Path::new("-");
+    let name = if is_piped { "standard input".to_owned() } else { path.display().to_string() };
+    let mut bytes = Vec::new();
+    let size = host.open_input(path).and_then(|source| source.take(MAX_FILE_BYTES as u64 + 1).read_to_end(&mut bytes));
+    let size = size.with_context(|| format!("{name} can't be read"))?;
+    ensure!(size <= MAX_FILE_BYTES, "{name} is larger than {MAX_FILE_BYTES} bytes; pass only configuration files");
+    let decoded = Decoded::verbatim(&bytes).with_context(|| format!("{name} is not a text file"))?;
+    if let Some(note) = decoded.note(&name) {
+        host.note(&note);
+    }
+    Ok((name, decoded.text))
+}

@@ -1,0 +1,52 @@
+//! What the command line needs from the program that runs it.
+
+#![allow(clippy::missing_errors_doc, reason = "the errors are those of the operating system")]
+
+use std::io::{self, Read, Write};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result};
+
+/// Adds streams, signals and progress to the host of the commands for teachers.
+pub trait Host: replicarium_classroom::Host + Sync {
+    /// Opens a file for reading.
+    fn open(&self, path: &Path) -> io::Result<Box<dyn Read>>;
+    /// Creates or empties a file, and opens it for writing.
+    fn create(&self, path: &Path) -> io::Result<Box<dyn Write>>;
+    /// Creates a folder and its parents, unless they exist.
+    fn create_folder(&self, path: &Path) -> io::Result<()>;
+    /// The absolute path of an existing file, without symbolic links.
+    fn canonical_path(&self, path: &Path) -> Option<PathBuf>;
+    /// The standard input.
+    fn standard_input(&self) -> Box<dyn Read>;
+    /// The standard output.
+    fn standard_output(&self) -> Box<dyn Write>;
+    /// The standard error.
+    fn standard_error(&self) -> Box<dyn Write>;
+    /// From now on the first SIGINT or SIGTERM is only recorded, so that the command can report its partial results.
+    /// An earlier or a second one ends the program at once.
+    fn watch_signals(&self) -> Result<()>;
+    /// The number of the recorded signal.
+    fn signal(&self) -> Option<u8>;
+    /// Shows how much is done, if the standard error is a terminal.
+    fn show_progress(&self, done: usize, total: usize, unit: &str);
+    /// Removes what `show_progress` has shown.
+    fn clear_progress(&self);
+    /// Prints the help, the version or an error in the arguments.
+    fn print_usage(&self, message: &clap::Error) -> io::Result<()> {
+        let mut stream = if message.use_stderr() { self.standard_error() } else { self.standard_output() };
+        stream.write_all(message.to_string().as_bytes())
+    }
+}
+
+impl dyn Host + '_ {
+    /// Opens a file, or the standard input for `-`.
+    pub(crate) fn open_input(&self, path: &Path) -> io::Result<Box<dyn Read>> {
+        if path.as_os_str() == "-" { Ok(self.standard_input()) } else { self.open(path) }
+    }
+
+    pub(crate) fn save(&self, path: &Path, text: &str) -> Result<()> {
+        let written = self.create(path).and_then(|mut file| file.write_all(text.as_bytes()));
+        written.with_context(|| format!("{} can't be written", path.display()))
+    }
+}

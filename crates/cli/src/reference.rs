@@ -1,0 +1,67 @@
+//! Generates `docs/flags.md` from the definitions of the arguments.
+
+use std::fmt::Write as _;
+use std::path::Path;
+use std::{env, fs};
+
+use clap::{Arg, Command, CommandFactory as _};
+
+use crate::CommandLine;
+
+const INTRODUCTION: &str = "# Flags\n\n\
+    This page is generated from `replicarium COMMAND --help`. [The command line](command-line.md) has examples.\n";
+
+fn page(mut program: Command) -> String {
+    program.build();
+    let (mut page, mut described) = (INTRODUCTION.to_owned(), Vec::new());
+    for command in program.get_subcommands().filter(|command| !command.is_hide_set() && !command.is_hide_set() && command.get_name() != "help") {
+        let about = command.get_about().map(ToString::to_string).unwrap_or_default();
+        let _ = writeln!(page, "\n## `{}`\n\n{about}.", command.get_name());
+        let (mut list, mut shared) = (String::new(), Vec::new());
+        for argument in command.get_arguments().filter(|one| !one.is_hide_set() && one.get_id() != "help") {
+            let line = format!("- `{argument}`: {}\n", description(argument));
+            if let Some((_, owner)) = described.iter().find(|(earlier, _)| *earlier == line) {
+                shared.push(format!("[`{}`](#{owner})", name(argument)));
+            } else {
+                list += &line;
+                described.push((line, command.get_name()));
+            }
+        }
+        if !list.is_empty() {
+            let _ = write!(page, "\n{list}");
+        }
+        if !shared.is_empty() {
+            let _ = writeln!(page, "\nAs above: {}.", shared.join(", "));
+        }
+    }
+    page
+}
+
+fn name(argument: &Arg) -> String {
+    argument.get_long().map_or_else(|| argument.to_string(), |long| format!("--{long}"))
+}
+
+fn description(argument: &Arg) -> String {
+    let mut text = argument.get_help().map(ToString::to_string).unwrap_or_default() + ".";
+    if argument.get_action().takes_values() {
+        let values: Vec<_> = argument.get_possible_values().iter().map(|one| format!("`{}`", one.get_name())).collect();
+        if !values.is_empty() {
+            let _ = write!(text, " Values: {}.", values.join(", "));
+        }
+        if let [default] = argument.get_default_values() {
+            let _ = write!(text, " Defaults to `{}`.", default.display());
+        }
+    }
+    text
+}
+
+#[test]
+fn the_manual_lists_every_flag() {
+    let (path, page) =
+        (Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/flags.md"), page(CommandLine::command()));
+    if env::var_os("REPLICARIUM_BLESS").is_some() {
+        fs::write(&path, &page).unwrap();
+    }
+    let written = fs::read_to_string(&path).unwrap().replace("\r\n", "\n");
+    assert!(written == page, "docs/flags.md is out of date; run this test with REPLICARIUM_BLESS=1");
+}

@@ -1,0 +1,360 @@
+//! `replicarium run`: one run with a full report.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+use clap::Args;
+use replicarium_consistency::formats::write_json_lines;
+use replicarium_engine::sim::{Span, Time};
+use replicarium_report::{
+    BackupReport, ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow,
+    NameReport, RecoveryReport, StoryStepReport, TryReport, VerdictLabel, ViolationReport, figures_csv, milliseconds,
+    span_milliseconds,
+};
+use replicarium_session::Session;
+use serde::Serialize;
+
+use crate::advance::RunEnd;
+use crate::host::Host;
+use crate::input::Ran;
+use crate::length::Length;
+use crate::lines::Lines;
+use crate::load::Choice;
+use crate::orders::{self, Order};
+use crate::trace::{self, CSV, HISTORY, OutputFile, Trace};
+use crate::value::seconds;
+use crate::{ExitStatus, table, value};
+
+/// How many refused commands the text lists; JSON has them all.
+const REFUSALS_SHOWN: usize = 20;
+
+#[derive(Args)]
+#[command(allow_negative_numbers = true)]
+pub struct Arguments {
+    #[command(flatten)]
+    choice: Choice,
+    /// The random seed. Defaults to the seed of the link or scenario.
+    #[arg(long, value_name = "S", value_parser = value::seed)]
+    seed: Option<u64>,
+    #[command(flatten)]
+    length: Length,
+    /// Schedule a command, such as "0.5 s: kill S1". Accepts the same commands as the page. Can be repeated.
+    #[arg(long = "do", value_name = "TIME: COMMAND", value_parser = orders::order)]
+    orders: Vec<Order>,
+    /// Print the report as JSON.
+    #[arg(long)]
+    json: bool,
+    /// Write every event to this file, one JSON object per line. With `-`, events go to standard output and the
+    /// report goes to standard error.
+    #[arg(long, visible_alias = "json-lines", value_name = "FILE")]
+    trace: Option<PathBuf>,
+    /// Write the metrics to this file as CSV, with a name, value and unit in each row.
+    #[arg(long, value_name = "FILE")]
+    csv: Option<PathBuf>,
+    /// Write the clients' operations to this file as JSON lines, which `replicarium check` reads.
+    #[arg(long, value_name = "FILE")]
+    history: Option<PathBuf>,
+}
+
+/// The result of a run.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RunReport {
+    scenario: String,
+    title: String,
+    /// The active variation.
+    variation: Option<TryReport>,
+    seed: u64,
+    /// When the initial files were written. Times in the text are measured from here.
+    #[serde(skip)]
+    start: Time,
+    /// When the run ended, in milliseconds since the world began.
+    now_ms: f64,
+    /// Its length, measured from when the initial files were written.
+    ran_ms: f64,
+    /// The requested length, measured in the same way.
+    asked_ms: f64,
+    /// Whether it was interrupted before its end.
+    interrupted: bool,
+    /// The message about the size limit, if the run reached one before its end.
+    full: Option<String>,
+    /// How many events there were.
+    pub events: usize,
+    /// How many of the scenario's planned commands could not be carried out.
+    refused_commands: usize,
+    /// For each command of a link that could not be carried out, a sentence that says why.
+    skipped_commands: Vec<String>,
+    /// The warning that another engine recorded the link, or that the scenario was written for an earlier one.
+    engine_notice: Option<String>,
+    /// The scenario's refused commands, each with its reason.
+    refusals: Vec<EventReport>,
+    /// Set if the scenario has chaos that generated no fault in this run.
+    pub chaos_notice: Option<String>,
+    /// Set if an initial file was not acknowledged before the run began.
+    opening_notice: Option<String>,
+    trace_hash: String,
+    /// The names that the sentences use in place of IDs.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    names: Vec<NameReport>,
+    pub ledger: LedgerReport,
+    backups: Vec<BackupReport>,
+    recoveries: Vec<RecoveryReport>,
+    /// Why every invariant can hold although acknowledged data was lost.
+    #[serde(skip)]
+    unpromised_loss: Option<String>,
+    pub metrics: MetricsReport,
+    pub consistency: ConsistencySummary,
+    expectations: Vec<ExpectationReport>,
+    /// The steps of the scenario's story, if this is the run that they describe.
+    steps: Vec<StoryStepReport>,
+    /// Whether the scenario has steps that describe another run.
+    #[serde(skip)]
+    has_other_steps: bool,
+    /// The invariants that did not hold.
+    violations: Vec<ViolationReport>,
+    /// What failed, as sentences.
+    pub failures: Vec<String>,
+    /// Whether it reached its end with no failed expectation or step, and no violated invariant.
+    passed: bool,
+}
+
+impl RunReport {
+    /// The report of a session's current state. `asked` is the requested length.
+    pub fn new(session: &Session, asked: Span, end: RunEnd) -> Self {
+        let scenario = session.scenario();
+        let expectations = ExpectationReport::all(session);
+        let violations = ViolationReport::all(session);
+        let ledger = session.ledger();
+        let failed = expectations.iter().filter(|expectation| expectation.has_failed());
+        let violated = violations.iter().map(|violation| format!("{}: {}", violation.invariant, violation.sentence));
+        let failures: Vec<String> = failed.map(|expectation| expectation.sentence.clone()).chain(violated).collect();
+        Self {
+            scenario: scenario.slug().to_owned(),
+            title: scenario.title().to_owned(),
+            variation: scenario.tried().map(TryReport::from),
+            seed: session.seed(),
+            start: session.start(),
+            now_ms: milliseconds(session.now()),
+            ran_ms: span_milliseconds(session.now().since(session.start())),
+            asked_ms: span_milliseconds(asked),
+            interrupted: end == RunEnd::Interrupted,
+            full: if let RunEnd::Full(full) = end { Some(full.to_string()) } else { None },
+            events: session.events().len(),
+            refused_commands: session.refused(),
+            skipped_commands: Vec::new(),
+            engine_notice: None,
+            refusals: session.refusals().iter().map(|event| EventReport::new(session, event)).collect(),
+            chaos_notice: session.chaos_notice(session.now().since(session.start())),
+            opening_notice: session.opening_notice(),
+            trace_hash: session.trace_hash(),
+            names: NameReport::all(&session.names()),
+            ledger: LedgerReport::from(&ledger),
+            backups: BackupReport::all(session),
+            recoveries: RecoveryReport::all(session),
+            unpromised_loss: session.invariants_caveat(),
+            metrics: MetricsReport::new(session),
+            consistency: ConsistencySummary::new(session),
+            passed: end == RunEnd::Complete && failures.is_empty(),
+            failures,
+            expectations,
+            steps: Vec::new(),
+            has_other_steps: false,
+            violations,
+        }
+    }
+
+    /// The same report with the results of the steps.
+    fn with_steps(mut self, session: &Session) -> Self {
+        let steps = if self.interrupted { Vec::new() } else { StoryStepReport::all(session) };
+        let has_steps = || session.scenario().as_written().is_ok_and(|own| !own.presentation().steps.is_empty());
+        for (number, step) in (1..).zip(&steps).filter(|(_, step)| step.has_failed()) {
+            self.failures.push(format!("Step {number}: {}", step.problems.join(" ")));
+        }
+        Self {
+            passed: self.passed && self.failures.is_empty(),
+            has_other_steps: session.steps().is_empty() && has_steps(),
+            steps,
+            ..self
+        }
+    }
+
+    fn add_steps(&self, lines: &mut Lines) {
+        if self.has_other_steps {
+            lines.blank();
+            lines.add(
+                "The steps were not checked: they describe the scenario with its own settings, seed and commands.",
+            );
+        }
+        if !self.steps.is_empty() {
+            lines.head("Steps");
+        }
+        for (number, step) in (1..).zip(&self.steps) {
+            let at = step.time_ms.map(|time_ms| format!(" at {}", seconds(time_ms))).unwrap_or_default();
+            let of = step.variation.map(|number| format!(" in variation {number}")).unwrap_or_default();
+            lines.add(format_args!("{number}. ({}{at}{of}) {}", step.fulfilment.as_str(), step.text));
+            for problem in &step.problems {
+                lines.add(format_args!("   {problem}"));
+            }
+        }
+    }
+
+    fn ending(&self) -> ExitStatus {
+        if self.interrupted {
+            ExitStatus::Interrupted
+        } else if self.passed {
+            ExitStatus::Success
+        } else if self.full.is_some() && self.failures.is_empty() {
+            ExitStatus::Full
+        } else {
+            ExitStatus::Failure
+        }
+    }
+
+    fn add_backups(&self, lines: &mut Lines) {
+        if self.backups.is_empty() {
+            return;
+        }
+        lines.head("Backups");
+        let row = |backup: &BackupReport| {
+            let time = |ms: Option<f64>| ms.map_or_else(|| "-".to_owned(), seconds);
+            vec![
+                backup.name.clone(),
+                backup.place.clone(),
+                backup.status.clone(),
+                time(backup.ranges_ms.first().map(|range| range.0)),
+                time(backup.ranges_ms.last().map(|range| range.1)),
+                backup.stored_bytes.to_string(),
+            ]
+        };
+        lines.append(&table::table(
+            &["backup", "place", "status", "oldest", "newest", "bytes"],
+            self.backups.iter().map(row),
+        ));
+        for recovery in &self.recoveries {
+            lines.add(&recovery.sentence);
+        }
+    }
+
+    fn add_consistency(&self, lines: &mut Lines) {
+        let summary = &self.consistency;
+        lines.head("Consistency");
+        let answers = [
+            ("Linearizable", summary.linearizable),
+            ("Read your writes", summary.read_your_writes),
+            ("Monotonic reads", summary.monotonic_reads),
+        ];
+        lines.append(&table::pairs(answers.map(|(level, answer)| (level.to_owned(), answer.to_owned()))));
+        let verdict = summary.file.as_ref().map(|file| format!("{file}: {}", summary.sentence));
+        let others = summary.anomalies.iter().filter(|anomaly| Some(*anomaly) != verdict.as_ref());
+        for sentence in verdict.iter().chain(others).chain(&summary.promise) {
+            lines.add(sentence);
+        }
+        if summary.file.is_none() && self.ledger.rows.iter().any(|row| row.verdict == VerdictLabel::LostAcknowledged) {
+            lines.add("Only what clients read counts here, and no read revealed the lost write.");
+        }
+    }
+
+    fn lines(&self) -> Lines {
+        let mut lines = Lines::default();
+        lines.add(format_args!("{} ({}), seed {}", self.title, self.scenario, self.seed));
+        if let Some(one) = &self.variation {
+            lines.add(format_args!("{}. {}", one.title, one.note));
+        }
+        if self.interrupted {
+            let (ran, asked) = (seconds(self.ran_ms), seconds(self.asked_ms));
+            lines.add(format_args!("Interrupted after {ran} of {asked}. The results below are partial."));
+        }
+        if let Some(full) = &self.full {
+            lines.add(format_args!("Incomplete: {full}."));
+        }
+        for notice in self.opening_notice.iter().chain(&self.chaos_notice) {
+            lines.add(notice);
+        }
+        lines.blank();
+        lines.append(&table::pairs([
+            ("Ran for".to_owned(), seconds(self.ran_ms)),
+            ("Events".to_owned(), self.events.to_string()),
+            ("Planned commands refused".to_owned(), self.refused_commands.to_string()),
+            ("Trace hash".to_owned(), self.trace_hash.clone()),
+        ]));
+        lines.blank();
+        lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
+        lines.blank();
+        lines.append(&table::ledger(&self.ledger, &self.names));
+        self.add_backups(&mut lines);
+        if !self.refusals.is_empty() {
+            lines.head("Refused commands");
+            let shown = self.refusals.iter().take(REFUSALS_SHOWN);
+            lines.append(&table::pairs(
+                shown.map(|event| (value::moment(event.at_ms, self.start), event.sentence.clone())),
+            ));
+            if let more @ 1.. = self.refusals.len().saturating_sub(REFUSALS_SHOWN) {
+                lines.add(format_args!("And {more} more. Use --json to list them all."));
+            }
+        }
+        lines.head("Metrics");
+        let with_unit =
+            |row: &MetricsRow| (row.label.clone(), format!("{} {}", row.value, row.unit).trim_end().to_owned());
+        lines.append(&table::pairs(self.metrics.rows.iter().map(with_unit)));
+        self.add_consistency(&mut lines);
+        if !self.expectations.is_empty() {
+            lines.head("Expectations");
+            let rows = self.expectations.iter().map(|one| (one.fulfilment.as_str().to_owned(), one.sentence.clone()));
+            lines.append(&table::pairs(rows));
+        }
+        self.add_steps(&mut lines);
+        if self.violations.is_empty() {
+            lines.blank();
+            match &self.unpromised_loss {
+                Some(clause) => lines.add(format_args!("Every invariant held, but {clause}.")),
+                None => lines.add("Every invariant held."),
+            }
+        } else {
+            lines.head("Invariant violations");
+            let row = |violation: &ViolationReport| {
+                vec![
+                    value::moment(violation.at_ms, self.start),
+                    violation.invariant.clone(),
+                    violation.sentence.clone(),
+                ]
+            };
+            lines.append(&table::table(&["at", "invariant", "problem"], self.violations.iter().map(row)));
+        }
+        lines
+    }
+}
+
+/// Runs a scenario and prints its report.
+pub fn run(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
+    let takes_output = arguments.trace.as_deref().is_some_and(trace::is_standard_output);
+    let target = if takes_output { host.error_output() } else { host.output() };
+    let input = arguments.choice.load(host)?;
+    let trace = arguments.trace.as_deref().map(|path| Trace::open(host, path, &arguments.choice)).transpose()?;
+    let figures =
+        arguments.csv.as_deref().map(|path| OutputFile::open(host, path, CSV, &arguments.choice)).transpose()?;
+    let history = arguments
+        .history
+        .as_deref()
+        .map(|path| OutputFile::open(host, path, HISTORY, &arguments.choice))
+        .transpose()?;
+    host.watch_signals()?;
+    let length = arguments.length.of(&input);
+    let seed = arguments.seed.unwrap_or(input.seed());
+    let Ran { session, end, skipped } = input.run(host, seed, &arguments.orders, length)?;
+    // Print the report even if an output file can't be written.
+    let traced = trace.map_or(Ok(()), |trace| trace.write(&session));
+    let traced = traced.and(figures.map_or(Ok(()), |file| file.write(&figures_csv(&session))));
+    let traced = traced.and(history.map_or(Ok(()), |file| file.write(&write_json_lines(&session.history()))));
+    let report = RunReport {
+        engine_notice: input.engine_notice,
+        skipped_commands: skipped,
+        ..RunReport::new(&session, length, end)
+    }
+    .with_steps(&session);
+    if arguments.json {
+        target.json(&report)?;
+    } else {
+        target.lines(&report.lines())?;
+    }
+    traced.map(|()| report.ending())
+}
