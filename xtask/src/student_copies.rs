@@ -5,10 +5,11 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-/// This first line tells the lint that the sections are missing on purpose.
-const HEADER: &str = "# Student copy\n";
-/// These sections come last in every built-in exercise; `tests/portable/exercises` checks that.
-const PRIVATE: [&str; 3] = ["\n[[solution]]", "\n[[wrong]]", "\n[teacher]"];
+use crate::files;
+
+// A dependency on that crate would compile the engine before the first task can start.
+#[path = "../../crates/course/src/redaction.rs"]
+mod redaction;
 
 /// Replaces each exercise in this folder and below it with the student's copy.
 pub fn replace_exercises(folder: &Path) -> Result<()> {
@@ -16,12 +17,9 @@ pub fn replace_exercises(folder: &Path) -> Result<()> {
         let path = entry?.path();
         if path.is_dir() {
             replace_exercises(&path)?;
-            continue;
-        }
-        let text = fs::read_to_string(&path).with_context(|| format!("{} can't be read", path.display()))?;
-        if let Some(end) = PRIVATE.iter().filter_map(|section| text.find(section)).min() {
-            fs::write(&path, format!("{HEADER}{}", &text[..end]))
-                .with_context(|| format!("{} can't be written", path.display()))?;
+        } else if path.extension().is_some_and(|extension| extension == "toml") && !path.ends_with("course.toml") {
+            let copy = redaction::redact(&files::read_text(&path)?);
+            files::write(&path, copy.with_context(|| format!("{} is not valid TOML", path.display()))?)?;
         }
     }
     Ok(())

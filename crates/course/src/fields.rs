@@ -57,6 +57,16 @@ impl ScenarioOfForm {
     }
 }
 
+/// The document's own advice for a missing version is that for a scenario, whose format is at another version.
+pub(super) fn check_version(document: &Document<'_>) -> Result<(), ExerciseError> {
+    let problem = match document.root().get("version") {
+        Some(version) if version.get_ref().is_integer() => return Ok(()),
+        Some(_) => Problem::new("version", "expected a whole number; write version = 1"),
+        None => Problem::new("", "missing field `version`; write version = 1 in the first line"),
+    };
+    Err(document.locate(problem).into())
+}
+
 /// Reads each entry of a list, passing its field path to `read`.
 pub(super) fn all<F, T>(
     name: &str,

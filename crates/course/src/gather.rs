@@ -6,6 +6,7 @@ use replicarium_scenario::{ScenarioError, ScenarioPlace};
 use super::error::ExerciseError;
 use super::id::short_name;
 use super::index::{Course, EXERCISES_LIMIT, Part};
+use super::outline::Outline;
 use super::task::Exercise;
 
 /// The name of a course's index file.
@@ -48,12 +49,11 @@ impl Course {
         let Some((_, map)) = files.iter().find(|(name, _)| name == COURSE_FILE) else {
             return Ok(Self::of(folder, &exercises));
         };
-        let course = Self::read(COURSE_FILE, map)?;
-        let is_there = |id: &str| exercises.iter().any(|exercise| exercise.id == id);
-        match course.entries.iter().find(|entry| !is_there(&entry.id)) {
-            Some(entry) => Err(whole(format!("{COURSE_FILE} names {}, and there is no {}.toml", entry.id, entry.id))),
-            None => Ok(course),
+        let outline = Outline::read(COURSE_FILE, map)?;
+        if let Some(id) = outline.ids().find(|id| !exercises.iter().any(|exercise| exercise.id == *id)) {
+            return Err(whole(format!("{COURSE_FILE} names {id}, and there is no {id}.toml")));
         }
+        outline.course(&exercises)
     }
 
     /// A course of these exercises, in their order.

@@ -2,14 +2,9 @@
 
 use std::fmt::Write as _;
 
-use replicarium_engine::notation::Whole;
-use replicarium_engine::text::quoted;
-use replicarium_scenario::embedding::{Document, Problem};
 use replicarium_scenario::toml_string;
 use serde::Deserialize;
 
-use super::error::ExerciseError;
-use super::limits::{ENTRIES_LIMIT, EXERCISE_SIZE_LIMIT_BYTES};
 use super::task::{Exercise, Kind};
 
 /// The maximum number of exercises in a course.
@@ -55,64 +50,7 @@ pub struct Entry {
     pub minutes: u8,
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields, expecting = "a table of its fields")]
-struct CourseForm {
-    #[expect(dead_code, reason = "deserializing validates it")]
-    version: Whole<u32, 1, 1>,
-    title: String,
-    about: String,
-    #[serde(default)]
-    part: Vec<Part>,
-    #[serde(default)]
-    exercise: Vec<EntryForm>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields, expecting = "a table of its fields")]
-struct EntryForm {
-    id: String,
-    kind: String,
-    title: String,
-    summary: String,
-    part: Option<String>,
-    minutes: Whole<u8, 1, 60>,
-}
-
 impl Course {
-    /// Reads the file of a course.
-    ///
-    /// # Errors
-    /// If it is too big, or has a field that is missing, unknown or wrong.
-    pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
-        let (size, limit) = (source.len(), EXERCISE_SIZE_LIMIT_BYTES);
-        if size > limit {
-            return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });
-        }
-        let document = Document::parse(file, source, &[], &[])?;
-        let form: CourseForm = document.read()?;
-        let located = |problem: Problem| ExerciseError::from(document.locate(problem));
-        for (field, count, most) in
-            [("part", form.part.len(), ENTRIES_LIMIT), ("exercise", form.exercise.len(), EXERCISES_LIMIT)]
-        {
-            if count > most {
-                return Err(located(Problem::new(field, format!("expected at most {most} entries, not {count}"))));
-            }
-        }
-        let entry = |(number, form): (usize, &EntryForm)| form.entry(&format!("exercise[{number}]"));
-        let entries: Result<Vec<Entry>, Problem> = (1..).zip(&form.exercise).map(entry).collect();
-        let course =
-            Self { title: form.title, about: form.about, parts: form.part, entries: entries.map_err(located)? };
-        for (number, entry) in (1..).zip(&course.entries) {
-            let is_known = |part: &String| course.parts.iter().any(|known| known.name == *part);
-            if let Some(part) = entry.part.as_ref().filter(|part| !is_known(part)) {
-                let message = format!("there is no [[part]] {}", quoted(part));
-                return Err(located(Problem::new(format!("exercise[{number}].part"), message)));
-            }
-        }
-        Ok(course)
-    }
-
     /// The exercise with this short name.
     #[must_use]
     pub fn entry(&self, id: &str) -> Option<&Entry> {
@@ -124,6 +62,12 @@ impl Course {
         self.entries.iter().filter(|entry| entry.kind == Kind::Lesson)
     }
 
+    /// Whether students take all exercises in order. Otherwise the challenges are listed apart from the lessons.
+    #[must_use]
+    pub fn is_sequence(&self) -> bool {
+        self.entries.iter().all(|entry| entry.part.is_some())
+    }
+
     /// The same course with these exercises.
     #[must_use]
     pub fn with(&self, exercises: &[Exercise]) -> Self {
@@ -133,6 +77,11 @@ impl Course {
     /// The text of its index file.
     #[must_use]
     pub fn text(&self) -> String {
+        self.text_with(|_| String::new())
+    }
+
+    /// The same text, with further lines for each exercise.
+    pub(super) fn text_with(&self, lines: impl Fn(&Entry) -> String) -> String {
         let mut text =
             format!("version = 1\ntitle = {}\nabout = {}\n", toml_string(&self.title), toml_string(&self.about));
         for Part { name, about } in &self.parts {
@@ -146,27 +95,14 @@ impl Course {
                 let _ = writeln!(text, "part = {}", toml_string(part));
             }
             let _ = writeln!(text, "minutes = {}", entry.minutes);
+            text.push_str(&lines(entry));
         }
         text
     }
 }
 
-impl EntryForm {
-    fn entry(&self, field: &str) -> Result<Entry, Problem> {
-        super::id::check_id(field, &self.id)?;
-        Ok(Entry {
-            id: self.id.clone(),
-            kind: Kind::read(&format!("{field}.kind"), &self.kind)?,
-            title: self.title.clone(),
-            summary: self.summary.clone(),
-            part: self.part.clone(),
-            minutes: self.minutes.0,
-        })
-    }
-}
-
 impl Entry {
-    fn of(exercise: &Exercise) -> Self {
+    pub(super) fn of(exercise: &Exercise) -> Self {
         Self {
             id: exercise.id.clone(),
             kind: exercise.kind,

@@ -14,6 +14,8 @@ mod assignment;
 #[cfg(feature = "built-in")]
 mod built_in;
 mod cause;
+mod code;
+mod course_submission;
 mod criterion;
 mod deciding;
 mod decisive;
@@ -41,9 +43,11 @@ mod manuscript;
 mod moments;
 mod near;
 mod neighbours;
+mod outline;
 mod pace;
 mod question;
 mod read;
+mod redaction;
 mod rubric;
 mod run;
 mod searching;
@@ -63,6 +67,8 @@ pub use allowed::{Allowed, Limits, NotAllowed, is_test, name_of};
 pub use assignment::assigned_seed;
 #[cfg(feature = "built-in")]
 pub use built_in::{BUILT_IN, EARLIER_REVISIONS, WORKSHOP, text_of};
+pub use code::{code_of, code_overrides};
+pub use course_submission::CourseSubmission;
 pub use criterion::{Audited, Criterion, Seeds};
 pub use deciding::Deciding;
 pub use designs::{Designs, DesignsError, PassingDesign};
@@ -81,6 +87,7 @@ pub use limits::{ANSWERS_LIMIT, COMMANDS_LIMIT, EXERCISE_SIZE_LIMIT_BYTES, SEEDS
 pub use lint::{Lint, Linting, lint};
 pub use manuscript::{Field, Manuscript};
 pub use near::near;
+pub use outline::Outline;
 pub use pace::{Observation, Pace, SPEEDS};
 pub use question::{Moment, MomentOf, PossibleAnswer, Question, Right};
 pub use replicarium_session::ENGINE_VERSION;

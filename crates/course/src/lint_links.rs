@@ -31,6 +31,14 @@ pub(super) fn check(exercise: &Exercise, is_known: &dyn Fn(&str) -> bool, findin
     }
 }
 
+impl Exercise {
+    /// The short names of its challenge, and of the exercises that its texts link to.
+    pub fn linked_exercises(&self) -> impl Iterator<Item = &str> {
+        let all = [&self.text].into_iter().chain(&self.explain).flat_map(|text| links(text));
+        all.filter_map(|link| link.target.strip_prefix("#/course/")).chain(self.challenge.as_deref())
+    }
+}
+
 /// A Markdown link or image.
 struct Link<'a> {
     target: &'a str,

@@ -12,7 +12,7 @@ use super::allowed::{Allowed, Limits};
 use super::criterion::{Audited, Criterion, Seeds, harms};
 use super::draw::{self, Variant};
 use super::error::ExerciseError;
-use super::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
+use super::fields::{ReadError, all, at_most, check_text, check_version, commands, expectations, overrides};
 use super::form::{
     AllowForm, AnswerForm, AuditForm, CriterionForm, ExerciseForm, LimitsForm, MomentForm, ObserveForm, QuestionForm,
     ScenarioField, TrialForm,
@@ -105,6 +105,7 @@ impl Exercise {
         let syntax_error = || Document::parse(file, source, &[], &[]).err().map(ExerciseError::from);
         let filled = draw::fill(file, source, variant).map_err(|error| syntax_error().unwrap_or(error))?;
         let document = Document::parse(file, &filled, &[], &[])?;
+        check_version(&document)?;
         // The other fields may use the scenario's names. If it is missing or malformed, reading the whole says so.
         let scenario = document.read().ok().map(|form: ScenarioField| form.scenario.scenario(file, &filled, &document));
         let scenario = scenario.transpose()?;
@@ -391,9 +392,6 @@ fn check_parts(exercise: &Exercise) -> Result<(), Problem> {
             }
             if exercise.explain.is_none() {
                 return missing("explain", "expected an explanation");
-            }
-            if exercise.part.is_none() {
-                return missing("part", "expected the part of the course in which it stands");
             }
         }
         Kind::Build | Kind::Break => {

@@ -1,11 +1,10 @@
 //! The version of an exercise's file that can be handed to students.
 
-use super::error::ExerciseError;
-use super::manuscript::Manuscript;
-use super::task::Exercise;
+use replicarium_scenario::embedding::{Document, Problem};
 
-/// The first line of a student's copy.
-const HEADER: &str = "# Student copy";
+use super::error::ExerciseError;
+use super::redaction::{HEADER, redact};
+use super::task::Exercise;
 
 impl Exercise {
     /// Its file without solutions, wrong tries, teacher's notes and comments. It grades exactly like the whole file.
@@ -13,15 +12,30 @@ impl Exercise {
     /// # Errors
     /// If `source` was changed, and is no longer TOML.
     pub fn student_copy(&self) -> Result<String, ExerciseError> {
-        let mut draft = Manuscript::read(&self.file, &self.source)?;
-        for section in ["solution", "wrong", "teacher"] {
-            draft.remove(section);
-        }
-        Ok(format!("{HEADER}\n{}", draft.text()))
+        let document = Document::parse(&self.file, &self.source, &[], &[])?;
+        Ok(redact(&self.source).ok_or_else(|| document.locate(Problem::new("", "invalid TOML")))?)
     }
 
     /// Whether its solutions and wrong tries were left out on purpose.
     pub(super) fn is_student_copy(&self) -> bool {
         self.source.lines().next() == Some(HEADER) && self.solutions.is_empty() && self.wrong.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn private_sections_are_removed_wherever_and_however_they_are_written() {
+        let public = "text = '''\n[[solution]] # \"{{a}}\"\n'''\n";
+        let text = format!(
+            "# secret\nwrong = [\n  {{ title = 'secret' }},\n]\nteacher.teaches = 'secret'\n{public}\
+             [[ \"solution\" ]]\nset = ['secret']\n[draw]# secret\nwrong = [1,# secret\n2]\n  [[solution.at]]\nkill = 'secret'"
+        );
+        let copy = redact(&text).unwrap();
+        assert_eq!(copy, format!("{HEADER}\n{public}[draw]\nwrong = [1,\n2]\n"));
+        assert_eq!(redact(&copy), Some(copy));
+        assert_eq!(redact("[[solution"), None);
     }
 }

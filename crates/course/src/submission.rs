@@ -20,7 +20,7 @@ use super::task::{Exercise, Trial};
 /// The version of the format.
 pub const SUBMISSION_VERSION: u32 = 1;
 /// The maximum length of a name.
-const NAME_LIMIT_CHARACTERS: usize = 80;
+pub(super) const NAME_LIMIT_CHARACTERS: usize = 80;
 
 /// An attempt at an exercise: all that is needed to grade it again.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -80,12 +80,12 @@ fn names_setting(text: &str, name: &str) -> bool {
     })
 }
 
-/// A lesson's name, a JSON key and a CSS class that only look like settings, and the editor of a protocol's own code.
+/// A lesson's name, a JSON key and a CSS class that only look like settings, and the students' own code.
 const ALLOWED: [(&str, &str); 4] = [
     ("course::built_in", "conflicts"),
     ("nines", "source"),
     ("player::view::examples", "source"),
-    ("lab::workshop", "source"),
+    ("course::code", "source"),
 ];
 
 #[test]

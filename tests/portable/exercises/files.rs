@@ -35,24 +35,15 @@ fn every_earlier_revision_is_built_in_and_opens() {
     }
 }
 
-/// The site's build cuts each file at its first private section.
 #[test]
 fn a_student_copy_lacks_only_the_solutions_wrong_tries_and_teachers_notes() {
     for (name, text) in BUILT_IN.iter().chain(EARLIER_REVISIONS) {
         let parse = |text: &str| Exercise::parse(&format!("{name}.toml"), text).expect("it reads well");
         let whole = parse(text);
-        let end =
-            ["\n[[solution]]", "\n[[wrong]]", "\n[teacher]"].iter().filter_map(|section| text.find(section)).min();
-        for copy in
-            [parse(&text[..end.expect("it has teacher's notes")]), parse(&whole.student_copy().expect("it is TOML"))]
-        {
-            assert_eq!(copy.lesson_plan(), whole.lesson_plan(), "{name}");
-            let source = copy.source.clone();
-            assert_eq!(
-                copy,
-                Exercise { solutions: Vec::new(), wrong: Vec::new(), teacher: None, source, ..whole.clone() }
-            );
-        }
+        let copy = parse(&whole.student_copy().expect("it is TOML"));
+        assert_eq!(copy.lesson_plan(), whole.lesson_plan(), "{name}");
+        let source = copy.source.clone();
+        assert_eq!(copy, Exercise { solutions: Vec::new(), wrong: Vec::new(), teacher: None, source, ..whole });
     }
 }
 
