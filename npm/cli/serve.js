@@ -15,14 +15,14 @@ export const DEFAULT_PORT = 8080;
 const LAST_PORT = DEFAULT_PORT + 500;
 
 /**
- * Starts serving a folder.
- * @param {string} site
+ * Starts serving a folder, or files in memory.
+ * @param {string | Map<string, Buffer>} site
  * @param {number | undefined} port without one, the first free port from the default on is used
  * @returns {Promise<number>} the port
  */
 export async function serve(site, port) {
   // A request can only select from this list, so no path leads out of the folder.
-  const files = new Set(listFiles(site));
+  const files = new Set(typeof site === "string" ? listFiles(site) : site.keys());
   const server = createServer(async (request, response) => {
     const { status, headers, body } = await reply(site, files, request);
     // Another version of the package may be served at the same address tomorrow.
@@ -48,7 +48,7 @@ export async function serve(site, port) {
 }
 
 /**
- * @param {string} site
+ * @param {string | Map<string, Buffer>} site
  * @param {Set<string>} files
  * @param {import("node:http").IncomingMessage} request
  * @returns {Promise<Reply>}
@@ -74,7 +74,8 @@ async function reply(site, files, { method, url = "/" }) {
   try {
     // A page on another origin may load the figures.
     const headers = { "Content-Type": contentType(file), ...(/^(figure|nines|workshop)\//.test(file) && { "Access-Control-Allow-Origin": "*" }) };
-    return { status: 200, headers, body: await readFile(join(site, file)) };
+    const body = typeof site === "string" ? await readFile(join(site, file)) : /** @type {Buffer} */ (site.get(file));
+    return { status: 200, headers, body };
   } catch {
     return text(500, `${file} can't be read. If the package was updated, run \`replicarium serve\` again.`);
   }

@@ -1,33 +1,53 @@
 // Writes the static site into a folder that may also hold the user's own files.
 import {
+  existsSync,
   lstatSync,
   mkdirSync,
   readFileSync,
   readdirSync,
+  realpathSync,
   renameSync,
   rmSync,
   rmdirSync,
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, posix } from "node:path";
+import { dirname, join, posix, sep } from "node:path";
 import { UserError, errorCode } from "./errors.js";
 import { listFiles } from "./files.js";
 import { MANIFEST, checksum, manifestText, readManifest } from "./manifest.js";
 
 /**
- * Replaces or removes only files that an earlier call wrote and that are unchanged since. If any other file is in the
- * way, nothing is written.
  * @param {string} site
- * @param {string} directory
- * @returns {{ written: number, removed: string[], kept: string[] }}
+ * @returns {Map<string, Buffer>} its files by their paths
  */
-export function writeSite(site, directory) {
-  const files = new Map(
+export function readSite(site) {
+  return new Map(
     listFiles(site)
       .sort()
       .map((file) => [file, readFileSync(join(site, file))]),
   );
+}
+
+/**
+ * Refuses a course that would be uploaded together with its site.
+ * @param {string} course
+ * @param {string} directory
+ */
+export function checkOutside(course, directory) {
+  if (existsSync(course) && existsSync(directory) && (realpathSync(course) + sep).startsWith(realpathSync(directory) + sep)) {
+    throw new UserError(`${directory} holds the course's own files, so its solutions would be published. Write the site to another folder.`);
+  }
+}
+
+/**
+ * Replaces or removes only files that an earlier call wrote and that are unchanged since. If any other file is in the
+ * way, nothing is written.
+ * @param {Map<string, Buffer>} files
+ * @param {string} directory
+ * @returns {{ written: number, removed: string[], kept: string[] }}
+ */
+export function writeSite(files, directory) {
   try {
     return update(directory, files);
   } catch (error) {

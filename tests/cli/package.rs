@@ -116,3 +116,19 @@ fn an_exercise_that_fails_the_lint_is_not_packed() {
     assert_eq!(replicarium(&[arguments.as_slice(), &["--no-lint"]].concat()).code, Some(0));
     assert!(to.exists());
 }
+
+#[test]
+fn a_course_is_packed_in_its_order_and_without_solutions() {
+    let site = site("package-folder");
+    let to = site.with_extension("zip");
+    let folder = crate::course::course("package-folder");
+    for course in [format!("{folder}/course.toml"), folder] {
+        let ended = replicarium(&["package", site.to_str().unwrap(), &course, "--to", to.to_str().unwrap()]);
+        assert!(ended.out.contains("Clinic <IT>, 3 exercises"), "{}", ended.err);
+        let files = contents(&to);
+        let map = replicarium::exercise::Course::read("course.toml", &files[2].1).unwrap();
+        assert!(map.entries.iter().map(|entry| &entry.id).eq(["the-flood", "keep-the-dose", "lose-an-ok"]));
+        assert_eq!(files.iter().filter(|(name, _)| name.starts_with("exercises/")).count(), 4);
+        assert!(!files.iter().any(|(_, text)| text.contains("[[solution]]")));
+    }
+}

@@ -3,13 +3,15 @@
 use std::path::Path;
 
 use anyhow::{Context as _, Result, bail, ensure};
-use replicarium_course::{EXERCISE_SIZE_LIMIT_BYTES, Exercise, REVISIONS_FOLDER, revision_name, short_name};
+use replicarium_course::{
+    COURSE_FILE, EXERCISE_SIZE_LIMIT_BYTES, Exercise, REVISIONS_FOLDER, revision_name, short_name,
+};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Decoded;
 use strsim::normalized_damerau_levenshtein;
 
 use crate::host::Host;
-use crate::text::quoted_path;
+use crate::text::{has_extension, quoted_path};
 
 /// How similar a name must be to be suggested, from 0 to 1.
 const SIMILARITY_MIN: f64 = 0.7;
@@ -77,6 +79,27 @@ impl<'a> Catalog<'a> {
         all.find(|(known, _)| known.trim_start_matches(WORKSHOP_FOLDER) == id).map(|(_, text)| text.as_str())
     }
 
+    /// The short names of the built-in workshop tasks.
+    pub fn workshop_ids(&self) -> impl Iterator<Item = &str> {
+        self.workshop.iter().map(|(name, _)| name.trim_start_matches(WORKSHOP_FOLDER))
+    }
+
+    /// The short names of all built-in exercises.
+    pub fn ids(&self) -> impl Iterator<Item = &str> {
+        self.built_in.iter().map(|(id, _)| id.as_str()).chain(self.workshop_ids())
+    }
+
+    /// Advice for a name that is neither built in nor among the teacher's own.
+    pub fn hint(&self, name: &str, own: &[String]) -> String {
+        let known = self.ids().chain(own.iter().map(String::as_str));
+        let scored = known.map(|id| (normalized_damerau_levenshtein(name, id), id));
+        let nearest = scored.filter(|(score, _)| *score >= SIMILARITY_MIN).max_by(|a, b| a.0.total_cmp(&b.0));
+        nearest.map_or_else(
+            || "`replicarium lint` lists the built-in exercises".to_owned(),
+            |(_, id)| format!("did you mean {id}?"),
+        )
+    }
+
     /// The built-in exercise with this short name, or else the exercise in this file.
     pub fn load(&self, name: &str) -> Result<Exercise> {
         if let Some(text) = self.built_in_text(name) {
@@ -84,12 +107,7 @@ impl<'a> Catalog<'a> {
         }
         let path = Path::new(name);
         if self.host.metadata(path).is_err() {
-            let scored = self.built_in.iter().map(|(id, _)| (normalized_damerau_levenshtein(name, id), id));
-            let nearest = scored.filter(|(score, _)| *score >= SIMILARITY_MIN).max_by(|a, b| a.0.total_cmp(&b.0));
-            let hint = nearest.map_or_else(
-                || "`replicarium lint` lists the built-in exercises".to_owned(),
-                |(_, id)| format!("did you mean {id}?"),
-            );
+            let hint = self.hint(name, &[]);
             bail!("{} is neither a built-in exercise nor a file; {hint}", quoted(name));
         }
         Ok(Exercise::parse(name, &read_text(self.host, path, EXERCISE_SIZE_LIMIT_BYTES)?)?)
@@ -104,6 +122,25 @@ pub fn with_short_name(exercise: &Exercise) -> Result<Exercise> {
         return Ok(exercise.clone());
     }
     Ok(Exercise::parse(&format!("{id}.toml"), &exercise.source)?)
+}
+
+/// The folder that holds a file.
+pub fn folder_of(file: &Path) -> &Path {
+    file.parent().filter(|parent| !parent.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// The sorted names of a folder's TOML files, except the course's own.
+pub fn exercise_files(host: &dyn Host, folder: &Path) -> Result<Vec<String>> {
+    let names = host.list(folder).with_context(|| format!("the folder {} can't be read", quoted_path(folder)))?;
+    let mut names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
+    names.retain(|name| has_extension(name, "toml") && !name.starts_with('.') && name != COURSE_FILE);
+    names.sort();
+    Ok(names)
+}
+
+/// The short names of the exercises in the same folder as this file, if that can be listed.
+pub fn ids_beside(host: &dyn Host, file: &Path) -> Vec<String> {
+    exercise_files(host, folder_of(file)).unwrap_or_default().iter().map(|name| short_name(name)).collect()
 }
 
 /// The bytes of a file of at most `limit` bytes.

@@ -7,6 +7,7 @@
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
 mod command;
+mod course;
 mod exercises;
 mod export;
 mod grade;
@@ -15,10 +16,12 @@ mod intake;
 mod lint;
 mod package;
 mod results;
+mod site;
+mod site_changes;
 mod students;
 mod text;
 
-pub use command::{Command, run_arguments};
+pub use command::Command;
 pub use host::{FileKind, Host, Metadata, Outcome};
 #[doc(hidden)]
 pub use text::quoted_path;

@@ -5,14 +5,14 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, ensure};
 use clap::Args;
 use replicarium_course::{
-    COURSE_FILE, Complaint, Course, EXERCISE_SIZE_LIMIT_BYTES, Exercise, ExerciseError, GUESSES, GUESSING_LIMIT,
-    Guessing, Kind, Lint, REVISIONS_FOLDER, short_name,
+    COURSE_FILE, Complaint, EXERCISE_SIZE_LIMIT_BYTES, Exercise, ExerciseError, GUESSES, GUESSING_LIMIT, Guessing,
+    Kind, Lint, Outline, REVISIONS_FOLDER, short_name,
 };
 use serde::Serialize;
 
-use crate::exercises::{Catalog, read_text};
+use crate::exercises::{Catalog, folder_of, ids_beside, read_text};
 use crate::host::{Host, Outcome};
-use crate::text::{Lines, count, has_extension, json, quoted_path};
+use crate::text::{Lines, count, has_extension, json, list, quoted_path};
 
 #[derive(Args)]
 pub struct Arguments {
@@ -97,8 +97,18 @@ pub fn lint(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     for path in files(host, &arguments.files)? {
         texts.push((path.display().to_string(), read_text(host, &path, EXERCISE_SIZE_LIMIT_BYTES)?));
     }
-    let built_in = catalog.built_in.iter().map(|(id, _)| id.clone());
-    let known: Vec<String> = texts.iter().map(|(file, _)| short_name(file)).chain(built_in).collect();
+    let built_in = catalog.ids().map(str::to_owned);
+    let mut known: Vec<String> = texts.iter().map(|(file, _)| short_name(file)).chain(built_in).collect();
+    let referenced: Vec<String> = texts.iter().flat_map(|(file, text)| references(file, text)).collect();
+    for path in arguments.files.iter().filter(|path| !host.is_folder(path)) {
+        let mut beside = ids_beside(host, path);
+        beside.retain(|id| !known.contains(id) && referenced.contains(id));
+        if !beside.is_empty() {
+            let folder = quoted_path(folder_of(path));
+            host.note(&format!("to check {} too, lint the whole folder: replicarium lint {folder}", list(&beside)));
+        }
+        known.extend(beside);
+    }
     let reports = host.map(&texts, "exercises", None, |(file, text)| report(file, text, &known))?;
     host.print(&if arguments.json { json(&reports)? } else { lines(&reports) })?;
     if host.is_interrupted() {
@@ -169,22 +179,39 @@ fn designs(exercise: &Exercise) -> DesignsReport {
     }
 }
 
+fn is_course(file: &str) -> bool {
+    file.rsplit(['/', '\\']).next() == Some(COURSE_FILE)
+}
+
+/// The exercises that a file lists or links to. An invalid file has none.
+fn references(file: &str, text: &str) -> Vec<String> {
+    if is_course(file) {
+        return Outline::read(file, text).iter().flat_map(Outline::ids).map(str::to_owned).collect();
+    }
+    Exercise::parse(file, text).iter().flat_map(Exercise::linked_exercises).map(str::to_owned).collect()
+}
+
 fn check(file: &str, text: &str, is_known: &dyn Fn(&str) -> bool) -> Result<Lint, ExerciseError> {
-    if file.rsplit(['/', '\\']).next() != Some(COURSE_FILE) {
+    if !is_course(file) {
         return Ok(replicarium_course::lint(&Exercise::parse(file, text)?, is_known));
     }
-    let course = Course::read(file, text)?;
-    let complaints = course.entries.iter().filter(|entry| !is_known(&entry.id)).map(|entry| Complaint {
-        part: format!("exercise {}", entry.id),
-        message: format!("there is no {}.toml", entry.id),
-    });
-    Ok(Lint { complaints: complaints.collect(), ..Lint::default() })
+    let outline = Outline::read(file, text)?;
+    let unknown = outline.ids().filter(|id| !is_known(id));
+    let mut complaints: Vec<Complaint> = unknown
+        .map(|id| Complaint { part: format!("exercise {id}"), message: format!("there is no {id}.toml") })
+        .collect();
+    if outline.ids().next().is_none() {
+        let message = "expected at least one, as in exercises = [\"one-copy\"]".to_owned();
+        complaints.push(Complaint { part: "exercises".to_owned(), message });
+    }
+    Ok(Lint { complaints, ..Lint::default() })
 }
 
 fn lines(reports: &[FileReport]) -> String {
     let mut lines = Lines::default();
     for FileReport { file, variants, graded, complaints, designs, guessing } in reports {
         match complaints.len() {
+            0 if is_course(file) => lines.add(format_args!("{file}: no problems")),
             0 => {
                 lines
                     .add(format_args!("{file}: no problems (variants checked: {variants}, attempts graded: {graded})"));

@@ -36,10 +36,16 @@ pub fn count(number: usize, noun: &str) -> String {
 
 /// The first few items, and how many more there are.
 pub fn list(items: &[String]) -> String {
+    list_of(items.iter().map(String::as_str), items.len())
+}
+
+/// Like [`list`], but reads only the items that it shows.
+pub fn list_of<'a>(items: impl Iterator<Item = &'a str>, total: usize) -> String {
+    let items: Vec<&str> = items.take(LIST_LIMIT).collect();
     // A name may be written as "Lee, Sam".
     let separator = if items.iter().any(|item| item.contains(',')) { "; " } else { ", " };
-    let shown = items[..items.len().min(LIST_LIMIT)].join(separator);
-    match items.len().saturating_sub(LIST_LIMIT) {
+    let shown = items.join(separator);
+    match total.saturating_sub(LIST_LIMIT) {
         0 => shown,
         more => format!("{shown} and {more} more"),
     }

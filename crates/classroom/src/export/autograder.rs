@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, bail};
-use replicarium_course::Exercise;
 use replicarium_engine::text::quoted;
 use replicarium_report::{CriterionReport, GradeReport};
 use serde_json::{Value, json};
@@ -88,7 +87,7 @@ impl Fields {
 }
 
 /// Classroom 50's `result.json`.
-pub fn classroom50(row: &Row, exercise: &Exercise, fields: &Fields) -> Value {
+pub fn classroom50(row: &Row, id: &str, maximum: u32, fields: &Fields) -> Value {
     let test = |name: &str, passed: bool, score: u32, maximum: u32| json!({ "test-name": name, "passed": passed, "score": score, "max-score": maximum });
     let tests = match &row.grade {
         Some(grade) if grade.refusal.is_none() => {
@@ -96,7 +95,7 @@ pub fn classroom50(row: &Row, exercise: &Exercise, fields: &Fields) -> Value {
         }
         // An empty list would be shown as a success.
         grade => {
-            let mut failed = test("The submission can be graded", false, 0, exercise.maximum());
+            let mut failed = test("The submission can be graded", false, 0, maximum);
             failed["output"] = grade.as_ref().map_or_else(|| ungradable(row), summary).into();
             vec![failed]
         }
@@ -104,14 +103,14 @@ pub fn classroom50(row: &Row, exercise: &Exercise, fields: &Fields) -> Value {
     let mut result = json!({
         "schema": "classroom50/result/v1",
         "classroom": "unknown",
-        "assignment": exercise.id,
+        "assignment": id,
         "submission": "submit/unknown",
         "commit": "unknown",
         "release": "unknown",
         "review": "unknown",
         "datetime": null,
         "score": row.grade.as_ref().map_or(0, |grade| grade.score),
-        "max-score": exercise.maximum(),
+        "max-score": maximum,
         "tests": tests,
     });
     for (key, value) in &fields.0 {

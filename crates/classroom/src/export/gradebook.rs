@@ -8,7 +8,7 @@ use quick_xml::escape::partial_escape;
 use replicarium_engine::text::quoted;
 
 use super::csv::{BYTE_ORDER_MARK, write};
-use super::{Class, ungradable};
+use super::ungradable;
 use crate::results::{Row, Status};
 use crate::students::{Roster, Student};
 use crate::text::{is_number, list, quoted_path};
@@ -51,6 +51,19 @@ impl fmt::Display for Points {
     }
 }
 
+/// A column of grades.
+pub struct Assignment<'a> {
+    pub heading: String,
+    pub points: Points,
+    pub rows: &'a [Row],
+}
+
+impl Assignment<'_> {
+    fn cell(&self, student: usize) -> String {
+        self.points.share(&self.rows[student])
+    }
+}
+
 /// The column of a Canvas gradebook, such as `Week 3 (417)`, for an assignment's name, and its possible points.
 pub fn canvas_column<'a>(roster: &'a Roster, assignment: &str) -> Result<Option<(&'a str, &'a str)>> {
     let is_named = |heading: &str| {
@@ -63,8 +76,9 @@ pub fn canvas_column<'a>(roster: &'a Roster, assignment: &str) -> Result<Option<
     Ok(found.first().map(|(heading, points)| (heading.as_str(), points.as_str())))
 }
 
-/// A grading worksheet. Moodle's gradebook import reads it too, by the email address.
-pub fn moodle(class: &Class<'_>, points: Points) -> Result<String> {
+/// A grading worksheet. Moodle's gradebook import reads it too, by the email address, and can map the
+/// further columns to other grade items.
+pub fn moodle(rows: &[Row], points: Points, further: &[Assignment<'_>]) -> Result<String> {
     let header = [
         "Identifier",
         "Full name",
@@ -77,31 +91,38 @@ pub fn moodle(class: &Class<'_>, points: Points) -> Result<String> {
         "Feedback comments",
     ];
     let mut records = vec![header.map(str::to_owned).to_vec()];
-    for row in class.rows {
+    records[0].extend(further.iter().map(|assignment| assignment.heading.clone()));
+    for (index, row) in rows.iter().enumerate() {
         let Student { name, id, email, login, moodle_id, .. } = row.student.clone();
         let identifier = if moodle_id.is_empty() { moodle_id } else { format!("Participant {moodle_id}") };
         // Moodle shows feedback as HTML.
         let feedback = partial_escape(feedback(row)).into_owned();
         let (grade, maximum) = (points.share(row), points.to_string());
-        records.push(vec![identifier, name, email, id, login, grade, maximum, String::new(), feedback]);
+        let mut record = vec![identifier, name, email, id, login, grade, maximum, String::new(), feedback];
+        record.extend(further.iter().map(|assignment| assignment.cell(index)));
+        records.push(record);
     }
     Ok(BYTE_ORDER_MARK.to_owned() + &write(&records)?)
 }
 
-/// A gradebook with one assignment.
-pub fn canvas(class: &Class<'_>, assignment: &str, points: Points) -> Result<String> {
-    let header = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", assignment];
-    let possible = ["Points Possible", "", "", "", "", &points.to_string()];
-    let mut records = vec![header.map(str::to_owned).to_vec(), possible.map(str::to_owned).to_vec()];
-    for row in class.rows {
+/// A gradebook with these assignments.
+pub fn canvas(rows: &[Row], assignments: &[Assignment<'_>]) -> Result<String> {
+    let mut header = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"].map(str::to_owned).to_vec();
+    header.extend(assignments.iter().map(|assignment| assignment.heading.clone()));
+    let mut possible = ["Points Possible", "", "", "", ""].map(str::to_owned).to_vec();
+    possible.extend(assignments.iter().map(|assignment| assignment.points.to_string()));
+    let mut records = vec![header, possible];
+    for (index, row) in rows.iter().enumerate() {
         let Student { id, email, login, section, canvas_id, .. } = row.student.clone();
         let login = if login.is_empty() { email } else { login };
-        records.push(vec![row.student.label().to_owned(), canvas_id, id, login, section, points.share(row)]);
+        let mut record = vec![row.student.label().to_owned(), canvas_id, id, login, section];
+        record.extend(assignments.iter().map(|assignment| assignment.cell(index)));
+        records.push(record);
     }
     Ok(BYTE_ORDER_MARK.to_owned() + &write(&records)?)
 }
 
-pub fn check_moodle(class: &Class<'_>, roster: &Roster) -> Result<()> {
+pub fn check_moodle(rows: &[Row], roster: &Roster) -> Result<()> {
     if let Some(scale) = &roster.scale {
         bail!(
             "the assignment uses the scale {}, so Moodle would skip grades in points; set its grade type to Point and \
@@ -109,23 +130,23 @@ pub fn check_moodle(class: &Class<'_>, roster: &Roster) -> Result<()> {
             quoted(scale)
         );
     }
-    check_identified(class, "Moodle", |student| [&student.moodle_id, &student.email, &student.id, &student.login])
+    check_identified(rows, "Moodle", |student| [&student.moodle_id, &student.email, &student.id, &student.login])
 }
 
 /// Whether a row has only the number from a Moodle folder, and no worksheet shows that it is a student's.
-pub fn has_unconfirmed_participants(class: &Class<'_>, roster: &Roster) -> bool {
+pub fn has_unconfirmed_participants(rows: &[Row], roster: &Roster) -> bool {
     let is_unconfirmed = |one: &Student| !one.moodle_id.is_empty() && one.id.is_empty() && one.email.is_empty();
     roster.students.iter().all(|student| student.moodle_id.is_empty())
-        && class.rows.iter().any(|row| is_unconfirmed(&row.student))
+        && rows.iter().any(|row| is_unconfirmed(&row.student))
 }
 
-pub fn check_canvas(class: &Class<'_>) -> Result<()> {
-    check_identified(class, "Canvas", |student| [&student.canvas_id, &student.email, &student.id, &student.login])
+pub fn check_canvas(rows: &[Row]) -> Result<()> {
+    check_identified(rows, "Canvas", |student| [&student.canvas_id, &student.email, &student.id, &student.login])
 }
 
 /// A platform drops or rejects a row that it can't match to a student.
-fn check_identified(class: &Class<'_>, platform: &str, ids: fn(&Student) -> [&String; 4]) -> Result<()> {
-    let unknown = class.rows.iter().filter(|row| ids(&row.student).iter().all(|id| id.is_empty()));
+fn check_identified(rows: &[Row], platform: &str, ids: fn(&Student) -> [&String; 4]) -> Result<()> {
+    let unknown = rows.iter().filter(|row| ids(&row.student).iter().all(|id| id.is_empty()));
     let describe = |row: &Row| {
         let name = if row.file.is_empty() { quoted(row.label()) } else { quoted_path(row.file.as_ref()) };
         if row.notes.is_empty() { name } else { format!("{name} ({})", row.notes.join(" ")) }

@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 use anyhow::Result;
 use replicarium_engine::text::{quoted, visible};
 
-use super::{Class, points};
+use super::{Class, points, summary};
 use crate::results::{Row, Status};
 use crate::text::count;
 
@@ -26,16 +26,26 @@ pub fn site_address(text: &str) -> Result<String, String> {
 }
 
 pub fn html(class: &Class<'_>, site: &str, ignored: usize) -> Result<String> {
-    let title = escape(&class.exercise.title);
-    let mut page = format!(
+    Ok(document(&class.exercise.title, &results(class, site, ignored)?))
+}
+
+pub(super) fn document(title: &str, body: &str) -> String {
+    let title = escape(title);
+    format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n\
          <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <title>{title}: class results</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n"
-    );
+         <title>{title}: class results</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n<main>\n<h1>{title}</h1>\n\
+         {body}</main>\n</body>\n</html>\n"
+    )
+}
+
+/// The charts and the students of one exercise.
+pub(super) fn results(class: &Class<'_>, site: &str, ignored: usize) -> Result<String> {
+    let mut page = String::new();
     let mut scores: Vec<u32> = class.rows.iter().filter_map(|row| Some(row.grade.as_ref()?.score)).collect();
     scores.sort_unstable();
-    write!(page, "<p>{}", class.summary())?;
+    write!(page, "<p>{}", summary(class.rows, "passed"))?;
     if let (Some(low), Some(high)) = (scores.get(scores.len().saturating_sub(1) / 2), scores.get(scores.len() / 2)) {
         let half = if (low + high) % 2 == 1 { ".5" } else { "" };
         write!(page, " The median score is {}{half} of {}.", u32::midpoint(*low, *high), class.exercise.maximum())?;
@@ -59,11 +69,10 @@ pub fn html(class: &Class<'_>, site: &str, ignored: usize) -> Result<String> {
         writeln!(page, "<p>{NO_WRONG_TRIES}</p>")?;
     }
     students(&mut page, class, site)?;
-    page.push_str("</main>\n</body>\n</html>\n");
     Ok(page)
 }
 
-fn escape(text: &str) -> String {
+pub(super) fn escape(text: &str) -> String {
     quick_xml::escape::escape(visible(text)).into_owned()
 }
 

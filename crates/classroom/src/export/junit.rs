@@ -5,17 +5,16 @@ use quick_xml::Writer;
 use quick_xml::events::{BytesDecl, BytesText, Event};
 use replicarium_engine::text::visible;
 
-use super::Class;
 use crate::results::Row;
 
-pub fn junit(Class { exercise, rows }: &Class<'_>) -> Result<String> {
+pub fn junit(name: &str, rows: &[Row]) -> Result<String> {
     let mut writer = Writer::new_with_indent(Vec::new(), b' ', 2);
     writer.write_event(Event::Decl(BytesDecl::new("1.0", Some("UTF-8"), None)))?;
     let tests: usize = rows.iter().map(count).sum();
     let failures: usize = rows.iter().map(failures).sum();
     let errors = rows.iter().filter(|one| one.grade.is_none()).count();
     let suites = writer.create_element("testsuites").with_attributes([
-        ("name", exercise.id.as_str()),
+        ("name", name),
         ("tests", &tests.to_string()),
         ("failures", &failures.to_string()),
         ("errors", &errors.to_string()),

@@ -1,6 +1,7 @@
 //! The output formats of `grade`.
 
 pub mod autograder;
+pub mod course;
 pub mod csv;
 pub mod gradebook;
 pub mod html;
@@ -17,22 +18,23 @@ pub struct Class<'a> {
     pub rows: &'a [Row],
 }
 
+/// The names of the students with this status.
+pub fn labels(rows: &[Row], status: Status) -> Vec<String> {
+    rows.iter().filter(|row| row.status == status).map(|row| row.label().to_owned()).collect()
+}
+
+/// `success` says what the students with all points did, such as "passed".
+fn summary(rows: &[Row], success: &str) -> String {
+    let passed = rows.iter().filter(|row| row.has_passed()).count();
+    let ungraded = rows.iter().filter(|row| row.is_ungraded()).count();
+    let missing = match labels(rows, Status::Missing).len() {
+        0 => String::new(),
+        missing => format!("; {missing} submitted nothing"),
+    };
+    format!("{passed} of {} {success}; {ungraded} could not be graded{missing}.", rows.len())
+}
+
 impl Class<'_> {
-    /// The names of the students with this status.
-    pub fn labels(&self, status: Status) -> Vec<String> {
-        self.rows.iter().filter(|row| row.status == status).map(|row| row.label().to_owned()).collect()
-    }
-
-    fn summary(&self) -> String {
-        let passed = self.rows.iter().filter(|row| row.has_passed()).count();
-        let (total, ungradable) = (self.rows.len(), self.labels(Status::Ungradable).len());
-        let missing = match self.labels(Status::Missing).len() {
-            0 => String::new(),
-            missing => format!("; {missing} submitted nothing"),
-        };
-        format!("{passed} of {total} passed; {ungradable} could not be graded{missing}.")
-    }
-
     /// The IDs and titles of the criteria and the graded questions.
     fn criteria(&self) -> Vec<(&str, &str)> {
         let criteria = self.exercise.criteria.iter().map(|one| (one.id.as_str(), one.title.as_str()));

@@ -3,7 +3,7 @@
 use replicarium_engine::text::visible;
 use unicode_width::UnicodeWidthStr as _;
 
-use super::{Class, points};
+use super::{Class, points, summary};
 use crate::results::Row;
 use crate::text::{Lines, count};
 
@@ -17,15 +17,22 @@ pub fn table(class: &Class<'_>) -> String {
         return lines.finish();
     }
     let header = ["submission", "name", "points", "notes"].map(str::to_owned);
-    let cells: Vec<[String; 4]> = [header].into_iter().chain(class.rows.iter().map(cells)).collect();
-    let widths = [0, 1, 2].map(|column| cells.iter().map(|row| row[column].width()).max().unwrap_or_default());
-    for row in &cells {
-        let padded = row.iter().zip(widths).map(|(cell, width)| cell.clone() + &" ".repeat(width + 2 - cell.width()));
-        lines.add((padded.collect::<String>() + &row[3]).trim_end());
-    }
+    let cells: Vec<Vec<String>> = [header].into_iter().chain(class.rows.iter().map(cells)).map(Vec::from).collect();
+    align(&cells, &mut lines);
     lines.add("");
-    lines.add(class.summary());
+    lines.add(summary(class.rows, "passed"));
     lines.finish()
+}
+
+/// Adds rows of equal length, padded into columns.
+pub(super) fn align(rows: &[Vec<String>], lines: &mut Lines) {
+    let width = |cell: &str| visible(cell).width();
+    let widest = |column: usize| rows.iter().map(|row| width(&row[column])).max().unwrap_or_default();
+    let widths: Vec<usize> = (0..rows.first().map_or(0, Vec::len)).map(widest).collect();
+    for row in rows {
+        let padded = row.iter().zip(&widths).map(|(cell, widest)| cell.clone() + &" ".repeat(widest + 2 - width(cell)));
+        lines.add(padded.collect::<String>().trim_end());
+    }
 }
 
 fn cells(row: &Row) -> [String; 4] {
@@ -33,7 +40,7 @@ fn cells(row: &Row) -> [String; 4] {
     let missed = (!missed.is_empty()).then(|| format!("Missed: {}.", missed.join(", ")));
     let problem = row.problem().map(|problem| format!("{}.", problem.trim_end_matches('.')));
     let notes: Vec<&str> = problem.iter().chain(&missed).map(String::as_str).chain(row.all_notes()).collect();
-    [row.file.as_str(), row.unique_name(), &points(row), &notes.join(" ")].map(|cell| visible(cell).into_owned())
+    [row.file.as_str(), row.unique_name(), &points(row), &notes.join(" ")].map(str::to_owned)
 }
 
 fn in_full(row: &Row, lines: &mut Lines) {

@@ -1,8 +1,10 @@
-//! What an uploaded file holds, judged by its bytes and not by its name.
+//! What an uploaded file holds. A submission is recognized by its bytes, whatever its name.
 
-use replicarium_course::{Provenance, SUBMISSION_SIZE_LIMIT_BYTES, Submission};
+use replicarium_course::{CourseSubmission, Provenance, SUBMISSION_SIZE_LIMIT_BYTES, Submission};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Decoded;
+
+use super::code::Code;
 
 /// Enough of a file to recognize its type.
 const SIGNATURE_BYTES: usize = 64;
@@ -24,6 +26,8 @@ const SIGNATURES: [(&[u8], &str); 10] = [
 
 pub enum Content {
     Submission(Box<Submission>, Provenance),
+    Course(CourseSubmission),
+    Code(Code),
     /// A submission with an error in it.
     Invalid(String),
     /// Something else, and why it can't be graded.
@@ -54,10 +58,23 @@ impl Content {
             let values = decoded.text.lines().filter_map(|line| line.trim_start().strip_prefix(key));
             values.map(str::trim_start).any(|rest| rest.starts_with('='))
         };
+        if has_key("progress") && !has_key("submission") && !Code::is_named(name) {
+            return match CourseSubmission::read(name, &decoded.text) {
+                Ok(course) => (Self::Course(course), decoded.note(&quoted(name))),
+                Err(error) => (Self::Invalid(error.to_string()), None),
+            };
+        }
         match Submission::read_with_provenance(name, &decoded.text) {
             Ok((submission, provenance)) => {
                 (Self::Submission(Box::new(submission), provenance), decoded.note(&quoted(name)))
             }
+            Err(_) if Code::is_named(name) => match Code::read(bytes) {
+                Some(code) => (Self::Code(code), None),
+                None => (
+                    Self::Other(format!("{} is not a protocol, because it has no function onRequest", quoted(name))),
+                    None,
+                ),
+            },
             Err(error) if has_key("submission") || has_key("exercise") => (Self::Invalid(error.to_string()), None),
             Err(error) => (Self::Other(format!("{} is not a submission ({error}); {CURE}", quoted(name))), None),
         }

@@ -1,16 +1,17 @@
 //! Collects the students' files from the files, folders and zip archives that the teacher names.
 
 mod archive;
+mod code;
 mod content;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use replicarium_course::Submission;
 use replicarium_engine::text::quoted;
 
 use self::archive::Archive;
+use self::code::{Code, named_task};
 pub use self::content::Content;
 use self::content::{bytes_to_read, is_system_file};
 use crate::host::{FileKind, Host, Metadata};
@@ -77,10 +78,35 @@ impl Place {
 }
 
 impl Upload {
-    pub fn submission(&self) -> Option<&Submission> {
+    /// The name that the student typed.
+    pub fn typed_name(&self) -> Option<&str> {
         match &self.content {
-            Content::Submission(submission, _) => Some(submission),
-            Content::Invalid(_) | Content::Other(_) => None,
+            Content::Submission(submission, _) => submission.name.as_deref(),
+            Content::Course(course) => course.name(),
+            Content::Code(_) | Content::Invalid(_) | Content::Other(_) => None,
+        }
+    }
+
+    /// The short names of the exercises that it says it answers.
+    pub fn exercises(&self) -> Vec<&str> {
+        match &self.content {
+            Content::Submission(submission, _) => vec![&submission.exercise],
+            Content::Course(course) => course.ids().collect(),
+            Content::Code(code) => code.task.as_deref().into_iter().collect(),
+            Content::Invalid(_) | Content::Other(_) => Vec::new(),
+        }
+    }
+
+    /// Whether it may hold an answer, but doesn't say to which exercise.
+    pub fn is_unclear(&self) -> bool {
+        match &self.content {
+            Content::Submission(..) | Content::Course(_) => false,
+            Content::Code(code) => code.task.is_none(),
+            Content::Invalid(_) => true,
+            Content::Other(_) => {
+                let name = self.place.name();
+                Code::is_named(name) || ["toml", "zip", "7z", "rar", "gz"].iter().any(|end| has_extension(name, end))
+            }
         }
     }
 }
@@ -100,6 +126,8 @@ pub struct Collector<'a> {
     pub host: &'a dyn Host,
     /// Whether students control the folders. Symbolic links are then not followed.
     pub is_untrusted: bool,
+    /// The short names of the workshop tasks that a JavaScript file may be named after.
+    pub tasks: &'a [String],
 }
 
 impl Collector<'_> {
@@ -192,7 +220,10 @@ impl Collector<'_> {
         match read(bytes_to_read(size)) {
             Ok(bytes) => {
                 intake.count(0, bytes.len(), limits)?;
-                let (content, note) = Content::read(place.name(), size, &bytes);
+                let (mut content, note) = Content::read(place.name(), size, &bytes);
+                if let Content::Code(code) = &mut content {
+                    code.task = named_task(&place.parts, self.tasks);
+                }
                 if let Some(note) = note {
                     self.host.note(&note);
                 }
@@ -250,6 +281,12 @@ impl Collector<'_> {
 }
 
 impl Intake {
+    /// Input that could not be collected, as one file that can't be graded.
+    pub fn failed(error: &anyhow::Error) -> Self {
+        let place = Place { source: 0, path: String::new(), parts: Vec::new(), archive_depth: None };
+        Self { uploads: vec![Upload { place, content: Content::Other(format!("{error:#}")) }], ..Self::default() }
+    }
+
     fn count(&mut self, entries: usize, bytes: usize, limits: Limits) -> Result<()> {
         self.entries += entries;
         self.read_bytes += bytes;

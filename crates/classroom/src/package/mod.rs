@@ -1,28 +1,30 @@
 //! `replicarium package`: a lesson, a challenge or the whole course as a SCORM package.
 
 mod manifest;
-mod site;
 
 use std::io::{Cursor, Write as _};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Args, ValueEnum};
-use replicarium_course::{Exercise, lint};
 use replicarium_engine::text::quoted;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-use self::site::Site;
-use crate::exercises::{Catalog, with_short_name};
+use crate::course::CourseFolder;
+use crate::exercises::Catalog;
 use crate::host::{Host, Outcome};
+use crate::site::{Site, selection};
 use crate::text::{Lines, count, quoted_path};
+
+/// A platform caches its packages itself, so they don't need these files.
+const SERVICE_WORKER: [&str; 2] = ["offline.js", "offline.json"];
 
 #[derive(Args)]
 pub struct Arguments {
     /// The folder of the built site, such as `dist`. Leave it out with the npm package, which includes the site.
     site: Option<PathBuf>,
-    /// Built-in exercises or exercise files to assign [default: the whole course]
+    /// A course's folder, or built-in exercises and exercise files [default: the built-in course]
     exercises: Vec<String>,
     /// The SCORM version that the platform supports.
     #[arg(long, value_enum, default_value_t = Version::First)]
@@ -63,14 +65,22 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     let (folder, names) = operands(host, arguments)?;
     let mut site = Site::read(host, &folder)?;
     let catalog = Catalog::new(host)?;
-    let exercises = load(host, &catalog, &names)?;
-    if !arguments.no_lint {
-        check(host, &catalog, &site, &names, &exercises)?;
+    for path in SERVICE_WORKER {
+        site.remove(path);
     }
-    let course = site.assign(&exercises, &catalog)?;
+    let own_course = course_among(host, &catalog, &names)?;
+    let names = own_course.as_ref().map_or(&names, |course| &course.names);
+    let exercises = selection::load(host, &catalog, names)?;
+    if !arguments.no_lint {
+        selection::check(host, &catalog, &site, names, &exercises)?;
+    }
+    let course = match &own_course {
+        Some(course) => site.assign_course(&course.outline, &exercises)?,
+        None => site.assign(&exercises, &catalog)?,
+    };
     let title = match (&arguments.title, course.entries.as_slice()) {
         (Some(title), _) => title,
-        (None, [only]) => &only.title,
+        (None, [only]) if own_course.is_none() => &only.title,
         (None, _) => &course.title,
     };
     let manifest =
@@ -104,49 +114,18 @@ fn operands(host: &dyn Host, arguments: &Arguments) -> Result<(PathBuf, Vec<Stri
     }
 }
 
-fn load(host: &dyn Host, catalog: &Catalog<'_>, names: &[String]) -> Result<Vec<Exercise>> {
-    let mut exercises: Vec<Exercise> = Vec::new();
+fn course_among(host: &dyn Host, catalog: &Catalog<'_>, names: &[String]) -> Result<Option<CourseFolder>> {
     for name in names {
-        let original = catalog.load(name)?;
-        let exercise = with_short_name(&original)?;
-        let id = &exercise.id;
-        ensure!(id != "course", "{} would replace the course map, course.toml; rename the file", quoted(name));
-        ensure!(
-            !exercise.scenario.settings.needs_interpreter(),
-            "{} needs the workshop's editor, which a package can't open; link to workshop/index.html#{id} on your site, and collect the submissions",
-            quoted(name)
-        );
-        if let Some(earlier) = exercises.iter().position(|earlier| earlier.id == *id).map(|index| &names[index]) {
-            ensure!(earlier != name, "the exercise {id} is named twice");
-            bail!("{} and {} have the same short name, {id}; rename one of them", quoted(earlier), quoted(name));
-        }
-        if *id != original.id {
-            host.note(&format!("{} has the short name {id} in the package and in submissions", quoted(name)));
-        }
-        exercises.push(exercise);
-    }
-    Ok(exercises)
-}
-
-/// Lints the exercises that come from files. The project's own tests lint the built-in ones.
-fn check(host: &dyn Host, catalog: &Catalog<'_>, site: &Site, names: &[String], exercises: &[Exercise]) -> Result<()> {
-    let own: Vec<_> = names.iter().zip(exercises).filter(|(name, _)| catalog.built_in_text(name).is_none()).collect();
-    let built_in = &catalog.built_in;
-    let is_known = |id: &str| {
-        exercises.iter().any(|one| one.id == id) || site.has_exercise(id) || built_in.iter().any(|one| one.0 == id)
-    };
-    for (name, found) in host.map(&own, "exercises", None, |(name, exercise)| (*name, lint(exercise, &is_known)))? {
-        if let Some(first) = found.complaints.first() {
-            bail!(
-                "{} has {}, so no package was written (`replicarium lint` lists all; --no-lint skips the check): {}: {}",
-                quoted(name),
-                count(found.complaints.len(), "problem"),
-                first.part,
-                first.message
+        if let Some(course) = CourseFolder::open(host, catalog, name)? {
+            ensure!(
+                names.len() == 1,
+                "{} is a whole course; name it alone, and list its exercises in course.toml",
+                quoted(name)
             );
+            return Ok(Some(course));
         }
     }
-    Ok(())
+    Ok(None)
 }
 
 /// The archive has no timestamps, so the same site gives the same package.

@@ -7,7 +7,7 @@ use replicarium_course::{Exercise, Provenance, Streak, Submission, assigned_seed
 use replicarium_engine::text::quoted;
 
 use crate::students::Student;
-use crate::text::list;
+use crate::text::list_of;
 
 const UNKNOWN_TRIES: &str = "The number of tries is unknown, as in a submission from an earlier release, so this may \
                              not be a first try; --require-tries refuses it.";
@@ -40,6 +40,10 @@ impl Rules {
                 revision >= least,
                 "it was made for revision {revision}, and only revision {least} or later counts"
             );
+        }
+        // The workshop has one variant and counts no tries, because checking the code is part of writing it.
+        if exercise.is_workshop_task() && submission.seed == exercise.first_seed {
+            return Ok(notes);
         }
         if provenance.is_revealed {
             ensure!(
@@ -113,15 +117,19 @@ pub fn fingerprint(submission: &Submission) -> Option<String> {
 /// The members of a group share one file, which is not a copy.
 pub fn identical(students: &[(&str, &str, Option<&str>)]) -> Vec<Option<String>> {
     let mut groups: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for (index, (_, _, fingerprint)) in students.iter().enumerate() {
+    let mut members: BTreeMap<_, usize> = BTreeMap::new();
+    for (index, (_, file, fingerprint)) in students.iter().enumerate() {
         if let Some(fingerprint) = fingerprint {
             groups.entry(fingerprint).or_default().push(index);
+            *members.entry([*fingerprint, *file]).or_default() += 1;
         }
     }
     let note = |(_, file, fingerprint): &(&str, &str, Option<&str>)| {
-        let others = groups[(*fingerprint)?].iter().filter(|other| students[**other].1 != *file);
-        let others: Vec<String> = others.map(|other| students[*other].0.to_owned()).collect();
-        (!others.is_empty()).then(|| format!("Identical to the submission of {}, including the seed.", list(&others)))
+        let fingerprint = (*fingerprint)?;
+        let group = &groups[fingerprint];
+        let total = group.len() - members[&[fingerprint, *file]];
+        let others = group.iter().filter(|other| students[**other].1 != *file).map(|other| students[*other].0);
+        (total > 0).then(|| format!("Identical to the submission of {}, including the seed.", list_of(others, total)))
     };
     students.iter().map(note).collect()
 }

@@ -2,24 +2,18 @@
 
 use anyhow::{Context as _, Result};
 
-use super::{Row, Status};
+use super::Row;
 
 impl Row {
     /// Everything that depends on the student's files.
     pub(super) fn to_text(&self) -> String {
         let Self { file, grade, error, status, tries, other_files, notes, review, fingerprint, .. } = self;
-        let is_missing = *status == Status::Missing;
-        serde_json::json!((file, grade, error, is_missing, tries, other_files, notes, review, fingerprint)).to_string()
+        serde_json::json!((file, grade, error, status, tries, other_files, notes, review, fingerprint)).to_string()
     }
 
     pub(super) fn from_text(text: &str) -> Result<Self> {
-        let (file, grade, error, is_missing, tries, other_files, notes, review, fingerprint) =
+        let (file, grade, error, status, tries, other_files, notes, review, fingerprint) =
             serde_json::from_str(text).context("a thread's result can't be read")?;
-        let status = match (&grade, is_missing) {
-            (Some(_), _) => Status::Graded,
-            (None, true) => Status::Missing,
-            (None, false) => Status::Ungradable,
-        };
         Ok(Self {
             grade,
             error,

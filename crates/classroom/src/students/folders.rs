@@ -1,5 +1,8 @@
 //! Groups uploads by student when no platform names them: by folder, or else by file.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::names;
 use crate::intake::{Content, Upload};
 
 /// Splits the uploads of one argument, sorted by path, into students. Each comes with the name of its file or folder.
@@ -32,8 +35,54 @@ fn children<'a, 'b>(uploads: &'b [&'a Upload], depth: usize) -> Vec<&'b [&'a Upl
 /// When in doubt, a folder holds several students: an extra row is better than a student without one.
 fn is_one_student(uploads: &[&Upload], depth: usize) -> bool {
     let has_files = uploads.iter().any(|upload| upload.place.parts.len() == depth + 1);
-    let submissions = uploads.iter().filter(|upload| !matches!(upload.content, Content::Other(_)));
-    let names: Vec<_> = submissions.map(|upload| upload.submission().and_then(|one| one.name.as_ref())).collect();
-    let is_same_person = names.windows(2).all(|pair| pair[0].is_some() && pair[0] == pair[1]);
-    is_same_person && (has_files || children(uploads, depth).len() == 1)
+    let is_code = |upload: &Upload| matches!(upload.content, Content::Code(_));
+    let mut answers = uploads.to_vec();
+    answers.retain(|upload| !matches!(upload.content, Content::Other(_)));
+    // A single script is usually the source of the submission beside it.
+    if answers.iter().filter(|upload| is_code(upload)).count() == 1 {
+        answers.retain(|upload| !is_code(upload));
+    }
+    (answers.len() <= 1 || have_one_author(&answers)) && (has_files || children(uploads, depth).len() == 1)
+}
+
+/// Whether all typed names are equal, and each file without one is the only one of its kind and was not renamed.
+pub fn have_one_author(uploads: &[&Upload]) -> bool {
+    let names: BTreeSet<&str> = uploads.iter().filter_map(|upload| upload.typed_name()).collect();
+    let mut kinds: BTreeMap<_, usize> = BTreeMap::new();
+    for upload in uploads {
+        *kinds.entry(Kind::of(upload)).or_default() += 1;
+    }
+    let mut anonymous = uploads.iter().filter(|upload| upload.typed_name().is_none());
+    names.len() <= 1 && anonymous.all(|upload| kinds[&Kind::of(upload)] == 1 && has_default_name(upload))
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Kind<'a> {
+    Submission(&'a str),
+    Course,
+    Code(&'a str),
+}
+
+impl<'a> Kind<'a> {
+    fn of(upload: &'a Upload) -> Option<Self> {
+        match &upload.content {
+            Content::Submission(submission, _) => Some(Self::Submission(&submission.exercise)),
+            Content::Course(_) => Some(Self::Course),
+            Content::Code(code) => code.task.as_deref().map(Self::Code),
+            Content::Invalid(_) | Content::Other(_) => None,
+        }
+    }
+}
+
+/// Whether a file is named only after what it answers, as the page names it. Any other name may be a student's.
+fn has_default_name(upload: &Upload) -> bool {
+    // A browser numbers a repeated download as `name (1).toml`.
+    let stem = names::key(upload.place.name().split(['.', '(']).next().unwrap_or_default());
+    let is = |name: &str| stem == names::key(name);
+    match &upload.content {
+        Content::Submission(one, _) => is(&one.exercise) || is(&format!("{}-{}", one.exercise, one.seed)),
+        Content::Course(_) => is("replicarium-answers") || is("replicarium-progress"),
+        Content::Code(code) => code.task.as_deref().is_some_and(is),
+        Content::Invalid(_) | Content::Other(_) => false,
+    }
 }

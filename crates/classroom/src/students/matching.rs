@@ -190,9 +190,14 @@ impl<'a> Index<'a> {
     fn student(&self, work: &mut Work<'_>) -> Match {
         let mut lines = self.by_path(work);
         if lines.len() != 1 && work.student.platform_id().is_none() {
-            let typed = work.uploads.iter().filter_map(|upload| upload.submission()?.name.as_deref());
+            let typed = work.uploads.iter().filter_map(|upload| upload.typed_name());
             let by_name = self.lines(typed.map(names::key));
-            if by_name.len() == 1 && (lines.is_empty() || by_name.is_subset(&lines)) {
+            let by_folder = self.by_folder(work);
+            // A short ID may also be the number of a section or a week, so the typed name must not contradict it.
+            if lines.is_empty() && (by_name.is_empty() || by_folder.is_subset(&by_name)) {
+                lines = by_folder;
+            }
+            if by_name.len() == 1 && lines.len() != 1 && (lines.is_empty() || by_name.is_subset(&lines)) {
                 work.notes.push("Matched to the roster by the name typed in the submission.".to_owned());
             }
             if lines.is_empty() || (!by_name.is_empty() && by_name.is_subset(&lines)) {
@@ -229,6 +234,13 @@ impl<'a> Index<'a> {
         let hint = if is_moodle { "" } else { " If that is a group, use the group set's CSV file as the roster." };
         work.notes.push(format!("The download calls this student {}.{hint}", quoted(&found)));
         Match::Student(line)
+    }
+
+    /// The students whose ID or name is the whole name of the innermost such folder or archive.
+    fn by_folder(&self, work: &Work<'_>) -> BTreeSet<usize> {
+        let parts = work.uploads.first().map(|upload| upload.place.outer_parts()).unwrap_or_default();
+        let mut found = parts.iter().rev().map(|part| self.lines([names::key(part.trim_end_matches(".zip"))]));
+        found.find(|lines| !lines.is_empty()).unwrap_or_default()
     }
 
     fn by_path(&self, work: &Work<'_>) -> BTreeSet<usize> {

@@ -2,6 +2,7 @@
 
 mod folders;
 mod groups;
+mod joining;
 mod matching;
 mod names;
 mod platform;
@@ -12,6 +13,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+pub use self::joining::join_exercises;
 pub use self::platform::is_student_file;
 pub use self::roster::{ROSTER_SIZE_LIMIT_BYTES, Roster};
 use crate::intake::Upload;
@@ -60,7 +62,7 @@ impl Student {
 pub struct Work<'a> {
     pub student: Student,
     /// The name of the student's file or folder, where no platform names the student.
-    label: &'a str,
+    pub label: &'a str,
     pub uploads: Vec<&'a Upload>,
     /// All members of the group that submitted the files. Empty for a student's own work.
     pub members: Arc<[Student]>,
@@ -76,6 +78,17 @@ impl<'a> Work<'a> {
     /// All files as the work of one student.
     pub fn of_all(uploads: &'a [Upload]) -> Self {
         Self { uploads: uploads.iter().collect(), ..Self::default() }
+    }
+
+    /// The same student with only these files, and without the remarks on the whole work.
+    pub fn part(&self, uploads: Vec<&'a Upload>) -> Self {
+        Self {
+            is_draft: self.is_draft && !uploads.is_empty(),
+            uploads,
+            notes: Vec::new(),
+            is_late: false,
+            ..self.clone()
+        }
     }
 
     /// The students who may have made the files.

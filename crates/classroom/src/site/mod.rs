@@ -1,10 +1,12 @@
 //! The files of a built site, with the exercises that are assigned.
 
+pub mod selection;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use anyhow::{Context as _, Result, bail};
-use replicarium_course::{Course, Exercise, Part};
+use replicarium_course::{Course, Exercise, Outline, Part};
 use replicarium_engine::text::quoted;
 
 use crate::exercises::Catalog;
@@ -15,44 +17,52 @@ use crate::text::quoted_path;
 const REQUIRED: [&str; 3] = ["index.html", MAP, "embed/scorm.html"];
 /// The course map.
 const MAP: &str = "exercises/course.toml";
-/// A platform caches its packages itself, so they need no service worker.
-const EXCLUDED: [&str; 2] = ["offline.js", "offline.json"];
+const WORKSHOP_PAGE: &str = "workshop/index.html";
+/// The workshop's page needs at least one task, and this one leaves the design to the visitor.
+const OPEN_TASK: &str = "own-protocol";
 
 /// Files by their paths within the site.
-pub(super) struct Site(BTreeMap<String, Vec<u8>>);
+#[derive(Clone)]
+pub struct Site(BTreeMap<String, Vec<u8>>);
 
 impl Site {
-    pub(super) fn read(host: &dyn Host, folder: &Path) -> Result<Self> {
+    pub fn read(host: &dyn Host, folder: &Path) -> Result<Self> {
         let is_file = |path: &Path| host.metadata(path).is_ok() && !host.is_folder(path);
         if let Some(missing) = REQUIRED.iter().find(|path| !is_file(&folder.join(path))) {
             let folder = quoted_path(folder);
-            bail!("{folder} is not a built site: it has no {missing} (`cargo xtask build` builds one into `dist`)");
+            bail!(
+                "{folder} is not a built site: it has no {missing} (`cargo xtask build` builds one into `dist`; name that folder first)"
+            );
         }
         let mut files = BTreeMap::new();
         collect(host, folder, "", &mut files)?;
-        files.retain(|path, _| !EXCLUDED.contains(&path.as_str()));
         Ok(Self(files))
     }
 
-    pub(super) fn files(&self) -> impl Iterator<Item = (&str, &[u8])> {
+    pub fn files(&self) -> impl Iterator<Item = (&str, &[u8])> {
         self.0.iter().map(|(path, bytes)| (path.as_str(), bytes.as_slice()))
     }
 
-    pub(super) fn has_exercise(&self, id: &str) -> bool {
+    pub fn file(&self, path: &str) -> Option<&[u8]> {
+        self.0.get(path).map(Vec::as_slice)
+    }
+
+    pub fn remove(&mut self, path: &str) {
+        self.0.remove(path);
+    }
+
+    fn has_exercise(&self, id: &str) -> bool {
         self.0.contains_key(&exercise_path(id))
     }
 
     /// Keeps only these exercises, if there are any, and returns the course map. A lesson keeps its challenge.
-    pub(super) fn assign(&mut self, exercises: &[Exercise], catalog: &Catalog<'_>) -> Result<Course> {
+    pub fn assign(&mut self, exercises: &[Exercise], catalog: &Catalog<'_>) -> Result<Course> {
         let map = self.0.get(MAP).and_then(|map| str::from_utf8(map).ok());
         let course = Course::read(MAP, map.with_context(|| format!("{MAP} is not text"))?)?;
         if exercises.is_empty() {
             return Ok(course);
         }
-        let mut texts = BTreeMap::new();
-        for exercise in exercises {
-            texts.insert(exercise_path(&exercise.id), exercise.student_copy()?.into_bytes());
-        }
+        let mut texts = student_copies(exercises)?;
         for id in exercises.iter().filter_map(|exercise| exercise.challenge.as_deref()) {
             let path = exercise_path(id);
             let mut text = texts.get(&path).or(self.0.get(&path)).cloned();
@@ -63,11 +73,44 @@ impl Site {
             texts.insert(path, text.with_context(missing)?);
         }
         let course = with_used_parts(course.with(exercises));
-        self.0.retain(|path, _| !path.starts_with("exercises/"));
-        self.0.extend(texts);
-        self.0.insert(MAP.to_owned(), course.text().into_bytes());
+        self.replace_exercises(texts, course.text());
         Ok(course)
     }
+
+    /// Makes this the site of one course, and returns its map.
+    pub fn assign_course(&mut self, outline: &Outline, exercises: &[Exercise]) -> Result<Course> {
+        self.replace_exercises(student_copies(exercises)?, outline.published(exercises)?);
+        self.edit("index.html", |page| page.replacen("<html ", "<html data-course ", 1));
+        Ok(outline.course(exercises)?)
+    }
+
+    fn replace_exercises(&mut self, texts: BTreeMap<String, Vec<u8>>, map: String) {
+        let has_task = |id: &str| id == OPEN_TASK || texts.contains_key(&exercise_path(id));
+        self.0.retain(|path, _| {
+            let task = path.strip_prefix("exercises/workshop/").and_then(|name| name.strip_suffix(".toml"));
+            !path.starts_with("exercises/") || task.is_some_and(has_task)
+        });
+        self.edit(WORKSHOP_PAGE, |page| {
+            page.split_inclusive('\n').filter(|line| offered_task(line).is_none_or(has_task)).collect()
+        });
+        self.0.extend(texts);
+        self.0.insert(MAP.to_owned(), map.into_bytes());
+    }
+
+    fn edit(&mut self, path: &str, change: impl FnOnce(&str) -> String) {
+        if let Some(bytes) = self.0.get_mut(path) {
+            *bytes = change(&String::from_utf8_lossy(bytes)).into_bytes();
+        }
+    }
+}
+
+/// The task that a line of the workshop's page offers in its menu.
+fn offered_task(line: &str) -> Option<&str> {
+    line.trim_start().strip_prefix("<option value=\"")?.split('"').next()
+}
+
+fn student_copies(exercises: &[Exercise]) -> Result<BTreeMap<String, Vec<u8>>> {
+    exercises.iter().map(|one| Ok((exercise_path(&one.id), one.student_copy()?.into_bytes()))).collect()
 }
 
 fn exercise_path(id: &str) -> String {

@@ -1,0 +1,60 @@
+//! Joins a student's files for the different exercises of a course, where no platform or roster names the student.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Work, folders, names};
+use crate::intake::Upload;
+
+/// What the files of one student may have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Clue<'a> {
+    Folder(&'a str),
+    TypedName(String),
+}
+
+pub fn join_exercises<'a>(class: Vec<Work<'a>>) -> Vec<Work<'a>> {
+    let in_folder = |work: &Work<'a>| {
+        let place = &work.uploads.first()?.place;
+        place.path.strip_suffix(place.name()).map(Clue::Folder)
+    };
+    let class = join_by(class, in_folder, |uploads| {
+        let answers: Vec<_> = uploads.iter().copied().filter(|upload| !upload.exercises().is_empty()).collect();
+        answers.len() > 1 && folders::have_one_author(&answers)
+    });
+    let typed = |work: &Work<'a>| work.uploads.iter().find_map(|upload| upload.typed_name()).map(names::key);
+    join_by(class, |work| typed(work).map(Clue::TypedName), answer_different_exercises)
+}
+
+/// Two answers to one exercise may come from two students with the same name.
+fn answer_different_exercises(uploads: &[&Upload]) -> bool {
+    let mut seen = BTreeSet::new();
+    uploads.iter().flat_map(|upload| upload.exercises()).all(|id| seen.insert(id))
+}
+
+fn join_by<'a>(
+    class: Vec<Work<'a>>,
+    clue: impl Fn(&Work<'a>) -> Option<Clue<'a>>,
+    is_one_student: impl Fn(&[&Upload]) -> bool,
+) -> Vec<Work<'a>> {
+    let mut groups: Vec<Vec<Work<'a>>> = Vec::new();
+    let mut positions = BTreeMap::new();
+    for work in class {
+        let position = match clue(&work) {
+            Some(clue) if work.student.label().is_empty() => *positions.entry(clue).or_insert(groups.len()),
+            _ => groups.len(),
+        };
+        match groups.get_mut(position) {
+            Some(group) => group.push(work),
+            None => groups.push(vec![work]),
+        }
+    }
+    for group in &mut groups {
+        let uploads: Vec<&Upload> = group.iter().flat_map(|work| &work.uploads).copied().collect();
+        if is_one_student(&uploads) {
+            for other in group.split_off(1) {
+                group[0].absorb(other);
+            }
+        }
+    }
+    groups.into_iter().flatten().collect()
+}

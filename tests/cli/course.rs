@@ -1,0 +1,125 @@
+//! `grade` and `lint` on a course's folder. `tests/course/` covers the browser and workshop tasks.
+
+use crate::class::{Files, PASS, PDF, assert_mentions, file, folder, results, zip};
+use crate::grade::GOOD;
+use crate::{Ended, replicarium};
+
+const LESSON: &str = include_str!("../course/clinic/the-flood.toml");
+const CHALLENGE: &str = include_str!("../course/clinic/keep-the-dose.toml");
+const PROGRESS: &str = include_str!("../course/progress-without-best.toml");
+const DOSE: &[u8] =
+    b"submission = 1\nexercise = 'keep-the-dose'\nrevision = 1\nengine = '1'\nseed = 7\nset = ['protocol.acks = 1']\n";
+
+/// A course of 1 + 2 × 4 + 3 points.
+pub fn course(name: &str) -> String {
+    let index = b"version = 1\ntitle = 'Clinic <IT>'\nexercises = ['the-flood', 'keep-the-dose', 'lose-an-ok']\n\
+                  weights = { keep-the-dose = 2 }\n";
+    let files: &Files<'_> =
+        &[("course.toml", index), ("the-flood.toml", LESSON.as_bytes()), ("Keep the dose.toml", CHALLENGE.as_bytes())];
+    folder(&format!("{name}-course"), files)
+}
+
+fn grade(name: &str, files: &Files<'_>, options: &[&str]) -> Ended {
+    replicarium(&[&["grade", &course(name), &zip(&format!("{name}.zip"), files)], options].concat())
+}
+
+/// Each student's three marks and total.
+fn marks(name: &str, files: &Files<'_>, options: &[&str]) -> Vec<String> {
+    let ended = grade(name, files, &[&["--format", "csv"], options].concat());
+    ended.out.lines().skip(1).map(|line| line.split(',').skip(3).take(4).collect::<Vec<_>>().join(",")).collect()
+}
+
+fn anonymous() -> Vec<u8> {
+    GOOD.replace("name = \"=Ada\"\n", "").into_bytes()
+}
+
+#[test]
+fn a_folder_with_a_short_id_and_several_files_is_one_student() {
+    let roster = file("short-ids.csv", b"id,name\n11,A\n12,B\n13,C\n");
+    let good = anonymous();
+    let files: &Files<'_> = &[
+        ("11/lose-an-ok-61.toml", &good),
+        ("11/keep-the-dose-7.toml", DOSE),
+        ("12/x.toml", &good),
+        ("12/y.toml", &good),
+    ];
+    let rows = crate::class::grade(&folder("short-ids", files), &["--roster", &roster, "--format", "json"]).json();
+    assert_eq!(results(&rows, "id"), ["11 3", "12 3", "13 missing"]);
+    assert_eq!(marks("short-ids", files, &["--roster", &roster]), [",8,3,11", ",,3,3", ",,,"]);
+}
+
+#[test]
+fn without_a_roster_files_are_joined_by_folder_or_typed_name() {
+    let good = anonymous();
+    let named = [DOSE, b"name = '=Ada'"].concat();
+    let joined = |files: &Files<'_>| marks("joined", files, &[]);
+    assert_eq!(joined(&[("keep-the-dose-7.toml", DOSE), ("lose-an-ok-61 (1).toml", &good)]), [",8,3,11"]);
+    assert_eq!(joined(&[("a.toml", &named), ("b.toml", &good), ("c.toml", PASS)]), [",8,3,11", ",,3,3"]);
+    assert_eq!(joined(&[("a.toml", DOSE), ("b.toml", &good)]), [",8,,8", ",,3,3"]);
+}
+
+#[test]
+fn marks_come_from_the_answers_and_never_from_the_scores_in_the_file() {
+    let wrong = PROGRESS.replace("acks = 1", "acks = none").replace("\"told\" = \"ok\"", "\"told\" = \"safe\"");
+    let files: &Files<'_> = &[("a.toml", PROGRESS.as_bytes()), ("b.toml", wrong.as_bytes())];
+    assert_eq!(marks("recomputed", files, &["--require-tries"]), ["1,8,,9", "0,0,,0"]);
+    assert_eq!(marks("recomputed", &files[..1], &["--first-try"]), ["1,not graded,,not graded"]);
+}
+
+#[test]
+fn saved_answers_keep_their_best_try_and_their_streak() {
+    let saved = include_bytes!("../fixtures/released/formats/course-answers.toml");
+    assert_eq!(marks("saved", &[("a.toml", saved)], &["--assignment-key", "spring"]), ["1,8,,9"]);
+    let streak = file("streak-progress.toml", include_bytes!("../fixtures/released/formats/progress-with-streak.toml"));
+    let rows = replicarium(&["grade", "who-wins-the-vote", &streak, "--format", "json"]).json();
+    assert_eq!([&rows[0]["grade"]["score"], &rows[0]["tries"]], [0, 3]);
+    assert_mentions(&rows[0]["grade"]["notes"], "2 of ");
+}
+
+#[test]
+fn every_file_is_graded_or_listed_and_no_format_shows_an_incomplete_total() {
+    let foreign = GOOD.replace("lose-an-ok", "serve-rot");
+    let files: &Files<'_> = &[
+        ("A_1_assignsubmission_file/all.toml", PROGRESS.as_bytes()),
+        ("A_1_assignsubmission_file/notes.pdf", PDF),
+        ("A_1_assignsubmission_file/other.toml", foreign.as_bytes()),
+        ("B_2_assignsubmission_file/cut.toml", &PASS[..30]),
+        ("B_2_assignsubmission_file/dose.toml", DOSE),
+    ];
+    let roster = file("listed.csv", b"name,id\nA,a1\nB,b2\n");
+    let graded = |options: &[&str]| grade("listed", files, &[&["--roster", &roster, "--format"], options].concat());
+    let rows = graded(&["json"]).json();
+    assert_eq!([rows[0]["total"].as_u64(), rows[1]["total"].as_u64()], [Some(9), None]);
+    assert_mentions(&rows[0]["unusedFiles"][1], "serve-rot, which the course doesn't have");
+    for (options, expected) in [
+        (&["table"][..], ["missing     9\n", "missing     not graded\n"]),
+        (&["excel"], ["A,a1,,1,8,,9,12,graded", "B,b2,,,8,,not graded,12,ungradable"]),
+        (&["moodle", "--points", "100"], ["A,,a1,,75,100,", "B,,b2,,,100,"]),
+        (&["moodle"], ["Feedback comments,the-flood,keep-the-dose,lose-an-ok\n", ",1,8,\n"]),
+        (&["canvas"], ["A,,a1,,,1,8,,9\n", "B,,b2,,,,8,,\n"]),
+        (&["canvas", "--assignment", "Week 1"], ["A,,a1,,,9\n", "B,,b2,,,\n"]),
+        (&["html"], ["<h1>Clinic &lt;IT&gt;</h1>", ">not graded</td>"]),
+        (&["junit"], ["name=\"Keep the dose\"/>", "<error "]),
+    ] {
+        let ended = graded(options);
+        assert!(expected.iter().all(|text| ended.out.contains(text)), "{}", ended.out);
+        let all = ended.out + &ended.err;
+        assert!(["is a PDF", "serve-rot", "invalid TOML"].iter().all(|reason| all.contains(reason)), "{all}");
+    }
+    let one = |format| grade("listed", &files[3..], &["--autograder", "--format", format]).json();
+    assert_eq!([&one("gradescope")["score"], &one("classroom50")["score"]], [8, 8]);
+    assert_eq!(one("prairielearn")["gradable"], false);
+}
+
+#[test]
+fn the_lint_knows_the_files_beside_an_exercise_and_its_format_version() {
+    let course = course("lint-beside");
+    let ended = replicarium(&["lint", &format!("{course}/the-flood.toml")]);
+    assert_eq!(ended.code, Some(0), "{}", ended.out);
+    assert!(ended.err.contains("to check keep-the-dose too, lint the whole folder"), "{}", ended.err);
+    for (name, text) in [("a.toml", LESSON.replacen("version = 1", "", 1)), ("course.toml", "version = '1'".to_owned())]
+    {
+        let ended = replicarium(&["lint", &file(&format!("lint-version/{name}"), text.as_bytes())]);
+        assert!(ended.out.contains("write version = 1"), "{}", ended.out);
+    }
+}
