@@ -19,6 +19,38 @@ pub fn text_width(text: &str) -> f64 {
     f64::from(letters) * LETTER
 }
 
+/// How much wider bold type is.
+pub(crate) const BOLD: f64 = 1.14;
+
+/// A width that holds a text of this type size even in a wide font such as Verdana.
+pub(crate) fn safe_width(text: &str, type_size: f64) -> f64 {
+    let ems = |letter: char| match letter {
+        'i' | 'j' | 'l' | '\'' => 0.29,
+        ' ' | '.' | ',' | ':' => 0.34,
+        'f' | 'r' | 't' | 'I' | '-' | '(' | ')' => 0.42,
+        'c' | 's' | 'z' => 0.55,
+        'm' | 'w' | 'M' | 'W' | '%' | '@' | '…' => 1.0,
+        'a'..='z' | '0'..='9' => 0.64,
+        '\u{2e80}'.. => 1.25,
+        _ => 0.8,
+    };
+    text.chars().map(ems).sum::<f64>() * type_size
+}
+
+/// How many lines of this width a text takes at most.
+pub(crate) fn wrapped_lines(text: &str, type_size: f64, width: f64) -> usize {
+    let mut lines = 0;
+    let mut used = f64::INFINITY;
+    for word in text.split(' ').map(|word| safe_width(word, type_size)) {
+        used += safe_width(" ", type_size) + word;
+        if used > width {
+            lines += 1;
+            used = word;
+        }
+    }
+    lines
+}
+
 /// A file's name, shortened in the middle so that its ending stays.
 #[must_use]
 pub fn short_name(name: &str) -> String {

@@ -30,6 +30,15 @@ impl Metrics {
         }
     }
 
+    /// The sizes with room for the names that the author gave.
+    fn for_names(mut self, input: &Input) -> Self {
+        self.client.0 = input.client_width(self.client.0);
+        if matches!(self.style, Style::Tight(_)) {
+            self.widths.0 = self.widths.0.max(input.named_card_width());
+        }
+        self
+    }
+
     pub(super) fn width(&self, wanted: f64) -> f64 {
         wanted.clamp(self.widths.0, self.widths.1)
     }
@@ -69,7 +78,7 @@ pub(super) struct Builder<'a> {
 
 impl<'a> Builder<'a> {
     fn new(input: &'a Input, bounds: Rect, metrics: Metrics) -> Self {
-        let metrics = Metrics { client: (input.client_width(metrics.client.0), metrics.client.1), ..metrics };
+        let metrics = metrics.for_names(input);
         let width = (bounds.width - 2.0 * MARGIN).min(WIDEST);
         let margin = MARGIN.max((bounds.height - 330.0) * 0.12 - input.headroom());
         let area = Rect { x: (bounds.width - width) / 2.0, y: margin, width, height: bounds.height - 2.0 * margin };

@@ -47,7 +47,7 @@ pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64,
 }
 
 /// The distance from a point to a rectangle, or 0 inside it.
-fn distance(rect: &Rect, at: Point) -> f64 {
+pub(super) fn distance(rect: &Rect, at: Point) -> f64 {
     let x = (rect.x - at.x).max(at.x - rect.right()).max(0.0);
     let y = (rect.y - at.y).max(at.y - rect.bottom()).max(0.0);
     Point::default().distance(Point { x, y })

@@ -5,11 +5,13 @@ use replicarium_engine::sim::{ClientId, NodeId};
 use super::{Layout, number};
 use crate::geometry::{Point, Rect};
 use crate::scene::{Outcome, Scene};
-use crate::words::text_width;
+use crate::words::{BOLD, safe_width, text_width, wrapped_lines};
 
 const GAP: f64 = 7.0;
 /// Where nothing else fits, the texts are wrapped or cut to these widths.
-const NARROW: [f64; 2] = [112.0, 88.0];
+const NARROW: [f64; 3] = [112.0, 88.0, 74.0];
+/// The distances from its client that are tried for a narrow result.
+const DISTANCES: [f64; 7] = [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0];
 const LINE_HEIGHT: f64 = 14.0;
 
 /// A client's result in its place.
@@ -20,13 +22,16 @@ pub struct Callout {
     pub rect: Rect,
     /// Whether it has the bigger type.
     pub is_large: bool,
+    pub(crate) subject: Subject,
 }
 
-impl Callout {
-    /// Whether its texts have room for more lines.
-    pub(crate) fn wraps(&self, outcome: &Outcome) -> bool {
-        self.rect.height > size(outcome, self.is_large).1
-    }
+/// How a result shows the value that was written or read. Its status is always whole, because "write ok, but lost"
+/// must never be cut to "write ok".
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Subject {
+    Wrapped,
+    OneLine,
+    Omitted,
 }
 
 impl Layout {
@@ -38,57 +43,42 @@ impl Layout {
         if self.file_text.is_some() || scene.clients.iter().all(|client| client.outcome.is_none()) {
             return callouts;
         }
-        let (mut taken, points) = self.obstacles(scene);
+        let mut taken = self.obstacles();
         taken.extend(reserved);
+        if self.logs.is_some() {
+            taken.extend(self.overhangs(scene));
+        }
+        let points = self.link_points(scene);
         for (client, outcome) in scene.clients.iter().filter_map(|client| Some((client.id, client.outcome.as_ref()?))) {
             let Some(node) = self.node(NodeId::Client(client)) else { continue };
-            let place = |(is_large, widest, distance, may_wrap): (bool, f64, f64, bool)| {
-                let (width, height) = size(outcome, is_large);
-                let widths = [
-                    subject_width(&outcome.subject),
-                    marked_width(&outcome.status),
-                    outcome.earlier_loss.as_deref().map_or(0.0, marked_width),
-                ];
-                let more_lines = |width: &f64| ((width / (widest - 12.0)).ceil() - 1.0).max(0.0);
-                let height =
-                    height + if may_wrap { LINE_HEIGHT * widths.iter().map(more_lines).sum::<f64>() } else { 0.0 };
-                let places = around(node.rect.grown(distance), (width.min(widest), height))
-                    .map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
+            let place = |size: (f64, f64), distance: f64| {
+                let places = around(node.rect.grown(distance), size).map(|rect| rect.kept_in(&self.bounds.grown(-2.0)));
                 let free =
                     places.into_iter().filter(|rect| !taken.iter().any(|other| other.overlaps(&rect.grown(2.0))));
-                let rect = free.min_by_key(|rect| covered(rect, walls, &points))?;
-                Some(Callout { client, rect, is_large })
+                free.min_by_key(|rect| covered(rect, walls, &points))
             };
-            let whole = [(self.is_roomy(), f64::MAX, 0.0, false), (false, f64::MAX, 0.0, false)];
-            let mut sizes = whole.into_iter().chain(
-                [0.0, 12.0, 24.0, 40.0, 60.0, 90.0, 130.0]
-                    .into_iter()
-                    .flat_map(|distance| {
-                        [true, false].map(|may_wrap| NARROW.map(|widest| (false, widest, distance, may_wrap)))
-                    })
-                    .flatten(),
-            );
-            if let Some(callout) = sizes.find_map(place) {
+            let whole = |is_large: bool| {
+                Some(Callout {
+                    client,
+                    rect: place(size(outcome, is_large), 0.0)?,
+                    is_large,
+                    subject: Subject::OneLine,
+                })
+            };
+            let narrow = |distance: f64| {
+                [Subject::Wrapped, Subject::OneLine, Subject::Omitted].into_iter().find_map(|subject| {
+                    let rect =
+                        NARROW.into_iter().find_map(|widest| place(narrow_size(outcome, subject, widest), distance))?;
+                    Some(Callout { client, rect, is_large: false, subject })
+                })
+            };
+            let callout = whole(self.is_roomy()).or_else(|| whole(false));
+            if let Some(callout) = callout.or_else(|| DISTANCES.into_iter().find_map(narrow)) {
                 taken.push(callout.rect);
                 callouts.push(callout);
             }
         }
         callouts
-    }
-
-    /// The boxes that a label must not cover, and points along the links.
-    pub(super) fn obstacles(&self, scene: &Scene) -> (Vec<Rect>, Vec<Point>) {
-        // The corners of a circle's box are empty.
-        let is_circle = |rect: &Rect| self.logs.is_some() && (rect.width - rect.height).abs() < 0.5;
-        let bodies = self.taken().map(|rect| if is_circle(&rect) { rect.grown(-rect.width * 0.08) } else { rect });
-        let taken: Vec<Rect> = bodies.chain(self.buttons.iter().map(|(.., rect)| *rect)).collect();
-        let mut points: Vec<Point> = Vec::new();
-        for way in
-            scene.links.iter().filter(|link| link.state != "walled").filter_map(|link| self.way(link.from, link.to))
-        {
-            points.extend(way.samples().map(|(_, at)| at));
-        }
-        (taken, points)
     }
 }
 
@@ -104,6 +94,20 @@ fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool)
     let height = 35.0 + LINE_HEIGHT * number(usize::from(earlier_loss.is_some()));
     let scale = if is_large { 1.35 } else { 1.0 };
     (((width + 12.0) * scale).ceil(), (height * scale).ceil())
+}
+
+fn narrow_size(outcome: &Outcome, subject: Subject, widest: f64) -> (f64, f64) {
+    let marked = std::iter::once(&outcome.status).chain(&outcome.earlier_loss);
+    let longest_word = outcome.status.split(' ').map(|word| safe_width(word, 11.0 * BOLD)).fold(0.0, f64::max);
+    let width = size(outcome, false).0.min(widest).max(longest_word + 12.0);
+    let room = width - 12.0;
+    let subject_lines = match subject {
+        Subject::Wrapped => wrapped_lines(&outcome.subject, 13.0 * BOLD, room),
+        Subject::OneLine => 1,
+        Subject::Omitted => 0,
+    };
+    let marked_lines: usize = marked.map(|text| wrapped_lines(&format!("✕ {text}"), 11.0 * BOLD, room)).sum();
+    (width, 7.0 + LINE_HEIGHT * number(subject_lines + marked_lines))
 }
 
 fn subject_width(text: &str) -> f64 {

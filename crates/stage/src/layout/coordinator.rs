@@ -19,7 +19,9 @@ pub(super) fn place(
         return Some(Vec::new());
     }
     let pitch = ((bounds.width - 8.0) / count).min(132.0);
-    let width = if count < 2.0 { 116.0 } else { (pitch - 6.0).min(100.0) };
+    // A lone node has room for "suspects" and a name.
+    let width =
+        if count < 2.0 { (input.server_name_width + 70.0).clamp(116.0, 150.0) } else { (pitch - 6.0).min(100.0) };
     let whole = pitch * (count - 1.0) + width;
     let (middle, right) = ((bounds.width - whole) / 2.0, bounds.width - whole - 4.0);
     // Without a strip the replicas are on the right, and heartbeats would pass behind them.

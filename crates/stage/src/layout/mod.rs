@@ -10,7 +10,9 @@ mod clients;
 mod column;
 mod coordinator;
 mod grid;
+mod link_marks;
 mod node;
+mod obstacles;
 mod panels;
 mod ring;
 mod route;
@@ -25,10 +27,14 @@ use std::cell::OnceCell;
 
 use replicarium_engine::sim::{NodeId, ServerId};
 
+pub(crate) use self::annotations::PlacedAnnotation;
 use self::arrangements::Metrics;
 pub use self::callout::Callout;
+pub(crate) use self::callout::Subject;
 pub(crate) use self::column::BRACKETS_WIDTH;
+pub(crate) use self::link_marks::LinkMark;
 pub use self::node::{Adjustments, Input, MOST_BOXES, Node, Style, number};
+pub(crate) use self::obstacles::Edge;
 pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
 pub(crate) use self::waiting::WaitingPlace;
 pub use self::zones::Area;

@@ -6,7 +6,7 @@ use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 use crate::geometry::{Point, Rect};
 use crate::scene::panels::Panel;
 use crate::scene::{Client, Scene, Topology};
-use crate::words::text_width;
+use crate::words::{BOLD, safe_width};
 
 /// A card lists at most this many copies by name.
 pub(super) const MOST_ROWS: usize = 4;
@@ -110,6 +110,8 @@ pub struct Input {
     pub(super) is_heat_map: bool,
     /// The width of the longest name that the author gave to a zone, or 0.
     pub(super) zone_name_width: f64,
+    /// The same for the servers.
+    pub(super) server_name_width: f64,
     /// The same for the clients.
     pub(super) client_name_width: f64,
     /// The sizes of the panels.
@@ -143,11 +145,17 @@ impl Input {
             zones.iter().flat_map(|zone| all.clone().filter(|server| server.zone == *zone)).collect()
         };
         let widest = |is_wanted: fn(Named) -> bool| {
-            scene.names.iter().filter(|(id, _)| is_wanted(*id)).map(|(_, name)| text_width(name)).fold(0.0, f64::max)
+            scene
+                .names
+                .iter()
+                .filter(|(id, _)| is_wanted(*id))
+                .map(|(_, name)| safe_width(name, 12.0))
+                .fold(0.0, f64::max)
         };
-        let used = |client: &Client| Some((NodeId::Client(client.id), client.uses?.into()));
+        let used = |client: &Client| Some((NodeId::Client(client.id), scene.neighbour(client)?));
         Self {
             zone_name_width: widest(Named::is_zone),
+            server_name_width: widest(Named::is_server),
             client_name_width: widest(|id| !id.is_zone() && !id.is_server()),
             width,
             height,
@@ -178,7 +186,12 @@ impl Input {
 
     /// The width of a client's box, which grows by up to a half for a long name.
     pub(super) fn client_width(&self, usual: f64) -> f64 {
-        (self.client_name_width * 1.1 + 10.0).clamp(usual, usual * 1.5).round()
+        (self.client_name_width * 1.2 + 10.0).clamp(usual, usual * 1.5).round()
+    }
+
+    /// The width that a small card needs for its name and the button *Restart*, up to a limit.
+    pub(super) fn named_card_width(&self) -> f64 {
+        (self.server_name_width * BOLD * 13.0 / 12.0 + 74.0).min(138.0).round()
     }
 
     /// The same input, with the server in the middle that an earlier one had.

@@ -13,6 +13,8 @@ const LOWEST: [f64; 2] = [270.0, 360.0];
 /// The width of the text beside the file.
 const TEXT_WIDTH: f64 = 260.0;
 const TEXT_HEIGHT: f64 = 100.0;
+/// How far a message reaches beyond its link: its lane, and half of its symbol.
+pub(super) const MESSAGE_REACH: f64 = 15.0;
 
 fn columns(input: &Input) -> usize {
     let count = input.servers.len().max(1);
@@ -70,7 +72,7 @@ pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
         let is_upper = (a.y - nodes[0].rect.y).abs() < 1.0;
         let (y, outwards) = if is_upper { (a.y, -1.0) } else { (a.bottom(), 1.0) };
         let (start, end) = (Point { x: a.centre().x, y }, Point { x: b.centre().x, y });
-        let depth = (12.0 + start.distance(end) * 0.09).min(nodes[0].rect.y - 6.0);
+        let depth = (12.0 + start.distance(end) * 0.09).min((nodes[0].rect.y - MESSAGE_REACH).max(4.0));
         return Way::bow(start, end, Point { x: f64::midpoint(start.x, end.x), y: y + outwards * 2.0 * depth });
     }
     let port = |node: &Node, other: Rect| {

@@ -11,6 +11,7 @@ fn input(topology: Topology, servers: u16, hub: u16, copies: usize, (width, heig
     let servers = (1..=servers).map(|id| Server { id: ServerId(id), zone: ZoneId(0), copies }).collect();
     Input {
         zone_name_width: 0.0,
+        server_name_width: 0.0,
         client_name_width: 0.0,
         width,
         height,
@@ -233,5 +234,14 @@ fn panels_cover_nothing_and_are_left_out_only_on_the_smallest_stages() {
                 }
             }
         }
+    }
+}
+
+#[test]
+fn messages_above_a_row_of_shards_stay_on_the_stage() {
+    for stage in &STAGES[1..] {
+        let layout = Layout::new(&input(Topology::Row, 6, 1, 1, *stage));
+        let way = layout.way(ServerId(1).into(), ServerId(6).into()).unwrap();
+        assert!(way.samples().all(|(_, at)| at.y > row::MESSAGE_REACH - 0.1), "{stage:?}");
     }
 }

@@ -35,7 +35,8 @@ impl Layout {
     /// A queue stays next to its server. The note is wrapped, and then left out, before the queue covers a link.
     fn queue_place(&self, waiting: &Waiting, queue: &Queue, scene: &Scene) -> Option<WaitingPlace> {
         let card = self.node(waiting.server.into())?.rect;
-        let (taken, points) = self.obstacles(scene);
+        let taken = self.obstacles();
+        let points = self.link_points(scene);
         let queue_width = text_width(&queue.label) + if queue.more > 0 { 104.0 } else { 74.0 };
         let mut best: Option<WaitingPlace> = None;
         let mut fewest = usize::MAX;

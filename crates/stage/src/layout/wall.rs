@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::NodeId;
 
-use super::{Layout, Style, boundary, number};
+use super::{Layout, Node, Style, boundary, number};
 use crate::geometry::{Point, Rect};
 use crate::scene::Scene;
 use crate::scene::partition::Partition;
@@ -19,16 +19,28 @@ impl Layout {
     #[must_use]
     pub fn wall(&self, partition: &Partition) -> Vec<Vec<Point>> {
         let rects = |nodes: &[NodeId]| -> Vec<Rect> {
-            self.nodes.iter().filter(|node| nodes.contains(&node.id)).map(|node| node.rect).collect()
+            let own = self.nodes.iter().filter(|node| nodes.contains(&node.id)).map(|node| node.rect);
+            let is_own = |name: &Rect| self.server_beside(name).is_some_and(|server| nodes.contains(&server));
+            own.chain(self.areas.iter().map(|area| area.name).filter(is_own)).collect()
         };
         let (behind, before) = (rects(&partition.side), rects(&partition.others));
         if behind.is_empty() || before.is_empty() || matches!(self.nodes[0].style, Style::Box | Style::Cell) {
             return Vec::new();
         }
-        let is_clear =
-            |line: &Vec<Point>| !self.nodes.iter().any(|node| node.rect.grown(4.0).is_crossed_by(line[0], line[1]));
+        let is_clear = |line: &Vec<Point>| {
+            let mut all = self.nodes.iter().map(|node| node.rect).chain(self.areas.iter().map(|area| area.name));
+            !all.any(|rect| rect.grown(4.0).is_crossed_by(line[0], line[1]))
+        };
         let winding = || boundary::between(&behind, &before, (self.bounds.width, self.bounds.height));
         straight(&behind, &before, self).filter(is_clear).map_or_else(winding, |line| vec![line])
+    }
+
+    /// The server on whose side of a wall a zone's name stays.
+    fn server_beside(&self, name: &Rect) -> Option<NodeId> {
+        let distance = |node: &&Node| boundary::distance(&node.rect, name.centre());
+        let servers = self.nodes.iter().filter(|node| matches!(node.id, NodeId::Server(_)));
+        // A name touches its server, and may be as near to the one above it.
+        servers.rev().min_by(|one, other| distance(one).total_cmp(&distance(other))).map(|node| node.id)
     }
 }
 

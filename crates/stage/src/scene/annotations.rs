@@ -5,7 +5,8 @@ use replicarium_engine::replication::{ConsensusRole, Describe as _, EntryKind, R
 use replicarium_engine::sim::{Content, NodeId, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::{
-    ConsensusServerView, ConsensusView, Event, EventKind, LossReason, MessageKind, OutcomeView, ServerStatus, View,
+    ConsensusServerView, ConsensusView, Event, EventKind, LossReason, MessageKind, OutcomeView, Role, ServerStatus,
+    ServerView, View,
 };
 use replicarium_session::Session;
 
@@ -48,16 +49,16 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
     let recent = session.events().within(session.start(), view.now);
     let recent = recent.iter().rev().take(MOST_EVENTS).take_while(|event| view.now.since(event.at) < LIFETIME);
     let mut effects = Vec::new();
+    let mut former_roles = Vec::new();
     for event in recent {
+        former_roles.extend(outdated_role(&event.kind, scene, view));
         // What was done to a server explains more than its reactions.
-        match cause(&event.kind) {
-            Some((server, text)) => add(server.into(), text.to_owned()),
-            None => {
-                effects.extend(at_server(&event.kind, roles, scene, view).or_else(|| {
-                    at_client(&event, scene, session, view).map(|(client, text)| (client, text.to_owned()))
-                }));
-            }
+        if let Some((server, text)) = cause(&event.kind) {
+            add(server.into(), text.to_owned());
+            continue;
         }
+        effects.extend(at_server(&event.kind, roles, scene, view).filter(|(node, _)| !former_roles.contains(node)));
+        effects.extend(at_client(&event, scene, session, view).map(|(client, text)| (client, text.to_owned())));
     }
     for (node, text) in effects {
         add(node, text);
@@ -90,6 +91,22 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
         add(NodeId::Coordinator(first.id), format!("nobody can choose a new {}", roles.leader));
     }
     all
+}
+
+/// The server to which an event gave a term or a role that it no longer has. A note on that event, or on an earlier one,
+/// would contradict its card.
+fn outdated_role(event: &EventKind, scene: &Scene, view: &View) -> Option<NodeId> {
+    if scene.topology == Topology::Mesh || scene.focus.is_some_and(|focus| focus.excludes(event)) {
+        return None;
+    }
+    let has_changed = |now: &&ServerView| match *event {
+        EventKind::BecameCandidate { server, epoch, .. } => server == now.id && now.epoch > epoch,
+        EventKind::SteppedDown { server, epoch, newer, .. } => {
+            server == now.id && (now.role == Role::Primary || (newer > epoch && now.epoch > newer))
+        }
+        _ => false,
+    };
+    view.servers.iter().find(has_changed).map(|server| server.id.into())
 }
 
 fn has_new_voters(server: &ConsensusServerView) -> bool {
@@ -172,14 +189,15 @@ fn at_server(
         }
         EventKind::RotFound { server, .. } => (server, "the checksum revealed the damage".to_owned()),
         EventKind::BecameCandidate { server, epoch, .. } if scene.topology == Topology::Ring => {
-            (server, format!("started an election, which raised its {term} to {epoch}"))
+            (server, format!("started an election for {term} {epoch}"))
         }
         EventKind::RepairStarted { server, .. }
             if scene.topology == Topology::Mesh && view.servers.iter().any(|one| one.status != ServerStatus::Up) =>
         {
-            (server, "was chosen to replace a missing copy".to_owned())
+            (server, "was chosen as a replacement".to_owned())
         }
-        EventKind::GroupDropped { server, .. } => (server, "dropped a surplus copy".to_owned()),
+        // A group can have any number of files.
+        EventKind::GroupDropped { server, .. } => (server, "dropped the data that it no longer needs".to_owned()),
         EventKind::Promoted { server, .. } if scene.coordinators.len() > 1 => {
             let node = view.coordinator.nodes.iter().find(|node| node.is_up && node.leads)?;
             return Some((NodeId::Coordinator(node.id), format!("a majority agreed to promote {server}")));

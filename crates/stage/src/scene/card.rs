@@ -45,7 +45,7 @@ pub struct Card {
     pub is_notable: bool,
     /// "epoch 2", in full detail.
     pub epoch: Option<String>,
-    /// What is wrong with it that no link shows.
+    /// What is wrong with it that no link shows, the most important first.
     pub notes: Vec<String>,
     /// The newest last.
     pub chips: Vec<Chip>,
@@ -64,6 +64,12 @@ impl Card {
     #[must_use]
     pub fn status_word(&self) -> &'static str {
         status_word(self.status)
+    }
+
+    /// The copy to show where there is room for only one.
+    pub(crate) fn featured_chip(&self) -> Option<&Chip> {
+        let copies = || self.chips.iter().filter(|chip| !chip.versions.is_empty());
+        copies().find(|chip| chip.is_highlighted).or_else(|| copies().next_back())
     }
 }
 
@@ -276,7 +282,6 @@ impl<'a> Cards<'a> {
             (is_up && server.disk.full, "disk full"),
             (is_up && server.disk.slow_factor > 1, if server.disk.is_stalled() { "disk stalled" } else { "slow disk" }),
             (is_up && !self.detail.coordinator && is_blocked(), "heartbeats blocked"),
-            (is_up && self.detail.coordinator && server.suspected, "suspected"),
             (drift < 0, "slow clock"),
             (drift > 0, "fast clock"),
         ];
@@ -286,13 +291,14 @@ impl<'a> Cards<'a> {
         replaced
             .map(|by| format!("replaced by {}", self.names.label(by)))
             .into_iter()
+            .chain(notes)
             .chain(
                 self.position(server)
                     .filter(|_| is_up && clock.is_none() && !self.detail.is_full && self.topology == Topology::Fan),
             )
             .chain(self.overwritten(server).filter(|_| is_up && self.topology == Topology::Ring))
-            .chain(clock)
-            .chain(notes)
+            .chain(clock.into_iter().flatten())
+            .chain((is_up && self.detail.coordinator && server.suspected).then(|| "suspected".to_owned()))
             .chain(self.other_leadership(server))
             .collect()
     }

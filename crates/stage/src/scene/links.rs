@@ -90,6 +90,13 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
             link.state = "walled";
         }
     }
+    // A line through a wall is drawn only once its client has sent a request.
+    for client in scene.clients.iter().filter(|client| client.outcome.is_none()) {
+        let passes = |one: NodeId, other: NodeId| {
+            one == NodeId::Client(client.id) && scene.partitions.iter().any(|wall| wall.is_passed_by(client.id, other))
+        };
+        links.all.retain(|link| !passes(link.from, link.to) && !passes(link.to, link.from));
+    }
     links.all
 }
 

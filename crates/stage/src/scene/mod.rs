@@ -181,15 +181,8 @@ impl Scene {
                 && one.side.iter().any(is_drawn)
                 && one.others.iter().any(is_drawn)
         });
-        // A client that reaches both sides is drawn on that of its server, so that no wall runs through it.
-        for Partition { side, others, .. } in &mut scene.partitions {
-            for client in &scene.clients {
-                let (node, is_behind) =
-                    (NodeId::Client(client.id), client.uses.is_some_and(|id| side.contains(&id.into())));
-                if !side.contains(&node) && !others.contains(&node) {
-                    if is_behind { side.push(node) } else { others.push(node) }
-                }
-            }
+        for partition in &mut scene.partitions {
+            partition.add_uncut_clients(&scene.clients);
         }
         for (file, version) in scene.clients.iter().filter_map(|client| client.outcome.as_ref()?.duplicate) {
             for chip in scene.cards.iter_mut().flat_map(|card| &mut card.chips) {
@@ -214,6 +207,15 @@ impl Scene {
             self.detail.is_full || self.topology == Topology::Ring || carries_data(message)
         };
         is_shown && message.from != message.to && self.topology != Topology::Crowd
+    }
+
+    /// The server beside which a client is drawn: the one that it uses, or else one on its own side of a wall.
+    pub(crate) fn neighbour(&self, client: &Client) -> Option<NodeId> {
+        let used = NodeId::Server(client.uses?);
+        match self.partitions.iter().find(|wall| wall.is_passed_by(client.id, used)) {
+            Some(wall) => wall.others.iter().copied().find(|node| matches!(node, NodeId::Server(_))),
+            None => Some(used),
+        }
     }
 
     /// Highlights these nodes, and the copies of these files. If there are servers among the nodes, only their copies.

@@ -1,7 +1,9 @@
 //! Network partitions: which nodes are cut off from the others.
 
-use replicarium_engine::sim::{NodeId, Time};
+use replicarium_engine::sim::{ClientId, NodeId, Time};
 use replicarium_engine::world::{LinkView, View};
+
+use super::Client;
 
 /// Some nodes that are cut off from all the others.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,6 +18,28 @@ pub struct Partition {
     pub since: Option<Time>,
     /// The effect on the nodes behind it: [`CUT_OFF`], "can't send" or "can't receive".
     pub effect: &'static str,
+}
+
+impl Partition {
+    /// Gives a side to each client that reaches both, so that the wall doesn't run through it. It is drawn on the side
+    /// of its server. But where another client is cut off behind the wall, it stays in front, or the two would look alike.
+    pub(super) fn add_uncut_clients(&mut self, clients: &[Client]) {
+        let traps_client = self.side.iter().any(|node| matches!(node, NodeId::Client(_)));
+        for client in clients {
+            let node = NodeId::Client(client.id);
+            let is_behind = !traps_client && client.uses.is_some_and(|id| self.side.contains(&id.into()));
+            if !self.side.contains(&node) && !self.others.contains(&node) {
+                if is_behind { self.side.push(node) } else { self.others.push(node) }
+            }
+        }
+    }
+
+    /// Whether a client in front of the wall still reaches this server behind it.
+    pub(super) fn is_passed_by(&self, client: ClientId, server: NodeId) -> bool {
+        let client = NodeId::Client(client);
+        let is_cut = self.links.contains(&(client.min(server), client.max(server)));
+        !is_cut && self.others.contains(&client) && self.side.contains(&server)
+    }
 }
 
 /// The effect of a partition in both directions.

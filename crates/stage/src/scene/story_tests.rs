@@ -10,7 +10,7 @@ use replicarium_session::Subject;
 use super::tests::{at, story};
 use super::*;
 use crate::geometry::Rect;
-use crate::layout::{Adjustments, Input, Layout};
+use crate::layout::{Adjustments, Input, Layout, LinkMark};
 
 /// The stage of a story at 1366×768, 700×450 and 390×844.
 pub(super) const STAGES: [(f64, f64); 3] = [(1_342.0, 520.0), (688.0, 270.0), (378.0, 560.0)];
@@ -89,12 +89,27 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
             // The corners of a circle's box are empty.
             let slack = if scene.topology == Topology::Ring { 0.15 } else { 0.01 };
             let results: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
-            let annotations = layout.annotations(scene, &results, &layout.walls(scene));
+            let marks: Vec<Rect> = layout.link_marks(scene, &results).iter().map(LinkMark::rect).collect();
+            let walls = layout.walls(scene);
+            let annotations = layout.annotations(scene, &[&results[..], &marks].concat(), &walls);
+            for note in &annotations {
+                let mut others = layout.taken().chain(results.iter().copied());
+                if others.any(|other| !other.contains(note.target) && note.points_through(&other)) {
+                    faults.push(format!("{place} has a note whose line passes behind something on {stage:?}"));
+                }
+                if layout.overhangs(scene).iter().chain(&marks).any(|text| text.overlaps(&note.rect)) {
+                    faults.push(format!("{place} has a note that covers a text on {stage:?}"));
+                }
+            }
+            let mut pieces = walls.iter().flat_map(|wall| wall.windows(2));
+            if pieces.any(|two| layout.areas.iter().any(|area| area.name.grown(-4.0).is_crossed_by(two[0], two[1]))) {
+                faults.push(format!("{place} has a wall through a zone's name on {stage:?}"));
+            }
             if stage == STAGES[0] && annotations.len() < scene.annotations.len() {
                 faults.push(format!("{place} has no room for an annotation"));
             }
             let all: Vec<Rect> =
-                layout.taken().chain(results).chain(annotations.iter().map(|(_, rect)| *rect)).collect();
+                layout.taken().chain(results).chain(annotations.iter().map(|note| note.rect)).collect();
             let all: Vec<Rect> = all.iter().map(|rect| rect.grown(-rect.height.min(rect.width) * slack)).collect();
             for (index, rect) in all.iter().enumerate() {
                 if rect.kept_in(&layout.bounds) != *rect || all[..index].iter().any(|other| other.overlaps(rect)) {
@@ -248,7 +263,7 @@ fn a_narrow_result_takes_a_second_line_where_there_is_room() {
     let scene = story(&at("sites-lost-update", 900));
     let layout = Layout::new(&Input::of(&scene, STAGES[2], &Adjustments::default()));
     let callouts = layout.callouts(&scene, None, &layout.walls(&scene));
-    assert!(callouts[0].wraps(scene.clients[0].outcome.as_ref().unwrap()));
+    assert!(callouts[0].subject == crate::layout::Subject::Wrapped && callouts[0].rect.height > 35.0);
 }
 
 #[test]
@@ -299,4 +314,36 @@ fn a_partition_is_a_wall_without_cut_links_and_a_client_is_beside_its_server() {
         let length = |server| layout.way(NodeId::Client(ClientId(2)), ServerId(server).into()).unwrap().length();
         assert!(length(3) < length(1).min(length(2)), "{stage:?}");
     }
+}
+
+#[test]
+fn no_client_changes_sides_while_a_partition_lasts() {
+    let mut earlier: Vec<(String, Partition)> = Vec::new();
+    each_step(|place, _, session, scene| {
+        let slug = &session.scenario().slug;
+        for wall in &scene.partitions {
+            let is_same = |other: &Partition| other.since == wall.since && other.links == wall.links;
+            match earlier.iter().find(|(story, other)| story == slug && is_same(other)) {
+                Some((_, other)) => assert_eq!(wall.side, other.side, "{place}"),
+                None => earlier.push((slug.clone(), wall.clone())),
+            }
+        }
+    });
+    assert!(earlier.iter().any(|(story, _)| story == "skewed-lease"));
+}
+
+#[test]
+fn a_note_on_an_election_names_the_present_term_of_its_server() {
+    let mut session = at("raft-split-vote", 600);
+    let mut terms = Vec::new();
+    for _ in 0..50 {
+        session.advance(session.now() + Span::from_millis(20));
+        for Annotation { node, text } in story(&session).annotations {
+            let Some(term) = text.strip_prefix("started an election for term ") else { continue };
+            let server = session.view().servers.into_iter().find(|server| node == server.id.into()).unwrap();
+            assert_eq!(term, server.epoch.to_string(), "{node} at {}", session.now());
+            terms.push(server.epoch.0);
+        }
+    }
+    assert!(terms.contains(&2) && terms.contains(&3));
 }

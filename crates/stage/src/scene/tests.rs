@@ -168,7 +168,7 @@ fn a_card_shows_the_text_of_each_sibling_if_it_is_short() {
 #[test]
 fn a_fast_clock_and_its_timestamp_are_shown() {
     let scene = story(&at("quorum-skewed-clock", 450));
-    assert_eq!(scene.cards[0].notes, ["clock 5.45 s (5.00 s ahead)"]);
+    assert_eq!(scene.cards[0].notes, ["clock 5.45 s", "5.00 s ahead"]);
     assert_eq!(scene.cards[1].notes, ["clock 0.45 s"]);
     for card in &scene.cards {
         assert!(card.chips[0].values[0].timestamp.as_ref().is_some_and(|at| at.starts_with("5.2")), "{card:?}");

@@ -65,10 +65,15 @@ fn since_start(session: &Session, reading: Time) -> String {
     if reading < start { format!("−{}", seconds(start.since(reading))) } else { seconds(reading.since(start)) }
 }
 
-/// "clock 5.80 s (5.00 s ahead)", if the scenario shows clocks.
-pub(super) fn clock(session: &Session, server: ServerId) -> Option<String> {
-    let (reading, now) = (session.clock(server).filter(|_| is_shown(session, StagePart::Timestamps))?, session.now());
+/// "clock 5.80 s" and "5.00 s ahead", if the scenario shows clocks.
+pub(super) fn clock(session: &Session, server: ServerId) -> Option<Vec<String>> {
+    if !is_shown(session, StagePart::Timestamps) {
+        return None;
+    }
+    let reading = session.clock(server)?;
+    let now = session.now();
     let (error, side) = if reading < now { (now.since(reading), "behind") } else { (reading.since(now), "ahead") };
-    let error = if error.as_micros() < 10_000 { String::new() } else { format!(" ({} {side})", seconds(error)) };
-    Some(format!("clock {}{error}", since_start(session, reading)))
+    let mut notes = vec![format!("clock {}", since_start(session, reading))];
+    notes.extend((error.as_micros() >= 10_000).then(|| format!("{} {side}", seconds(error))));
+    Some(notes)
 }

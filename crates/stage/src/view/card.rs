@@ -10,10 +10,10 @@ use super::controls::ServerButton;
 use super::placed::data_box;
 use super::values;
 use crate::hue::hue_index;
-use crate::layout::{Node, Side, Style, number};
+use crate::layout::{Edge, Node, Side, Style, number};
 use crate::media::media_type;
 use crate::scene::{AppliedChange, Card, Chip};
-use crate::words::text_width;
+use crate::words::{safe_width, text_width};
 
 /// The width of a copy without its name, with the gap after it.
 const MINI_WIDTH: f64 = 30.0;
@@ -33,8 +33,7 @@ pub(super) struct Member {
     pub(super) votes: Option<(usize, usize)>,
     pub(super) time_out: Option<Callback<ServerId>>,
     pub(super) button_side: Side,
-    /// The class for the edge of the stage that it is close to.
-    pub(super) edge: Option<&'static str>,
+    pub(super) edge: Option<Edge>,
 }
 
 #[derive(PartialEq, Properties)]
@@ -68,8 +67,11 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         "server",
         size,
         member.as_ref().map(|_| "round"),
-        member.as_ref().and_then(|member| member.edge),
-        member.as_ref().filter(|_| props.button.is_some()).and_then(|member| match member.button_side {
+        member.as_ref().and_then(|member| member.edge).map(|edge| match edge {
+            Edge::Left => "at-left",
+            Edge::Right => "at-right",
+        }),
+        member.as_ref().and_then(|member| match member.button_side {
             Side::Below => None,
             Side::Above => Some("button-above"),
             Side::Right => Some("button-right"),
@@ -85,7 +87,9 @@ pub(super) fn ServerCard(props: &Props) -> Html {
     );
     let is_role_hidden = node.style == Style::Line && is_narrow && card.is_notable;
     let notes = is_role_hidden.then_some(card.role).into_iter().chain(card.notes.iter().map(String::as_str));
-    let notes = notes.collect::<Vec<_>>().join(", ");
+    let notes = notes.collect::<Vec<_>>();
+    let type_size = if matches!(node.style, Style::Roomy(_)) && !is_narrow && member.is_none() { 13.0 } else { 11.0 };
+    let note_width = if member.is_some() { node.rect.width * 1.9 } else { node.rect.width - 6.0 };
     let content = match member {
         Some(member) => circle(props, member),
         None if node.style == Style::Cell => Html::default(),
@@ -104,10 +108,19 @@ pub(super) fn ServerCard(props: &Props) -> Html {
             data-box={data_box(node.rect)}>
             { content }
             if !notes.is_empty() && !matches!(node.style, Style::Box | Style::Cell) {
-                <span class="note" title={notes.clone()}>{ notes }</span>
+                { note(&notes, type_size, note_width) }
             }
         </div>
     }
+}
+
+/// As many whole notes as fit, and at least one. The tooltip and screen readers have them all.
+fn note(notes: &[&str], type_size: f64, width: f64) -> Html {
+    let all = notes.join(", ");
+    let mut beginnings = (2..=notes.len()).rev().map(|count| notes[..count].join(", "));
+    let shown = beginnings.find(|text| safe_width(text, type_size) <= width).unwrap_or_else(|| notes[0].to_owned());
+    let rest = all[shown.len()..].to_owned();
+    html! { <span class="note" title={all}>{ shown }<span>{ rest }</span></span> }
 }
 
 /// How much wider than an ID its name is, about.
@@ -133,8 +146,7 @@ fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<H
 
 fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html {
     let (id, label) = (props.card.id, format!("Force a timeout on {}", props.card.name));
-    let copies = || props.card.chips.iter().filter(|chip| !chip.versions.is_empty() && votes.is_none());
-    let held = copies().find(|chip| chip.is_highlighted).or_else(|| copies().next_back());
+    let held = if votes.is_none() { props.card.featured_chip() } else { None };
     html! {
         <>
             <svg class="timer" viewBox="0 0 100 100" aria-hidden="true">
@@ -203,12 +215,15 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
     let room = node.rect.width - heading_width + unused;
     // On a line, a long name takes the room of all copies but one.
     let room = if rows == 0 { (room - name_excess(card)).max(room.min(MINI_WIDTH)) } else { room };
+    // A card without the featured file would otherwise look empty.
+    let has_free_row = rows > 0 && card.chips.is_empty() && card.changes.is_empty();
+    let names_others = has_free_row && card.more > 0 && !matches!(node.style, Style::Upright { .. });
     html! {
         <>
             <div class="heading">
                 { name(card) }<span class="role">{ card.role }</span>
                 if rows == 0 && room > MINI_WIDTH * 0.8 { { minis(props, small, room) } }
-                if rows > 0 && small.is_empty() && card.more > 0 {
+                if rows > 0 && small.is_empty() && card.more > 0 && !names_others {
                     <span class="more" title="Copies of other files">{ format!("+{}", card.more) }</span>
                 }
                 if let Some(epoch) = &card.epoch { <span class="epoch">{ epoch.clone() }</span> }
@@ -216,6 +231,7 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
             </div>
             if rows > 0 && !small.is_empty() { { minis(props, small, room) } }
             { for named.iter().map(|one| chip(props, one, Some(room))) }
+            if names_others { <span class="others">{ counted(card.more as u64, "other file") }</span> }
             if rows > card.chips.len() && !card.changes.is_empty() { { changes(&card.changes, room, node.style) } }
         </>
     }

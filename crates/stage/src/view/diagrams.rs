@@ -10,12 +10,12 @@ use yew::prelude::*;
 use super::placed::data_box;
 use super::{brackets, panels, rebuilt, ring};
 use crate::geometry::{Point, Rect, px};
-use crate::layout::Layout;
+use crate::layout::{Layout, PlacedAnnotation};
 use crate::scene::partition::Partition;
 use crate::scene::{Annotation, Card, Scene};
 
-/// Takes the boxes and the walls that annotations must avoid.
-type Draw = fn(&Scene, &Rc<Layout>, &[Rect], &[Vec<Point>]) -> Html;
+/// Takes the boxes and the walls that annotations must avoid, and adds the boxes of the annotations.
+type Draw = fn(&Scene, &Rc<Layout>, &mut Vec<Rect>, &[Vec<Point>]) -> Html;
 
 /// The functions that a view downloads.
 #[derive(Clone, Copy)]
@@ -60,20 +60,22 @@ fn directions(scene: &Scene, layout: &Layout) -> Html {
 }
 
 /// A box with a line to its node.
-fn annotation(Annotation { node, text }: &Annotation, place: Rect, layout: &Layout) -> Html {
-    let (from, to) = (place.centre(), layout.node(*node).map_or(place, |node| node.rect).centre());
+fn annotation(placed: &PlacedAnnotation<'_>) -> Html {
+    let Annotation { node, text } = placed.annotation;
     html! {
         <>
-            <svg class="directions" aria-hidden="true"><path class="pointer" d={panels::line(from, to)} /></svg>
-            <div class="annotation" data-testid={format!("annotation-{node}")} data-box={data_box(place)}>{ text.clone() }</div>
+            <svg class="directions" aria-hidden="true"><path class="pointer" d={panels::line(placed.anchor(), placed.target)} /></svg>
+            <div class="annotation" data-testid={format!("annotation-{node}")} data-box={data_box(placed.rect)}>{ text.clone() }</div>
         </>
     }
 }
 
 /// The walls, the brackets of quorums, the logs, the rebuilt file, the panels and the annotations.
-fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &[Rect], walls: &[Vec<Point>]) -> Html {
+fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &mut Vec<Rect>, walls: &[Vec<Point>]) -> Html {
     let client = scene.clients.first().and_then(|client| layout.node(NodeId::Client(client.id)));
     let file = scene.rebuilt.as_ref().zip(client).zip(layout.file_text);
+    let annotations = layout.annotations(scene, reserved, walls);
+    reserved.extend(annotations.iter().map(|one| one.rect));
     html! {
         <>
             <Walls partitions={scene.partitions.clone()} layout={Rc::clone(layout)} />
@@ -82,7 +84,7 @@ fn draw(scene: &Scene, layout: &Rc<Layout>, reserved: &[Rect], walls: &[Vec<Poin
             { file.map(|((file, node), text)| rebuilt::draw(file, node.rect, text, &scene.names)).unwrap_or_default() }
             if is_ring_of_sites(scene) { { directions(scene, layout) } }
             <div>{ for scene.panels.iter().zip(&layout.panels).map(|(panel, area)| panels::draw(panel, *area, &scene.names)) }</div>
-            <div>{ for layout.annotations(scene, reserved, walls).into_iter().map(|(one, place)| annotation(one, place, layout)) }</div>
+            <div>{ for annotations.iter().map(annotation) }</div>
         </>
     }
 }

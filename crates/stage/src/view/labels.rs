@@ -1,6 +1,7 @@
 //! The labels of messages.
 
 use std::borrow::Cow;
+use std::cell::Ref;
 
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, NodeId, ServerId};
@@ -18,13 +19,13 @@ pub struct Labelled<'a> {
     layout: &'a Layout,
     scene: &'a Scene,
     view: &'a View,
-    /// The place of the note on what a server waits for.
-    waiting: Option<Rect>,
+    /// The places of the results and notes, which would cover a label.
+    notes: Ref<'a, Vec<Rect>>,
 }
 
 impl<'a> Labelled<'a> {
-    pub(super) fn new(layout: &'a Layout, scene: &'a Scene, view: &'a View) -> Self {
-        Self { layout, scene, view, waiting: layout.waiting(scene).map(|place| place.rect) }
+    pub(super) fn new(layout: &'a Layout, scene: &'a Scene, view: &'a View, notes: Ref<'a, Vec<Rect>>) -> Self {
+        Self { layout, scene, view, notes }
     }
 
     /// The short text that an update or the reply to a read carries.
@@ -69,7 +70,12 @@ impl Surface for Labelled<'_> {
     /// A label that overlaps a card by a little is still readable; the card covers the rest.
     fn has_room(&self, label: &Rect) -> bool {
         let buttons = self.layout.buttons.iter().map(|(.., rect)| *rect);
-        !self.layout.taken().chain(buttons).chain(self.waiting).any(|rect| rect.overlaps(&label.grown(-2.0)))
+        !self
+            .layout
+            .taken()
+            .chain(buttons)
+            .chain(self.notes.iter().copied())
+            .any(|rect| rect.overlaps(&label.grown(-2.0)))
     }
 
     fn label<'a>(&self, message: &'a MessageView) -> Cow<'a, str> {

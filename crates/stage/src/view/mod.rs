@@ -16,6 +16,7 @@ mod ring;
 mod values;
 mod waiting;
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use replicarium_engine::world::{MessageView, Traffic, View};
@@ -31,7 +32,7 @@ use self::placed::{data_box, place_all, set};
 use crate::export::{self, Drawing, Surroundings};
 use crate::flight::Flight;
 use crate::geometry::{Point, Rect};
-use crate::layout::{Adjustments, Input, Layout, Side};
+use crate::layout::{Adjustments, Input, Layout, LinkMark};
 use crate::painter::Painter;
 use crate::scene::{Card, Scene};
 use crate::shapes::Palette;
@@ -58,6 +59,8 @@ pub struct Stage {
     size: (f64, f64),
     watched: Option<SizeObserver>,
     layout: Option<(Input, Rc<Layout>)>,
+    /// The boxes of the results and notes that were drawn last.
+    notes: RefCell<Vec<Rect>>,
     painter: Painter,
     hover: Hover,
 }
@@ -113,6 +116,13 @@ impl Stage {
             let callouts = layout.callouts(scene, waiting.map(|place| place.rect), &walls);
             let mut reserved: Vec<Rect> = callouts.iter().map(|callout| callout.rect).collect();
             reserved.extend(waiting.map(|place| place.rect));
+            let marks = layout.link_marks(scene, &reserved);
+            reserved.extend(marks.iter().map(LinkMark::rect));
+            let diagrams = controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout, &mut reserved, &walls));
+            if layout.logs.is_some() {
+                reserved.extend(layout.overhangs(scene));
+            }
+            self.notes.replace(reserved);
             let waiting = scene.waiting.as_ref().zip(waiting).map(|(waiting, place)| waiting::draw(waiting, place));
             let class = classes!("drawing", layout.is_roomy().then_some("spacious"), layout.logs.map(|_| "circles"));
             // Each optional part keeps its slot. Otherwise Yew would recreate the cards, and they would lose the focus.
@@ -121,10 +131,10 @@ impl Stage {
                     <div>{ for scene.cards.iter().filter_map(|one| card(one, scene, layout, controls)) }</div>
                     <div>{ parts::clients(scene, layout, &callouts, controls) }</div>
                     <div>{ parts::coordinators(scene, layout, controls) }</div>
-                    { parts::links(scene, layout, controls) }
+                    { parts::links(scene, layout, &marks, controls) }
                     <div>{ parts::zones(scene, layout, controls) }</div>
                     <canvas ref={self.canvas.clone()} aria-hidden="true" />
-                    <div>{ controls.diagrams.map(|diagrams| (diagrams.draw)(scene, layout, &reserved, &walls)) }</div>
+                    <div>{ diagrams }</div>
                     <div>{ outcomes::draw(scene, &callouts) }</div>
                     { waiting.unwrap_or_default() }
                     { controls.overlay.clone() }
@@ -182,7 +192,7 @@ impl Stage {
     /// The ways and labels of messages.
     #[must_use]
     pub fn surface<'a>(&'a self, scene: &'a Scene, view: &'a View) -> Option<Labelled<'a>> {
-        Some(Labelled::new(self.layout()?, scene, view))
+        Some(Labelled::new(self.layout()?, scene, view, self.notes.borrow()))
     }
 
     /// A picture of the stage as it is on screen, to be saved.
@@ -202,7 +212,7 @@ impl Stage {
     /// Draws the messages and the election timers as they are now.
     pub fn paint(&mut self, scene: &Scene, view: &View, traffic: Traffic<'_>) {
         let (Some(canvas), Some((_, layout))) = (self.canvas.cast(), &self.layout) else { return };
-        self.painter.paint(&canvas, &Labelled::new(layout, scene, view), traffic);
+        self.painter.paint(&canvas, &Labelled::new(layout, scene, view, self.notes.borrow()), traffic);
         if let Some(room) = self.room.cast::<Element>().filter(|_| layout.logs.is_some()) {
             ring::turn_timers(&room, scene, traffic.now);
         }
@@ -213,20 +223,12 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
     let (id, node) = (card.id, *layout.node(card.id.into())?);
     let member = layout.logs.map(|_| {
         let row = scene.logs.iter().flat_map(|logs| &logs.rows).find(|row| row.server == id);
-        // Its value can be almost twice as wide as its circle.
-        let overhang = node.rect.width / 2.0;
-        let edges =
-            [(node.rect.x - layout.bounds.x, "at-left"), (layout.bounds.right() - node.rect.right(), "at-right")];
         Member {
-            edge: edges.into_iter().find(|(room, _)| *room < overhang).map(|(_, class)| class),
+            edge: layout.edge_beside(node.rect),
             state: row.map_or_else(|| card.role.to_owned(), |row| row.state.clone()),
             votes: row.and_then(|row| row.votes),
             time_out: controls.time_out.clone().filter(|_| row.is_some_and(|row| row.can_time_out)),
-            button_side: layout
-                .buttons
-                .iter()
-                .find(|(one, ..)| *one == node.id)
-                .map_or(Side::Below, |(_, side, _)| *side),
+            button_side: layout.button_side(node.id, scene),
         }
     });
     let (button, menu) = (controls.button.and_then(|button| button(id)), controls.menu(Part::Node(id.into())));

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::placed::data_box;
-use crate::layout::Callout;
+use crate::layout::{Callout, Subject};
 use crate::scene::Scene;
 
 pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
@@ -12,8 +12,13 @@ pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
         let outcome = client.outcome.as_ref()?;
         let loss =
             outcome.earlier_loss.as_ref().map(|loss| if loss.ends_with("is lost") { "has-loss" } else { "has-doomed" });
+        let subject = match callout.subject {
+            Subject::Wrapped => Some("wraps"),
+            Subject::OneLine => None,
+            Subject::Omitted => Some("status-only"),
+        };
         Some(html! {
-            <div key={client.id.0} class={classes!("told", outcome.tone, loss, callout.wraps(outcome).then_some("wraps"), callout.is_large.then_some("large"))}
+            <div key={client.id.0} class={classes!("told", outcome.tone, loss, subject, callout.is_large.then_some("large"))}
                 data-testid={format!("told-{}", client.id)} data-box={data_box(callout.rect)}>
                 <b dir="auto">{ outcome.subject.clone() }</b>
                 <span>{ outcome.status.clone() }</span>

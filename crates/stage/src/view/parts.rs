@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::controls::{Controls, Part};
 use super::placed::data_box;
 use crate::geometry::{Rect, px};
-use crate::layout::{Area, Callout, Layout};
+use crate::layout::{Area, Callout, Layout, LinkMark};
 use crate::scene::{Link, Scene, Topology};
 
 /// With more links than this they leave the tab order; a server's menu lists its own.
@@ -99,16 +99,20 @@ pub(super) fn zones(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
     layout.areas.iter().map(area).collect()
 }
 
-pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Html {
+pub(super) fn links(scene: &Scene, layout: &Layout, marks: &[LinkMark<'_>], controls: &Controls<'_>) -> Html {
     let link = |link: &Link| {
         let (way, part) = (layout.way(link.from, link.to)?, Part::Link(link.from, link.to));
-        // A cut in one direction is marked near the sender whose messages are lost.
-        let (share, mark) = match link.cut_from {
-            Some(from) if from == link.from => (0.3, "one way"),
-            Some(_) => (0.7, "one way"),
-            None => (0.5, ""),
-        };
-        let (at, ends) = (way.at(share), format!("{}-{}", link.from, link.to));
+        let mark = marks.iter().find(|mark| mark.link == link).map(|LinkMark { at, word, .. }| {
+            html! {
+                if link.is_cut() {
+                    <path class="cross" d={format!("M{} {}m-7 -7l14 14m0 -14l-14 14", px(at.x), px(at.y))} />
+                    <text x={px(at.x)} y={px(at.y - 11.0)} aria-hidden="true">{ *word }</text>
+                } else if !controls.has_menus {
+                    <text class="fault" x={px(at.x)} y={px(at.y + 4.0)}>{ *word }</text>
+                }
+            }
+        });
+        let ends = format!("{}-{}", link.from, link.to);
         let has_client = [link.from, link.to].iter().any(|end| matches!(end, NodeId::Client(_)));
         let handle = controls.menu(part).filter(|_| !has_client).map(|is_open| {
             html! {
@@ -121,13 +125,7 @@ pub(super) fn links(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
         Some(html! {
             <g key={part.slug()}>
                 { for [html! { <path key={link.state} class={classes!("link", link.state)} d={way.path()} data-ends={ends} /> }] }
-                if link.state == "cut" {
-                    <path class="cross" d={format!("M{} {}m-7 -7l14 14m0 -14l-14 14", px(at.x), px(at.y))} />
-                    <text x={px(at.x)} y={px(at.y - 11.0)} aria-hidden="true">{ mark }</text>
-                }
-                if link.state == "bad" && !controls.has_menus {
-                    <text class="fault" x={px(at.x)} y={px(at.y + 4.0)}>{ link.fault }</text>
-                }
+                { mark.unwrap_or_default() }
                 { handle }
             </g>
         })

@@ -11,7 +11,7 @@ use crate::layout::number;
 use crate::media::media_type;
 use crate::scene::rebuilt::{Reading, Rebuilt};
 use crate::shard::shard_name;
-use crate::words::short_name;
+use crate::words::{safe_width, short_name};
 
 /// So much of a text is shown.
 const PREVIEW_CHARACTERS: usize = 400;
@@ -44,10 +44,15 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
             _ => shard.fault,
         };
         let kind = if is_data && is_joined { "joined" } else if is_data { "cut" } else { "cut parity" };
+        let word = match shard.fault {
+            _ if safe_width(state, 10.0) <= width - 2.0 => state,
+            "" => "",
+            _ => "×",
+        };
         let place = Rect { x: file.x + width * f64::from(index), width, ..file };
         html! {
             <div class={format!("slice {kind}{}", if width < 60.0 { " thin" } else { "" })} data-state={state} data-box={data_box(place)} aria-hidden="true">
-                <span>{ shard_name(index, rebuilt.code.0) }</span><span>{ state }</span>
+                <span>{ shard_name(index, rebuilt.code.0) }</span><span>{ word }</span>
             </div>
         }
     });

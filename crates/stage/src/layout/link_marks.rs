@@ -1,0 +1,60 @@
+//! The places of the crosses and words on faulty links.
+
+use super::Layout;
+use crate::geometry::{Point, Rect};
+use crate::scene::{Link, Scene};
+use crate::words::{BOLD, safe_width};
+
+/// A cut in one direction is marked near the sender whose messages are lost.
+const NEAR_SENDER: [f64; 5] = [0.3, 0.35, 0.4, 0.45, 0.2];
+const NEAR_MIDDLE: [f64; 5] = [0.5, 0.4, 0.6, 0.3, 0.7];
+const CROSS_RADIUS: f64 = 8.0;
+
+/// The mark of a link that is cut or bad.
+pub(crate) struct LinkMark<'a> {
+    pub(crate) link: &'a Link,
+    pub(crate) at: Point,
+    /// Empty where there is no room for it.
+    pub(crate) word: &'static str,
+}
+
+impl LinkMark<'_> {
+    /// The box around the cross and the word, as `view/parts.rs` draws them.
+    pub(crate) fn rect(&self) -> Rect {
+        let width = safe_width(self.word, 11.0 * BOLD).max(2.0 * CROSS_RADIUS);
+        let above = if self.link.is_cut() && !self.word.is_empty() { 20.0 } else { CROSS_RADIUS };
+        Rect { x: self.at.x - width / 2.0, y: self.at.y - above, width, height: above + CROSS_RADIUS }
+    }
+}
+
+impl Layout {
+    /// Each mark moves along its link to a free place, and loses its word if there is none.
+    pub(crate) fn link_marks<'a>(&self, scene: &'a Scene, reserved: &[Rect]) -> Vec<LinkMark<'a>> {
+        let mut faulty = scene.links.iter().filter(|link| ["cut", "bad"].contains(&link.state)).peekable();
+        let mut marks = Vec::new();
+        if faulty.peek().is_none() {
+            return marks;
+        }
+        let mut taken = [&self.obstacles(), &self.overhangs(scene), reserved].concat();
+        for link in faulty {
+            let Some(way) = self.way(link.from, link.to) else { continue };
+            let way = if link.cut_from == Some(link.to) { way.reversed() } else { way };
+            let shares = if link.cut_from.is_some() { NEAR_SENDER } else { NEAR_MIDDLE };
+            let word = match link.cut_from {
+                Some(_) => "one way",
+                None if link.is_cut() => "",
+                None => link.fault,
+            };
+            let mark = |word, share| LinkMark { link, at: way.at(share), word };
+            let is_free = |mark: &LinkMark<'_>| {
+                let rect = mark.rect();
+                rect.kept_in(&self.bounds) == rect && !taken.iter().any(|other| other.overlaps(&rect))
+            };
+            let mut candidates = [word, ""].into_iter().flat_map(|word| shares.map(|share| mark(word, share)));
+            let chosen = candidates.find(is_free).unwrap_or_else(|| mark("", shares[0]));
+            taken.push(chosen.rect());
+            marks.push(chosen);
+        }
+        marks
+    }
+}
