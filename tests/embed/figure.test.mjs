@@ -171,6 +171,7 @@ test("each figure of the article shows what its text says", async () => {
     await hasSaid(figures[index].getByTestId("caption"), outcome);
     assert.deepEqual(await misplaced(figures[index]), [], `figure ${index + 1}`);
   }
+  await figures[3].getByText("Write twice: the second update waits for an ack.").waitFor();
   await figures[4].getByTestId("variations").selectOption("Wait for the acks");
   await toEnd(figures[4]);
   await says(figures[4].getByTestId("caption"), /No acknowledged write is lost/);

@@ -119,12 +119,23 @@ impl Guide<'_> {
             1 => "does the file survive?",
             _ => "which files survive?",
         };
-        self.fail(question).or_else(|| self.write("Write a file, and follow the update.")).or_else(|| self.variation())
+        self.fail(question)
+            .or_else(|| self.write_twice())
+            .or_else(|| self.write("Write a file, and follow the update."))
+            .or_else(|| self.variation())
     }
 
     fn write(&self, text: &str) -> Option<Suggestion> {
         let text = if is_service(self.run.view()) { "Call the service: who answers?" } else { text };
         self.offer(Button::Write, NextPress::Act(Action::Write), text)
+    }
+
+    /// Repeats what the opening shows.
+    fn write_twice(&self) -> Option<Suggestion> {
+        if self.run.session().scenario().slug != OPENING {
+            return None;
+        }
+        self.offer(Button::Write, NextPress::WriteTwice, "Write twice: the second update waits for an ack.")
     }
 
     fn variation(&self) -> Option<Suggestion> {
@@ -226,7 +237,7 @@ impl Guide<'_> {
         if self.run.session().scenario().slug != OPENING || self.run.narrator().has_shown_awaited_ack() {
             None
         } else if self.running().count() > 1 {
-            self.offer(Button::Write, NextPress::WriteTwice, "Write twice: the second update waits for an ack.")
+            self.write_twice()
         } else {
             self.offer(
                 Button::Add,
