@@ -63,7 +63,9 @@ export class ReplicariumFigure extends HTMLElement {
   pause(): void;
   /** The step that the story is at or is moving to, counted from 1. Setting it goes to a step. */
   get step(): number | undefined;
-  set step(number: number);
+  set step(number: number | undefined);
+  /** The attribute `autoplay`, or undefined if it is not set. */
+  autoplay: boolean | undefined;
   /** Goes to the next step of the story. */
   next(): void;
   /** Goes to the previous step of the story. */
@@ -78,6 +80,38 @@ export class ReplicariumFigure extends HTMLElement {
   toSVG(): Promise<Blob>;
   /** The same picture, with two pixels for each one on the page. */
   toPNG(): Promise<Blob>;
+}
+
+type Switch = boolean | "true" | "false" | "";
+
+/** The attributes, as JSX takes them. The manual describes each. */
+export interface FigureAttributes {
+  scenario?: string | undefined;
+  link?: string | undefined;
+  variation?: number | string | undefined;
+  seed?: number | string | undefined;
+  step?: number | string | undefined;
+  buttons?: string | undefined;
+  caption?: string | undefined;
+  history?: Switch | undefined;
+  table?: Switch | undefined;
+  autoplay?: Switch | undefined;
+  loop?: Switch | undefined;
+  theme?: "auto" | "light" | "dark" | undefined;
+  site?: string | undefined;
+  height?: number | string | undefined;
+}
+
+type FigureListeners = { [Type in keyof FigureEventMap as `on${Type}`]?: (event: FigureEventMap[Type]) => void };
+
+// @ts-ignore: the project may not have React's types.
+declare module "react" {
+  namespace JSX {
+    interface IntrinsicElements {
+      // @ts-ignore: likewise.
+      "replicarium-figure": DetailedHTMLProps<HTMLAttributes<ReplicariumFigure>, ReplicariumFigure> & FigureAttributes & FigureListeners;
+    }
+  }
 }
 
 declare global {

@@ -4,12 +4,15 @@ import { keepFocus } from "../site/focus.js";
 import { unlessLeaving } from "../site/leaving.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
+import { containKeys } from "./keys.js";
+import { findOwnSite } from "./own-site.js";
 import { followTheme } from "./theme.js";
+import { followVisibility } from "./visibility.js";
 
 /** @typedef {typeof import("./program.js")} Program */
 
 const NAME = "replicarium-figure";
-const ATTRIBUTES = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme", "site", "height"];
+const ATTRIBUTES = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "table", "autoplay", "loop", "theme", "site", "height"];
 /** The names of the details of each event. @type {Record<string, string[]>} */
 const DETAILS = { caption: ["text", "topic"], action: ["action", "server"], step: ["step", "steps", "text"] };
 const NOT_LOADED =
@@ -27,6 +30,8 @@ const STYLES = `
 
 /** @type {Promise<Program> | undefined} */
 let loading;
+/** @type {Promise<string | undefined> | undefined} */
+let ownSite;
 /** @type {CSSStyleSheet | undefined} */
 let sheet;
 let hasStopped = false;
@@ -43,16 +48,6 @@ async function download() {
     panics.dispatchEvent(new Event("panic"));
   });
   return program;
-}
-
-/**
- * The site that this script is part of, which has the lab; none if a bundler has moved the script.
- *
- * @returns {string | undefined}
- */
-function ownSite() {
-  const [, site] = /^(https?:.*\/)figure\/figure\.js(\?.*)?$/.exec(import.meta.url) ?? [];
-  return site && `${site}index.html`;
 }
 
 /** @returns {Promise<unknown>} settles when the element's children have been parsed */
@@ -75,6 +70,13 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #isPlaying;
   /** The step that the story is at, or is moving to. @type {number | undefined} */
   #step;
+  /**
+   * React sets the property `step` in place of the attribute, first before it inserts the element. Such a step outlasts a
+   * restart, as the attribute does.
+   *
+   * @type {number | undefined}
+   */
+  #declaredStep;
   /** How many steps the story has, once it has begun. */
   #steps = 0;
   /** The moves through the story that were asked for before the figure was there. @type {(number | boolean)[]} */
@@ -85,11 +87,17 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   #heightSheet = new CSSStyleSheet();
   /** @type {(() => void) | undefined} */
   #stopFollowingTheme;
+  /** @type {(() => void) | undefined} */
+  #stopFollowingVisibility;
   #shadow = this.attachShadow({ mode: "open" });
-  #observer = new IntersectionObserver((entries) => {
-    this.#isVisible = entries[entries.length - 1].intersectionRatio >= 0.3;
-    this.#figure?.setVisible(this.#isVisible);
-  }, { threshold: [0, 0.3] });
+  /** The scenario inside the element when the figure last started. @type {string | undefined} */
+  #startedText;
+  #textObserver = new MutationObserver(() => {
+    const text = this.#text();
+    if (text !== undefined && text !== this.#startedText) {
+      void this.#show();
+    }
+  });
   #onPanic = () => {
     this.#figure = undefined;
     this.#fail(STOPPED);
@@ -103,16 +111,22 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     }
     this.#shadow.adoptedStyleSheets = [sheet, this.#heightSheet];
     keepFocus(this.#shadow);
+    containKeys(this.#shadow);
   }
 
   connectedCallback() {
-    this.#observer.observe(this);
+    this.#stopFollowingVisibility = followVisibility(this, (isVisible) => {
+      this.#isVisible = isVisible;
+      this.#figure?.setVisible(isVisible);
+    });
+    this.#textObserver.observe(this, { childList: true, characterData: true, subtree: true });
     panics.addEventListener("panic", this.#onPanic);
     void this.#show();
   }
 
   disconnectedCallback() {
-    this.#observer.disconnect();
+    this.#stopFollowingVisibility?.();
+    this.#textObserver.disconnect();
     panics.removeEventListener("panic", this.#onPanic);
     this.#stop();
   }
@@ -131,6 +145,24 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     }
   }
 
+  /** @returns {boolean | undefined} the attribute, if it is set */
+  get autoplay() {
+    return this.hasAttribute("autoplay") ? this.getAttribute("autoplay")?.trim() !== "false" : undefined;
+  }
+
+  /**
+   * Without this property, React would remove the attribute for `autoplay={false}`.
+   *
+   * @param {boolean | string | null | undefined} value
+   */
+  set autoplay(value) {
+    if (value === undefined || value === null) {
+      this.removeAttribute("autoplay");
+    } else {
+      this.setAttribute("autoplay", String(value));
+    }
+  }
+
   play() {
     this.#setPlaying(true);
   }
@@ -146,10 +178,18 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
 
   /** @param {number | undefined} number */
   set step(number) {
+    if (number === undefined || number === null) {
+      this.#declaredStep = undefined;
+      return;
+    }
     if (!Number.isInteger(Number(number)) || Number(number) < 1) {
       throw new RangeError(`The step is ${number}, but it must be a whole number from 1.`);
     }
-    this.#move(Math.min(Number(number), 2 ** 31));
+    const step = Math.min(Number(number), 2 ** 31);
+    if (!this.isConnected || this.#declaredStep !== undefined) {
+      this.#declaredStep = step;
+    }
+    this.#move(step);
   }
 
   next() {
@@ -241,13 +281,17 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   async #show() {
     this.#stop();
     const start = this.#start;
+    this.#startedText = this.#text();
     this.#say("Loading the simulator…", "status");
+    const needsSite = !this.hasAttribute("site") && /\bopen\b/.test(this.getAttribute("buttons") ?? "open");
+    const findingSite = needsSite ? (ownSite ??= findOwnSite(import.meta.url)) : undefined;
     const program = await (loading ??= download()).catch((error) => {
       loading = undefined;
       void unlessLeaving().then(() => console.error(error));
     });
     const needsStories = this.hasAttribute("scenario") || this.hasAttribute("link");
     const isLoaded = program && (hasStopped || (await (needsStories ? program.loadStories() : program.loadReader())));
+    const site = await findingSite;
     await (isLoaded ? parsed() : unlessLeaving());
     if (start !== this.#start) {
       return;
@@ -270,15 +314,17 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     this.#shadow.replaceChildren(root);
     this.#stopFollowingTheme = followTheme(this, root, () => this.#figure?.restyle());
     try {
-      const toml = this.querySelector('script[type="application/toml"]')?.textContent ?? undefined;
       // Listeners run after the simulator has returned, so they may call it.
-      this.#figure = new program.Figure(root, this.#attributes(), toml, (type, ...details) => {
+      this.#figure = new program.Figure(root, this.#attributes(site), this.#text(), (type, ...details) => {
         if (type === "step") {
           [this.#step, this.#steps] = details.map(Number);
         }
         queueMicrotask(() => start === this.#start && this.#notify(type, details));
       });
       this.#figure.setVisible(this.#isVisible);
+      if (this.#declaredStep !== undefined && this.#moves.length === 0) {
+        this.#move(this.#declaredStep);
+      }
       this.#moves.splice(0).forEach((to) => this.#move(to));
       if (this.#isPlaying !== undefined) {
         this.#setPlaying(this.#isPlaying);
@@ -288,14 +334,21 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     }
   }
 
-  /** @returns {[string, string][]} */
-  #attributes() {
+  /** @returns {string | undefined} the scenario inside the element */
+  #text() {
+    return this.querySelector('script[type="application/toml"]')?.textContent ?? undefined;
+  }
+
+  /**
+   * @param {string | undefined} site the default of the attribute `site`
+   * @returns {[string, string][]}
+   */
+  #attributes(site) {
     const own = [...this.attributes].filter(({ name }) => !GLOBAL.test(name));
     for (const { name } of own.filter(({ name }) => !ATTRIBUTES.includes(name) && !this.#warned.has(name))) {
       this.#warned.add(name);
       console.warn(unknownName("attribute", name, ATTRIBUTES), this);
     }
-    const site = ownSite();
     return Object.entries({ ...(site && { site }), ...Object.fromEntries(own.map(({ name, value }) => [name, value])) });
   }
 

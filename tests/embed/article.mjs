@@ -14,7 +14,8 @@ export const site = await serve({
   },
 });
 const documented = /^ +Content-Security-Policy: (.+)$/m.exec(readFileSync(new URL("../../docs/figure.md", import.meta.url), "utf8"))[1];
-const policy = `default-src 'none'; style-src 'self'; ${documented.replaceAll("https://example.org", site.origin)}`;
+export const documentedPolicy = (source) => `default-src 'none'; style-src 'self'; ${documented.replaceAll("https://example.org", source)}`;
+const policy = documentedPolicy(site.origin);
 const LOG_EVENTS = `window.events = [];
   for (const type of ["ready", "caption", "action", "step", "end", "error"]) {
     addEventListener("replicarium-" + type, ({ detail }) => events.push({ type, ...detail }));

@@ -121,10 +121,21 @@ fn split(program: &Program, built: &Path, folder: &Path) -> Result<PathBuf> {
     const STREAMING: &str = "WebAssembly.instantiateStreaming(src, imports)";
     // Like the main part, the others must load from a host that doesn't know Wasm's media type.
     const ANY_TYPE: &str = "WebAssembly.instantiate(await (await src).arrayBuffer(), imports)";
+    const FETCH: &str = "fetch(new URL(";
+    // Vite inlines the smallest parts as `data:` addresses, which a content security policy forbids fetching.
+    const FETCH_PART: &str = r#"
+async function fetchPart(url) {
+    if (url.protocol !== "data:") return fetch(url);
+    return new Response(Uint8Array.from(atob(url.pathname.split(",")[1]), (letter) => letter.charCodeAt(0)));
+}
+"#;
     run(command(setup::SPLITTER).arg(built).arg(folder).args(["--out-name", program.stem]))
         .with_context(|| format!("{} can't be split", program.title))?;
     let loader = files::read_text(&folder.join(PARTS_LOADER))?;
-    ensure!(loader.contains(STREAMING), "the splitter's loader has no `{STREAMING}`");
+    for call in [STREAMING, FETCH] {
+        ensure!(loader.contains(call), "the splitter's loader has no `{call}`");
+    }
+    let loader = loader.replace(FETCH, "fetchPart(new URL(") + FETCH_PART;
     files::write(&folder.join(PARTS_LOADER), loader.replace(STREAMING, ANY_TYPE))?;
     Ok(folder.join(format!("{}.wasm", program.stem)))
 }

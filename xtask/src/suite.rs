@@ -46,6 +46,8 @@ pub enum Suite {
     Smoke,
     /// The sizes of the optimized site's downloads (--full).
     Downloads,
+    /// The figure in React, Vite and reveal.js (--full).
+    Frameworks,
     /// `wasm-pack test`, in Node and in Chrome (--full).
     WasmPack,
     /// `cargo package`, and `cargo install` of the last commit (--full).
@@ -74,7 +76,7 @@ impl Suite {
             Self::Tikv | Self::Page | Self::Platforms | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => {
                 Level::Ci
             }
-            Self::Downloads | Self::WasmPack | Self::Install => Level::Full,
+            Self::Downloads | Self::Frameworks | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
     }
@@ -93,6 +95,7 @@ impl Suite {
             Self::Page => "the lab and the course",
             Self::Platforms => "front page, figures, platforms",
             Self::Downloads => "the sizes of downloads",
+            Self::Frameworks => "React, Vite and reveal.js",
             Self::Serve => "cargo xtask serve",
             Self::Trunk => "Trunk",
             Self::Npm => "the npm package, installed",
@@ -114,7 +117,14 @@ impl Suite {
     pub fn needs_site(self) -> bool {
         matches!(
             self,
-            Self::Journeys | Self::Page | Self::Platforms | Self::Downloads | Self::Trunk | Self::Npm | Self::Browsers
+            Self::Journeys
+                | Self::Page
+                | Self::Platforms
+                | Self::Downloads
+                | Self::Trunk
+                | Self::Npm
+                | Self::Frameworks
+                | Self::Browsers
         )
     }
 }

@@ -5,6 +5,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{Message, Player, prefers_reduced_motion};
+use crate::options::Source;
 use crate::settings;
 use crate::view::search::is_rerun;
 use crate::walkthrough::Walkthrough;
@@ -50,6 +51,20 @@ impl Player {
         self.walkthrough.as_ref().filter(|story| story.is_active())
     }
 
+    /// Cancels each arrow key that moves the story, so that the element can keep it from a deck of slides.
+    pub(super) fn figure_keys(&self, ctx: &Context<Self>) -> Callback<KeyboardEvent> {
+        let has_next = self.story().is_some_and(|story| !story.is_over());
+        let has_previous = self.story().is_some_and(|story| story.index() > 0);
+        ctx.link().batch_callback(move |event: KeyboardEvent| {
+            let message = key(&event)?;
+            let moves = if matches!(message, Message::Key(Move::Next)) { has_next } else { has_previous };
+            if moves {
+                event.prevent_default();
+            }
+            Some(message)
+        })
+    }
+
     /// Finds the story of the first run, and starts it if a step was asked for.
     pub(super) fn open_story(&mut self, ctx: &Context<Self>) -> Result<(), String> {
         let props = ctx.props();
@@ -59,6 +74,11 @@ impl Player {
                 self.walkthrough = Some(story.of_search(if is_fixed { FIXED } else { HEALTHY }));
             }
             Some(Ok(Some(story))) => self.walkthrough = Some(story),
+            // The run of a link is worth showing even without its story.
+            Some(Err(error)) if props.is_front && matches!(self.source, Source::Link(_)) => {
+                self.show_notice(ctx, error);
+                return Ok(());
+            }
             Some(Err(error)) if self.first_step.is_some() => return Err(error),
             _ if props.options.requires_steps => {
                 let error = "This run has no steps. Add [[step]] to its scenario, or remove the attribute step. \

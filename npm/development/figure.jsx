@@ -1,0 +1,2 @@
+// Vite 7's development server moves a package's scripts away from its Wasm files, unless the entry ends in `.jsx`.
+export * from "../site/figure/figure.js";
