@@ -23,12 +23,34 @@ const ALL = LADDER.flatMap(({ id, solutions }) =>
     return mutants(solution, parser).map(({ name, source }) => ({ id, name: `${id} ${index + 1}, ${name}`, source, label: labels[name] }));
   }));
 
+/** The exercise of a file that is named `EXERCISE--NAME.txt`. */
+const exerciseOf = (file) => file.split("--")[0];
+
+for (const file of readdirSync("workshop/right")) {
+  test(`every check passes ${file}`, () => {
+    const source = readFileSync(`workshop/right/${file}`, "utf8");
+    assert.equal(firstFailure(exerciseOf(file), source, { factor: IS_DEEP ? 1 : 0.2 }), undefined);
+  });
+}
+
+test("the time limits that the tasks state are checked", () => {
+  const changed = (file, old, replacement) => readFileSync(`workshop/${file}.txt`, "utf8").replace(old, replacement);
+  const slowRestart = changed("survive-a-restart", "state.data = disk", "state.ready = disk['notes.txt'] ? node.now + 3000 : 0; $&")
+    .replace(/function onRequest.*/, "$& if (node.now < state.ready) return node.refuse(request.id);");
+  for (const [id, source, check] of [
+    ["survive-a-restart", slowRestart, "progress"],
+    ["survive-lost-messages", changed("survive-lost-messages", "setTimer(50,", "setTimer(700,"), "loss"],
+    ["fail-over", changed("right/fail-over--join-and-snapshot", "> 250", '> (state.role === "primary" ? 700 : 250)'), "backup-dies"],
+    ["elect-a-leader", changed("elect-a-leader-2", "timeout = 150", "timeout = (state.saved.term ? 1300 : 150)"), "any-two"],
+  ]) {
+    assert.equal(firstFailure(id, source, { only: check })?.check, check, id);
+  }
+});
+
 for (const file of readdirSync("workshop/wrong")) {
-  // The search finds this mistake too rarely, so a script has it.
-  const check = file.includes("longest-log") ? "longer-log" : "search";
-  test(`the check “${check}” fails ${file}`, () => {
-    const found = firstFailure(file.split("--")[0], readFileSync(`workshop/wrong/${file}`, "utf8"), { onlySearch: check === "search" });
-    assert.equal(found?.check, check);
+  test(`the check “search” fails ${file}`, () => {
+    const found = firstFailure(exerciseOf(file), readFileSync(`workshop/wrong/${file}`, "utf8"), { only: "search" });
+    assert.equal(found?.check, "search");
   });
 }
 

@@ -7,7 +7,7 @@ import { INSTALLED } from "../cli.mjs";
 
 export const exercise = (id) => readFileSync(join(INSTALLED, "site", "exercises", "workshop", `${id}.toml`), "utf8").replaceAll("\r\n", "\n");
 
-export const submission = (id, source, revision = 2) => `submission = 1
+export const submission = (id, source, revision = 3) => `submission = 1
 exercise = "${id}"
 revision = ${revision}
 engine = "0.1.0"
@@ -15,10 +15,10 @@ seed = 61
 set = [${JSON.stringify(`protocol.source = ${JSON.stringify(source)}`)}]
 `;
 
-/** The first check that fails, or an error of the code. The search gets `factor` times its schedules. */
-export function firstFailure(id, source, { factor = 1, onlySearch = false } = {}) {
+/** The first check that fails, or an error of the code. The search gets `factor` times its schedules, and `only` selects one check. */
+export function firstFailure(id, source, { factor = 1, only } = {}) {
   const [head, ...criteria] = exercise(id).split("[[criterion]]");
-  for (const criterion of onlySearch ? criteria.slice(-1) : criteria) {
+  for (const criterion of only ? criteria.filter((text) => text.includes(`id = "${only}"`)) : criteria) {
     const alone = criterion.replace(/^counts_with.*/m, "");
     // A criterion has at most 10,000 schedules, so a longer search takes several seeds.
     const schedules = factor * Number(/schedules = (\d+)/.exec(alone)?.[1] ?? 1 / factor);

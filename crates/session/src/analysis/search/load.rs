@@ -135,8 +135,12 @@ pub(super) fn schedule(origin: &Origin, seed: u64, number: u64) -> Schedule {
     } else {
         (0..=swarm.random.below(MOST_ROUNDS)).for_each(|_| swarm.round());
     }
-    let is_probed = origin.goals == [SearchGoal::Outage] || swarm.random.percent(PROBED_PERCENT);
-    swarm.load.finish(if is_probed { ScheduleEnd::Probe } else { ScheduleEnd::Watch(Time::ZERO) })
+    swarm.load.finish(draw_ending(origin, &mut swarm.random))
+}
+
+pub(super) fn draw_ending(origin: &Origin, random: &mut Random) -> ScheduleEnd {
+    let is_probed = origin.goals == [SearchGoal::Outage] || random.percent(PROBED_PERCENT);
+    if is_probed { ScheduleEnd::Probe } else { ScheduleEnd::Watch(Time::ZERO) }
 }
 
 impl Swarm<'_> {

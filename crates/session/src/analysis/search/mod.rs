@@ -14,6 +14,7 @@ mod explorer;
 mod fault;
 mod load;
 mod origin;
+mod race;
 mod random;
 mod remedy;
 mod retelling;

@@ -20,6 +20,7 @@ pub(super) enum Decision {
     UseOtherFile(bool),
     /// Restores all links.
     Heal,
+    Restart(Role),
     /// Ends the oldest fault.
     RepairOldest,
     RepairAll,

@@ -42,7 +42,7 @@ pub(super) fn cases(origin: &Origin) -> Vec<Case> {
             cases.extend((first..members.end).map(through));
         }
     }
-    let (steps, messages) = measure_write(origin);
+    let WriteSize { steps, messages } = measure_write(origin);
     let mut add = |step, fault: InjectedFault| {
         cases.extend((origin.faults > 0 && origin.kinds.contains(&fault.kind())).then_some(Case::Fault(step, fault)));
     };
@@ -71,7 +71,12 @@ pub(super) fn cases(origin: &Origin) -> Vec<Case> {
 }
 
 /// The numbers of steps and of messages of a write without a fault.
-fn measure_write(origin: &Origin) -> (usize, usize) {
+pub(super) struct WriteSize {
+    pub steps: usize,
+    pub messages: usize,
+}
+
+pub(super) fn measure_write(origin: &Origin) -> WriteSize {
     let decisions = vec![WRITE, ANSWER, Decision::Wait(ScheduledWait::Units(1))];
     let ending = ScheduleEnd::Watch(origin.session.now());
     let mut trial = ScheduleRun::new(origin, Schedule { target: 0, decisions, ending }, None);
@@ -82,7 +87,7 @@ fn measure_write(origin: &Origin) -> (usize, usize) {
         steps += usize::from(is_step && last.replace(event.at) != Some(event.at));
         messages += usize::from(steps::link_of(&event.kind).is_some());
     }
-    (steps.min(STEPS_LIMIT), messages.min(STEPS_LIMIT))
+    WriteSize { steps: steps.min(STEPS_LIMIT), messages: messages.min(STEPS_LIMIT) }
 }
 
 impl Case {

@@ -1,10 +1,11 @@
 //! All schedules of a search, by number: the one without a fault, those with one, those with two, random ones, and
-//! loads: small cases first, and then random ones.
+//! loads: small cases first, and then random ones and races.
 
 use replicarium_engine::world::Direction;
 
 use super::fault::{ClientSide, InjectedFault, Peer};
 use super::origin::{Origin, Target};
+use super::race::Races;
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
@@ -18,6 +19,8 @@ const MOMENTS_LIMIT: u64 = 40;
 const PAIRS_SHARE: u64 = 10;
 /// One in this many schedules is a load.
 const LOADS_SHARE: u64 = 10;
+/// One in this many loads after the small cases is a race, if there are any.
+const RACES_SHARE: u64 = 6;
 /// A prime.
 const STRIDE: u128 = 1_000_000_007;
 /// What the second fault of a pair waits for.
@@ -70,6 +73,7 @@ pub(super) struct Space {
     first_load: u64,
     pub cases: Vec<small::Case>,
     cases_tried: u64,
+    races: Option<Races>,
     seed: u64,
 }
 
@@ -104,7 +108,8 @@ impl Space {
         let first_load = (schedules - loads).max(targets.len() as u64 + singles + pairs_tried);
         let cases = if first_load < schedules { small::cases(origin) } else { Vec::new() };
         let cases_tried = (cases.len() as u64).min(schedules.saturating_sub(first_load) / 2);
-        Self { targets, singles, pairs, pairs_tried, has_room_for_singles, first_load, cases, cases_tried, seed }
+        let races = Races::new(origin);
+        Self { targets, singles, pairs, pairs_tried, has_room_for_singles, first_load, cases, cases_tried, races, seed }
     }
 
     pub(super) fn before(&self, number: u64) -> Counts {
@@ -119,7 +124,7 @@ impl Space {
     pub(super) fn schedule(&self, origin: &Origin, number: u64) -> Schedule {
         let (before, with) = (self.before(number), self.before(number + 1));
         if with.loads > 0 {
-            return load::schedule(origin, self.seed, before.loads);
+            return self.load(origin, before.loads);
         } else if with.cases > 0 {
             let count = self.cases.len() as u64;
             let number = if self.cases_tried == count { before.cases } else { spread(before.cases, count) };
@@ -139,6 +144,16 @@ impl Space {
         };
         decisions.extend(aftermath());
         Schedule { target, decisions, ending: ScheduleEnd::Probe }
+    }
+
+    fn load(&self, origin: &Origin, number: u64) -> Schedule {
+        match &self.races {
+            Some(races) if number.is_multiple_of(RACES_SHARE) => {
+                races.schedule(origin, self.seed, number / RACES_SHARE)
+            }
+            Some(_) => load::schedule(origin, self.seed, number - number.div_ceil(RACES_SHARE)),
+            None => load::schedule(origin, self.seed, number),
+        }
     }
 
     /// The target that has the schedule with this number, and its number there.

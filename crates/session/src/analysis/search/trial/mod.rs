@@ -174,6 +174,11 @@ impl ScheduleRun {
             Decision::Delete(client, via) => drop(self.request(target, client, via, Verb::Delete)),
             Decision::UseOtherFile(uses) => self.uses_other_file = uses && target.has_other_file,
             Decision::Heal => drop(self.apply(Command::HealAll)),
+            Decision::Restart(role) => {
+                if let Some(server) = self.roles.server(role) {
+                    self.apply(Command::Restart { server });
+                }
+            }
             Decision::RepairOldest if self.repairs.is_empty() => {}
             Decision::RepairOldest => drop(self.apply(self.repairs[0].clone())),
             Decision::RepairAll => self.repair_all(),
