@@ -93,7 +93,7 @@ test("a slow built-in function fails its call and every later call of that sourc
   const interpret = await createInterpreter(WASM, { milliseconds: 200 });
   const source = onTimer("if (timer) Array.prototype.includes.call({ length: 3e7 }, 1);");
   const result = interpret(source, call({ timer: true }));
-  assert.match(result, /^error\tline 1: one call took more than 0\.2 real seconds/);
+  assert.match(result, /^timeout\tline 1: one call took more than 0\.2 real seconds/);
   assert.equal(interpret(source, call()), result);
   assert.equal(interpret(onTimer(""), call()), "state\t{}");
 });

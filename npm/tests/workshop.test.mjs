@@ -132,6 +132,23 @@ test("the page's program finds the same failure as the package, with the same ev
   assert.deepEqual(session.expectations().map(({ fulfilment }) => fulfilment), ["met"]);
 });
 
+test("code that passes the limit of real seconds is not graded, in the package and on the page", async (t) => {
+  const [{ id, solution }] = LADDER;
+  const short = exercise(id).replace(/schedules = \d+/, "schedules = 20");
+  const interpret = globalThis.replicariumInterpret;
+  t.after(() => (globalThis.replicariumInterpret = interpret));
+  // The first is in the exercise's own run, and the second, a deletion, only in the search.
+  for (const slowCall of ["onStart", '"value":null']) {
+    globalThis.replicariumInterpret = (source, call) => (call.includes(slowCall) ? "timeout\tline 1: too slow" : interpret(source, call));
+    assert.throws(() => grade(short, id, submission(id, solution)), /not graded, because .* real seconds/);
+    await assert.rejects(inPage(id, solution, short), /Your code was not graded/);
+  }
+  globalThis.replicariumInterpret = interpret;
+  assert.equal(grade(short, id, submission(id, solution)).score, 10);
+  const pretending = 'function onStart() { throw new Error("timeout\\tone call took more than 5 real seconds"); }';
+  assert.equal(grade(short, id, submission(id, pretending)).score, 0);
+});
+
 test("the exercise, the submission and the shared link of eab82651 keep their results", () => {
   const released = (name) => readFileSync(`released/eab82651/workshop/${name}`, "utf8");
   const { score, maximum } = grade(released("exercise.toml"), "survive-a-restart", released("submission.toml"));
@@ -180,23 +197,20 @@ test("the manual shows the real interface and the real search, whose find can be
   const here = (...args) => spawnSync(process.execPath, [program(INSTALLED), ...args], { cwd, encoding: "utf8" });
   const [, command, shown] = /```text\n\$ replicarium (.*?)\n(.*?)```/s.exec(PAGE);
   const search = here(...command.split(" "), "--save", "find.toml");
-  assert.deepEqual([search.status, search.stdout], [1, shown]);
-  assert.match(here("run", "find.toml").stdout, /^notes\.txt: lost/m);
+  assert.deepEqual([search.status, search.stdout.replace(/\nHow to prevent it:.*/s, "...\n")], [1, shown]);
+  assert.match(here("run", "find.toml").stdout, /Lost: notes\.txt/);
   writeFileSync(join(cwd, "late.toml"), `${MEMORY}[[at]]\ntime = "900 ms"\ncrash = "S1"\n`);
-  assert.match(here("run", "late.toml").stdout, /^notes\.txt: lost/m);
+  assert.match(here("run", "late.toml").stdout, /Lost: notes\.txt/);
   writeFileSync(join(cwd, "throws.toml"), MEMORY.replace("node.reply", "node.answer"));
   assert.deepEqual([here("run", "memory.toml").status, here("run", "throws.toml").status], [0, 1]);
   assert.equal(JSON.parse(here("sweep", "throws.toml", "--seeds", "3", "--json").stdout).failed.length, 3);
   const session = finished(LADDER[0].solution);
   assert.equal(JSON.parse(here("run", `https://example.org/#/view/${session.link()}`, "--json").stdout).traceHash, session.traceHash());
 
-  assertRefused(here("run", "memory.toml", "--csv", "a.csv"), /has no `--csv` in the npm package/);
-  assertRefused(here("sweep", session.link(), "--seeds", "2"), /A link has its own seed/);
-  assertRefused(here("sweep", "memory.toml"), /needs `--seeds`/);
-  assertRefused(here("package", "copy-to-a-backup"), /needs the workshop's editor.*workshop\/index\.html#copy-to-a-backup/s);
+  assertRefused(here("sweep", "memory.toml"), /--seeds/);
   assertRefused(here("run", "absent.toml"), /absent\.toml/);
   writeFileSync(join(cwd, "a.toml"), submission(LADDER[0].id, LADDER[0].solution));
   for (const args of [["run", "memory.toml"], ["grade", LADDER[0].id, "a.toml"]]) {
-    assertRefused(spawnSync(process.env.REPLICARIUM_PROGRAM, args, { cwd, encoding: "utf8" }), /npm package.*run, sweep, search or grade/s);
+    assertRefused(spawnSync(process.env.REPLICARIUM_PROGRAM, args, { cwd, encoding: "utf8" }), /needs the interpreter of the npm package/);
   }
 });

@@ -34,10 +34,15 @@ const PLAINER = {
 };
 
 /** An error of the user's code, with its line. */
-class CodeError extends Error {}
+class CodeError extends Error {
+  /** The first field of the call's result. */
+  kind = "error";
+}
 
-/** A call has taken too much real time. */
-class TimeoutError extends CodeError {}
+/** A call has taken too much real time. That depends on the computer, so the code gets no grade. */
+class TimeoutError extends CodeError {
+  kind = "timeout";
+}
 
 /** It has its full size from the start, so a request to grow means that it is full. */
 class FixedMemory extends WebAssembly.Memory {
@@ -251,10 +256,10 @@ function hostMessage(error) {
  * @param {string} call
  * @returns {string} the result for the engine, with the handler's first line if the error has no line
  */
-function failure({ message }, source, call) {
+function failure({ kind, message }, source, call) {
   const handler = new RegExp(`\\b${/\w+/.exec(call)}\\s*[(=]`);
   const line = message.startsWith("line ") ? 0 : source.split("\n").findIndex((text) => handler.test(text)) + 1;
-  return `error\t${line ? `line ${line}: ` : ""}${message}`;
+  return `${kind}\t${line ? `line ${line}: ` : ""}${message}`;
 }
 
 /**
@@ -301,7 +306,7 @@ export async function createInterpreter(wasmBinary, { milliseconds = MILLISECOND
       if (!(error instanceof CodeError)) {
         throw error;
       }
-      program.failure = `error\t${error.message}`;
+      program.failure = `${error.kind}\t${error.message}`;
     }
     programs = [program, ...programs].slice(0, SOURCES_KEPT);
     return program;

@@ -1,10 +1,12 @@
 // Talks to `worker.js`, and replaces it when it doesn't answer.
 
+import { task } from "./course.js";
+
 /** @typedef {typeof import("./worker.js").requests} Requests */
 
 const PATIENCE_MS = 20_000;
 const NOT_LOADED = "The simulator could not be loaded. Check your connection, then try again.";
-const TOO_SLOW = "Your code was stopped, because one run took more than 20 seconds. Look for a state that keeps growing, or very large strings and arrays.";
+const TOO_SLOW = "Your code was stopped and not graded, because one run took more than 20 seconds. Look for a state that keeps growing, or very large strings and arrays.";
 
 /** @type {{ worker: Worker, isReady: Promise<boolean>, waiting: Set<(error: Error) => void> } | undefined} */
 let current;
@@ -12,7 +14,12 @@ let current;
 function start() {
   const worker = new Worker(new URL("./worker.js", import.meta.url), { type: "module" });
   const isReady = new Promise((resolve) => {
-    worker.onmessage = ({ data }) => resolve(data);
+    worker.onmessage = ({ data }) => {
+      if (data && task) {
+        worker.postMessage(["define", task.id, task.exercise], [new MessageChannel().port2]);
+      }
+      resolve(data);
+    };
     worker.onerror = () => resolve(false);
   });
   return { worker, isReady, waiting: new Set() };

@@ -1,5 +1,6 @@
 //! Loads the interpreter for protocols that are written in JavaScript.
 
+use replicarium_session::InterpreterTimeouts;
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen]
@@ -13,6 +14,7 @@ extern "C" {
 #[wasm_bindgen(js_name = useInterpreter, skip_typescript)]
 pub fn use_interpreter() {
     replicarium_engine::replication::set_interpreter(|source, call| {
-        interpret(source, call).unwrap_or_else(|_| Some("error\tthe interpreter has failed".to_owned()))
+        let output = interpret(source, call).unwrap_or_else(|_| Some("error\tthe interpreter has failed".to_owned()));
+        output.map(InterpreterTimeouts::record)
     });
 }

@@ -37,6 +37,11 @@ pub enum ExerciseError {
         /// The actual and the expected exercise or revision.
         message: String,
     },
+    /// A handler of the submitted code passed the limit of real time. That depends on the computer, so there is no grade.
+    #[error(
+        "not graded, because a handler passed the limit of real seconds; try again on a less busy computer, or look for a built-in function that works on a very large string or array"
+    )]
+    OutOfTime,
 }
 
 /// An error in the text of `[scenario]`, with its line counted from the top of the exercise's file.

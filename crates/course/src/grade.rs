@@ -1,6 +1,7 @@
 //! Grades: a function of an exercise, a submission and a secret.
 
 use replicarium_engine::notation::Names;
+use replicarium_session::InterpreterTimeouts;
 use replicarium_session::analysis::Progress;
 
 use super::allowed::NotAllowed;
@@ -72,7 +73,7 @@ impl CriterionGrade {
 /// [`grade_with_provenance`](crate::grade_with_provenance).
 ///
 /// # Errors
-/// If the submission belongs to another exercise, or has invalid settings.
+/// If the submission belongs to another exercise, or has invalid settings, or if its code runs out of real time.
 pub fn grade(exercise: &Exercise, submission: &Submission) -> Result<Grade, ExerciseError> {
     grade_with(exercise, submission, &Secret::default())
 }
@@ -109,7 +110,7 @@ impl Grading {
     /// Starts grading. `exercise` may be in any variant.
     ///
     /// # Errors
-    /// If the submission belongs to another exercise, or has invalid settings.
+    /// If the submission belongs to another exercise, or has invalid settings, or if its code runs out of real time.
     pub fn new(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Self, ExerciseError> {
         submission.check_belongs("the submission", exercise)?;
         let exercise = exercise.drawn(submission.seed)?;
@@ -119,7 +120,7 @@ impl Grading {
         let mut is_stuck = false;
         let mut refusal = exercise.check_attempt(&scenario, overrides, commands).err();
         if refusal.is_none() && !exercise.criteria.is_empty() {
-            let attempt = Attempt::run(&scenario, exercise.grading_seed(), commands);
+            let attempt = within_real_time(|| Attempt::run(&scenario, exercise.grading_seed(), commands))?;
             // Every criterion would only report the effects of this error.
             let error = telling::code_error(&attempt.session);
             refusal = error
@@ -147,7 +148,7 @@ impl Grading {
     /// Does one slice of grading and returns the progress, or `None` when finished.
     ///
     /// # Errors
-    /// If a criterion's settings conflict with the submission's.
+    /// If a criterion's settings conflict with the submission's, or if its code runs out of real time.
     pub fn step(&mut self) -> Result<Option<Progress>, ExerciseError> {
         let (criteria, done) = (self.exercise.criteria.len(), self.graded.len());
         let total = criteria + self.exercise.asked().count();
@@ -155,7 +156,7 @@ impl Grading {
             return Ok(None);
         }
         if done < criteria {
-            self.step_criterion(done)?;
+            within_real_time(|| self.step_criterion(done))??;
         } else {
             self.answer(done - criteria)?;
         }
@@ -283,6 +284,13 @@ impl Grading {
             notes: self.notes,
         }
     }
+}
+
+/// Discards the result of work during which the interpreter passed its limit of real time.
+fn within_real_time<T>(work: impl FnOnce() -> T) -> Result<T, ExerciseError> {
+    let timeouts = InterpreterTimeouts::watch();
+    let result = work();
+    if timeouts.have_occurred() { Err(ExerciseError::OutOfTime) } else { Ok(result) }
 }
 
 fn graded((id, title, points): (&str, &str, u32), passed: bool, feedback: String, found: String) -> CriterionGrade {

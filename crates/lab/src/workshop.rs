@@ -3,28 +3,29 @@
 use std::sync::Arc;
 
 use replicarium_consistency::Verdict;
-use replicarium_course::{Attempt, Criterion, Exercise, Grading, Secret, Submission};
+use replicarium_course::{
+    Attempt, Criterion, Exercise, ExerciseError, Grading, Secret, Submission, code_of, code_overrides,
+};
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::Command;
-use replicarium_scenario::{Override, Scenario, TimedCommand, toml_string};
-use replicarium_session::Session;
+use replicarium_scenario::{Override, Scenario, TimedCommand};
+use replicarium_session::{InterpreterTimeouts, Session};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::*;
-
-const SOURCE: &str = "protocol.source";
 
 #[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
 fn text(error: impl ToString) -> String {
     error.to_string()
 }
 
-fn with_source(source: &str) -> Vec<Override> {
-    vec![Override { key: SOURCE.to_owned(), value: toml_string(source) }]
-}
-
-fn source_of(scenario: &Scenario) -> Option<String> {
-    let value = scenario.settings.policy.value("source").filter(|_| scenario.settings.needs_interpreter())?;
-    serde_json::from_str(&value.to_string()).ok()
+/// The interpreter remembers a timeout, so on the page only a reload tries the same code again.
+fn grading_error(error: ExerciseError) -> String {
+    match error {
+        ExerciseError::OutOfTime => {
+            format!("Your code was {error}. Reload the page before you try the same code again.")
+        }
+        other => text(other),
+    }
 }
 
 /// The link to the start of a run, and the first error of its handlers.
@@ -56,26 +57,29 @@ impl WorkshopExercise {
         let check = |one: &Criterion| json!({ "title": one.title, "maximum": one.points, "already": one.already });
         let (criteria, condition): (Value, _) =
             (criteria.iter().map(check).collect(), self.exercise.condition_for_points());
-        json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "condition": condition, "starter": source_of(scenario) })
+        json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "condition": condition, "starter": code_of(scenario) })
             .to_string()
     }
 
     /// Plays the exercise's own scenario with this code.
     pub fn run(&self, source: &str) -> Result<String, String> {
-        let scenario = self.exercise.varied(&with_source(source)).map_err(text)?;
-        Ok(outcome(&Attempt::run(&scenario, self.exercise.seed, &[]).session).to_string())
+        let scenario = self.exercise.varied(&code_overrides(source)).map_err(text)?;
+        let timeouts = InterpreterTimeouts::watch();
+        let mut result = outcome(&Attempt::run(&scenario, self.exercise.seed, &[]).session);
+        result["isOutOfTime"] = timeouts.have_occurred().into();
+        Ok(result.to_string())
     }
 
     /// The file to hand in.
     pub fn submission(&self, source: &str, name: Option<String>) -> Option<String> {
-        Submission { name, overrides: with_source(source), ..Submission::new(&self.exercise) }.text()
+        Submission { name, ..Submission::of_code(&self.exercise, source) }.text()
     }
 
     /// Starts to grade this code.
     #[wasm_bindgen(js_name = startGrading)]
     pub fn start_grading(&mut self, source: &str) -> Result<(), String> {
-        let submission = Submission { overrides: with_source(source), ..Submission::new(&self.exercise) };
-        self.grading = Some(Grading::new(&self.exercise, &submission, &Secret::default()).map_err(text)?);
+        let submission = Submission::of_code(&self.exercise, source);
+        self.grading = Some(Grading::new(&self.exercise, &submission, &Secret::default()).map_err(grading_error)?);
         Ok(())
     }
 
@@ -83,7 +87,7 @@ impl WorkshopExercise {
     #[wasm_bindgen(js_name = stepGrading)]
     pub fn step_grading(&mut self) -> Result<Option<usize>, String> {
         let Some(grading) = &mut self.grading else { return Ok(None) };
-        Ok(grading.step().map_err(text)?.map(|progress| progress.done))
+        Ok(grading.step().map_err(grading_error)?.map(|progress| progress.done))
     }
 
     /// How far the search is, in a few words, if one is at work.
@@ -121,7 +125,7 @@ impl WorkshopExercise {
 /// The code in a link; none if its protocol is built in.
 #[wasm_bindgen(js_name = workshopSource)]
 pub fn workshop_source(link: &str) -> Result<Option<String>, String> {
-    Ok(source_of(Session::from_link(link).map_err(text)?.scenario()))
+    Ok(code_of(Session::from_link(link).map_err(text)?.scenario()))
 }
 
 /// Repeats the faults and requests of a search's find with other code. The result has a `failure` if it still fails.
@@ -134,7 +138,7 @@ pub fn workshop_repeat(link: &str, source: &str) -> Result<String, String> {
     let until = format!("\"{} us\"", (original.until + patience + patience).as_micros());
     let told = "\"The faults and requests of an earlier find, with other code.\"";
     let changes = [("until", until.as_str()), ("step", "[]"), ("expect", "[]"), ("story", told), ("teaches", told)];
-    let mut overrides = with_source(source);
+    let mut overrides = code_overrides(source);
     overrides.extend(changes.map(|(key, value)| Override { key: key.to_owned(), value: value.to_owned() }));
     let scenario = Scenario::parse_with(&original.file_name(), &original.source, &overrides).map_err(text)?;
     let session = Attempt::run(&Arc::new(scenario), found.seed(), &[]).session;

@@ -1,5 +1,6 @@
 //! Lends the engine the page's interpreter, for protocols that are written in JavaScript.
 
+use replicarium_session::InterpreterTimeouts;
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen]
@@ -12,6 +13,7 @@ extern "C" {
 /// Called once, before any scenario is read.
 pub fn install() {
     replicarium_engine::replication::set_interpreter(|source, call| {
-        interpret(source, call).unwrap_or_else(|_| Some("error\tthis page has no interpreter".to_owned()))
+        let output = interpret(source, call).unwrap_or_else(|_| Some("error\tthis page has no interpreter".to_owned()));
+        output.map(InterpreterTimeouts::record)
     });
 }

@@ -9,6 +9,7 @@ mod expectation_text;
 mod expectations;
 mod experiment;
 mod history;
+mod interpreter_timeout;
 mod link;
 mod live_chaos;
 mod modelled;
@@ -42,6 +43,7 @@ pub use anomaly::Anomaly;
 pub use events::{EventIter, EventList, Subject};
 pub use expectations::{ExpectationResult, Fulfilment};
 pub use history::{HistoryRecorder, JudgedHistory};
+pub use interpreter_timeout::InterpreterTimeouts;
 pub use link::{LINK_LIMIT_CHARACTERS, LinkError, STAND_IN_ABOVE_BYTES};
 pub use live_chaos::ChaosTally;
 pub use opening::{Doing, Opened, Opening, OpeningError};
@@ -269,6 +271,19 @@ impl Session {
         self.events.forget_future();
         self.take_events();
         Ok(operation)
+    }
+
+    /// Applies all of these commands, or none if one is invalid. Returns the operation that the last one started.
+    #[doc(hidden)]
+    pub fn apply_all(&mut self, commands: Vec<Command>) -> Result<Option<OperationId>, CommandError> {
+        if commands.len() > 1 {
+            let mut trial = self.world.clone();
+            for command in &commands {
+                trial.advance(self.now());
+                trial.apply(command.clone())?;
+            }
+        }
+        commands.into_iter().try_fold(None, |_, command| self.apply(command))
     }
 
     /// Advances to `until`, replaying the recorded commands on the way. Stops early if the run reaches a size limit
