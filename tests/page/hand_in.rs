@@ -63,7 +63,7 @@ fn an_assessment_has_no_hints_and_no_advice() {
             page.find(if is_practice { "hint-more" } else { "assessment" }).await;
             page.click("hand-in").await;
             page.expect("grade", "data-passed", "false").await;
-            assert_eq!(page.text("grade").await.contains("Write twice"), is_practice);
+            assert_eq!(page.text("grade").await.contains("Does S1 always send"), is_practice);
         });
     }
 }

@@ -184,7 +184,7 @@ impl Judging {
             ([first, ..], _) => {
                 let which =
                     self.worst.map_or_else(|| format!("Under seed {first}:"), |_| "At the worst moment:".to_owned());
-                (format!("It holds under all {} seeds.", self.seeds.len()), which)
+                (format!("The goal was met in all {} random runs.", self.seeds.len()), which)
             }
         };
         let has_figure = criterion.expectations.iter().any(|expectation| is_measurement(&expectation.condition));

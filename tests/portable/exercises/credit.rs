@@ -22,7 +22,7 @@ pub(super) fn graded(exercise: &Exercise, attempt: &str) -> Grade {
 }
 
 #[test]
-fn one_write_and_a_kill_get_advice_that_solves_the_challenge() {
+fn one_write_and_a_kill_get_advice_and_only_the_last_hint_solves_the_challenge() {
     let exercise = current("lose-an-ok");
     let attempt = |writes: usize, kill_ms: u64| {
         let writes = "{ time = '0 ms', write = { file = 'notes.txt', text = 'New.' } }, ".repeat(writes);
@@ -30,8 +30,10 @@ fn one_write_and_a_kill_get_advice_that_solves_the_challenge() {
     };
     for kill_ms in 0..60 {
         let lost = &attempt(1, kill_ms).criteria[0];
-        assert!(!lost.passed && lost.feedback.contains("Write twice at the same moment"), "{kill_ms} ms: {lost:?}");
+        assert!(!lost.passed && lost.feedback.contains("Does S1 always send"), "{kill_ms} ms: {lost:?}");
+        assert!(!lost.told().contains("twice"), "{kill_ms} ms: {lost:?}");
     }
+    assert!(exercise.hints[2].contains("Write twice at the same moment"));
     assert!((20..=35).all(|kill_ms| attempt(2, kill_ms).passed));
 }
 

@@ -2,12 +2,13 @@
 
 use core::fmt::Display;
 
+use replicarium_consistency::Level;
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::text::{listed, quoted};
 use replicarium_engine::world::OperationKind;
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_scenario::embedding::{describe, percent};
+use replicarium_scenario::embedding::percent;
 use replicarium_scenario::{Condition, Counted, Health, StatusLabel};
 
 /// Sizes from this many bytes on are given in kB.
@@ -46,9 +47,10 @@ pub(super) fn result(condition: &Condition, is_met: bool, fact: Fact, at: Option
     if is_met && !is_range(condition) { format!("{fact}.") } else { format!("{fact}. {}.", goal(condition)) }
 }
 
-/// Whether several values meet the condition, so that the observed one does not show the goal.
+/// Whether the condition has a limit that the observed value does not show.
 fn is_range(condition: &Condition) -> bool {
     match condition {
+        Condition::Count { least: Some(1), most: None, .. } => false,
         Condition::Count { least, most, .. } => *most != Some(least.unwrap_or(0)),
         Condition::Availability { .. } | Condition::Latency { .. } | Condition::Recovery { .. } => true,
         _ => false,
@@ -76,11 +78,22 @@ fn goal(condition: &Condition) -> String {
         Condition::Primary(None) => "There should be no primary".to_owned(),
         Condition::Primaries(0) => "No server should act as primary".to_owned(),
         Condition::Primaries(count) => format!("There should be exactly {}", counted(*count, "primary", "primaries")),
-        Condition::Consistency { .. }
-        | Condition::Version { .. }
-        | Condition::Restorable { .. }
-        | Condition::Log { .. }
-        | Condition::Committed { .. } => format!("The check expects that {}", describe(condition)),
+        Condition::Consistency { level: Level::Linearizable, holds, .. } => {
+            format!("The goal is a history that is {}linearizable", if *holds { "" } else { "not " })
+        }
+        Condition::Consistency { level, holds, .. } => {
+            format!("The goal is to {} {}", if *holds { "satisfy" } else { "violate" }, level.keyword())
+        }
+        Condition::Version { server, version: 0, .. } => format!("{server} should have no copy"),
+        Condition::Version { server, version, .. } => format!("{server} should have v{version}"),
+        Condition::Restorable { file, version: 0 } => format!("No available backup should have {file}"),
+        Condition::Restorable { file, version } => format!("A restore should bring back {file} v{version}"),
+        Condition::Log { terms, .. } if terms.is_empty() => "The log should be empty".to_owned(),
+        Condition::Log { terms, .. } => {
+            let terms: Vec<String> = terms.iter().map(ToString::to_string).collect();
+            format!("The terms should be {}", terms.join(", "))
+        }
+        Condition::Committed { index, .. } => format!("The commit index should be {index}"),
         Condition::Epoch(epoch) | Condition::ServerEpoch { epoch, .. } => format!("It should be {epoch}"),
         Condition::InSync(servers) if servers.is_empty() => "No server should be in sync".to_owned(),
         Condition::InSync(servers) => format!("The in-sync set should be {}", listed(servers)),
@@ -92,6 +105,15 @@ fn goal(condition: &Condition) -> String {
             bounds(least.map(shown), most.map(shown))
         }
         Condition::Count { counted: Counted::LostFiles, most: Some(0), .. } => "The goal is to lose none".to_owned(),
+        Condition::Count { counted: Counted::LostFiles, least: Some(1), most: None } => {
+            "The goal is to lose one".to_owned()
+        }
+        Condition::Count { counted: Counted::StaleReads, least: Some(1), most: None } => {
+            "The goal is to get a stale read".to_owned()
+        }
+        Condition::Count { counted: Counted::Promotions, least: Some(1), most: None } => {
+            "Another server should take over".to_owned()
+        }
         Condition::Count { counted: Counted::DollarsPerTerabyte, least, most } => {
             let dollars = |amount: u64| format!("${amount}");
             bounds(least.map(dollars), most.map(dollars))
@@ -107,10 +129,8 @@ fn goal(condition: &Condition) -> String {
     }
 }
 
-/// A lower bound often asks for harm that a scenario demonstrates, so it is not called a goal.
 fn bounds<T: Display + PartialEq>(least: Option<T>, most: Option<T>) -> String {
-    let lead = if least.is_some() { "The check expects" } else { "The goal is" };
-    format!("{lead} {}", range(least, most))
+    format!("The goal is {}", range(least, most))
 }
 
 fn range<T: Display + PartialEq>(least: Option<T>, most: Option<T>) -> String {
@@ -267,7 +287,9 @@ mod tests {
         let lost = counting(Counted::LostFiles, (None, Some(0)), 2, false);
         assert_eq!(lost, "Two acknowledged files were lost. The goal is to lose none.");
         let promoted = counting(Counted::Promotions, (Some(1), Some(1)), 0, false);
-        assert_eq!(promoted, "No promotions took place. The check expects exactly one.");
+        assert_eq!(promoted, "No promotions took place. The goal is exactly one.");
+        let kept = counting(Counted::LostFiles, (Some(1), None), 0, false);
+        assert_eq!(kept, "No acknowledged files were lost. The goal is to lose one.");
     }
 
     #[test]
@@ -275,7 +297,8 @@ mod tests {
         assert_eq!(counting(Counted::LostFiles, (None, Some(0)), 0, true), "No acknowledged files were lost.");
         assert_eq!(counting(Counted::StaleReads, (Some(1), Some(1)), 1, true), "One read was stale.");
         let done = counting(Counted::Done, (Some(30), None), 41, true);
-        assert_eq!(done, "41 operations succeeded. The check expects at least 30.");
+        assert_eq!(done, "41 operations succeeded. The goal is at least 30.");
+        assert_eq!(counting(Counted::StaleReads, (Some(1), None), 2, true), "Two reads were stale.");
     }
 
     #[test]
