@@ -179,11 +179,20 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await page.getByTestId("open-lab").click();
   await page.getByTestId("ledger-row-me.jpg").waitFor();
   assert.equal(await page.getByTestId("server-S2").getAttribute("data-status"), "killed");
+  await says(page.getByTestId("caption"), /^S2 is gone, and so is its disk/);
+  await says(page.getByTestId("button-S1"), /^Kill$/);
+  assert.equal(await page.getByTestId("invitation").count(), 0);
+  await page.getByTestId("copy-S1-draft.txt").dragTo(page.getByTestId("copy-S3-draft.txt"));
+  await says(page.getByTestId("wanted-draft.txt"), /^2$/);
   await page.getByTestId("read-me.jpg").click();
   await page.getByTestId("speed").selectOption({ label: "1×" });
   await page.getByTestId("tab-client").click();
   await page.locator("[data-testid=operation][data-kind=read][data-outcome=ok]").getByRole("button", { name: /^Open/ }).click();
   await until(() => page.locator("dialog img").evaluate((image) => image.naturalWidth === 700), "the lab has the real bytes");
+  await page.keyboard.press("Escape");
+  // The read, the new copy, and then the kill on the front page.
+  for (const action of [/read/i, /draft.txt/, /kill S2/i]) await page.getByTestId("undo").and(page.getByRole("button", { name: action })).click();
+  await says(page.getByTestId("button-S2"), /^Kill$/);
   await close(page);
 });
 
@@ -207,6 +216,8 @@ test("a file that is too big is refused with the limit", async () => {
   const page = await open();
   await page.getByTestId("picture").setInputFiles({ name: "<b>.zip", mimeType: "application/zip", buffer: Buffer.alloc(2 << 20) });
   await says(page.getByTestId("notice"), /^<b>.zip is too big.*1 MB/);
+  await page.getByTestId("picture").setInputFiles({ name: "cat.png", mimeType: "image/png", buffer: Buffer.alloc(2 << 20) });
+  await says(page.getByTestId("notice"), /^cat.png is damaged, or in a format/);
   await close(page);
 });
 

@@ -89,7 +89,7 @@ async fn pick(page: &Page, slug: &str) {
                   list.dispatchEvent(new Event('change', { bubbles: true }));";
     page.script(choose, vec![json!(slug)]).await;
     let title = json!(Scenario::by_slug(slug).expect("it is built in").title);
-    page.until(&format!("document.querySelector('.story h1').textContent === {title}"), slug).await;
+    page.until(&format!("document.querySelector('main h1').textContent === {title}"), slug).await;
     page.settle().await;
 }
 
@@ -153,14 +153,25 @@ fn nothing_overlaps_in_any_dialog_or_view_at_any_size() {
         page.speed("5×").await;
         page.run_for(Duration::from_secs(10)).await;
         page.click("play").await;
-        for dialog in
-            ["write-open", "partition-open", "command-open", "help", "share", "export", "runs", "why-draft.txt"]
-        {
+        for dialog in [
+            "new-cluster",
+            "write-open",
+            "partition-open",
+            "command-open",
+            "help",
+            "share",
+            "export",
+            "runs",
+            "why-draft.txt",
+        ] {
             page.click(dialog).await;
             page.find_css("dialog[open]").await;
             found.extend(problems(&page, dialog).await);
             close_dialog(&page).await;
         }
+        page.click("view-table").await;
+        found.extend(problems(&page, "the table").await);
+        page.click("view-stage").await;
         page.click("tab-audit").await;
         page.click("audit").await;
         page.find("audit-report").await;

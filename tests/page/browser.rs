@@ -225,6 +225,18 @@ impl Page {
         self.click(test_id).await;
     }
 
+    /// Types over the contents of a field.
+    pub async fn fill(&self, test_id: &str, text: &str) {
+        let select_all = "\u{e009}a\u{e000}";
+        self.find(test_id).await.send_keys(&format!("{select_all}{text}")).await.expect("the field takes text");
+    }
+
+    /// Fills in the open form for a new file.
+    pub async fn fill_file(&self, name: &str, text: &str) {
+        self.fill("file-name", name).await;
+        self.fill("file-text", text).await;
+    }
+
     /// Sends a Chrome `DevTools` Protocol command and returns the response.
     pub async fn devtools(&self, command: &str, parameters: Value) -> Result<Value, String> {
         let body = json!({ "cmd": command, "params": parameters });

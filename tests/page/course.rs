@@ -60,9 +60,8 @@ fn a_challenge_is_solved_and_a_reload_loses_nothing() {
         page.click("open-lab").await;
         page.speed("1/50×").await;
         page.click("write-open").await;
-        page.find("write-name").await.send_keys("a.txt").await.expect("a name can be typed");
-        page.find("write-text").await.send_keys("Only S1 has this.").await.expect("a text can be typed");
-        page.click("write-submit").await;
+        page.fill_file("a.txt", "Only S1 has this.").await;
+        page.click("file-write").await;
         // Submitting paused the run.
         page.click("play").await;
         page.click("tab-client").await;

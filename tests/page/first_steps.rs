@@ -55,9 +55,8 @@ fn each_documented_shortcut_works() {
         // 4: a file is written and replicated to every server.
         page.speed("1×").await;
         press(&page, "w").await;
-        page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
-        page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
-        page.click("write-submit").await;
+        page.fill_file("plan.txt", "Keep three copies.").await;
+        page.click("file-write").await;
         page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;
         // 5: the list of keyboard shortcuts.
         press(&page, "?").await;

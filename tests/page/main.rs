@@ -27,6 +27,7 @@ mod isolation;
 mod lesson;
 mod measured;
 mod names;
+mod new_cluster;
 mod opening;
 mod policy;
 mod pool;

@@ -59,7 +59,7 @@ fn the_metrics_layout_is_stable_when_values_change() {
             page.click("tab-ledger").await;
             page.speed("1×").await;
             page.click("overwrite-notes.txt").await;
-            page.click("write-submit").await;
+            page.click("file-write").await;
             page.click("read-notes.txt").await;
             page.click("tab-client").await;
             page.expect("operation", "data-outcome", "ok").await;

@@ -141,5 +141,9 @@ fn a_protocol_that_needs_more_servers_offers_to_add_them() {
         assert_eq!(page.text("policy-again").await, "Add 3 servers and rerun");
         page.click("policy-again").await;
         page.find("server-S6").await;
+        let story = page.find_css(".story").await.text().await.expect("it has a text");
+        assert!(story.contains("Erasure coding on 6 servers") && !story.contains("primary"), "{story}");
+        page.click("toast-way").await;
+        page.expect_text("tally-notes.txt", "6 shards").await;
     });
 }

@@ -46,10 +46,9 @@ fn shots_of_the_opening() {
 fn shots_of_a_write_in_flight() {
     on_every_screen(&async |page: &Page, screen| {
         page.click("write-open").await;
-        page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
-        page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
+        page.fill_file("plan.txt", "Keep three copies.").await;
         save(page, "write-dialog", screen).await;
-        page.click("write-submit").await;
+        page.click("file-write").await;
         page.find("ledger-row-plan.txt").await;
         tokio::time::sleep(Duration::from_millis(250)).await;
         save(page, "write-under-way", screen).await;
@@ -154,7 +153,7 @@ fn shots_of_the_figures() {
         save(page, "figures-at-first", screen).await;
         page.click("tab-ledger").await;
         page.click("overwrite-notes.txt").await;
-        page.click("write-submit").await;
+        page.click("file-write").await;
         page.click("read-notes.txt").await;
         page.click("tab-client").await;
         page.expect("operation", "data-outcome", "ok").await;
@@ -163,7 +162,7 @@ fn shots_of_the_figures() {
         page.expect("server-S2", "data-role", "primary").await;
         page.click("tab-ledger").await;
         page.click("overwrite-notes.txt").await;
-        page.click("write-submit").await;
+        page.click("file-write").await;
         tokio::time::sleep(Duration::from_secs(1)).await;
         page.click("tab-figures").await;
         page.click("term-latency-p99").await;

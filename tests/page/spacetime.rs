@@ -10,9 +10,8 @@ use crate::wait::eventually;
 async fn after_a_write(page: &Page) {
     page.click("play").await;
     page.click("write-open").await;
-    page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
-    page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
-    page.click("write-submit").await;
+    page.fill_file("plan.txt", "Keep three copies.").await;
+    page.click("file-write").await;
     eventually(async || {
         page.click("step").await;
         let verdict = page.attribute("ledger-row-plan.txt", "data-verdict").await;

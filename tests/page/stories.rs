@@ -13,9 +13,8 @@ async fn kill(page: &Page, server: &str) {
 
 async fn write(page: &Page, name: &str, text: &str) {
     page.click("write-open").await;
-    page.find("write-name").await.send_keys(name).await.expect("a name can be typed");
-    page.find("write-text").await.send_keys(text).await.expect("a text can be typed");
-    page.click("write-submit").await;
+    page.fill_file(name, text).await;
+    page.click("file-write").await;
 }
 
 #[test]
@@ -105,9 +104,8 @@ fn everything_can_be_done_by_keyboard() {
         page.keys("r").await;
         page.expect("server-S1", "data-role", "replica").await;
         page.keys("w").await;
-        page.find("write-name").await.send_keys("keys.txt").await.expect("a name");
-        page.find("write-text").await.send_keys("typed").await.expect("a text");
-        page.find("write-text").await.send_keys("\u{e009}\u{e007}").await.expect("control and enter");
+        page.fill_file("keys.txt", "typed").await;
+        page.find("file-text").await.send_keys("\u{e009}\u{e007}").await.expect("control and enter");
         page.expect("ledger-row-keys.txt", "data-verdict", "safe").await;
     });
 }
@@ -169,7 +167,7 @@ fn axe_finds_no_violations() {
             page.check_accessibility().await;
             page.check_nothing_is_cut_off().await;
             page.click("write-open").await;
-            page.find("write-name").await;
+            page.find("file-name").await;
             page.check_accessibility().await;
         });
     }

@@ -86,10 +86,9 @@ fn shots_of_the_tour() {
         tour.take("Why? shows what led to the loss, and finds what would have saved the file.").await;
         page.keys("\u{e00c}").await;
         page.click("write-open").await;
-        page.find("write-name").await.send_keys("plan.txt").await.expect("a name");
-        page.find("write-text").await.send_keys("Keep three copies.").await.expect("a text");
+        page.fill_file("plan.txt", "Keep three copies.").await;
         tour.take("Write a file with W, or drop one onto the page.").await;
-        page.click("write-submit").await;
+        page.click("file-write").await;
         // Opening "Why?" paused the run.
         page.click("play").await;
         page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;

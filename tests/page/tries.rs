@@ -33,6 +33,8 @@ fn assert_question_stays(shown: &str, invitation: &str) {
 fn every_button_of_every_scenario_shows_what_it_promises() {
     // Each scenario and each variation is a branch, and one page keeps at most 100.
     let varied = Scenario::all().iter().filter(|scenario| !scenario.tries.is_empty()).cloned();
+    // The front page's cluster has a caption in place of the card.
+    let varied = varied.filter(|scenario| scenario.slug != "free-play");
     sample(varied, 4).chunks(25).for_each(press_every_button);
 }
 

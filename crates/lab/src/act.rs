@@ -13,6 +13,7 @@ use replicarium_consistency::formats::HistoryFile;
 use replicarium_engine::sim::{Content, FileId, ServerId, Time};
 use replicarium_engine::world::{Command, CopyCount};
 use replicarium_player::view::search::Searched;
+use replicarium_player::view::share;
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Fault, WritesInFlight};
@@ -87,13 +88,15 @@ pub(crate) struct Draft {
 pub(crate) enum Dialog {
     Help,
     Write(Draft),
+    /// A server's copy of a file, from the table.
+    Copy(ServerId, FileId),
+    NewCluster,
     Share {
-        link: String,
-        copied: Option<bool>,
-        stand_ins: Vec<String>,
+        page: share::Page,
+        host: share::Host,
+        run: share::RunSnapshot,
+        paused_playback: bool,
     },
-    /// The reason why the run can't be shared as a link.
-    NoLink(String),
     /// A scenario file, which may be invalid.
     ScenarioFile(Candidate),
     Preview(FilePreview),
@@ -206,6 +209,12 @@ pub(crate) enum Act {
     CloseDialog,
     /// Opens the write dialog for an existing file, filled with its text if it has any.
     Overwrite(FileId),
+    /// An action in the dialog of a copy.
+    OnFile(replicarium_player::action::Action),
+    /// Starts an empty cluster.
+    NewCluster(Arc<Scenario>),
+    /// Shows a toast.
+    Notify(String),
     /// Runs a built-in scenario, by its slug.
     Scenario(String),
     /// Opens the file picker for a scenario.
@@ -237,8 +246,7 @@ pub(crate) enum Act {
     Branch(BranchAct),
     SavedRuns(SavedRunsAct),
     Policy(PolicyAct),
-    Share,
-    Copied(bool),
+    Share(share::Page),
     Export(Export),
     /// Continues a long export.
     WriteSlice,

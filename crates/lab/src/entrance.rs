@@ -13,6 +13,7 @@ use crate::browser::{dom, tab};
 use crate::course::addressed;
 use crate::opening::{Pending, Slice, complaint, reason};
 use crate::playground::{InitialRuns, Playground, ROOT_BRANCH_NAME, default_run};
+use crate::{route, undo_history};
 
 /// The id and bytes of the run that this tab saved before a reload.
 #[derive(Clone, PartialEq, Properties)]
@@ -135,8 +136,11 @@ impl Entrance {
     /// Starts opening the link in the URL, or the opening scenario if there is none.
     fn open_default(&mut self) {
         let fragment = dom::fragment();
-        if fragment.is_empty() || addressed(&fragment).is_some() {
+        if route::is_lab(&fragment) || addressed(&fragment).is_some() {
             return self.open_scenario(None);
+        }
+        if let Some(complaint) = route::unknown(&fragment) {
+            return self.open_scenario(Some((with_fallback_note(&complaint), true)));
         }
         match Opening::of_link(&fragment) {
             Ok(opening) => {
@@ -186,6 +190,11 @@ impl Entrance {
                             (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), notice, false)
                         }
                     };
+                let runs = if is_restored {
+                    runs
+                } else {
+                    undo_history::rebuilt(runs.session(), ROOT_BRANCH_NAME).unwrap_or(runs)
+                };
                 let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
                 self.entered = Some(InitialRuns { id, runs, told: notice, is_restored, unreadable });
                 true

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replicarium_player::view::share::Page;
 use replicarium_scenario::Scenario;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
@@ -146,9 +147,12 @@ impl Component for Header {
                 <button key="more" class="icon more-open" aria-label="More" title="More" aria-expanded={self.more.is_some().to_string()} data-testid="more"
                     onclick={toggle}>{ icon("M3 8h.01M8 8h.01M13 8h.01") }</button>
                 <div key="rest" class={classes!("bar-rest", self.more.is_some().then_some("open"))} onclick={close}>
+                    { for (!comparing && !in_course).then(|| new_cluster_button(act)) }
                     <button key="runs" class="icon runs" aria-label="Your runs" title="Your runs, saved in this browser" data-testid="runs"
                         onclick={emit(|| Act::SavedRuns(SavedRunsAct::Show))}>{ icon("M2.5 3.5h11M2.5 8h11M2.5 12.5h7") }<span class="word">{ "Your runs" }</span></button>
-                    <button key="share" data-testid="share" onclick={emit(|| Act::Share)}>{ "Share" }</button>
+                    <button key="caption" class="icon add-caption" aria-label="Caption this moment" title="Caption this moment, as a step of your own demo" data-testid="caption-open"
+                        onclick={emit(|| Act::Share(Page::Caption))}>{ icon("M2 3h12v8H7l-3 3v-3H2zM5 7h6") }<span class="word">{ "Caption" }<span class="word">{ " this moment" }</span></span></button>
+                    <button key="share" data-testid="share" onclick={emit(|| Act::Share(Page::Share))}>{ "Share" }</button>
                     <button key="export" class="export" data-testid="export" aria-label="Export…" title="Export the run, its metrics or a picture (S)"
                         onclick={emit(|| Act::Open(Dialog::Export))}>{ icon("M8 2v7.5M5 7l3 3 3-3M2.5 11v2.5h11V11") }<span>{ "Export" }</span></button>
                     <button key="theme" class="icon" aria-label={theme_label.clone()} title={theme_label} data-testid="theme"
@@ -160,6 +164,13 @@ impl Component for Header {
                 </div>
             </section>
         })
+    }
+}
+
+fn new_cluster_button(act: &Callback<Act>) -> Html {
+    html! {
+        <button key="new" class="new-cluster" data-testid="new-cluster" aria-label="New cluster" title="Start an empty cluster of your own design"
+            onclick={act.reform(|_| Act::Open(Dialog::NewCluster))}>{ icon("M8 3v10M3 8h10") }<span>{ "New cluster" }</span></button>
     }
 }
 
@@ -188,6 +199,7 @@ fn undo_redo_button(
 fn unlisted(running: &Scenario) -> String {
     match Scenario::by_slug(running.slug()) {
         Some(known) if known.source == running.source => format!("{} (modified)", running.title()),
+        None if crate::design::is_new_cluster(running) => running.title().to_owned(),
         Some(_) | None => format!("{} ({})", running.title(), running.file_name()),
     }
 }

@@ -64,7 +64,7 @@ const HELP: [(&str, &str); 25] = [
     ("Home", "Back to the start"),
     ("+ and −", "Speed up or slow down"),
     ("Ctrl+Z", "Undo your last action (add Shift to redo)"),
-    ("V", "Switch between the stage and the space-time diagram"),
+    ("V", "Switch to the space-time diagram and back"),
     ("W", "Write a file, or call the service if there are no files"),
     ("A", "Add a server"),
     ("P", "Partition the network (on a server: promote it)"),

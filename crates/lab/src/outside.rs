@@ -4,6 +4,7 @@ use std::cell::RefCell;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use replicarium_engine::sim::ServerId;
+use replicarium_player::view::table::DRAGGED_COPY;
 use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Element, KeyboardEvent};
 use yew::Callback;
@@ -142,6 +143,9 @@ fn focus_of(element: &Element) -> Focus {
 
 fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
     event.prevent_default();
+    if event.data_transfer().is_some_and(|transfer| transfer.types().includes(&DRAGGED_COPY.into(), 0)) {
+        return;
+    }
     match name {
         "dragover" => emit(act, Act::DragOver(true)),
         // `dragleave` also fires between elements. It has no related target only when the drag leaves the window.

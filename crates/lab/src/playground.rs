@@ -15,11 +15,13 @@ mod opening;
 mod pace;
 mod policy;
 mod reading;
+mod share;
 mod shelf;
 mod spacetime;
 mod stage;
 mod steps;
 mod survey;
+mod table;
 mod tries;
 mod watch;
 mod writing;
@@ -33,6 +35,8 @@ use gloo::render::AnimationFrame;
 use gloo::timers::callback::Timeout;
 use replicarium_engine::notation::Names;
 use replicarium_engine::sim::{OperationId, ServerId};
+use replicarium_engine::text::visible;
+use replicarium_player::view::file::Opened;
 use replicarium_scenario::Scenario;
 use replicarium_session::{Branches, Opening, Session, Stop};
 use replicarium_stage::layout::Adjustments;
@@ -47,6 +51,7 @@ use self::pace::Frames;
 use self::policy::PolicyPanels;
 use self::shelf::SaveState;
 use self::steps::Search;
+use self::table::{ScenarioTexts, TableState};
 use self::writing::Writing;
 use crate::act::{Act, Dialog, Tab, UnreadableRun};
 use crate::broken::ViolationView;
@@ -63,11 +68,12 @@ use crate::course::state::CourseState;
 use crate::course::{CourseAct, addressed};
 use crate::dialogs;
 use crate::dialogs::command::CommandDialog;
+use crate::dialogs::new_cluster::NewClusterDialog;
 use crate::dialogs::partition::PartitionDialog;
 use crate::dialogs::scenario_file;
 use crate::dialogs::why;
 use crate::dialogs::why::Question;
-use crate::dialogs::write::WriteDialog;
+use crate::dialogs::write::FileDialog;
 use crate::header::Header;
 use crate::labels::Shared;
 use crate::names;
@@ -77,6 +83,7 @@ use crate::panes::audit::AuditRun;
 use crate::panes::figures::Figures;
 use crate::policy::chaos::ChaosPanel;
 use crate::policy::drawer::Drawer;
+use crate::spacetime::View;
 use crate::spacetime::moment::Moments;
 use crate::spacetime::state::DiagramState;
 use crate::stage::LabStage;
@@ -140,6 +147,8 @@ pub(crate) struct Playground {
     scene: Snapshot,
     timeline: Timeline,
     stage: Handle,
+    table: TableState,
+    texts: ScenarioTexts,
     /// During playback, the text panes refresh in turn. `due` lists those that refresh in this frame.
     turns: UpdateThrottle,
     due: Due,
@@ -223,6 +232,8 @@ impl Component for Playground {
         let mut page = Self {
             timeline: Timeline::new(session),
             stage: Handle::default(),
+            table: TableState::default(),
+            texts: ScenarioTexts::of(session.scenario()),
             turns: UpdateThrottle::default(),
             due: Due::ALL,
             surveys: Surveys::default(),
@@ -283,6 +294,8 @@ impl Component for Playground {
         }
         crate::browser::history::replace(page.runs.current());
         page.restore_view_settings();
+        page.table.is_preferred = page.texts.story.is_none();
+        page.update_table();
         page.refresh_engine_notice();
         if is_restored {
             page.changed();
@@ -311,6 +324,7 @@ impl Component for Playground {
             Act::WriteSlice => self.write_slice(),
             act => self.act(act),
         };
+        let render = self.update_table() || render;
         if is_frame && !render {
             // Most frames only move the messages.
             self.paint();
@@ -357,24 +371,26 @@ impl Component for Playground {
                 <Header key="header" scenario={scenario.clone()} seed={self.session().seed()} theme={theme::shown()} in_course={self.course.is_some()}
                     undo={self.runs.undo_label().map(str::to_owned)} redo={self.runs.redo_label().map(str::to_owned)} act={act.clone()} />
                 { self.view_steps() }
-                { for story_steps::draw(self.session(), act).filter(|_| self.course.is_none()) }
+                if self.course.is_none() && !self.texts.is_outdated() { { story_steps::draw(self.session(), act) } }
                 { for self.view_engine_notice() }
                 </div>
                 <main key="main" class={self.locks()}>
                     if let Some(exercise) = self.view_exercise() {
                         { exercise }
-                    } else {
-                    <Story key="story" scenario={scenario.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
+                    } else if let Some(story) = &self.texts.story {
+                    <Story key="story" scenario={story.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
                         choices={choices.clone()} answered={self.attempts.answered()} act={act.clone()} />
+                    } else {
+                        <h1 key="title" class="visually-hidden">{ scenario.title() }</h1>
                     }
                     <section key="center" class={classes!("center", self.dragging.then_some("dragging"))} aria-label="Stage">
-                        if self.course.is_none() {
-                        <CompactStory key="nudge" scenario={scenario.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
+                        if let (None, Some(story)) = (&self.course, &self.texts.story) {
+                        <CompactStory key="nudge" scenario={story.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
                             {choices} answered={self.attempts.answered()} act={act.clone()} />
                         }
                         if self.view_asked_history().is_none() { { self.view_bar() } }
                         <div key="room" class="stage-room" ref={self.room.clone()}>
-                            if let Some(diagram) = self.view_asked_history().or_else(|| self.space_time()) {
+                            if let Some(diagram) = self.view_asked_history().or_else(|| self.space_time()).or_else(|| self.view_table()) {
                                 { diagram }
                             } else {
                                 <LabStage key="stage" frame={self.scene.frame()} handle={self.stage.clone()} adjustments={self.adjustments()}
@@ -450,6 +466,8 @@ impl Playground {
             comparing.paint();
         } else if let Some(moment) = &self.moments.shown {
             moment.paint(self.scene.traffic());
+        } else if self.diagram.view == View::Table {
+            self.paint_table();
         } else {
             self.stage.paint(&self.scene.scene, &self.scene.live, self.scene.traffic());
         }
@@ -484,8 +502,7 @@ impl Playground {
                 self.question.as_ref().map_or_else(Html::default, |question| why::draw(&question.shown, act))
             }
             Dialog::Search(searched) => dialogs::search::draw(searched, act),
-            Dialog::Share { link, copied, stand_ins } => dialogs::share::draw(link, *copied, stand_ins, act),
-            Dialog::NoLink(reason) => dialogs::share::no_link(reason, self.session().scenario(), act),
+            Dialog::Share { page, host, run, .. } => dialogs::share::draw(*page, *host, run, act),
             Dialog::ScenarioFile(candidate) => scenario_file::draw(candidate, act),
             Dialog::Export => dialogs::export::draw(act),
             Dialog::Runs(kept) => dialogs::runs::draw(kept, act),
@@ -497,8 +514,22 @@ impl Playground {
                 html! { <CommandDialog key="command" view={self.scene.still.clone()} scenario={self.session().scenario().clone()} {given} locks={self.locked()} act={act.clone()} /> }
             }
             Dialog::Write(draft) => {
-                html! { <WriteDialog key="write" draft={draft.clone()} view={self.scene.still.clone()} act={act.clone()} /> }
+                let view = self.scene.still.clone();
+                let opened = if draft.known {
+                    Opened::write(draft.name.clone(), draft.text.clone(), &view)
+                } else {
+                    Opened::new_file(self.session(), &view)
+                };
+                let writer = draft.client.map(|client| format!(" as {client}")).unwrap_or_default();
+                html! { <FileDialog key="write" title={format!("Write a file{writer}")} {opened} client={draft.client} {view} act={act.clone()} /> }
             }
+            Dialog::Copy(server, file) => {
+                let view = self.scene.still.clone();
+                let title = format!("{} on {server}", visible(self.session().file_name(*file)));
+                let opened = Opened::copy(self.session(), &view, *server, *file);
+                html! { <FileDialog key="copy" {title} {opened} {view} act={act.clone()} /> }
+            }
+            Dialog::NewCluster => html! { <NewClusterDialog key="new-cluster" act={act.clone()} /> },
         }
     }
 }

@@ -156,7 +156,9 @@ impl Action {
         }
     }
 
-    pub(crate) fn command(self, session: &Session, view: &View) -> Command {
+    /// The command that it stands for, in a run that is now as `view` shows it.
+    #[must_use]
+    pub fn command(self, session: &Session, view: &View) -> Command {
         let featured = featured(session, view).map(|featured| session.file_name(featured.file).to_owned());
         // Peers are about what becomes of one file.
         let featured = featured.or_else(|| {

@@ -1,5 +1,6 @@
 //! The lab's hint: the narrator's summary of the present, and one thing to try.
 
+use replicarium_engine::replication::Failover;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{
     Command, Importance, OperationKind, OutcomeView, ReadFrom, ServerStatus, ServerView, View,
@@ -22,7 +23,7 @@ pub struct Hint {
 #[must_use]
 pub fn hint(session: &Session, view: &View) -> Hint {
     let state = outage(session, view).unwrap_or_else(|| caption(&Beat::Summary, session, view).text());
-    let button = promotion(view).or_else(|| read(session, view)).or_else(|| repair(view));
+    let button = next_action(session, view);
     let advice = match &button {
         Some((label, Command::Promote { .. })) => {
             format!("Failover is manual, and you are the operator. {label}, or wait.")
@@ -35,8 +36,13 @@ pub fn hint(session: &Session, view: &View) -> Hint {
     Hint { text: format!("{state} {advice}"), button }
 }
 
+/// The label and the command of the one thing to try, if something is broken.
+pub(crate) fn next_action(session: &Session, view: &View) -> Option<(String, Command)> {
+    promotion(view).or_else(|| read(session, view)).or_else(|| repair(view))
+}
+
 /// Why requests wait. A lost file with a group of its own waits forever, which the summary explains better.
-fn outage(session: &Session, view: &View) -> Option<String> {
+pub(crate) fn outage(session: &Session, view: &View) -> Option<String> {
     let rows = &view.ledger.rows;
     let has_own_group = |row: &LedgerRow| session.describe(row.file).is_some_and(|file| file.wanted.is_some());
     let mut blocked = rows.iter().filter(|row| !row.is_reachable && (row.verdict.is_intact() || !has_own_group(row)));
@@ -48,11 +54,16 @@ fn outage(session: &Session, view: &View) -> Option<String> {
     })
 }
 
-/// The running server that is most up to date, while the coordinator waits for an operator.
+/// The running server that is most up to date, while the cluster waits for an operator.
 fn promotion(view: &View) -> Option<(String, Command)> {
-    let is_available = |server: &&ServerView| {
-        view.coordinator.waits_for_operator && server.status == ServerStatus::Up && !server.suspected
-    };
+    // An operator need not wait for the failure detector, which takes a minute in some real systems.
+    let is_dead_primary =
+        |server: &ServerView| view.coordinator.primary == Some(server.id) && server.status == ServerStatus::Killed;
+    let is_manual =
+        view.policy.control.failover == Failover::Manual && view.policy.description().has_appointed_leader();
+    let is_due = view.coordinator.waits_for_operator
+        || is_manual && !view.coordinator.electing && view.servers.iter().any(is_dead_primary);
+    let is_available = |server: &&ServerView| is_due && server.status == ServerStatus::Up && !server.suspected;
     let rank = |server: &&ServerView| {
         (view.coordinator.in_sync.contains(&server.id), server.epoch, server.last_index, core::cmp::Reverse(server.id))
     };

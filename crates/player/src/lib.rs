@@ -7,6 +7,7 @@
 #![cfg_attr(not(feature = "program"), allow(dead_code, reason = "much of it is reached only from `program`"))]
 
 pub mod action;
+mod demo;
 mod free_play;
 mod gallery;
 pub mod hint;
@@ -22,6 +23,7 @@ pub mod run;
 mod settings;
 pub mod story;
 mod suggestion;
+pub mod table;
 mod tally;
 #[cfg(test)]
 mod tests;

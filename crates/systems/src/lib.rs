@@ -21,6 +21,7 @@ mod files;
 mod manager;
 mod preset;
 mod safeguards;
+mod servers;
 mod setting;
 mod steps;
 mod system;

@@ -2,9 +2,10 @@
 
 use replicarium_engine::sim::{EventId, Time};
 
-/// The two views of a run.
+/// The views of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum View {
+    Table,
     #[default]
     Stage,
     SpaceTime,
@@ -47,7 +48,7 @@ impl Filter {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum SpaceTimeAct {
     Show(View),
-    /// Switches to the other view.
+    /// Switches to the diagram, or back.
     ToggleView,
     /// Continues the diagram's look-ahead.
     Look,

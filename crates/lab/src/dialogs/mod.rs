@@ -5,6 +5,7 @@ pub(crate) mod export;
 pub(crate) mod help;
 pub(crate) mod history;
 pub(crate) mod modal;
+pub(crate) mod new_cluster;
 pub(crate) mod partition;
 pub(crate) mod preview;
 pub(crate) mod runs;

@@ -21,6 +21,7 @@ use crate::dialogs::why::Question;
 use crate::labels;
 use crate::panes::audit::AuditRun;
 use crate::pieces;
+use crate::route;
 use crate::stage::handle::Frame;
 use crate::stage::service;
 use crate::time::timeline::Timeline;
@@ -96,6 +97,9 @@ impl Playground {
             Act::Open(dialog) => self.dialog = Some(dialog),
             Act::CloseDialog => self.close_dialog(),
             Act::Overwrite(file) => self.dialog = Some(Dialog::Write(self.draft(file))),
+            Act::OnFile(action) => return self.act(Act::Apply(action.command(self.session(), &self.scene.live))),
+            Act::NewCluster(scenario) => self.start_cluster(&scenario),
+            Act::Notify(text) => self.notify(text, false),
             Act::Scenario(slug) => {
                 if let Some(scenario) = Scenario::by_slug(&slug) {
                     let opening = Opening::new(scenario, self.session().seed());
@@ -118,12 +122,7 @@ impl Playground {
             Act::WatchFailure(scenario) => self.watch_failure(&scenario),
             Act::Store(name, content) => self.store(name, content),
             Act::Seed(seed) => self.reseed(seed),
-            Act::Share => self.share(),
-            Act::Copied(done) => {
-                if let Some(Dialog::Share { copied, .. }) = &mut self.dialog {
-                    *copied = Some(done);
-                }
-            }
+            Act::Share(page) => self.share(page),
             Act::Export(what) => self.export(what),
             Act::Exported(name, blob) => self.exported(&name, blob),
             Act::NextTheme => {
@@ -168,7 +167,8 @@ impl Playground {
     /// Closes the dialog, and resumes playback if the dialog paused it.
     fn close_dialog(&mut self) {
         let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
-        let should_continue = question.is_some_and(|question| question.paused_playback);
+        let should_continue = question.is_some_and(|question| question.paused_playback)
+            || matches!(self.dialog, Some(Dialog::Share { paused_playback: true, .. }));
         self.dialog = None;
         if should_continue {
             self.play(true);
@@ -404,7 +404,14 @@ impl Playground {
         if self.visit_course(&fragment) {
             return true;
         }
-        if fragment.is_empty() || fragment == self.session().to_link() {
+        if route::is_lab(&fragment) {
+            return true;
+        }
+        if let Some(complaint) = route::unknown(&fragment) {
+            self.notify(complaint, true);
+            return true;
+        }
+        if fragment == self.session().to_link() {
             return false;
         }
         match Opening::of_link(&fragment) {
@@ -431,21 +438,6 @@ impl Playground {
             .max_by_key(|copy| copy.version);
         let text = newest.and_then(|copy| String::from_utf8(copy.content.bytes().to_vec()).ok()).unwrap_or_default();
         Draft { name: name.unwrap_or_default(), text, known: true, client: None }
-    }
-
-    fn share(&mut self) {
-        let link = match self.session().to_checked_link() {
-            Ok(link) => format!("{}#{link}", dom::page_address()),
-            Err(error) => {
-                self.dialog = Some(Dialog::NoLink(error.to_string()));
-                return;
-            }
-        };
-        self.dialog = Some(Dialog::Share { link: link.clone(), copied: None, stand_ins: self.session().stand_ins() });
-        let act = self.act.clone();
-        wasm_bindgen_futures::spawn_local(async move {
-            act.emit(Act::Copied(dom::copy(&link).await));
-        });
     }
 
     /// Shows a toast, replacing the previous one.

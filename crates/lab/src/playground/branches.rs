@@ -10,11 +10,12 @@ use replicarium_stage::scene::Detail;
 use super::Playground;
 use super::opening::Trigger;
 use super::survey::{Progress, Survey, Surveying};
-use crate::act::{Act, BranchAct};
+use crate::act::{Act, BranchAct, Dialog};
 use crate::browser::crash;
 use crate::browser::dom;
 use crate::browser::history;
 use crate::browser::slice;
+use crate::design::{self, Software};
 use crate::labels::{self, Shared};
 use crate::stage::snapshot::Snapshot;
 use crate::time::outcome::BranchOutcome;
@@ -104,6 +105,9 @@ impl Playground {
     /// Names a new run after how it differs from the current one.
     fn name_of(&self, session: &Session) -> String {
         let (old, new) = (self.session().scenario(), session.scenario());
+        if design::is_new_cluster(new) && old.source != new.source {
+            return Software::of(new).summary(&new.settings.servers);
+        }
         if old.slug != new.slug {
             return new.title.clone();
         }
@@ -214,6 +218,9 @@ impl Playground {
     /// Resets the views after the current run was replaced.
     pub(super) fn reset_views(&mut self) {
         self.scene = Snapshot::new(self.session(), Detail::FULL);
+        self.update_texts();
+        // Its copy belongs to the run before.
+        self.dialog.take_if(|dialog| matches!(dialog, Dialog::Copy(..)));
         self.attempts.begin(self.runs.session());
         self.timeline = Timeline::new(self.session());
         self.timeline.show_all(self.show_all, self.runs.session());
@@ -229,8 +236,10 @@ impl Playground {
         self.asked.clear();
         self.toast = None;
         self.refresh_engine_notice();
-        let scenario = self.session().scenario();
-        self.unspoken = vec![format!("{}. {}", scenario.title, scenario.invitation)];
+        self.unspoken = vec![match &self.texts.story {
+            Some(story) => format!("{}. {}", story.title, story.invitation),
+            None => format!("{}.", self.session().scenario().title),
+        }];
         self.speak();
         self.changed();
     }

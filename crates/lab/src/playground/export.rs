@@ -2,6 +2,7 @@
 
 use gloo::timers::callback::Timeout;
 use replicarium_engine::sim::Content;
+use replicarium_player::view::share::Page;
 use replicarium_report as report;
 use replicarium_stage::export::{Drawing, Surroundings};
 
@@ -25,6 +26,8 @@ impl Playground {
                 self.write_slice();
             }
             Export::Figures => self.save(&format!("{slug}-figures.csv"), report::figures_csv(session).as_bytes()),
+            Export::Scenario if self.parked.is_none() => self.share(Page::File),
+            // In an exercise, the outcome would give the answer away.
             Export::Scenario => self.save(&format!("{slug}.toml"), session.scenario().to_toml().as_bytes()),
             Export::Svg(view) | Export::Png(view) if self.comparing.is_some() => {
                 let what = if view == View::Stage { "stage" } else { "diagram" };
@@ -80,12 +83,14 @@ impl Playground {
                 &Surroundings::default(),
             ),
             View::SpaceTime => export::drawing(),
+            View::Table => None,
         }
     }
 }
 
 fn name(view: View) -> &'static str {
     match view {
+        View::Table => "table",
         View::Stage => "stage",
         View::SpaceTime => "space-time",
     }

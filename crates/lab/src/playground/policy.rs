@@ -16,6 +16,7 @@ use crate::browser::dom;
 use crate::labels::{self, Shared};
 use crate::policy::control;
 use crate::policy::fit::{Fitted, fit};
+use crate::spacetime::{SpaceTimeAct, View};
 
 /// The interval between updates of the chaos tally during playback.
 const TALLY_EVERY_MS: f64 = 250.0;
@@ -124,8 +125,15 @@ impl Playground {
                 (given, 0) => format!(" Your {given} actions will be replayed at the same times."),
                 (given, refused) => format!(" {refused} of your {} actions can't be replayed.", given + refused),
             };
+            let topology = page.scene.scene.topology;
             page.start(opened.session);
-            page.notify(format!("Restarted the run with {description} and the same seed.{yours}"), false);
+            let text = format!("Restarted the run with {description} and the same seed.{yours}");
+            // Another protocol's stage may draw logs or quorums in place of the files.
+            if page.scene.scene.topology != topology && page.can_show_table() && !page.table.is_preferred {
+                page.offer(text, false, "Show all files", || Act::SpaceTime(SpaceTimeAct::Show(View::Table)));
+            } else {
+                page.notify(text, false);
+            }
             then(page);
         });
     }

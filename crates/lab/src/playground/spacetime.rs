@@ -29,7 +29,7 @@ impl Playground {
         match act {
             SpaceTimeAct::Show(view) => self.show(view),
             SpaceTimeAct::ToggleView => {
-                let other = if diagram.view == View::Stage { View::SpaceTime } else { View::Stage };
+                let other = if diagram.is_shown() { self.cluster_view() } else { View::SpaceTime };
                 self.show(other);
             }
             SpaceTimeAct::Look => diagram.awaits_room = false,
@@ -125,14 +125,14 @@ impl Playground {
         self.moments.show(self.runs.session(), details, self.scene.frame());
     }
 
-    fn show(&mut self, view: View) {
+    pub(super) fn show(&mut self, view: View) {
         match (self.diagram.view, view) {
-            (View::Stage, View::SpaceTime) => {
+            (View::Table | View::Stage, View::SpaceTime) => {
                 self.tab_before = Some(std::mem::replace(&mut self.tab, Tab::Inspect));
                 self.diagram.reopen(self.runs.session().now());
                 self.diagram.awaits_room = true;
             }
-            (View::SpaceTime, View::Stage) => {
+            (View::SpaceTime, View::Table | View::Stage) => {
                 self.moments.clear();
                 if dom::exists("[data-testid=spacetime]:focus") {
                     dom::focus_later("[data-testid=view-stage]".to_owned());
@@ -140,12 +140,15 @@ impl Playground {
                 // Keep the tab if the user chose another one meanwhile.
                 self.tab = self.tab_before.take().filter(|_| self.tab == Tab::Inspect).unwrap_or(self.tab);
             }
-            (View::Stage, View::Stage) | (View::SpaceTime, View::SpaceTime) => {}
+            _ => {}
+        }
+        if view != View::SpaceTime {
+            self.table.is_preferred = view == View::Table;
         }
         self.diagram.view = view;
         // The other view's tools change the container's height.
         let then = match view {
-            View::Stage => Act::Measure,
+            View::Table | View::Stage => Act::Measure,
             View::SpaceTime => Act::SpaceTime(SpaceTimeAct::Look),
         };
         let act = self.act.clone();
@@ -182,8 +185,8 @@ impl Playground {
             tools::heat_map_toggle(&self.scene.scene, &adjustments, &self.act).unwrap_or_else(|| self.ripple());
         let reset = (!adjustments.zones.is_empty() || !adjustments.offsets.is_empty()).then(|| tools::reset(&self.act));
         html! {
-            <bar::ViewBar key="view-bar" view={self.diagram.view} options={self.diagram.options} {heartbeats} act={self.act.clone()}>
-                { beside }{ for reset }
+            <bar::ViewBar key="view-bar" view={self.diagram.view} options={self.diagram.options} {heartbeats} has_table={self.can_show_table()} act={self.act.clone()}>
+                if self.diagram.view == View::Table { { self.view_design() } } else { { beside }{ for reset } }
             </bar::ViewBar>
         }
     }
@@ -206,7 +209,7 @@ impl Playground {
     /// The row below the view: the stage's tools or the diagram's legend.
     pub(super) fn foot(&self) -> Html {
         match self.diagram.view {
-            View::Stage => html! {
+            View::Table | View::Stage => html! {
                 <Tools key="tools" can_heal={faults::is_anything_to_heal(&self.scene.still)}
                     service={crate::stage::service::only(&self.scene.still)}
                     protocol={self.scene.scene.protocol} topology={self.scene.scene.topology}

@@ -14,6 +14,7 @@ pub(crate) struct Props {
     pub(crate) options: Options,
     /// The number of heartbeats in the window, while the diagram is shown.
     pub(crate) heartbeats: usize,
+    pub(crate) has_table: bool,
     pub(crate) act: Callback<Act>,
     /// The content beside the switch while the stage is shown.
     #[prop_or_default]
@@ -21,13 +22,17 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn ViewBar(Props { view, options, heartbeats, act, children }: &Props) -> Html {
+pub(crate) fn ViewBar(Props { view, options, heartbeats, has_table, act, children }: &Props) -> Html {
     let on = |what: fn() -> SpaceTimeAct| {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(what())))
     };
-    let switch = [(View::Stage, "Stage", "stage"), (View::SpaceTime, "Space-time", "spacetime")];
-    let buttons = switch.into_iter().map(|(each, title, slug)| {
+    let switch = [
+        (View::Table, "Table", "table"),
+        (View::Stage, "Stage", "stage"),
+        (View::SpaceTime, "Space-time", "spacetime"),
+    ];
+    let buttons = switch.into_iter().filter(|(each, ..)| *has_table || *each != View::Table).map(|(each, title, slug)| {
         let act = act.clone();
         let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(SpaceTimeAct::Show(each))));
         html! {

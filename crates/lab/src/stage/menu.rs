@@ -56,6 +56,8 @@ pub(crate) struct MenuContext<'a> {
     pub(crate) scene: &'a Scene,
     /// The zones in their order on the stage.
     pub(crate) zones: &'a [ZoneId],
+    /// Whether the view lets a server change its place.
+    pub(crate) can_move: bool,
     pub(crate) act: &'a Callback<Act>,
     pub(crate) go: &'a OpenMenu,
     pub(crate) locks: &'a Locks,
@@ -185,7 +187,7 @@ impl MenuContext<'_> {
             .collect();
         items.extend(self.election_items(id));
         items.push(self.submenu("troubles", "Disk, clock, links…", "more faults", Target::Faults(id)));
-        if self.scene.topology != Topology::Crowd {
+        if self.can_move && self.scene.topology != Topology::Crowd {
             items.push(self.submenu("move", "Move…", "drag it or use the arrows", Target::MoveServer(id)));
         }
         let copies = server.copies.iter().map(|copy| {

@@ -10,6 +10,7 @@ mod popover;
 pub(crate) mod ripple;
 pub(crate) mod service;
 pub(crate) mod snapshot;
+pub(crate) mod table;
 mod target;
 pub(crate) mod tools;
 mod wall;

@@ -28,7 +28,7 @@ pub(crate) struct Props {
     pub(crate) target: Target,
     pub(crate) frame: Frame,
     pub(crate) zones: Vec<ZoneId>,
-    /// The menu follows its target when these change.
+    /// The menu follows its target when these change. The table has none.
     pub(crate) bounds: Option<Rect>,
     pub(crate) go: OpenMenu,
     pub(crate) locks: Locks,
@@ -83,12 +83,14 @@ impl Component for Popover {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { target, frame: Frame { view, scene }, zones, go, locks, act, .. } = ctx.props();
+        let Props { target, frame: Frame { view, scene }, zones, bounds, go, locks, act } = ctx.props();
         let close = {
             let go = go.clone();
             Callback::from(move |_: MouseEvent| go.emit(None))
         };
-        let Some(menu) = menu::menu(target, MenuContext { view, scene, zones, act, go, locks }) else {
+        let Some(menu) =
+            menu::menu(target, MenuContext { view, scene, zones, can_move: bounds.is_some(), act, go, locks })
+        else {
             return html! { <div class="popover gone"></div> };
         };
         let is_locked = menu.sections.iter().flat_map(|section| &section.items).any(|item| item.is_locked);
@@ -221,6 +223,11 @@ fn place(frame: &HtmlElement, target: &Target) {
         document.query_selector(&format!("[data-target=\"{}\"]", target.part().slug())).ok().flatten()
     });
     let menu_height = frame.get_bounding_client_rect().height();
+    if opener.is_none() && style.get_property_value("left").is_ok_and(|left| !left.is_empty()) {
+        // The table draws no link, so a link's menu opens where its server's was.
+        set("top", frame.get_bounding_client_rect().top().min(height - menu_height - WINDOW_MARGIN).max(WINDOW_MARGIN));
+        return;
+    }
     let (x, y) =
         opener.map_or((WINDOW_MARGIN, WINDOW_MARGIN), |opener| beside(&opener.get_bounding_client_rect(), width));
     set("left", x.min(width - WIDTH - WINDOW_MARGIN).max(WINDOW_MARGIN));

@@ -1,8 +1,11 @@
 //! The table of a cluster: a column for each server, and a row for each file.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use replicarium_engine::sim::{FileId, NodeId, ServerId};
+use replicarium_engine::notation::Names;
+use replicarium_engine::replication::Roles;
+use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
@@ -14,11 +17,22 @@ use crate::action::MOST_SERVERS;
 use crate::story::short_name;
 
 pub(crate) const MOST_FILES: usize = 20;
+/// The table draws one client, which stands for all.
+pub(crate) const CLIENT: NodeId = NodeId::Client(ClientId(1));
+
+/// The ends of a lane, whatever its direction.
+pub(crate) fn lane(one: NodeId, other: NodeId) -> [NodeId; 2] {
+    [one.min(other), one.max(other)]
+}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Board {
     pub(crate) columns: Vec<Column>,
     pub(crate) rows: Vec<Rc<Row>>,
+    pub(crate) roles: Roles,
+    pub(crate) names: Names,
+    /// The lanes that are drawn even without a message. None if they follow from the rows.
+    pub(crate) lanes: Option<BTreeSet<[NodeId; 2]>>,
 }
 
 /// The ledger's rows, and one for each new file whose write has not reached a server.
@@ -45,9 +59,33 @@ fn entries(view: &View) -> Vec<LedgerRow> {
 
 impl Board {
     pub(crate) fn of(session: &Session, view: &View) -> Self {
-        let columns: Vec<Column> = view.servers.iter().map(|server| Column::of(server, session, view)).collect();
+        Self::with_columns(view.servers.iter().map(|server| Column::of(server, session, view)).collect(), session, view)
+    }
+
+    pub(crate) fn with_columns(columns: Vec<Column>, session: &Session, view: &View) -> Self {
         let rows = entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(Rc::new).collect();
-        Self { columns, rows }
+        let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
+        Self { columns, rows, roles, names: Names::default(), lanes: None }
+    }
+
+    /// The lanes from the client to each file's primary, and from there to its replicas.
+    pub(crate) fn lanes_of_rows(&self) -> BTreeSet<[NodeId; 2]> {
+        let mut lanes = BTreeSet::new();
+        for row in self.files().filter(|row| row.exists()) {
+            let Some(primary) = row.primary else { continue };
+            lanes.insert(lane(CLIENT, primary.into()));
+            for column in self.columns.iter().filter(|column| column.is_running() && column.id != primary) {
+                if row.placed.contains(&column.id) {
+                    lanes.insert(lane(primary.into(), column.id.into()));
+                }
+            }
+        }
+        lanes
+    }
+
+    /// Whether the copies of some file can change.
+    pub(crate) fn is_adjustable(&self) -> bool {
+        self.rows.iter().any(|row| row.wanted.is_some())
     }
 
     pub(crate) fn column(&self, server: ServerId) -> Option<&Column> {
@@ -65,11 +103,14 @@ impl Board {
 
     /// Whether a server is the primary of some file.
     pub(crate) fn is_primary(&self, server: ServerId) -> bool {
-        self.files().any(|row| row.exists() && row.primary == Some(server))
+        match self.column(server).and_then(|column| column.role) {
+            Some(role) => role.is_leader,
+            None => self.files().any(|row| row.exists() && row.primary == Some(server)),
+        }
     }
 
     pub(crate) fn has_several_primaries(&self) -> bool {
-        self.columns.iter().filter(|column| self.is_primary(column.id)).count() > 1
+        self.columns.iter().filter(|column| column.role.is_none() && self.is_primary(column.id)).count() > 1
     }
 
     /// The word below a server's name.
@@ -80,9 +121,12 @@ impl Board {
             ServerState::Paused => "paused",
             ServerState::CutOff => "cut off",
             ServerState::Running if column.is_leaving => "leaving",
-            ServerState::Running if self.is_primary(column.id) => "primary",
-            ServerState::Running if self.files().any(|row| row.has_copy_on(column.id)) => "replica",
-            ServerState::Running => "empty",
+            ServerState::Running => match column.role {
+                Some(role) => role.title,
+                None if self.is_primary(column.id) => self.roles.leader,
+                None if self.files().any(|row| row.has_copy_on(column.id)) => self.roles.follower,
+                None => "empty",
+            },
         }
     }
 

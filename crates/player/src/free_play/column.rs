@@ -1,6 +1,6 @@
 //! One server in the table.
 
-use replicarium_engine::sim::{FileId, NodeId, ServerId};
+use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
@@ -20,16 +20,27 @@ pub(crate) struct Queue {
     pub(crate) updates: usize,
 }
 
+/// A server's role, where that is the same for all files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ServerRole {
+    pub(crate) title: &'static str,
+    pub(crate) is_leader: bool,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Column {
     pub(crate) id: ServerId,
     pub(crate) state: ServerState,
     pub(crate) is_leaving: bool,
     pub(crate) queue: Option<Queue>,
+    /// None if its role follows from the rows.
+    pub(crate) role: Option<ServerRole>,
+    /// None if the table shows no zones.
+    pub(crate) zone: Option<ZoneId>,
 }
 
 impl Column {
-    pub(super) fn of(server: &ServerView, session: &Session, view: &View) -> Self {
+    pub(crate) fn of(server: &ServerView, session: &Session, view: &View) -> Self {
         let state = match server.status {
             ServerStatus::Up if is_cut_off(server.id, view) => ServerState::CutOff,
             ServerStatus::Up => ServerState::Running,
@@ -41,7 +52,7 @@ impl Column {
             let row = view.ledger.rows.iter().find(|row| Some(&row.name) == waiting.next_file.as_ref())?;
             Some(Queue { file: row.file, updates: waiting.queued })
         });
-        Self { id: server.id, state, is_leaving: !session.is_staying(server.id), queue }
+        Self { id: server.id, state, is_leaving: !session.is_staying(server.id), queue, role: None, zone: None }
     }
 
     pub(crate) fn is_running(&self) -> bool {

@@ -27,7 +27,7 @@ pub(crate) fn suits(session: &Session) -> bool {
 }
 
 /// The visitor's commands until now.
-fn given(session: &Session) -> impl DoubleEndedIterator<Item = &Command> {
+pub(crate) fn given(session: &Session) -> impl DoubleEndedIterator<Item = &Command> {
     let commands = session.commands()[..session.given()].iter().map(|timed| &timed.command);
     commands.filter(|command| **command != Command::EndPlan)
 }

@@ -1,7 +1,7 @@
 //! One file in the table: its verdict, its copies, and the commands that change their number.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::GroupPlacement;
+use replicarium_engine::replication::{Description, GroupPlacement};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, CopyCount, CopyView, View};
@@ -35,6 +35,8 @@ pub(crate) enum CellState {
     Free,
     /// The server is getting a copy.
     Coming,
+    /// The server should have a copy, but has none.
+    Missing,
     /// The copy went with the server's disk.
     Gone,
     Copy {
@@ -51,12 +53,15 @@ pub(crate) enum Flaw {
     Unreachable,
     NotInSync,
     Surplus,
+    InMemory,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cell {
     pub(crate) server: ServerId,
     pub(crate) state: CellState,
+    /// Shown in place of the contents, as in "parity 1" or "2 siblings".
+    pub(crate) label: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,6 +84,7 @@ pub(crate) struct Row {
     pub(crate) primary: Option<ServerId>,
     /// How many servers a write needs.
     pub(crate) fewest: usize,
+    pub(crate) protocol: Description,
 }
 
 impl Row {
@@ -107,6 +113,7 @@ impl Row {
             in_sync: group.map(|group| group.in_sync.clone()).unwrap_or_default(),
             primary: description.leader.filter(is_running),
             fewest: session.fewest_copies(entry.file),
+            protocol: description.protocol,
         };
         let cell = |(column, copy): (&Column, Option<&CopyView>)| {
             let is_on_disk =
@@ -117,7 +124,7 @@ impl Row {
                 }
                 _ => row.without_copy(column, session),
             };
-            Cell { server: column.id, state }
+            Cell { server: column.id, state, label: None }
         };
         row.cells = columns.iter().zip(copies).map(cell).collect();
         row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();
@@ -125,12 +132,13 @@ impl Row {
     }
 
     fn flaw(&self, column: &Column, copy: &CopyView) -> Option<Flaw> {
+        let has_in_sync_set = self.wanted.is_some() && self.protocol.has_appointed_leader();
         match copy.health {
             CopyHealth::Corrupt => Some(Flaw::Corrupt),
             CopyHealth::Stale | CopyHealth::Diverged | CopyHealth::Missing => Some(Flaw::Stale),
             CopyHealth::Fresh if !column.is_running() => Some(Flaw::Unreachable),
             CopyHealth::Fresh if !self.placed.contains(&column.id) => Some(Flaw::Surplus),
-            CopyHealth::Fresh if self.wanted.is_some() && !self.in_sync.contains(&column.id) => Some(Flaw::NotInSync),
+            CopyHealth::Fresh if has_in_sync_set && !self.in_sync.contains(&column.id) => Some(Flaw::NotInSync),
             CopyHealth::Fresh => None,
         }
     }
@@ -168,6 +176,8 @@ impl Row {
     /// The words below its name.
     pub(crate) fn verdict(&self) -> String {
         match self.status {
+            Status::Safe if self.holders.len() < 2 => "safe".to_owned(),
+            Status::Safe if self.protocol.splits_files() => format!("{} shards", self.holders.len()),
             Status::Safe => format!("{} copies", self.holders.len()),
             Status::AtRisk if self.holders.len() == 1 => "only 1 copy".to_owned(),
             Status::AtRisk => "at risk".to_owned(),

@@ -23,7 +23,7 @@ use crate::story::{Beat, Caption, Narrator, Topic, caption};
 use crate::tally::{Tally, tally};
 
 /// The run continues for at least this long after an action.
-const AFTER_ACTION: Span = Span::from_millis(1_000);
+pub(crate) const AFTER_ACTION: Span = Span::from_millis(1_000);
 /// A caption of a kind that was shown before stays for half its reading time, but at least this long.
 const REPEATED_MS: f64 = 1_500.0;
 const UNDO_LIMIT: usize = 30;

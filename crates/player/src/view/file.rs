@@ -1,17 +1,19 @@
-//! The form in which a visitor writes a file, or looks at one of its copies.
+//! The form in which a visitor writes a file, or looks at one of its copies. The lab uses it too.
 
 use gloo::file::Blob;
 use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{DataType, Property};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, ServerStatus};
+use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, ServerStatus, View};
+use replicarium_session::Session;
 use replicarium_stage::export::download;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::shared_run::SharedRun;
 use crate::action::{Action, new_file};
+use crate::free_play::board::Board;
 use crate::parts::part;
 use crate::run::Run;
 
@@ -24,47 +26,82 @@ const PREVIEW_BYTES: usize = 2_000;
 /// Draws the form for a server's copy, or for a new file.
 pub(super) type Form = fn(SharedRun, Option<(ServerId, FileId)>, Callback<Action>) -> Html;
 
-part!(pub(super) FORM: Form in file = |run, copy, act| html! { <FileForm {run} {copy} {act} /> });
+part!(pub(super) FORM: Form in file = |run, copy, act| run.read(|run| of_run(run, copy, act)).unwrap_or_default());
 
+fn of_run(run: &Run, copy: Option<(ServerId, FileId)>, act: Callback<Action>) -> Html {
+    let session = run.session();
+    let view = run.view();
+    let opened = match copy {
+        Some((server, file)) => Opened::of(session, view, run.table().map(|table| &table.board), server, file),
+        // Where a story is about one file, a visitor's write goes to that file.
+        None if run.scene().protocol.has(Property::AnyMemberServes) => Opened::next_write(session, view),
+        None => Opened::new_file(session, view),
+    };
+    html! { <FileForm {opened} {act} /> }
+}
+
+/// What a [`FileForm`] shows, and whom it tells.
 #[derive(PartialEq, Properties)]
-struct Props {
-    run: SharedRun,
-    copy: Option<(ServerId, FileId)>,
-    act: Callback<Action>,
+pub struct Props {
+    /// The file. A later value leaves the fields alone, since the user may be typing.
+    pub opened: Opened,
+    /// Draws further fields for the file with this name.
+    #[prop_or_default]
+    pub fields: Option<Callback<String, Html>>,
+    /// Gets what the user has chosen to do.
+    pub act: Callback<Action>,
 }
 
 /// The file as it was when the form opened.
-#[derive(Default)]
-struct Opened {
+#[derive(Clone, Default, PartialEq)]
+pub struct Opened {
     name: String,
     /// None if the server has no whole copy.
     content: Option<Content>,
-    /// What is known about the copy and the file.
-    state: String,
+    /// The text to start from. None if the copy can't be edited.
+    text: Option<String>,
+    /// The files that a write would replace.
+    existing: Vec<String>,
+    /// What is known about the copy and the file. None unless the form is about one copy.
+    state: Option<String>,
     /// The site that takes the requests, and what the file is there.
     site: Option<(ServerId, Option<DataType>)>,
-    /// In free play, a file can be deleted, and written again without a copy to start from.
-    is_free_play: bool,
+    can_delete: bool,
     /// The command that takes this copy away.
     removal: Option<Command>,
 }
 
 impl Opened {
-    fn new(run: &Run) -> Self {
-        match Action::Write.command(run.session(), run.view()) {
+    /// A write that starts with this name and text.
+    #[must_use]
+    pub fn write(name: String, text: String, view: &View) -> Self {
+        let rows = view.ledger.rows.iter().filter(|row| row.verdict != Verdict::Deleted);
+        Self { name, text: Some(text), existing: rows.map(|row| row.name.clone()).collect(), ..Self::default() }
+    }
+
+    /// A write that proposes a text, and a name that no file has.
+    #[must_use]
+    pub fn new_file(session: &Session, view: &View) -> Self {
+        Self { name: new_file(view), ..Self::next_write(session, view) }
+    }
+
+    /// A copy in the lab's table.
+    #[must_use]
+    pub fn copy(session: &Session, view: &View, server: ServerId, file: FileId) -> Self {
+        Self::of(session, view, Some(&Board::of(session, view)), server, file)
+    }
+
+    fn next_write(session: &Session, view: &View) -> Self {
+        match Action::Write.command(session, view) {
             Command::Write { file, content, .. } => {
-                let text = Content::new(content.bytes().trim_ascii_end());
-                // Where a story is about one file, a visitor's write goes to that file.
-                let is_featured = run.scene().protocol.has(Property::AnyMemberServes);
-                let name = if is_featured { file } else { new_file(run.view()) };
-                Self { name, content: Some(text), ..Self::default() }
+                Self::write(file, String::from_utf8_lossy(content.bytes().trim_ascii_end()).into_owned(), view)
             }
-            _ => Self::default(),
+            _ => Self::write(String::new(), String::new(), view),
         }
     }
 
-    fn of(run: &Run, server: ServerId, file: FileId) -> Self {
-        let (session, view) = (run.session(), run.view());
+    /// In a table, a file can be deleted, and written again without a copy to start from.
+    fn of(session: &Session, view: &View, board: Option<&Board>, server: ServerId, file: FileId) -> Self {
         let holder = view.servers.iter().find(|one| one.id == server);
         let copy = holder.and_then(|holder| holder.copies.iter().find(|copy| copy.file == file));
         let is_shard = session.describe(file).is_some_and(|file| file.protocol.splits_files());
@@ -89,24 +126,24 @@ impl Opened {
         let protocol = session.description();
         let site = protocol.has(Property::AnswersLocally).then_some((server, protocol.data_type()));
         let reason = if site.is_some() { "Your change goes to this site first." } else { reason };
+        let content = if is_shard { None } else { copy.map(|copy| copy.content.clone()) };
         Self {
             name: session.file_name(file).to_owned(),
-            content: copy.filter(|_| !is_shard).map(|copy| copy.content.clone()),
-            state: session.named(format!("{state} {reason}")),
+            text: content.as_ref().map_or_else(|| board.is_some().then(String::new), editable_text),
+            content,
+            existing: Vec::new(),
+            state: Some(session.named(format!("{state} {reason}"))),
             site,
-            is_free_play: run.table().is_some(),
-            removal: run.table().and_then(|table| table.board.row(session.file_name(file))?.drop_from(server)),
+            can_delete: board.is_some(),
+            removal: board.and_then(|board| board.row(session.file_name(file))?.drop_from(server)),
         }
     }
+}
 
-    fn text(&self) -> Option<String> {
-        if self.is_free_play && self.content.is_none() {
-            return Some(String::new());
-        }
-        let content = self.content.as_ref().filter(|content| content.bytes().len() <= EDITABLE_BYTES)?;
-        let is_text = content.is_corrupt() || std::str::from_utf8(content.bytes()).is_ok();
-        is_text.then(|| String::from_utf8_lossy(content.bytes()).into_owned())
-    }
+fn editable_text(content: &Content) -> Option<String> {
+    let bytes = content.bytes();
+    let is_editable = bytes.len() <= EDITABLE_BYTES && (content.is_corrupt() || std::str::from_utf8(bytes).is_ok());
+    is_editable.then(|| String::from_utf8_lossy(bytes).into_owned())
 }
 
 /// The beginning of a text that is too long to edit.
@@ -115,18 +152,17 @@ fn preview(content: &Content) -> Option<&str> {
     (0..=PREVIEW_BYTES).rev().find_map(|end| text.get(..end))
 }
 
+/// The form. It belongs in a dialog, which each of its actions closes.
 #[function_component]
-fn FileForm(Props { run, copy, act }: &Props) -> Html {
+pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
     let (name, text, submit) = (use_node_ref(), use_node_ref(), use_node_ref());
-    let opened = use_memo(*copy, |copy| {
-        run.read(|run| copy.map_or_else(|| Opened::new(run), |(server, file)| Opened::of(run, server, file)))
-            .unwrap_or_default()
-    });
-    let (is_new, known, typed_name) = (copy.is_none(), opened.text(), use_state(|| opened.name.clone()));
-    let has_file = |run: &Run| {
-        run.view().ledger.rows.iter().any(|row| row.name == typed_name.trim() && row.verdict != Verdict::Deleted)
-    };
-    let exists = is_new && run.read(has_file) == Some(true);
+    let existing = &opened.existing;
+    let opened = use_memo((), |()| opened.clone());
+    let is_new = opened.state.is_none();
+    let known = opened.text.clone();
+    let typed_name = use_state(|| opened.name.clone());
+    let exists = existing.iter().any(|name| name == typed_name.trim());
+    let fields = fields.as_ref().map(|fields| fields.emit(typed_name.trim().to_owned()));
     let oninput = move |event: InputEvent| typed_name.set(event.target_unchecked_into::<HtmlInputElement>().value());
     let rows = known.as_ref().map_or(0, |text| text.lines().count().max(text.len() / 60)).clamp(3, 10);
     use_effect_with(
@@ -136,7 +172,7 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
             if let Some((field, known)) = text.cast::<HtmlTextAreaElement>().zip(known.as_ref()) {
                 field.set_value(known);
                 field.focus().ok();
-                is_new.then(|| field.select());
+                (is_new && !exists).then(|| field.select());
             }
         },
     );
@@ -181,14 +217,15 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
     });
     html! {
         <>
-            if !is_new { <p data-testid="copy-state">{ opened.state.clone() }</p> }
+            if let Some(state) = opened.state.clone() { <p data-testid="copy-state">{ state }</p> }
             if let Some(edits) = edits { { edits } } else if known.is_some() {
                 <form method="dialog" class="file-form" {onsubmit}>
                     if is_new {
-                        <label>{ "Name" }<input ref={name} required=true maxlength="60" pattern=".*\\S.*" dir="auto" data-testid="file-name" {oninput} /></label>
+                        <label>{ "Name" }<input ref={name} required=true maxlength="80" autocomplete="off" spellcheck="false" pattern=".*\\S.*" dir="auto" data-testid="file-name" {oninput} /></label>
                         <small role="status" class="name-taken" data-testid="file-exists">{ exists.then_some("A file with this name exists. Your text becomes its new version.") }</small>
                     }
                     <label>{ "Text" }<textarea ref={text} rows={rows.to_string()} autofocus=true dir="auto" data-testid="file-text" {onkeydown} /></label>
+                    { fields }
                     <button ref={submit} class="next" data-testid="file-write">{ if is_new && !exists { "Write" } else { "Write a new version" } }</button>
                     <small>{ "Enter writes it. Shift+Enter starts a new line." }</small>
                 </form>
@@ -202,7 +239,7 @@ fn FileForm(Props { run, copy, act }: &Props) -> Html {
                     <button data-testid="file-read">{ "Read it through the client" }</button>
                     if let Some(onclick) = save { <button type="button" data-testid="file-download" {onclick}>{ "Download this copy" }</button> }
                 </form>
-                if opened.is_free_play { { deletions(&opened, act) } }
+                if opened.can_delete { { deletions(&opened, act) } }
             }
         </>
     }

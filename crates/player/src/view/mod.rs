@@ -3,12 +3,13 @@
 
 mod board;
 pub mod caption;
+mod copy_field;
 mod database;
 mod dialog;
 mod edits;
 pub mod embedded;
 mod examples;
-mod file;
+pub mod file;
 pub(crate) mod front;
 mod history;
 mod lab_link;
@@ -19,8 +20,9 @@ pub(crate) mod player;
 pub(crate) mod save;
 mod saved_run;
 pub mod search;
-mod share;
+pub mod share;
 pub(crate) mod shared_run;
 pub mod style;
+pub mod table;
 mod time_slice;
 mod why;

@@ -49,7 +49,13 @@ pub(super) async fn read(file: File) -> Result<Upload, String> {
     if file.size() > MOST_PICTURE_BYTES {
         return Err(too_big());
     }
-    let content = scaled(&file).await.map_err(|_| too_big())?;
+    let content = scaled(&file).await.map_err(|_| {
+        if file.type_().starts_with("image/") {
+            format!("{shown} is damaged, or in a format that this browser can't read. Try a JPEG or PNG picture.")
+        } else {
+            too_big()
+        }
+    })?;
     let stem = name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem);
     Ok(Upload { name: format!("{stem}.jpg"), content, notice: Some(format!("{shown} was scaled down to fit.")) })
 }

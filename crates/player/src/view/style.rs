@@ -4,16 +4,18 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 11] = [
+const STYLES: [&str; 13] = [
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
     view::STYLES[2],
     include_str!("front.css"),
+    include_str!("file.css"),
     include_str!("board/board.css"),
     include_str!("steps.css"),
     history::STYLES,
     include_str!("save.css"),
+    include_str!("share/share.css"),
     include_str!("search/search.css"),
     include_str!("variables.css"),
 ];

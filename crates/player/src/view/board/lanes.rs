@@ -1,15 +1,13 @@
 //! The space above the servers, where messages travel. Lengths are percentages of it, so nothing has to be measured.
 
-use std::collections::BTreeSet;
-
-use replicarium_engine::sim::{ClientId, NodeId, Time};
+use replicarium_engine::sim::{NodeId, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::view::placed;
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::free_play::board::Board;
+use crate::free_play::board::{Board, lane};
 use crate::free_play::column::Column;
 use crate::pace::milliseconds;
 use crate::run::Table;
@@ -81,20 +79,8 @@ impl Lane {
 }
 
 pub(super) fn draw(Table { board, messages, .. }: &Table) -> Html {
-    let mut links = BTreeSet::new();
-    let mut link = |one: NodeId, other: NodeId| links.insert([one.min(other), one.max(other)]);
-    for row in board.files().filter(|row| row.exists()) {
-        let Some(primary) = row.primary else { continue };
-        link(NodeId::Client(ClientId(1)), primary.into());
-        for column in board.columns.iter().filter(|column| column.is_running() && column.id != primary) {
-            if row.placed.contains(&column.id) {
-                link(primary.into(), column.id.into());
-            }
-        }
-    }
-    for message in messages {
-        link(message.from, message.to);
-    }
+    let mut links = board.lanes.clone().unwrap_or_else(|| board.lanes_of_rows());
+    links.extend(messages.iter().map(|message| lane(message.from, message.to)));
     let d: String = links.iter().map(|[one, other]| Lane::between(board, *one, *other).path()).collect();
     let has_labels = messages.len() <= MOST_LABELS;
     html! {
@@ -124,10 +110,18 @@ fn message(message: &MessageView, has_label: bool) -> Html {
         MessageKind::Answer => "answer",
         MessageKind::Ack => "ack",
         MessageKind::FullCopy => "copy",
-        _ => "update",
+        MessageKind::VoteRequest => "vote request",
+        MessageKind::VoteGranted => "vote",
+        MessageKind::VoteRefused => "no vote",
+        MessageKind::Update => "update",
+        _ => "",
     };
     let class = classes!(
-        matches!(message.kind, MessageKind::Ack | MessageKind::Answer).then_some("is-reply"),
+        matches!(
+            message.kind,
+            MessageKind::Ack | MessageKind::Answer | MessageKind::VoteGranted | MessageKind::VoteRefused
+        )
+        .then_some("is-reply"),
         message.doomed.then_some("is-doomed"),
         message.file.map(|file| format!("hue-{}", hue_index(file))),
     );

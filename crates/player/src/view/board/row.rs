@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use replicarium_engine::notation::Names;
 use replicarium_engine::sim::Content;
 use replicarium_engine::text::visible;
 use replicarium_engine::world::{Command, CopyCount};
@@ -12,14 +13,17 @@ use replicarium_stage::view::Thumbnail;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::Request;
+use super::{DRAGGED_COPY, Request};
 use crate::free_play::row::{Cell, CellState, Flaw, Row, Status};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) row: Rc<Row>,
-    /// Whether the files have different primaries, so that each row has to show its own.
-    pub(super) marks_primary: bool,
+    /// The word for a primary, if the files have different ones, so that each row has to show its own.
+    pub(super) primary_mark: Option<&'static str>,
+    /// Whether it has − and +.
+    pub(super) has_count: bool,
+    pub(super) names: Names,
     pub(super) request: Callback<Request>,
 }
 
@@ -61,7 +65,7 @@ pub(super) fn FileRow(props: &Props) -> Html {
         let is_dragging = is_dragging.clone();
         move |event: DragEvent| {
             // Some browsers start no drag without data.
-            event.data_transfer().and_then(|data| data.set_data("application/x-replicarium-copy", "copy").ok());
+            event.data_transfer().and_then(|data| data.set_data(DRAGGED_COPY, "copy").ok());
             is_dragging.set(true);
         }
     };
@@ -74,38 +78,44 @@ pub(super) fn FileRow(props: &Props) -> Html {
                     <b dir="auto">{ name.clone() }</b>
                     <small class={tone} data-testid={format!("tally-{name}")}>{ row.verdict() }</small>
                 </button>
-                <div class="board-count">
-                    { step("−", "fewer", row.fewer()) }
-                    <b data-testid={format!("wanted-{name}")}>{ wanted }</b>
-                    { step("+", "more", row.more()) }
-                </div>
+                if props.has_count {
+                    <div class="board-count">
+                        { step("−", "fewer", row.fewer()) }
+                        <b data-testid={format!("wanted-{name}")}>{ wanted }</b>
+                        { step("+", "more", row.more()) }
+                    </div>
+                }
             </div>
             <div class="board-columns">{ cells }</div>
         </div>
     }
 }
 
-fn cell(Props { row, marks_primary, request }: &Props, Cell { server, state }: &Cell, is_dragging: bool) -> Html {
+fn cell(Props { row, primary_mark, names, request, .. }: &Props, cell: &Cell, is_dragging: bool) -> Html {
+    let Cell { server, state, .. } = cell;
+    let place = names.label(*server);
+    let preview = |content| cell.label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
     let name = visible(&row.name);
     let id = format!("copy-{server}-{name}");
     let open = Request::OpenCopy(*server, row.file);
     let button = |class: &'static str, content: Html| {
         let open = open.clone();
-        let draggable = matches!(state, CellState::Copy { .. }).then_some("true");
+        let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
         html! {
             <button key={server.0} type="button" class={classes!("board-cell", class)} {draggable} data-testid={id.clone()}
                 onclick={request.reform(move |_| open.clone())}>
-                <span class="unseen">{ format!("On {server}: ") }</span>{ content }
+                <span class="unseen">{ format!("On {place}: ") }</span>{ content }
             </button>
         }
     };
     match state {
         CellState::Empty => html! { <div key={server.0} /> },
         CellState::Coming => button("is-coming", html! { <small>{ "on its way…" }</small> }),
+        CellState::Missing => button("is-gone", html! { <small>{ "missing" }</small> }),
         CellState::Gone if row.status == Status::Lost => button("is-lost", html! { <b>{ "lost" }</b> }),
         CellState::Gone => button("is-gone", html! { <small>{ "gone" }</small> }),
-        CellState::Copy { content, flaw: None } if *marks_primary && row.primary == Some(*server) => {
-            button("is-fresh", html! { <>{ preview(content) }<small>{ "primary" }</small></> })
+        CellState::Copy { content, flaw: None } if primary_mark.is_some() && row.primary == Some(*server) => {
+            button("is-fresh", html! { <>{ preview(content) }<small>{ *primary_mark }</small></> })
         }
         CellState::Copy { content, flaw: None } => button("is-fresh", preview(content)),
         CellState::Copy { content, flaw: Some(flaw) } => {
@@ -115,7 +125,7 @@ fn cell(Props { row, marks_primary, request }: &Props, Cell { server, state }: &
             let command = row.copy_to(*server);
             let copy = request.reform(move |()| Request::Give(command.clone()));
             html! {
-                <button key={server.0} type="button" class="board-cell is-free" aria-label={format!("Copy {name} to {server}")} data-testid={id}
+                <button key={server.0} type="button" class="board-cell is-free" aria-label={format!("Copy {name} to {place}")} data-testid={id}
                     onclick={copy.reform(drop)} ondrop={is_dragging.then(|| copy.reform(drop))} />
             }
         }
@@ -137,5 +147,6 @@ fn label(flaw: Flaw) -> &'static str {
         Flaw::Unreachable => "offline",
         Flaw::NotInSync => "not in sync",
         Flaw::Surplus => "surplus",
+        Flaw::InMemory => "in memory",
     }
 }

@@ -8,12 +8,12 @@ use yew::prelude::*;
 
 use super::{FileDialog, Message, Player};
 use crate::action::Action;
-use crate::free_play::advice::{Offer, Step};
+use crate::free_play::advice::Step;
 use crate::options::Source;
 use crate::run::{Run, Table};
 use crate::view::board::{self, Request};
 use crate::view::dialog::Dialog;
-use crate::view::{caption, saved_run};
+use crate::view::saved_run;
 
 impl From<Request> for Message {
     fn from(request: Request) -> Self {
@@ -36,20 +36,11 @@ pub(super) fn limit(run: &Run, action: &Action) -> Option<String> {
 }
 
 pub(super) fn caption(ctx: &Context<Player>, run: &Run, table: &Table) -> Html {
-    let offer = table.advice.offer.clone().map(|Offer { label, step }| {
-        let onclick = ctx.link().callback(move |_| match step.clone() {
-            Step::Give(command) => Message::Act(Action::Give(command)),
-            Step::Rescue(rescue) => Message::Rescue(rescue),
-        });
-        html! { <button type="button" class="next" data-testid="offer" {onclick}>{ label }</button> }
+    let follow = ctx.link().callback(|step| match step {
+        Step::Give(command) => Message::Act(Action::Give(command)),
+        Step::Rescue(rescue) => Message::Rescue(rescue),
     });
-    html! {
-        <p class="caption free-play">
-            <span aria-live="polite" aria-atomic="true" data-testid="caption">{ caption::parts(run.caption()) }</span>
-            <strong aria-live="polite" aria-atomic="true" data-testid="suggestion">{ table.advice.text.clone() }</strong>
-            { " " }{ offer }
-        </p>
-    }
+    board::caption(run.caption(), &table.advice, true, &follow)
 }
 
 impl Player {
@@ -97,7 +88,7 @@ impl Player {
     }
 
     pub(super) fn server_menu(&self, ctx: &Context<Self>, run: &Run) -> Option<Html> {
-        let board = &run.table()?.board;
+        let board = &self.table(run)?.board;
         let column = board.column(self.menu?)?;
         Some(html! {
             <Dialog title={format!("{} ({})", column.id, board.role(column))} closed={ctx.link().callback(|()| Message::Menu(None))}>
@@ -108,7 +99,7 @@ impl Player {
 
     /// Draws what moves between two renderings.
     pub(super) fn paint(&mut self, run: &Run) {
-        match (run.table(), self.board.cast()) {
+        match (self.table(run), self.board.cast()) {
             (Some(table), Some(root)) => board::lanes::move_messages(&root, table, run.session().now()),
             _ => self.stage.paint(run.scene(), run.view(), run.traffic()),
         }

@@ -1,0 +1,168 @@
+//! A cluster of the user's own design: its scenario, and the words for it.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use replicarium_engine::replication::{Policy, ProtocolKind, counted};
+use replicarium_engine::sim::ZoneId;
+use replicarium_player::table;
+use replicarium_scenario::Scenario;
+use replicarium_systems::{Configuration, System};
+
+const SLUG: &str = "my-cluster";
+const TITLE: &str = "My cluster";
+/// Without retries, the first write after a failover would go to the dead leader and time out. A database's preset has
+/// its own client.
+const CLIENT: &str = "[[clients]]\nattempts = 5\n";
+/// A larger cluster would open as a heat map.
+const MOST_SERVERS: usize = 50;
+/// One for each letter.
+pub(crate) const MOST_ZONES: usize = 26;
+
+/// What the servers run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Software {
+    Protocol(ProtocolKind),
+    Database(System),
+}
+
+impl Software {
+    pub(crate) fn protocols() -> impl Iterator<Item = Self> {
+        ProtocolKind::file_words().filter_map(ProtocolKind::for_files).map(Self::Protocol)
+    }
+
+    pub(crate) fn databases() -> impl Iterator<Item = Self> {
+        System::LIST.iter().copied().map(Self::Database)
+    }
+
+    pub(crate) fn from_keyword(keyword: &str) -> Option<Self> {
+        Self::protocols().chain(Self::databases()).find(|software| software.keyword() == keyword)
+    }
+
+    /// This parses the scenario again.
+    pub(crate) fn of(scenario: &Scenario) -> Self {
+        let database = scenario.system().map(|configuration| Self::Database(configuration.system()));
+        database.unwrap_or(Self::Protocol(scenario.settings.policy.files))
+    }
+
+    /// Its name in a scenario.
+    pub(crate) fn keyword(self) -> &'static str {
+        match self {
+            Self::Protocol(kind) => crate::policy::protocol::name(kind),
+            Self::Database(system) => system.name(),
+        }
+    }
+
+    pub(crate) fn title(self) -> String {
+        match self {
+            Self::Protocol(kind) => kind.title()[..1].to_uppercase() + &kind.title()[1..],
+            Self::Database(system) => system.title().to_owned(),
+        }
+    }
+
+    /// How many servers it can start with, under its default settings.
+    pub(crate) fn servers(self) -> RangeInclusive<usize> {
+        match self {
+            Self::Protocol(files) => {
+                let policy = Policy { files, ..Policy::default() };
+                policy.description().servers().unwrap_or(1)..=MOST_SERVERS
+            }
+            Self::Database(system) => {
+                let is_possible = |count: &usize| Configuration::new(system).set_servers(*count).is_ok();
+                1..=(1..=MOST_SERVERS).take_while(is_possible).count()
+            }
+        }
+    }
+
+    /// "Raft on 5 servers in 2 zones", for servers in these zones.
+    pub(crate) fn summary(self, zones: &[ZoneId]) -> String {
+        let servers = counted(zones.len() as u64, "server");
+        let zones = counted(zones.iter().collect::<BTreeSet<_>>().len() as u64, "zone");
+        format!("{} on {servers} in {zones}", self.title())
+    }
+}
+
+/// What *New cluster* asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Design {
+    pub(crate) software: Software,
+    pub(crate) servers: usize,
+    pub(crate) zones: usize,
+}
+
+impl Design {
+    /// A scenario without files, plan or story. The error is a sentence for the user.
+    pub(crate) fn scenario(self) -> Result<Scenario, String> {
+        self.check()?;
+        let software = match self.software {
+            Software::Protocol(_) => format!("[protocol]\nname = \"{}\"\n\n{CLIENT}", self.software.keyword()),
+            Software::Database(system) => {
+                let mut configuration = Configuration::new(system);
+                configuration.set_servers(self.servers).map_err(|error| error.to_string())?;
+                configuration.to_toml()
+            }
+        };
+        // Neighbours share a zone, so that the columns of a zone are side by side.
+        let letters = (0..self.servers).filter_map(|index| ('A'..='Z').nth(index * self.zones / self.servers));
+        let zones = letters.map(|letter| format!("\"{letter}\"")).collect::<Vec<_>>().join(", ");
+        let text = format!("version = 2\ntitle = \"{TITLE}\"\n\n[cluster]\nzones = [{zones}]\n\n{software}");
+        Scenario::parse(&format!("{SLUG}.toml"), &text).map_err(|error| format!("This can't run: {}.", error.message))
+    }
+
+    fn check(self) -> Result<(), String> {
+        let range = self.software.servers();
+        if !range.contains(&self.servers) {
+            let title = self.software.title();
+            return Err(format!("{title} can start with {} to {} servers here.", range.start(), range.end()));
+        }
+        match self.servers.min(MOST_ZONES) {
+            most if (1..=most).contains(&self.zones) => Ok(()),
+            1 => Err("A single server needs exactly one zone.".to_owned()),
+            most => Err(format!("Choose 1 to {most} zones for {} servers.", self.servers)),
+        }
+    }
+}
+
+/// Whether a scenario comes from *New cluster*, and nobody has written a story for it since.
+pub(crate) fn is_new_cluster(scenario: &Scenario) -> bool {
+    scenario.title == TITLE && !has_texts(scenario)
+}
+
+fn has_texts(scenario: &Scenario) -> bool {
+    !(scenario.story.is_empty() && scenario.invitation.is_empty() && scenario.tries.is_empty())
+}
+
+/// The scenario with only those texts that still apply. None for the user's own cluster, which has a caption instead.
+pub(crate) fn story(scenario: &Arc<Scenario>) -> Option<Arc<Scenario>> {
+    let is_saved_demo = || !has_texts(scenario) && !scenario.presentation().steps.is_empty();
+    if is_new_cluster(scenario) || table::is_free_play(scenario) || is_saved_demo() {
+        return None;
+    }
+    if !is_redesigned(scenario) {
+        return Some(Arc::clone(scenario));
+    }
+    Some(Arc::new(Scenario {
+        title: Software::of(scenario).summary(&scenario.settings.servers),
+        story:
+            "This is your own design. Its files, clients and planned actions come from the scenario that you changed."
+                .to_owned(),
+        invitation: String::new(),
+        tries: Vec::new(),
+        ..Scenario::clone(scenario)
+    }))
+}
+
+/// Whether it has another protocol or other servers than its author wrote about.
+fn is_redesigned(scenario: &Scenario) -> bool {
+    if scenario.overrides.is_empty() {
+        return false;
+    }
+    scenario.as_written().and_then(|written| written.varied(scenario.variation)).is_ok_and(|written| {
+        written.settings.policy.files != scenario.settings.policy.files
+            || written.settings.servers != scenario.settings.servers
+    })
+}

@@ -1,0 +1,141 @@
+//! The dialog that starts an empty cluster.
+
+use std::sync::Arc;
+
+use replicarium_engine::replication::Policy;
+use replicarium_engine::sim::ServerId;
+use replicarium_player::table;
+use replicarium_scenario::Scenario;
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::modal::Modal;
+use crate::act::Act;
+use crate::design::{Design, MOST_ZONES, Software};
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) act: Callback<Act>,
+}
+
+pub(crate) enum Message {
+    Software(Software),
+    Servers(String),
+    Zones(String),
+}
+
+/// The numbers are kept as they were typed.
+pub(crate) struct NewClusterDialog {
+    software: Software,
+    servers: String,
+    /// Until the user sets it, it follows the servers.
+    zones: Option<String>,
+}
+
+/// The number of servers and of zones that the dialog proposes.
+const USUAL: usize = 3;
+
+impl NewClusterDialog {
+    /// What is no whole number counts as 0, which is refused with the possible range.
+    fn design(&self) -> Design {
+        let servers: usize = self.servers.parse().unwrap_or(0);
+        let zones = self.zones.as_ref().map_or(servers.clamp(1, USUAL), |zones| zones.parse().unwrap_or(0));
+        Design { software: self.software, servers, zones }
+    }
+}
+
+impl Component for NewClusterDialog {
+    type Message = Message;
+    type Properties = Props;
+
+    fn create(_: &Context<Self>) -> Self {
+        Self { software: Software::Protocol(Policy::default().files), servers: USUAL.to_string(), zones: None }
+    }
+
+    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Software(software) => {
+                self.software = software;
+                self.servers = self.design().servers.max(*software.servers().start()).to_string();
+            }
+            Message::Servers(servers) => self.servers = servers,
+            Message::Zones(zones) => self.zones = Some(zones),
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let act = ctx.props().act.clone();
+        let design = self.design();
+        let scenario = design.scenario().map(Arc::new);
+        let range = self.software.servers();
+        let option = |software: Software| {
+            html! { <option value={software.keyword()} selected={software == self.software}>{ software.title() }</option> }
+        };
+        let onchange = ctx.link().batch_callback(|event: Event| {
+            Software::from_keyword(&event.target_unchecked_into::<HtmlSelectElement>().value()).map(Message::Software)
+        });
+        let typed = |message: fn(String) -> Message| {
+            ctx.link()
+                .callback(move |event: InputEvent| message(event.target_unchecked_into::<HtmlInputElement>().value()))
+        };
+        let onsubmit = {
+            let act = act.clone();
+            let scenario = scenario.clone();
+            move |event: SubmitEvent| {
+                event.prevent_default();
+                if let Ok(scenario) = &scenario {
+                    act.emit(Act::NewCluster(Arc::clone(scenario)));
+                }
+            }
+        };
+        html! {
+            <Modal title="New cluster" is_foreign=true act={act.clone()}>
+                <form class="write new-cluster-form" novalidate=true {onsubmit}>
+                    <label>{ "Protocol or database" }
+                        <select data-testid="cluster-software" autofocus=true {onchange}>
+                            <optgroup label="Protocols">{ for Software::protocols().map(option) }</optgroup>
+                            <optgroup label="Real databases">{ for Software::databases().map(option) }</optgroup>
+                        </select>
+                    </label>
+                    <div class="counts">
+                        <label>{ "Servers" }
+                            <input type="number" min={range.start().to_string()} max={range.end().to_string()} data-testid="cluster-servers"
+                                value={self.servers.clone()} oninput={typed(Message::Servers)} />
+                        </label>
+                        <label>{ "Zones" }
+                            <input type="number" min="1" max={design.servers.clamp(1, MOST_ZONES).to_string()} data-testid="cluster-zones"
+                                value={self.zones.clone().unwrap_or_else(|| design.zones.to_string())} oninput={typed(Message::Zones)} />
+                        </label>
+                    </div>
+                    <div class="cluster-preview" role="status" data-testid="cluster-preview">
+                        { match &scenario {
+                            Ok(scenario) => preview(scenario),
+                            Err(error) => html! { <p class="complaint">{ error.clone() }</p> },
+                        } }
+                    </div>
+                    <p class="note">{ "The servers of a zone lose power together. The cluster starts without files, and with default settings that you can change under Policy." }</p>
+                    <div class="modal-actions">
+                        <button type="button" onclick={act.reform(|_| Act::CloseDialog)}>{ "Cancel" }</button>
+                        <button type="submit" class="primary" disabled={scenario.is_err()} data-testid="cluster-create">{ "Create the cluster" }</button>
+                    </div>
+                </form>
+            </Modal>
+        }
+    }
+}
+
+/// Each zone with its servers.
+fn preview(scenario: &Scenario) -> Html {
+    let zones = &scenario.settings.servers;
+    if zones.len() > table::MOST_SERVERS {
+        return html! { <p>{ format!("With more than {} servers, the lab counts each server's files instead of drawing them.", table::MOST_SERVERS) }</p> };
+    }
+    let names = scenario.names();
+    let mut servers = (1..).map(|number| names.label(ServerId(number)));
+    let boxes = zones.chunk_by(PartialEq::eq).map(|zone| {
+        let members: Vec<String> = servers.by_ref().take(zone.len()).collect();
+        html! { <div><small>{ zone[0].to_string() }</small>{ " " }<b>{ members.join(", ") }</b></div> }
+    });
+    boxes.collect()
+}

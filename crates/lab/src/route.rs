@@ -1,0 +1,14 @@
+//! The fragments that are neither a link to a run nor an address in the course.
+
+use replicarium_stage::words::shortened;
+
+/// Whether a fragment asks for the lab itself.
+pub(crate) fn is_lab(fragment: &str) -> bool {
+    matches!(fragment.trim_matches('/'), "" | "lab")
+}
+
+/// The error for a fragment that is meant as a page, since no link to a run begins with a slash.
+pub(crate) fn unknown(fragment: &str) -> Option<String> {
+    let address = shortened(fragment, 40);
+    fragment.starts_with('/').then(|| format!("There is no page at #{address}. The menu at the top lists the pages."))
+}

@@ -1,0 +1,63 @@
+//! The front page's table, with the lab's menu for each server.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_player::table::Overview;
+use replicarium_player::view::table::{self, Request};
+use yew::prelude::*;
+
+use super::handle::Frame;
+use super::popover::Popover;
+use super::target::Target;
+use crate::act::{Act, Dialog};
+use crate::labels::Shared;
+use crate::locks::Locks;
+use crate::names;
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) overview: Shared<Overview>,
+    pub(crate) frame: Frame,
+    /// Gets the element in which the owner moves the messages.
+    pub(crate) root: NodeRef,
+    /// The server whose menu is open.
+    pub(crate) selected: Option<ServerId>,
+    pub(crate) act: Callback<Act>,
+}
+
+#[component]
+pub(crate) fn LabTable(Props { overview, frame, root, selected, act }: &Props) -> Html {
+    // The menu that the user has reached from that of the selected server.
+    let submenu = use_state_eq(|| None::<Target>);
+    let go = {
+        let submenu = submenu.setter();
+        use_callback(act.clone(), move |target: Option<Target>, act| {
+            submenu.set(target.clone());
+            match target {
+                None => act.emit(Act::Select(None)),
+                Some(Target::Server(server)) => act.emit(Act::Select(Some(server))),
+                Some(_) => {}
+            }
+        })
+    };
+    let request = use_callback((act.clone(), go.clone(), *selected), |request, (act, go, selected)| match request {
+        Request::Give(command) => act.emit(Act::Apply(command)),
+        Request::Explain(text) => act.emit(Act::Notify(text)),
+        Request::OpenCopy(server, file) => act.emit(Act::Open(Dialog::Copy(server, file))),
+        Request::OpenMenu(server) => go.emit((*selected != Some(server)).then_some(Target::Server(server))),
+    });
+    let open = selected.map(|server| (*submenu).clone().unwrap_or(Target::Server(server)));
+    let close = go.clone();
+    let onclick = open.is_some().then_some(move |event: MouseEvent| {
+        if !event.target_unchecked_into::<web_sys::Element>().has_attribute("data-target") {
+            close.emit(None);
+        }
+    });
+    names::shown(html! {
+        <>
+            <div class="table-box" data-testid="table" {onclick}>{ table::draw(overview, root, &request) }</div>
+            if let Some(target) = open {
+                <Popover {target} frame={frame.clone()} zones={Vec::new()} bounds={None} {go} locks={Locks::default()} act={act.clone()} />
+            }
+        </>
+    })
+}

@@ -1,0 +1,138 @@
+//! What the table shows beyond free play: zones, names, each protocol's roles, shards, siblings and copies in memory.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use replicarium_engine::check::{Claim, CopyHealth};
+use replicarium_engine::replication::{Description, Layout, Property};
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::{FileDescription, HolderView, MAIN_GROUP, Role, ServerStatus, ServerView, View};
+use replicarium_session::Session;
+use replicarium_stage::scene::partition::{CUT_OFF, partitions};
+use replicarium_stage::shard::shard_name;
+
+use super::is_free_play;
+use crate::free_play::board::{Board, CLIENT, lane};
+use crate::free_play::column::{Column, ServerRole, ServerState};
+use crate::free_play::row::{CellState, Flaw, Row, Status};
+use crate::story::list;
+
+pub(super) fn of(session: &Session, view: &View) -> Board {
+    let mut board = Board::with_columns(columns(session, view), session, view);
+    board.names = session.names();
+    for row in &mut board.rows {
+        if let Some(file) = session.describe(row.file) {
+            add_details(Rc::make_mut(row), &file, session, view);
+        }
+    }
+    let mut lanes = lanes(&board, session.description(), view);
+    for link in view.links.iter().filter(|link| link.cut) {
+        lanes.remove(&lane(link.first, link.second));
+    }
+    board.lanes = Some(lanes);
+    board
+}
+
+fn columns(session: &Session, view: &View) -> Vec<Column> {
+    let mut files = view.ledger.rows.iter().filter_map(|row| session.describe(row.file));
+    let has_shared_roles = files.all(|file| file.group == MAIN_GROUP || !file.protocol.has_leader());
+    let walls = partitions(view).into_iter().filter(|partition| partition.effect == CUT_OFF);
+    let cut_off: Vec<NodeId> = walls.flat_map(|partition| partition.side).collect();
+    let column = |server: &ServerView| {
+        let mut column = Column::of(server, session, view);
+        if server.status == ServerStatus::Up {
+            column.state = if cut_off.contains(&server.id.into()) { ServerState::CutOff } else { ServerState::Running };
+        }
+        column.role = has_shared_roles.then(|| role(server, session.description()));
+        column.zone = (!is_free_play(session.scenario())).then_some(server.zone);
+        column
+    };
+    view.servers.iter().map(column).collect()
+}
+
+fn role(server: &ServerView, protocol: Description) -> ServerRole {
+    let is_leader = protocol.has_leader() && server.role == Role::Primary;
+    let title = match protocol.roles() {
+        Some(roles) if is_leader => roles.leader,
+        Some(_) if server.role == Role::Joining => "joining",
+        Some(roles) => roles.follower,
+        None if protocol.has(Property::AnswersLocally) => "site",
+        None => "running",
+    };
+    ServerRole { title: server.station.map_or(title, |station| station.title), is_leader }
+}
+
+/// The way that a write takes.
+fn lanes(board: &Board, protocol: Description, view: &View) -> BTreeSet<[NodeId; 2]> {
+    let running = || board.columns.iter().filter(|column| column.is_running()).map(|column| column.id);
+    let leaders = || running().filter(|server| board.is_primary(*server));
+    if !protocol.has_leader() {
+        return running().map(|server| lane(CLIENT, server.into())).collect();
+    }
+    let mut lanes: BTreeSet<_> = leaders().map(|leader| lane(CLIENT, leader.into())).collect();
+    if protocol.layout() == Layout::Line {
+        for server in &view.servers {
+            let successors = server.groups.iter().filter_map(|group| group.station?.next);
+            lanes.extend(successors.map(|next| lane(server.id.into(), next.into())));
+        }
+    } else if board.columns.iter().any(|column| column.role.is_none()) {
+        lanes.extend(board.lanes_of_rows());
+    } else {
+        for leader in leaders() {
+            let followers = running().filter(|server| !board.is_primary(*server));
+            lanes.extend(followers.map(|follower| lane(leader.into(), follower.into())));
+        }
+    }
+    lanes
+}
+
+fn add_details(row: &mut Row, file: &FileDescription, session: &Session, view: &View) {
+    let (_, reason) = session.ledger_reason(file.file);
+    let is_in_page_cache =
+        |server| reason.claims().any(|claim| matches!(claim, Claim::Unsynced(servers) if servers.contains(&server)));
+    let exists = row.exists();
+    let is_new = row.status == Status::BeingWritten;
+    let has_arrived = view.servers.iter().flat_map(|server| &server.copies).any(|copy| copy.file == file.file);
+    for (cell, server) in row.cells.iter_mut().zip(&view.servers) {
+        let holder = file.holders.iter().find(|holder| holder.server == server.id);
+        cell.label = holder.and_then(|holder| label(holder, file.protocol)).map(|label| session.named(label));
+        let is_member = server.status == ServerStatus::Up && holder.is_some_and(|holder| holder.is_member);
+        match server.copies.iter().find(|copy| copy.file == file.file) {
+            Some(copy) => {
+                let flaw = match (copy.health, &cell.state) {
+                    (CopyHealth::Fresh, _) if !copy.on_disk || is_in_page_cache(server.id) => Some(Flaw::InMemory),
+                    (_, CellState::Copy { flaw, .. }) => *flaw,
+                    (CopyHealth::Fresh, _) => Some(Flaw::Surplus),
+                    (CopyHealth::Corrupt, _) => Some(Flaw::Corrupt),
+                    _ => Some(Flaw::Stale),
+                };
+                cell.state = CellState::Copy { content: copy.content.clone(), flaw };
+                if file.protocol.splits_files() && cell.label.is_none() {
+                    cell.label = Some("shard".to_owned());
+                }
+            }
+            // The request may never reach a server.
+            None if is_new && !has_arrived => cell.state = CellState::Empty,
+            None if is_member && is_new => cell.state = CellState::Coming,
+            // Not every protocol repairs it.
+            None if is_member && exists => cell.state = CellState::Missing,
+            None => {}
+        }
+    }
+    let pieces = row.cells.iter().filter(|cell| row.has_copy_on(cell.server)).count();
+    if row.status == Status::WriteLost && pieces < file.protocol.holders_needed() {
+        row.status = Status::Lost;
+    }
+}
+
+fn label(holder: &HolderView, protocol: Description) -> Option<String> {
+    if let Some(data_shards) = protocol.shards_needed() {
+        return holder.shard.map(|shard| shard_name(shard, data_shards));
+    }
+    if !holder.hints.is_empty() {
+        return Some(format!("hint for {}", list(&holder.hints, 1, "servers")));
+    }
+    // The concurrent updates of a CRDT have one value.
+    let has_siblings = holder.copies.len() > 1 && protocol.data_type().is_none();
+    has_siblings.then(|| format!("{} siblings", holder.copies.len()))
+}

@@ -1,0 +1,91 @@
+//! The caption of any cluster: what became of the user's request or else what is broken, and the narrator's summary.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{Command, OperationKind, OutcomeView, View};
+use replicarium_session::Session;
+
+use super::has_workload;
+use crate::free_play::advice::{Advice, Offer, Step};
+use crate::free_play::board::Board;
+use crate::free_play::column::ServerState;
+use crate::free_play::given;
+use crate::hint;
+use crate::story::{self, Beat, Caption, Tone, Topic, list, short_name};
+
+pub(super) fn of(session: &Session, view: &View, board: &Board) -> Caption {
+    let sentences = last_request(session, view).map_or_else(|| faults(view, board), |sentence| vec![sentence]);
+    let mut caption = Caption::plain(Topic::Summary, &session.named(sentences.join(" ")));
+    if !sentences.is_empty() {
+        caption.parts.push((Tone::Plain, " ".to_owned()));
+    }
+    caption.parts.extend(story::caption(&Beat::Summary, session, view).parts);
+    caption
+}
+
+pub(super) fn advice(session: &Session, view: &View, board: &Board) -> Advice {
+    let mut button = hint::next_action(session, view);
+    // The column has that button. As advice it could mislead: some replicas copy a primary that comes back empty.
+    let restart = button.take_if(|(_, command)| matches!(command, Command::Restart { .. }));
+    let text = match hint::outage(session, view) {
+        Some(outage) => outage,
+        None if button.is_some() || restart.is_some() => String::new(),
+        None if board.files().next().is_none() => "Write a file, and watch where it goes.".to_owned(),
+        None => "Kill a server: which files survive?".to_owned(),
+    };
+    let offer = button.map(|(label, command)| Offer { label, step: Step::Give(command) });
+    Advice { text, offer, ..Advice::default() }
+}
+
+fn faults(view: &View, board: &Board) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let mut report = |state: ServerState, singular: &str, plural: &str| {
+        let columns = board.columns.iter().filter(|column| column.state == state);
+        let servers: Vec<ServerId> = columns.map(|column| column.id).collect();
+        if !servers.is_empty() {
+            let predicate = if servers.len() == 1 { singular } else { plural };
+            sentences.push(format!("{} {predicate}.", list(&servers, 3, "servers")));
+        }
+    };
+    report(ServerState::Killed, "is gone, and so is its disk", "are gone, and so are their disks");
+    report(ServerState::Crashed, "has crashed", "have crashed");
+    report(ServerState::Paused, "is paused", "are paused");
+    report(ServerState::CutOff, "is cut off from the rest", "are cut off from the rest");
+    if board.columns.iter().all(|column| column.state != ServerState::CutOff) {
+        match view.links.iter().chain(&view.client_cuts).filter(|link| link.cut).count() {
+            0 => {}
+            1 => sentences.push("One link is cut.".to_owned()),
+            count => sentences.push(format!("{count} links are cut.")),
+        }
+    }
+    sentences
+}
+
+/// The outcome of the last request, if the user has done nothing else since. A workload's would change too quickly.
+fn last_request(session: &Session, view: &View) -> Option<String> {
+    let last = given(session).next_back()?.plain();
+    let is_request = matches!(*last, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. });
+    if !is_request || has_workload(session) {
+        return None;
+    }
+    let operation = view.operations.last()?;
+    let noun = match operation.kind {
+        OperationKind::Write => "write",
+        OperationKind::Delete => "deletion",
+        OperationKind::Read | OperationKind::Call => "read",
+    };
+    let outcome = match &operation.outcome {
+        // The summary tells of a first write that has reached a server.
+        OutcomeView::Pending if view.ledger.rows.iter().all(|row| row.acknowledged.is_none()) => return None,
+        OutcomeView::Pending => "has no answer yet".to_owned(),
+        OutcomeView::Ok { .. } if operation.kind != OperationKind::Read => "is acknowledged".to_owned(),
+        OutcomeView::Ok { content: Some(content), .. } if content.is_corrupt() => "returned corrupt data".to_owned(),
+        OutcomeView::Ok { version: Some(version), content: Some(_) } => {
+            let remark = if session.missed_by(operation.id).is_some() { ", which is stale" } else { "" };
+            format!("returned {version}{remark}")
+        }
+        OutcomeView::Ok { .. } => "found no such file".to_owned(),
+        OutcomeView::Refused(_) => "failed".to_owned(),
+        OutcomeView::Unknown => "timed out".to_owned(),
+    };
+    Some(format!("The {noun} of {} {outcome}.", short_name(&operation.name)))
+}

@@ -1,0 +1,116 @@
+//! The front page's table and caption for any run, whatever its protocol.
+
+mod board;
+mod caption;
+#[cfg(test)]
+mod tests;
+
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::{Command, Direction, MessageKind, MessageView, View};
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+
+use crate::free_play::advice::Situation;
+use crate::free_play::board::Board;
+use crate::free_play::{self, given};
+use crate::run::{AFTER_ACTION, Table};
+use crate::story::Caption;
+
+/// The table has room for so many servers.
+pub const MOST_SERVERS: usize = 12;
+/// The table has room for so many files, deleted ones included.
+pub const MOST_FILES: usize = 50;
+/// Further messages would only cover these.
+const MOST_MESSAGES: usize = 32;
+
+/// Whether the table can show a cluster. It has no place for services.
+#[must_use]
+pub fn has_room(view: &View) -> bool {
+    view.servers.len() <= MOST_SERVERS && view.ledger.rows.len() <= MOST_FILES && view.services.is_empty()
+}
+
+/// Whether a story can be told in the table. Only the lab puts an author's names on its servers.
+pub(crate) fn suits_story(session: &Session, view: &View) -> bool {
+    has_room(view) && session.names().is_empty()
+}
+
+/// Whether this is the front page's scenario, perhaps with other settings.
+#[must_use]
+pub fn is_free_play(scenario: &Scenario) -> bool {
+    scenario.slug == free_play::SLUG && scenario.variation.is_none()
+}
+
+/// One moment of a run, as a table with a caption.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Overview {
+    /// What is true now.
+    pub caption: Caption,
+    pub(crate) table: Table,
+}
+
+impl Overview {
+    /// The present moment of a run.
+    #[must_use]
+    pub fn of(session: &Session) -> Self {
+        let view = session.view();
+        let messages = drawn(&view.messages).cloned().collect();
+        if !is_as_on_front_page(session) {
+            let board = board::of(session, &view);
+            let advice = caption::advice(session, &view, &board);
+            return Self { caption: caption::of(session, &view, &board), table: Table { board, advice, messages } };
+        }
+        let board = Board::of(session, &view);
+        let is_at_rest = is_at_rest(session, &view);
+        let advice = Situation { session, view: &view, board: &board, is_at_rest, loss: None, rescue: None }.advice();
+        Self { caption: free_play::caption::caption(session, &view, &board), table: Table { board, advice, messages } }
+    }
+
+    /// Whether it is up to date with these messages in flight.
+    #[must_use]
+    pub fn has_messages(&self, messages: &[MessageView]) -> bool {
+        drawn(messages).eq(&self.table.messages)
+    }
+}
+
+fn drawn(messages: &[MessageView]) -> impl Iterator<Item = &MessageView> {
+    let is_drawn = |message: &&MessageView| {
+        let is_between_servers =
+            matches!([message.from, message.to], [NodeId::Server(from), NodeId::Server(to)] if from != to);
+        match message.kind {
+            MessageKind::VoteRequest | MessageKind::VoteGranted | MessageKind::VoteRefused => is_between_servers,
+            MessageKind::Control => is_between_servers && message.file.is_some(),
+            _ => free_play::board::is_drawn(message),
+        }
+    };
+    messages.iter().filter(is_drawn).take(MOST_MESSAGES)
+}
+
+/// The front page's words cover only what a visitor can do there.
+fn is_as_on_front_page(session: &Session) -> bool {
+    let is_offered = |command: &Command| match command {
+        Command::Partition { side, direction: Direction::Both } => matches!(side[..], [NodeId::Server(_)]),
+        Command::Write { .. }
+        | Command::Read { .. }
+        | Command::Delete { .. }
+        | Command::SetCopies { .. }
+        | Command::Kill { .. }
+        | Command::Crash { .. }
+        | Command::Restart { .. }
+        | Command::Promote { .. }
+        | Command::AddServer { .. }
+        | Command::RemoveServer { .. }
+        | Command::HealAll => true,
+        _ => false,
+    };
+    free_play::suits(session) && given(session).all(is_offered) && !has_workload(session)
+}
+
+fn has_workload(session: &Session) -> bool {
+    session.settings().clients.iter().any(|client| client.workload.is_some())
+}
+
+/// Whether the cluster has had the time to do all that it does by itself.
+fn is_at_rest(session: &Session, view: &View) -> bool {
+    let last_action = session.commands()[..session.given()].last().map_or(session.start(), |timed| timed.at);
+    view.now >= last_action + AFTER_ACTION && view.operations.iter().all(|operation| operation.ended.is_some())
+}

@@ -1,0 +1,117 @@
+use std::sync::Arc;
+
+use replicarium_engine::sim::{Content, ServerId, Span};
+use replicarium_engine::world::Placement;
+
+use super::*;
+use crate::action::Action;
+use crate::free_play::advice::Step;
+use crate::free_play::row::{CellState, Flaw, Status};
+use crate::run::Run;
+
+const FILES: [&str; 3] = ["a.txt", "b.txt", "c.txt"];
+
+fn give(session: &mut Session, command: Command) {
+    session.apply(command).unwrap();
+    session.advance(session.now() + Span::from_millis(800));
+}
+
+fn with_files(design: &str) -> Session {
+    let scenario = Scenario::parse("mine.toml", &format!("version = 2\n{design}")).unwrap();
+    let mut session = Session::new(&Arc::new(scenario), 61);
+    for file in FILES {
+        let content = Content::new(b"Hello");
+        give(&mut session, Command::Write { file: file.to_owned(), content, placement: Placement::EveryServer });
+    }
+    session
+}
+
+fn six_servers(protocol: &str) -> Session {
+    with_files(&format!("cluster.servers = 6\nprotocol.name = '{protocol}'"))
+}
+
+fn roles(session: &Session) -> Vec<&'static str> {
+    let board = Overview::of(session).table.board;
+    board.columns.iter().map(|column| board.role(column)).collect()
+}
+
+#[test]
+fn every_copy_of_every_file_is_shown_under_every_protocol() {
+    let server = ServerId(1);
+    // The registry of a test build also has the student's unfinished protocols.
+    for protocol in ["primary-replica", "chain", "raft", "quorum", "erasure", "multi-primary"] {
+        let mut session = six_servers(protocol);
+        for command in [Command::Kill { server }, Command::Restart { server }, Command::AddServer { zone: None }] {
+            give(&mut session, command);
+            let board = Overview::of(&session).table.board;
+            for file in FILES {
+                let row = board.row(file).unwrap();
+                assert!(row.holders.len() >= 2, "{protocol}: {row:?}");
+                for server in session.view().servers {
+                    let has_copy = server.copies.iter().any(|copy| copy.name == file);
+                    assert_eq!(row.has_copy_on(server.id), has_copy, "{protocol}: {file} on {}", server.id);
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn the_roles_are_the_protocols_own() {
+    assert_eq!(roles(&six_servers("chain")), ["head", "middle", "middle", "middle", "middle", "tail"]);
+    let mut raft = six_servers("raft");
+    give(&mut raft, Command::Partition { side: vec![ServerId(1).into()], direction: Direction::Both });
+    let mut roles = roles(&raft);
+    roles.sort_unstable();
+    assert_eq!(roles, ["cut off", "follower", "follower", "follower", "follower", "leader"]);
+}
+
+#[test]
+fn shards_are_named_and_too_few_of_them_are_a_lost_file() {
+    let mut session = six_servers("erasure");
+    let board = Overview::of(&session).table.board;
+    let mut labels: Vec<String> = board.rows[0].cells.iter().filter_map(|cell| cell.label.clone()).collect();
+    labels.sort();
+    assert_eq!(labels, ["data 1", "data 2", "data 3", "data 4", "parity 1", "parity 2"]);
+    assert_eq!(board.rows[0].verdict(), "6 shards");
+    for number in 1..=3 {
+        give(&mut session, Command::Kill { server: ServerId(number) });
+    }
+    let overview = Overview::of(&session);
+    assert!(overview.table.board.files().all(|row| row.status == Status::Lost));
+    assert!(overview.caption.text().starts_with("S1, S2 and S3 are gone, and so are their disks."));
+}
+
+#[test]
+fn a_copy_that_a_power_cut_would_lose_says_so() {
+    let board = Overview::of(&with_files("system.name = 'redis'")).table.board;
+    for cell in &board.rows[0].cells {
+        assert!(matches!(cell.state, CellState::Copy { flaw: Some(Flaw::InMemory), .. }), "{cell:?}");
+    }
+}
+
+#[test]
+fn after_the_loss_of_a_primary_the_advice_is_never_to_restart_it_empty() {
+    let after_kill = |system: &str| {
+        let mut session = with_files(&format!("system.name = '{system}'"));
+        give(&mut session, Command::Kill { server: ServerId(1) });
+        session
+    };
+    assert_eq!(Overview::of(&after_kill("redis")).table.advice.offer, None);
+    let mut session = after_kill("postgresql");
+    let promotion = Command::Promote { server: ServerId(2) };
+    assert_eq!(Overview::of(&session).table.advice.offer.unwrap().step, Step::Give(promotion.clone()));
+    give(&mut session, promotion);
+    session.advance(session.now() + Span::from_millis(4_000));
+    assert_eq!(roles(&session), ["killed", "primary", "standby"]);
+}
+
+#[test]
+fn a_run_from_the_front_page_keeps_its_table_and_its_caption() {
+    let mut run = Run::new(Session::new(&Arc::new(Scenario::free_play()), 61)).into_free_play();
+    run.take_over(Action::Kill(ServerId(1))).unwrap();
+    let overview = Overview::of(run.session());
+    assert_eq!(overview.table.board, run.table().unwrap().board);
+    assert_eq!(overview.caption, *run.caption());
+    assert!(!overview.table.advice.text.contains("Kill S1"));
+}

@@ -1,0 +1,34 @@
+//! The front page's caption and table, for the lab.
+
+use replicarium_engine::sim::Time;
+use yew::prelude::*;
+
+use super::board;
+pub use super::board::{DRAGGED_COPY, Request};
+use crate::free_play::advice::Step;
+use crate::table::Overview;
+
+/// Draws the caption and the table. `root` gets the element that [`move_messages`] needs.
+pub fn draw(overview: &Overview, root: &NodeRef, request: &Callback<Request>) -> Html {
+    let follow = request.filter_reform(|step| match step {
+        Step::Give(command) => Some(Request::Give(command)),
+        Step::Rescue(_) => None,
+    });
+    let follow = Callback::from(move |step| follow.emit(step).unwrap_or_default());
+    html! {
+        <>
+            <div class="table-caption">
+                // The lab announces the events itself.
+                { board::caption(&overview.caption, &overview.table.advice, false, &follow) }
+            </div>
+            { board::draw(&overview.table, root, request) }
+        </>
+    }
+}
+
+/// Moves the messages of a table that has been drawn to where they are at this time.
+pub fn move_messages(overview: &Overview, root: &NodeRef, now: Time) {
+    if let Some(root) = root.cast() {
+        board::lanes::move_messages(&root, &overview.table, now);
+    }
+}
