@@ -59,6 +59,17 @@ fn without_a_roster_files_are_joined_by_folder_or_typed_name() {
 }
 
 #[test]
+fn loose_files_go_by_the_typed_id_and_two_ids_are_never_joined() {
+    let first = [b"student = '11'\n", DOSE].concat();
+    let second = [b"student = '12'\n".to_vec(), anonymous()].concat();
+    let files: &Files<'_> = &[("keep-the-dose-7.toml", &first), ("lose-an-ok-61.toml", &second)];
+    assert_eq!(marks("typed-ids", files, &[]), [",8,,8", ",,3,3"]);
+    let roster = file("typed-ids.csv", b"id\n11\n12\n");
+    let rows = grade("typed-ids", files, &["--roster", &roster, "--format", "json"]).json();
+    assert_eq!(results(&rows, "id"), ["11 graded", "12 graded"]);
+}
+
+#[test]
 fn marks_come_from_the_answers_and_never_from_the_scores_in_the_file() {
     let wrong = PROGRESS.replace("acks = 1", "acks = none").replace("\"told\" = \"ok\"", "\"told\" = \"safe\"");
     let files: &Files<'_> = &[("a.toml", PROGRESS.as_bytes()), ("b.toml", wrong.as_bytes())];

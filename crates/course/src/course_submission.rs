@@ -90,6 +90,26 @@ impl CourseSubmission {
         self.name.as_deref()
     }
 
+    /// The student ID, if one was typed for an assignment.
+    #[must_use]
+    pub fn student(&self) -> Option<&str> {
+        self.student.as_deref()
+    }
+
+    /// The seed of the first variant behind an answer, which an assignment must have given. `None` for code.
+    #[must_use]
+    pub fn first_seed(&self, id: &str) -> Option<u64> {
+        let record = self.records.get(id)?;
+        match record.counted()? {
+            Counted::Best(best) => {
+                let submission = Submission::read(id, &best.submission).ok()?;
+                submission.code().is_none().then_some(submission.seed)
+            }
+            Counted::Streak(streak) => Some(streak.first_seed()),
+            Counted::Attempt | Counted::Answers => Some(record.seed),
+        }
+    }
+
     /// The short names of the exercises that it answers.
     pub fn ids(&self) -> impl Iterator<Item = &str> {
         self.records.keys().map(String::as_str)

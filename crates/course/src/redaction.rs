@@ -3,6 +3,7 @@
 //! The site's build includes this file too, so it uses nothing but the TOML parser.
 
 use toml_parser::Source;
+use toml_parser::lexer::TokenKind;
 use toml_parser::parser::{Event, EventKind, parse_document};
 
 /// The first line of a student's copy. It tells the lint that the sections are missing on purpose.
@@ -30,10 +31,24 @@ pub(crate) fn redact(text: &str) -> Option<String> {
         let top_level_key = section.as_deref().or(key.as_deref());
         if !top_level_key.is_some_and(|key| PRIVATE_KEYS.contains(&key)) {
             let kept = statement.iter().filter(|event| event.kind() != EventKind::Comment);
-            copy.extend(kept.filter_map(|event| source.get(event)).map(|raw| raw.as_str()));
+            let is_scenario = top_level_key == Some("scenario") || key.as_deref() == Some("scenario");
+            for raw in kept.filter_map(|event| source.get(event)) {
+                let cleaned = if is_scenario { without_inner_comments(raw.as_str()) } else { None };
+                copy.push_str(cleaned.as_deref().unwrap_or(raw.as_str()));
+            }
         }
     }
     Some(format!("{HEADER}\n{}\n", copy.trim()))
+}
+
+/// A multi-line string of TOML without that TOML's comments. `None` for any other token, and if escapes hide where the
+/// inner strings end.
+fn without_inner_comments(literal: &str) -> Option<String> {
+    let quotes = if literal.starts_with('"') && !literal.contains('\\') { "\"\"\"" } else { "'''" };
+    let inner = Source::new(literal.strip_prefix(quotes)?.strip_suffix(quotes)?);
+    let tokens = inner.lex().filter(|token| token.kind() != TokenKind::Comment);
+    let kept: String = tokens.filter_map(|token| inner.get(token)).map(|raw| raw.as_str()).collect();
+    Some(format!("{quotes}{kept}{quotes}"))
 }
 
 /// The events of each table header, assignment and empty line.

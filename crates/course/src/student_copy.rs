@@ -27,6 +27,14 @@ mod tests {
     use super::*;
 
     #[test]
+    fn comments_are_removed_from_the_scenario_but_not_from_its_strings() {
+        for quotes in ["'''", "\"\"\""] {
+            let text = format!("[scenario]\ntext = {quotes}\ntitle = \"#1\" # secret\nseed = {{{{a}}}}\n{quotes}\n");
+            assert_eq!(redact(&text), Some(format!("{HEADER}\n{}", text.replace("# secret", ""))));
+        }
+    }
+
+    #[test]
     fn private_sections_are_removed_wherever_and_however_they_are_written() {
         let public = "text = '''\n[[solution]] # \"{{a}}\"\n'''\n";
         let text = format!(

@@ -87,6 +87,15 @@ impl Upload {
         }
     }
 
+    /// The ID that the student typed for an assignment.
+    pub fn typed_id(&self) -> Option<&str> {
+        match &self.content {
+            Content::Submission(_, provenance) => provenance.student.as_deref(),
+            Content::Course(course) => course.student(),
+            Content::Code(_) | Content::Invalid(_) | Content::Other(_) => None,
+        }
+    }
+
     /// The short names of the exercises that it says it answers.
     pub fn exercises(&self) -> Vec<&str> {
         match &self.content {

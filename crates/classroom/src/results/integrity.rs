@@ -91,7 +91,7 @@ fn check_variant(
     }
     match provenance.student.as_deref().filter(|typed| is_assigned_to(typed)) {
         Some(typed) if known.is_empty() => Ok(Some(format!(
-            "The variant is that of the typed ID {}; --roster checks whose ID that is.",
+            "The variant is that of the typed ID {}, and no --roster confirms whose ID that is.",
             quoted(typed)
         ))),
         Some(typed) if authors.len() > 1 => {

@@ -45,7 +45,8 @@ fn is_one_student(uploads: &[&Upload], depth: usize) -> bool {
     (answers.len() <= 1 || have_one_author(&answers)) && (has_files || children(uploads, depth).len() == 1)
 }
 
-/// Whether all typed names are equal, and each file without one is the only one of its kind and was not renamed.
+/// Whether all typed names and IDs are equal, and each file without a name is the only one of its kind and was not
+/// renamed.
 pub fn have_one_author(uploads: &[&Upload]) -> bool {
     let names: BTreeSet<&str> = uploads.iter().filter_map(|upload| upload.typed_name()).collect();
     let mut kinds: BTreeMap<_, usize> = BTreeMap::new();
@@ -53,7 +54,13 @@ pub fn have_one_author(uploads: &[&Upload]) -> bool {
         *kinds.entry(Kind::of(upload)).or_default() += 1;
     }
     let mut anonymous = uploads.iter().filter(|upload| upload.typed_name().is_none());
-    names.len() <= 1 && anonymous.all(|upload| kinds[&Kind::of(upload)] == 1 && has_default_name(upload))
+    names.len() <= 1
+        && !have_several_ids(uploads)
+        && anonymous.all(|upload| kinds[&Kind::of(upload)] == 1 && has_default_name(upload))
+}
+
+pub fn have_several_ids(uploads: &[&Upload]) -> bool {
+    uploads.iter().filter_map(|upload| upload.typed_id()).map(names::key).collect::<BTreeSet<_>>().len() > 1
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

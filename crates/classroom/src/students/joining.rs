@@ -9,6 +9,7 @@ use crate::intake::Upload;
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Clue<'a> {
     Folder(&'a str),
+    TypedId(String),
     TypedName(String),
 }
 
@@ -21,11 +22,13 @@ pub fn join_exercises<'a>(class: Vec<Work<'a>>) -> Vec<Work<'a>> {
         let answers: Vec<_> = uploads.iter().copied().filter(|upload| !upload.exercises().is_empty()).collect();
         answers.len() > 1 && folders::have_one_author(&answers)
     });
-    let typed = |work: &Work<'a>| work.uploads.iter().find_map(|upload| upload.typed_name()).map(names::key);
-    join_by(class, |work| typed(work).map(Clue::TypedName), answer_different_exercises)
+    let id = |work: &Work<'a>| work.uploads.iter().find_map(|upload| upload.typed_id()).map(names::key);
+    let class = join_by(class, |work| id(work).map(Clue::TypedId), answer_different_exercises);
+    let name = |work: &Work<'a>| work.uploads.iter().find_map(|upload| upload.typed_name()).map(names::key);
+    join_by(class, |work| name(work).map(Clue::TypedName), answer_different_exercises)
 }
 
-/// Two answers to one exercise may come from two students with the same name.
+/// Two answers to one exercise may come from two students with the same name, or from a copied file.
 fn answer_different_exercises(uploads: &[&Upload]) -> bool {
     let mut seen = BTreeSet::new();
     uploads.iter().flat_map(|upload| upload.exercises()).all(|id| seen.insert(id))
@@ -50,7 +53,7 @@ fn join_by<'a>(
     }
     for group in &mut groups {
         let uploads: Vec<&Upload> = group.iter().flat_map(|work| &work.uploads).copied().collect();
-        if is_one_student(&uploads) {
+        if is_one_student(&uploads) && !folders::have_several_ids(&uploads) {
             for other in group.split_off(1) {
                 group[0].absorb(other);
             }

@@ -203,6 +203,11 @@ impl<'a> Index<'a> {
             if lines.is_empty() || (!by_name.is_empty() && by_name.is_subset(&lines)) {
                 lines = by_name;
             }
+            let by_id = self.lines(work.uploads.iter().filter_map(|upload| upload.typed_id()).map(names::key));
+            if by_id.len() == 1 && (lines.is_empty() || (lines.len() > 1 && by_id.is_subset(&lines))) {
+                work.notes.push("Matched to the roster by the ID typed in the submission.".to_owned());
+                lines = by_id;
+            }
         }
         if lines.len() > 1 {
             work.notes.push("Matches several students on the roster.".to_owned());
