@@ -11,6 +11,25 @@
     return isLab && !isSimpleRoute ? "lab" : "simple";
   };
   const { dataset } = document.documentElement;
+  // The site of one course opens with its map.
+  if ("course" in dataset && parent === self) {
+    const address = new URL(location.href);
+    if (address.hash === "" && !address.searchParams.has("lab") && history.state === null) {
+      address.hash = "#/course";
+    }
+    // A student who comes back without the assignment's link must still get the variants that will be graded.
+    const name = `replicarium-assignment:${address.pathname.replace(/index\.html$/, "")}`;
+    try {
+      const key = address.searchParams.get("assignment") ?? localStorage.getItem(name) ?? "";
+      localStorage.setItem(name, key);
+      if (key) {
+        address.searchParams.set("assignment", key);
+      }
+    } catch {
+      // Without storage, only the link has the key.
+    }
+    history.replaceState(history.state, "", address);
+  }
   dataset.view = view();
   if (dataset.view === "lab") {
     const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: "./lab.css" });

@@ -25,8 +25,8 @@
   async function begin() {
     beginnings += 1;
     const [from, present] = [state, beginnings];
-    const [{ SITE, notice, show }, { Record, assigned }] = await scripts;
-    const next = new Record(await assigned(SITE), { keepsSubmissions: true });
+    const [{ SITE, notice, show }, { Record }] = await scripts;
+    const next = await Record.of(SITE, { keepsSubmissions: true });
     const isRead = await next.resume(from);
     if (present !== beginnings) {
       return;

@@ -47,7 +47,8 @@ function kept() {
     return window.name;
   }
   try {
-    return localStorage.getItem("replicarium-course") ?? NOTHING_DONE;
+    const site = "course" in document.documentElement.dataset ? `:${location.pathname.replace(/index\.html$/, "")}` : "";
+    return localStorage.getItem(`replicarium-course${site}`) ?? NOTHING_DONE;
   } catch {
     // A browser may refuse its storage to a frame.
     return NOTHING_DONE;

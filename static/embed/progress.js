@@ -63,7 +63,7 @@ export function* shortened(text) {
   const joined = () => [beginning, ...exercises.map(({ block }) => block)].join("\n");
   const isLast = ({ id }) => beginning.includes(`last = ${JSON.stringify(id)}`);
   const inOrder = [...exercises].sort((one, other) => isDone(other.block) - isDone(one.block) || isLast(one) - isLast(other));
-  for (const [part, instead] of [[/^attempt = .*\n/m, ""], [/^answers = .*$/m, "answers = {  }"], [STREAK, ""]]) {
+  for (const [part, instead] of [[/^(attempt|best) = .*\n/gm, ""], [/^answers = .*$/m, "answers = {  }"], [STREAK, ""]]) {
     for (const exercise of inOrder.filter(({ block }) => part !== STREAK || isDone(block))) {
       const shorter = exercise.block.replace(part, instead);
       if (shorter !== exercise.block) {

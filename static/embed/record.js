@@ -10,20 +10,28 @@ const MARK = "r1:";
  * The short names of the exercises of an assignment: those that the address names, as in `?exercises=one-copy,lose-an-ok`,
  * or else all of the site, in the order of its map.
  */
-export async function assigned(site) {
+export const assigned = async (site) => (await assignment(site)).ids;
+
+/**
+ * The same names, and the weighted points of each if the site is that of a teacher's course.
+ * @param {URL} site
+ * @returns {Promise<{ ids: string[], points: number[] }>}
+ */
+async function assignment(site) {
   const named = new URLSearchParams(location.search).get("exercises")?.split(",").filter(Boolean);
   if (named?.length) {
-    return named;
+    return { ids: named, points: [] };
   }
   const answer = await fetch(new URL("exercises/course.toml", site));
   if (!answer.ok) {
     throw new Error("The list of exercises could not be loaded.");
   }
-  const ids = Array.from((await answer.text()).matchAll(/^id = "([a-z0-9-]+)"$/gm), ([, id]) => id);
+  const map = await answer.text();
+  const ids = Array.from(map.matchAll(/^id = "([a-z0-9-]+)"$/gm), ([, id]) => id);
   if (!ids.length) {
     throw new Error("The course has no exercises.");
   }
-  return ids;
+  return { ids, points: Array.from(map.matchAll(/^computed_points = (\d+)$/gm), ([, points]) => Number(points)) };
 }
 
 async function through(transform, bytes) {
@@ -50,8 +58,17 @@ export class Record {
   #progress = NOTHING_DONE;
   /** The best submission of each exercise, as `{ share, text }`; `null` if the platform doesn't need them saved. */
   #submissions;
+  /** How much each exercise counts, by its short name. */
+  #weights;
 
-  constructor(exercises, { keepsSubmissions = false } = {}) {
+  /** An empty record of the site's assignment. */
+  static async of(site, options = {}) {
+    const { ids, points } = await assignment(site);
+    return new Record(ids, { ...options, points });
+  }
+
+  constructor(exercises, { keepsSubmissions = false, points = [] } = {}) {
+    this.#weights = new Map(exercises.map((id, index) => [id, points[index] ?? 1]));
     this.exercises = exercises;
     this.#submissions = keepsSubmissions ? {} : null;
   }
@@ -136,10 +153,11 @@ export class Record {
     this.#best[exercise] = Math.max(this.#best[exercise] ?? 0, share);
   }
 
-  /** The mean over all exercises, from 0 to 1. */
+  /** The weighted mean over all exercises, from 0 to 1. */
   get score() {
-    const sum = this.exercises.reduce((sum, id) => sum + (this.#best[id] ?? 0), 0);
-    return Math.max(this.#before.score, sum / this.exercises.length);
+    const sum = this.exercises.reduce((sum, id) => sum + this.#weights.get(id) * (this.#best[id] ?? 0), 0);
+    const maximum = this.exercises.reduce((sum, id) => sum + this.#weights.get(id), 0);
+    return Math.max(this.#before.score, sum / maximum);
   }
 
   /** The share of the exercises that are done, from 0 to 1. */
@@ -157,9 +175,9 @@ export class Record {
     return this.#before.isComplete || (this.share === 1 && this.isGraded);
   }
 
-  /** Whether every exercise got all its points. */
+  /** Whether every exercise that counts got all its points. */
   get hasPassed() {
-    return this.#before.hasPassed || this.exercises.every((id) => this.#best[id] === 1);
+    return this.#before.hasPassed || this.exercises.every((id) => this.#best[id] === 1 || this.#weights.get(id) === 0);
   }
 
   /**

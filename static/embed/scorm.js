@@ -2,7 +2,7 @@
 // and lets the learner go on where she was.
 
 import { SITE, notice, show } from "./launch.js";
-import { Record, assigned, duration } from "./record.js";
+import { Record, duration } from "./record.js";
 
 /** How far up the frames the platform is looked for. */
 const FRAMES = 20;
@@ -237,7 +237,7 @@ async function launch() {
   const platform = Platform.find();
   platform?.call("begin", "");
   const began = Date.now();
-  const record = new Record(await assigned(SITE));
+  const record = await Record.of(SITE);
   if (!platform) {
     notice("This page was not opened from a learning platform, so your results are not recorded.", "platform");
     show(record, { onChange() {} });

@@ -3,7 +3,7 @@
 
 import { SITE, notice, show } from "./launch.js";
 import { Outbox } from "./outbox.js";
-import { Record, assigned, duration } from "./record.js";
+import { Record, duration } from "./record.js";
 
 const VERSION = "1.0.3";
 const VERBS = "http://adlnet.gov/expapi/verbs/";
@@ -56,7 +56,7 @@ async function launch() {
   const { endpoint, auth, actor, registration, activity } = parameters();
   const headers = { Authorization: auth, "X-Experience-API-Version": VERSION };
   const began = Date.now();
-  const record = new Record(await assigned(SITE));
+  const record = await Record.of(SITE);
 
   async function ask(path, query, options = {}) {
     const address = `${endpoint}${path}?${new URLSearchParams(query)}`;

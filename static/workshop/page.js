@@ -1,6 +1,7 @@
 // The workshop: chooses the exercise, keeps the code, and connects the buttons. See docs/workshop.md.
 
 import { grade, isAssessment, repeatTests, showResults, showUntried } from "./checks.js";
+import { reportCheck, showOnlyTask, task } from "./course.js";
 import { Editor } from "./editor.js";
 import { byId, element, withCode } from "./elements.js";
 import { ask } from "./runner.js";
@@ -71,7 +72,7 @@ async function tryOut(isCurrent, scrolls) {
     return undefined;
   }
   editor.mark(result.error ?? "", scrolls);
-  say(result.error ?? "", result.error ? "failed" : "");
+  say(result.error ?? editor.duplicateWarning(), result.error ? "failed" : "");
   return result;
 }
 
@@ -90,7 +91,8 @@ async function tryToBreak(isCurrent) {
   const source = editor.text;
   const tried = await tryOut(isCurrent, true);
   if (tried?.error !== null) {
-    tried && say(`${tried.error} Code with an error gets no points.`, "failed");
+    const consequence = tried?.isOutOfTime ? "Your code was not graded. Change it, or reload the page to try again." : "Code with an error gets no points.";
+    tried && say(`${tried.error} ${consequence}`, "failed");
     return;
   }
   shownSource = source;
@@ -111,11 +113,12 @@ async function tryToBreak(isCurrent) {
   }
   setGrading(false);
   const points = showResults(id, exercise, criteria, failures);
+  reportCheck(source, criteria);
   const failed = criteria.filter(({ passed }) => !passed);
   const error = failed.find(({ run }) => run?.error)?.run?.error;
   editor.mark(error ?? "", true);
   if (failed.length > 0) {
-    say(error ?? `${failed.length} of ${criteria.length} checks failed: ${points}. The stage shows a run that fails.`, "failed");
+    say(error ?? `${failed.length} of ${criteria.length} checks failed: ${points}. ${editor.duplicateWarning() || "The stage shows a run that fails."}`, "failed");
   } else if (failures.size > 0) {
     say(`The checks pass with ${points}, but a kept test still fails.`, "failed");
   } else {
@@ -141,7 +144,7 @@ function onChange() {
   });
   pause = setTimeout(() => perform(async (isCurrent) => {
     if ((await tryOut(isCurrent, false))?.error === null && editor.text !== shownSource) {
-      say("The stage still has the earlier code. Press Run.");
+      say(editor.duplicateWarning() || "The stage still has the earlier code. Press Run.");
     }
     await repeatTests(id, editor.text, isCurrent);
   }), PAUSE_MS);
@@ -191,7 +194,7 @@ async function open(isCurrent) {
   const hints = exercise.hints.map((text, index) => element("details", {}, element("summary", {}, `Hint ${index + 1}`), ...withCode(text)));
   byId("hints").replaceChildren(...(isAssessment ? [] : hints));
   byId("tests").replaceChildren();
-  editor.open(saved.read(id).source ?? exercise.starter);
+  editor.open(saved.read(id).source ?? task?.code ?? exercise.starter);
   listReplacements();
   showUntried(exercise);
   document.querySelectorAll("[inert]").forEach((part) => part.removeAttribute("inert"));
@@ -264,4 +267,5 @@ addEventListener("storage", ({ key }) => {
     showUntried(exercise);
   }
 });
+showOnlyTask(ladder);
 await perform(open);

@@ -6,7 +6,7 @@ import { createInterpreter } from "./interpreter.js";
 /**
  * @typedef {{ title: string, maximum: number, already: boolean }} Check
  * @typedef {{ title: string, text: string, hints: string[], criteria: Check[], condition: string | null, starter: string }} Description
- * @typedef {{ link: string, error: string | null, failure?: string | null }} Run
+ * @typedef {{ link: string, error: string | null, failure?: string | null, isOutOfTime?: boolean }} Run
  * @typedef {{ title: string, passed: boolean, score: number, maximum: number, found: string, advice: string, run: Run | null, isFind: boolean }} Criterion
  * @typedef {{ done: number, search?: string }} Progress
  */
@@ -39,6 +39,8 @@ async function exercise(id) {
 }
 
 export const requests = {
+  /** Takes a course's task, which need not be built in. @type {(id: string, text: string) => void} */
+  define: (id, text) => void exercises.set(id, new WorkshopExercise(`${id}.toml`, text)),
   /** @type {(id: string) => Promise<Description>} */
   describe: async (id) => JSON.parse((await exercise(id)).description()),
   /** @type {(id: string, source: string) => Promise<Run>} */

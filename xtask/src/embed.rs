@@ -1,4 +1,4 @@
-//! The commands for `tests/embed/`, `tests/serve/` and `tests/trunk/`, which drive a real browser from Node.
+//! The commands for `tests/embed/`, `tests/frameworks/`, `tests/serve/` and `tests/trunk/`, which drive a real browser from Node.
 
 use std::path::Path;
 use std::process::Command;
@@ -28,6 +28,20 @@ pub fn platforms(project: &Project, browser: &Browser, selection: &Selection) ->
 pub fn smoke(project: &Project, browser: &Browser) -> Result<Command> {
     let mut node = node(project, browser, test_files::PLATFORMS, &Selection::Only(SMOKE))?;
     node.env("SITE", project.dist());
+    Ok(node)
+}
+
+/// The tests that install the npm `package` beside React, Vite and reveal.js.
+pub fn frameworks(project: &Project, browser: &Browser, package: &Path, selection: &Selection) -> Result<Command> {
+    let mut node = node(project, browser, test_files::FRAMEWORKS, selection)?;
+    node.env("SITE", project.dist()).env("REPLICARIUM_PACKAGE", package);
+    Ok(node)
+}
+
+/// The tests of a teacher's course, with the command of the npm `package`.
+pub fn course(project: &Project, browser: &Browser, package: &Path, selection: &Selection) -> Result<Command> {
+    let mut node = node(project, browser, test_files::COURSE, selection)?;
+    node.env("SITE", project.dist()).env("REPLICARIUM_PACKAGE", package);
     Ok(node)
 }
 

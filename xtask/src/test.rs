@@ -107,8 +107,7 @@ impl Runner<'_> {
         let Self { project, filter, .. } = *self;
         match suite {
             Suite::Native => Tally::of_command(&mut native_tests(project, filter, self.level)),
-            Suite::Node if self.is_deep() || filter.is_some() => self.count(&mut self.wasm_tests("portable")?),
-            Suite::Node => self.count(self.wasm_tests("portable")?.args(NOT_IN_NODE)),
+            Suite::Node => self.in_node(),
             Suite::Chrome if self.is_deep() || filter.is_some() => self.in_chrome(&mut self.wasm_tests("portable")?),
             Suite::Chrome => self.in_chrome(self.wasm_tests("portable")?.arg(IN_CHROME)),
             Suite::Components => self.in_chrome(&mut self.wasm_tests("components")?),
@@ -121,6 +120,7 @@ impl Runner<'_> {
             Suite::Serve => self.count(&mut embed::serve(project, self.browser()?)?),
             Suite::Trunk => self.count(&mut embed::trunk(project, self.browser()?, self.is_optimized)?),
             Suite::Npm => self.npm(),
+            Suite::Frameworks => self.frameworks(),
             Suite::Smoke => self.smoke(),
             Suite::Downloads => sizes::check_site(&project.dist()),
             Suite::WasmPack => self.wasm_pack(),
@@ -157,6 +157,15 @@ impl Runner<'_> {
         let mut cargo = wasm(self.project, self.ready()?);
         cargo.args(QUICK_BUILD).args(["--test", program]).args(self.filter);
         Ok(cargo)
+    }
+
+    fn in_node(&self) -> Result<Tally> {
+        let mut cargo = self.wasm_tests("portable")?;
+        cargo.args(["--package", "headless-rust", "--test", "survival"]);
+        if !self.is_deep() && self.filter.is_none() {
+            cargo.args(NOT_IN_NODE);
+        }
+        self.count(&mut cargo)
     }
 
     fn in_chrome(&self, cargo: &mut Command) -> Result<Tally> {
@@ -209,7 +218,20 @@ impl Runner<'_> {
             None if self.level == Level::Ci => Selection::Except(selection::SLOW_NPM.to_vec()),
             None => Selection::ALL,
         };
-        npm::test::test(self.project, &package, &selection)
+        let cli = match self.filter {
+            Some(_) => None,
+            None if self.level == Level::Ci => Some(Selection::Only(selection::CLI_SAMPLE)),
+            None => Some(Selection::Except(selection::NATIVE_CLI.to_vec())),
+        };
+        let mut tally = npm::test::test(self.project, &package, &selection, cli.as_ref())?;
+        tally.add(self.count(&mut embed::course(self.project, &self.browser()?.fastest(), &package, &selection)?)?);
+        Ok(tally)
+    }
+
+    fn frameworks(&self) -> Result<Tally> {
+        let package = npm::build(self.project, self.ready()?.toolchain, npm::Purpose::Tests)?;
+        let selection = self.filter.map_or(Selection::ALL, Selection::Matching);
+        self.count(&mut embed::frameworks(self.project, self.browser()?, &package, &selection)?)
     }
 
     fn smoke(&self) -> Result<Tally> {

@@ -11,10 +11,13 @@ use crate::selection::Selection;
 
 /// The folders whose JavaScript tests are run, each by one suite.
 pub const PLATFORMS: &str = "tests/embed";
+pub const FRAMEWORKS: &str = "tests/frameworks";
+pub const COURSE: &str = "tests/course";
 pub const SERVE: &str = "tests/serve";
 pub const TRUNK: &str = "tests/trunk";
 pub const BROWSERS: &str = "tests/browsers";
 pub const NPM: &str = "npm/tests";
+pub const NPM_EXAMPLE: &str = "examples/headless-js";
 
 fn is_javascript_test(name: &str) -> bool {
     [".test.mjs", ".test.cjs", ".test.js"].iter().any(|ending| name.ends_with(ending))
@@ -79,7 +82,7 @@ mod tests {
     fn left_out(all: &[(String, String)]) -> Vec<&str> {
         let is_left_out = |path: &str, text: &str| {
             if is_javascript_test(path) {
-                return ![PLATFORMS, SERVE, TRUNK, BROWSERS, NPM]
+                return ![PLATFORMS, FRAMEWORKS, COURSE, SERVE, TRUNK, BROWSERS, NPM, NPM_EXAMPLE]
                     .iter()
                     .any(|folder| path.starts_with(&format!("{folder}/")));
             }

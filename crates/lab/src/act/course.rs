@@ -103,6 +103,10 @@ pub(crate) enum CourseAct {
     Variant,
     /// Downloads the submission.
     Download,
+    /// Downloads one submission for the whole course.
+    DownloadAll,
+    /// The workshop's report on the code, as JSON.
+    CodeChecked(String),
     Name(String),
     /// Asks for the student ID of an assignment.
     AskStudent,

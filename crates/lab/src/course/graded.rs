@@ -1,13 +1,12 @@
 //! Shows the grade of an attempt.
 
-use replicarium_course::{Entry, Grade, Kind};
-use web_sys::HtmlInputElement;
+use replicarium_course::{Entry, Grade};
 use yew::prelude::*;
 
 use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::state::Opened;
-use crate::course::{address, assignment};
+use crate::course::{address, assignment, hand_in, onward_label};
 use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The grade, or the grading progress. `takeaway` replaces the author's explanation, and `review` shows the run that
@@ -84,9 +83,7 @@ pub(crate) fn draw(
             }
             if opened.submitted.is_none() {
             <div key="ways" class="ways">
-                <label key="name" class="own-name">{ "Your name (optional)" }
-                    <input type="text" maxlength="80" autocomplete="name" value={name.unwrap_or_default().to_owned()} data-testid="submission-name" onchange={named(act)} /></label>
-                <button key="download" data-testid="submission" onclick={emit(|| CourseAct::Download)}>{ "Save the submission" }</button>
+                { hand_in::one_exercise(name, act) }
                 if opened.open_streak().is_none() && can_vary {
                     <button key="variant" data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>
                 }
@@ -98,13 +95,7 @@ pub(crate) fn draw(
 
 /// The link to the next exercise.
 fn next(entry: &Entry, class: &'static str) -> Html {
-    let what = if entry.kind == Kind::Lesson { "Next lesson" } else { "Next challenge" };
-    html! { <a key="onward" class={classes!("button", class)} data-testid="onward" href={address(Some(&entry.id))}>{ format!("{what}: {}", entry.title) }</a> }
-}
-
-/// The change handler of the name field.
-fn named(act: &Callback<Act>) -> Callback<Event> {
-    act.reform(|event: Event| Act::Course(CourseAct::Name(event.target_unchecked_into::<HtmlInputElement>().value())))
+    html! { <a key="onward" class={classes!("button", class)} data-testid="onward" href={address(Some(&entry.id))}>{ onward_label(entry) }</a> }
 }
 
 /// The button that shows a criterion's counterexample.

@@ -14,33 +14,68 @@ pub(super) const NOT_LOADED: &str = "can't be loaded";
 /// The folder of the built-in course, relative to the page.
 const FOLDER: &str = "exercises";
 
-/// Fetches a file of the built-in course.
-///
-/// # Errors
-/// If it can't be fetched.
-pub(crate) async fn text(file: &str) -> Result<String, String> {
-    let answer = fetch(&format!("{FOLDER}/{file}")).await;
-    let answer = answer.ok_or_else(|| format!("{file} {NOT_LOADED}; check your network connection"))?;
-    match answer.status() {
-        status @ 500.. => Err(format!("{file} {NOT_LOADED}: the server responded with status {status}")),
-        _ if !answer.ok() => Err(format!("there is no {file} in this course")),
-        _ => read(file, &answer).await,
+/// Why a file did not arrive.
+pub(super) struct Failure {
+    pub(super) message: String,
+    /// Whether the server said that it has no such file.
+    pub(super) is_missing: bool,
+}
+
+impl Failure {
+    pub(super) fn missing(file: &str) -> Self {
+        Self { message: format!("there is no {file} in this course"), is_missing: true }
     }
 }
 
+impl From<String> for Failure {
+    fn from(message: String) -> Self {
+        Self { message, is_missing: false }
+    }
+}
+
+impl From<Failure> for String {
+    fn from(failure: Failure) -> Self {
+        failure.message
+    }
+}
+
+/// Fetches a file of the built-in course.
+pub(super) async fn text(file: &str) -> Result<String, Failure> {
+    let answer = fetch(&format!("{FOLDER}/{file}")).await;
+    let answer = answer.ok_or_else(|| format!("{file} {NOT_LOADED}; check your network connection"))?;
+    match answer.status() {
+        status @ 500.. => Err(format!("{file} {NOT_LOADED}: the server responded with status {status}").into()),
+        _ if !answer.ok() => Err(Failure::missing(file)),
+        _ => Ok(read(file, &answer).await?),
+    }
+}
+
+/// Falls back from a course's own file to the built-in exercise or workshop task of the same name.
+pub(super) async fn or_built_in(own: Result<String, Failure>, file: &str) -> Result<String, Failure> {
+    let is_missing = |result: &Result<String, Failure>| result.as_ref().is_err_and(|failure| failure.is_missing);
+    if is_missing(&own) {
+        for path in [file.to_owned(), format!("workshop/{file}")] {
+            let built_in = text(&path).await;
+            if !is_missing(&built_in) {
+                return built_in;
+            }
+        }
+    }
+    own
+}
+
 /// Fetches the text at a URL, which may be on another server.
-///
-/// # Errors
-/// If it can't be fetched.
-pub(crate) async fn foreign(address: &str) -> Result<String, String> {
+pub(super) async fn foreign(address: &str) -> Result<String, Failure> {
     let shown = replicarium_engine::text::shortened(address);
     let failed =
         || format!("{shown} {NOT_LOADED}: the server is unreachable or doesn't allow cross-origin requests (CORS)");
     let answer = fetch(address).await.ok_or_else(failed)?;
     if !answer.ok() {
-        return Err(format!("{shown} {NOT_LOADED}: the server responded with status {}", answer.status()));
+        let message = format!("{shown} {NOT_LOADED}: the server responded with status {}", answer.status());
+        // Object stores answer 403 for a file that they don't have.
+        return Err(Failure { message, is_missing: matches!(answer.status(), 403 | 404) });
     }
-    read(&shown, &answer).await
+    Ok(read(&shown, &answer).await?)
 }
 
 async fn fetch(address: &str) -> Option<Response> {

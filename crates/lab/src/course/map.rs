@@ -1,6 +1,7 @@
 //! The course map: the lessons by part, the challenges by kind, and the learner's progress.
 
 use replicarium_course::{Course, Entry, Kind};
+use replicarium_engine::text::counted;
 use yew::prelude::*;
 
 use crate::act::Act;
@@ -9,7 +10,7 @@ use crate::course::load::NOT_LOADED;
 use crate::course::progress::Kept;
 use crate::course::source::{self, Source};
 use crate::course::state::{CourseState, Step};
-use crate::course::{CourseAct, address, progress_store};
+use crate::course::{CourseAct, address, hand_in, progress_store};
 use crate::editor;
 
 /// The kinds of challenges, with what they ask for.
@@ -30,7 +31,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
         };
     };
     html! {
-        <main key="map" class="course" data-testid="course">
+        <main key="map" class={classes!("course", course.is_sequence().then_some("sequence"))} data-testid="course">
             <div key="path" class="path">
                 <div key="head" class="path-head">
                     <div key="title"><h1 tabindex="-1">{ &course.title }</h1><p>{ about(course) }</p></div>
@@ -45,24 +46,42 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
                 if let Some(origin) = state.source.origin() {
                     <p key="origin" class="origin" data-testid="origin">{ "This course is not part of Replicarium. It comes from " }<b>{ origin }</b>{ ". " }{ built_in(state, act) }</p>
                 }
-                { for course.parts.iter().map(|part| html! {
-                    <section key={part.name.clone()} class="part" aria-label={part.name.clone()}>
-                        <h2><b>{ &part.name }</b>{ " " }<small>{ &part.about }</small></h2>
-                        <ol>
-                            { for course.lessons().enumerate().filter(|(_, entry)| entry.part.as_ref() == Some(&part.name)).map(|(index, entry)| lesson(index, entry, state)) }
-                        </ol>
-                    </section>
-                }) }
-                { for_teachers(act) }
+                { parts(course, state) }
+                <div key="hand-in">{ hand_in::whole_course(course, &state.progress, act) }</div>
+                if !source::is_course_site() { { for_teachers(act) } }
             </div>
-            <aside key="challenges" class="challenges" aria-label="Challenges">
-                <h2 key="head">{ "Challenges" }</h2>
-                <p key="about">{ "The simulator grades each attempt." }</p>
-                { for CHALLENGES.into_iter().map(|(kind, title, about)| challenges(kind, title, about, course, state)) }
-            </aside>
+            if !course.is_sequence() {
+                <aside key="challenges" class="challenges" aria-label="Challenges">
+                    <h2 key="head">{ "Challenges" }</h2>
+                    <p key="about">{ "The simulator grades each attempt." }</p>
+                    { for CHALLENGES.into_iter().map(|(kind, title, about)| challenges(kind, title, about, course, state)) }
+                </aside>
+            }
             <div key="foot" class="course-foot">{ foot(state, course, act) }</div>
         </main>
     }
+}
+
+/// The exercises that are taken in order.
+fn path(course: &Course) -> Vec<&Entry> {
+    if course.is_sequence() { course.entries.iter().collect() } else { course.lessons().collect() }
+}
+
+/// The path in the course's order, with a heading wherever the part changes.
+fn parts(course: &Course, state: &CourseState) -> Html {
+    let numbered: Vec<(usize, &Entry)> = path(course).into_iter().enumerate().collect();
+    let section = |entries: &[(usize, &Entry)]| {
+        let (index, first) = entries[0];
+        let name = first.part.as_deref().unwrap_or("Lessons");
+        let about = course.parts.iter().find(|part| part.name == name).map_or("", |part| &part.about);
+        html! {
+            <section key={index} class="part" aria-label={name.to_owned()}>
+                <h2><b>{ name }</b>{ " " }<small>{ about }</small></h2>
+                <ol>{ for entries.iter().map(|(index, entry)| on_path(*index, entry, state)) }</ol>
+            </section>
+        }
+    };
+    numbered.chunk_by(|(_, one), (_, next)| one.part == next.part).map(section).collect()
 }
 
 /// The link back to the built-in course.
@@ -123,12 +142,16 @@ fn status_of(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
     }
 }
 
-fn lesson(index: usize, entry: &Entry, state: &CourseState) -> Html {
+fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
     let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
-    let word = if word.is_empty() { format!("{} min", entry.minutes) } else { word };
+    let word = match state.progress.kept.get(&entry.id).and_then(|kept| kept.best.as_ref()) {
+        Some(best) => format!("{word}, {}", counted(best.score.into(), "point")),
+        None if word.is_empty() => format!("{} min", entry.minutes),
+        None => word,
+    };
     html! {
         <li key={entry.id.clone()} class={class}>
-            <a href={address(Some(&entry.id))} data-testid={format!("lesson-{}", entry.id)}>
+            <a href={address(Some(&entry.id))} data-testid={format!("{}-{}", if entry.kind == Kind::Lesson { "lesson" } else { "challenge" }, entry.id)}>
                 <span key="mark" class="state-mark" aria-hidden="true">{ mark }</span>
                 <b key="title">{ format!("{}. {}", index + 1, entry.title) }</b>
                 <span key="summary">{ &entry.summary }</span>
@@ -170,10 +193,16 @@ fn continue_link(state: &CourseState, course: &Course) -> Html {
     let last = state.progress.last.as_ref().and_then(|id| course.entry(id));
     let is_open = |entry: &&Entry| state.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
     let has_lessons = course.lessons().next().is_some();
-    let next = || course.entries.iter().filter(|entry| !has_lessons || entry.kind == Kind::Lesson).find(is_open);
+    let next =
+        || if has_lessons { path(course).into_iter().find(is_open) } else { course.entries.iter().find(is_open) };
     let stopped = last.filter(|entry| state.progress.kept.get(&entry.id).is_some_and(|kept| !kept.done));
     let Some(entry) = stopped.or_else(next) else {
-        return html! { <p key="all" class="go-on">{ if has_lessons { "You have completed every lesson." } else { "You have solved every challenge." } }</p> };
+        let praise = match path(course).iter().all(|entry| entry.kind == Kind::Lesson) {
+            _ if !has_lessons => "You have solved every challenge.",
+            true => "You have completed every lesson.",
+            false => "You have completed every exercise.",
+        };
+        return html! { <p key="all" class="go-on">{ praise }</p> };
     };
     let (_, _, word) = status_of(state.progress.kept.get(&entry.id));
     let (label, status) = if word.is_empty() {
@@ -223,12 +252,12 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
 }
 
 fn about(course: &Course) -> String {
+    if course.is_sequence() {
+        let minutes = counted(course.entries.iter().map(|entry| u64::from(entry.minutes)).sum(), "minute");
+        return format!("{}, about {minutes}. {}", counted(course.entries.len() as u64, "exercise"), course.about);
+    }
     match course.lessons().count() {
         0 => course.about.clone(),
-        count => format!("{}, about 5 minutes each. {}", lessons(count), course.about),
+        count => format!("{}, about 5 minutes each. {}", counted(count as u64, "lesson"), course.about),
     }
-}
-
-fn lessons(count: usize) -> String {
-    if count == 1 { "1 lesson".to_owned() } else { format!("{count} lessons") }
 }

@@ -6,6 +6,7 @@ pub(crate) mod assignment;
 pub(crate) mod card;
 mod counting;
 pub(crate) mod graded;
+pub(crate) mod hand_in;
 pub(crate) mod load;
 mod locked;
 pub(crate) mod map;
@@ -19,6 +20,9 @@ pub(crate) mod state;
 pub(crate) mod steps;
 mod streak;
 pub(crate) mod unreadable;
+pub(crate) mod workshop;
+
+use replicarium_course::{Entry, Kind};
 
 pub(crate) use crate::act::course::CourseAct;
 use crate::editor;
@@ -58,6 +62,11 @@ pub(crate) fn addressed(fragment: &str) -> Option<Place> {
 /// The address of an exercise, or of the map.
 pub(crate) fn address(id: Option<&str>) -> String {
     id.map_or_else(|| format!("#{ADDRESS}"), |id| format!("#{ADDRESS}/{id}"))
+}
+
+/// The text of the link to the next exercise.
+pub(crate) fn onward_label(entry: &Entry) -> String {
+    format!("Next {}: {}", if entry.kind == Kind::Lesson { "lesson" } else { "challenge" }, entry.title)
 }
 
 /// The address of a challenge in the lab.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use replicarium_course::Streak;
+use replicarium_course::{Streak, Submission};
 use replicarium_scenario::embedding::Document;
 use replicarium_scenario::toml_string;
 use serde::Deserialize;
@@ -55,6 +55,28 @@ pub(crate) struct Kept {
     /// The submission so far, in exercises where the learner acts on the cluster.
     #[serde(default)]
     pub(crate) attempt: String,
+    pub(crate) best: Option<Best>,
+}
+
+/// The try that is handed in for an exercise in which every try counts.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Best {
+    /// Only for choosing between tries. `grade` doesn't read it.
+    pub(crate) score: u32,
+    pub(crate) submission: String,
+}
+
+impl Best {
+    /// Whether this newer try takes the other's place. A grader may refuse the other if it was made for an earlier
+    /// revision or outside the student's assignment.
+    pub(crate) fn replaces(&self, other: &Self) -> bool {
+        let read = |best: &Self| Submission::read_with_provenance("best.toml", &best.submission);
+        let Ok((new, provenance)) = read(self) else { return false };
+        let Ok((old, _)) = read(other) else { return true };
+        let is_reassigned = provenance.student.is_some() && new.seed != old.seed;
+        self.score > other.score || new.revision != old.revision || is_reassigned
+    }
 }
 
 impl Kept {
@@ -143,6 +165,9 @@ impl Progress {
             if !kept.attempt.is_empty() {
                 let _ = writeln!(text, "attempt = {}", toml_string(&kept.attempt));
             }
+            if let Some(Best { score, submission }) = &kept.best {
+                let _ = writeln!(text, "best = {{ score = {score}, submission = {} }}", toml_string(submission));
+            }
             if kept.graded {
                 let _ = writeln!(text, "graded = true");
             }
@@ -165,10 +190,12 @@ impl Progress {
         for (id, theirs) in other.kept {
             let own = self.kept.entry(id).or_default();
             let tries = own.tries.max(theirs.tries);
+            let best = theirs.best.clone().into_iter().chain(own.best.take()).max_by_key(|best| best.score);
             if (theirs.done, theirs.tries) >= (own.done, own.tries) {
                 *own = theirs;
             }
             own.tries = tries;
+            own.best = best;
         }
         self.last = self.last.take().or(other.last);
         self.name = self.name.take().or(other.name);
@@ -204,6 +231,7 @@ mod tests {
             picked: BTreeMap::from([("then".to_owned(), "v2".to_owned())]),
             answers: BTreeMap::from([("read".to_owned(), "v\"3".to_owned())]),
             attempt: "a = 1\nb = 2\n".to_owned(),
+            best: Some(Best { score: 2, submission: "a = \"1\"\n".to_owned() }),
         };
         let kept = BTreeMap::from([("x".to_owned(), kept)]);
         let progress = Progress {
@@ -215,6 +243,24 @@ mod tests {
         assert_eq!(Progress::read(&progress.text()), Ok(progress));
         for wrong in ["", "progress = 2", "progress = 1\nfoo = 1", "hello"] {
             assert!(Progress::read(wrong).is_err(), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn only_a_better_try_or_one_under_new_rules_replaces_the_best() {
+        let of = |score, fields: &str| Best {
+            score,
+            submission: format!("submission = 1\nexercise = 'a'\nengine = '1'\n{fields}"),
+        };
+        let best = of(2, "revision = 1\nseed = 1");
+        for (score, fields, replaces) in [
+            (3, "revision = 1\nseed = 1", true),
+            (2, "revision = 1\nseed = 1", false),
+            (1, "revision = 1\nseed = 2", false),
+            (1, "revision = 2\nseed = 1", true),
+            (1, "revision = 1\nseed = 2\nstudent = 's1'", true),
+        ] {
+            assert_eq!(of(score, fields).replaces(&best), replaces, "{score}, {fields}");
         }
     }
 

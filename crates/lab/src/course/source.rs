@@ -1,11 +1,12 @@
 //! The source of a course: built in, a URL, the user's files, or the editor's draft.
 
-use replicarium_course::{COURSE_FILE, Course, Exercise, Manuscript};
+use replicarium_course::{COURSE_FILE, Course, Exercise, ExerciseError, Manuscript, Outline, short_name};
 use wasm_bindgen::JsValue;
 use web_sys::Url;
 
 pub(crate) use crate::act::course::Source;
 use crate::browser::dom;
+use crate::course::load::Failure;
 use crate::course::{assignment, load};
 
 /// The session storage key for the files that were opened as a course.
@@ -45,6 +46,11 @@ impl Source {
     /// The storage key of the course's progress; `None` for a draft.
     pub(crate) fn progress_key(&self) -> Option<String> {
         match self {
+            // One host may serve several courses.
+            Self::BuiltIn if is_course_site() => {
+                let path = dom::window()?.location().pathname().ok()?;
+                Some(format!("{PROGRESS}:{}", path.trim_end_matches("index.html")))
+            }
             Self::BuiltIn => Some(PROGRESS.to_owned()),
             Self::Address(address) => Some(format!("{PROGRESS}:{address}")),
             Self::Files(folder, _) => Some(format!("{PROGRESS}:files:{folder}")),
@@ -68,11 +74,11 @@ impl Source {
     /// If it can't be fetched or is invalid.
     pub(crate) async fn map(&self) -> Result<Course, String> {
         match self {
-            Self::BuiltIn | Self::Draft => read(COURSE_FILE, &load::text(COURSE_FILE).await?),
+            Self::BuiltIn | Self::Draft => self.read(COURSE_FILE, &load::text(COURSE_FILE).await?).await,
             Self::Files(folder, files) => Course::gather(folder, files).map_err(|error| error.to_string()),
             Self::Address(address) => {
                 let text = load::foreign(address).await?;
-                read(file_of(address), &text)
+                self.read(file_of(address), &text).await
             }
         }
     }
@@ -83,30 +89,56 @@ impl Source {
     /// If it can't be fetched.
     pub(crate) async fn text(&self, id: &str) -> Result<String, String> {
         let file = format!("{id}.toml");
-        match self {
-            Self::BuiltIn | Self::Draft => load::text(&file).await,
+        let own = match self {
+            Self::BuiltIn | Self::Draft => return Ok(load::text(&file).await?),
             Self::Files(_, files) => {
-                let found = files.iter().find(|(name, _)| replicarium_course::short_name(name) == id);
-                found.map(|(_, text)| text.clone()).ok_or_else(|| format!("there is no {file} in this course"))
+                let found = files.iter().find(|(name, _)| short_name(name) == id);
+                found.map(|(_, text)| text.clone()).ok_or_else(|| Failure::missing(&file))
             }
             Self::Address(address) => {
                 let beside =
                     Url::new_with_base(&file, address).map_err(|_| format!("{file} is not a valid address"))?;
                 load::foreign(&beside.href()).await
             }
+        };
+        Ok(load::or_built_in(own, &file).await?)
+    }
+
+    /// Parses a course map, or wraps a single exercise in one. A map that only lists its exercises needs their files.
+    async fn read(&self, file: &str, text: &str) -> Result<Course, String> {
+        let sentence = |error: ExerciseError| error.to_string();
+        if Manuscript::read(file, text).map_err(sentence)?.get("kind").is_some() {
+            let exercise = Exercise::parse(file, text).map_err(sentence)?;
+            return Ok(Course::of(&exercise.title.clone(), &[exercise]));
         }
+        let outline = Outline::read(file, text).map_err(sentence)?;
+        let mut exercises = Vec::new();
+        if !outline.is_complete() {
+            for id in outline.ids() {
+                exercises.push(Exercise::parse(&format!("{id}.toml"), &self.text(id).await?).map_err(sentence)?);
+            }
+        }
+        outline.course(&exercises).map_err(sentence)
     }
 }
 
-/// Parses a course map, or wraps a single exercise in one.
-fn read(file: &str, text: &str) -> Result<Course, String> {
-    let manuscript = Manuscript::read(file, text).map_err(|error| error.to_string())?;
-    let read = if manuscript.get("kind").is_some() {
-        Exercise::parse(file, text).map(|exercise| Course::of(&exercise.title.clone(), &[exercise]))
-    } else {
-        Course::read(file, text)
-    };
-    read.map_err(|error| error.to_string())
+/// A folder's files, together with the built-in exercises that its map lists.
+pub(crate) async fn with_built_in(mut files: Vec<(String, String)>) -> Result<Vec<(String, String)>, String> {
+    let Some((_, map)) = files.iter().find(|(name, _)| name == COURSE_FILE) else { return Ok(files) };
+    let outline = Outline::read(COURSE_FILE, map).map_err(|error| error.to_string())?;
+    for id in outline.ids() {
+        if !files.iter().any(|(name, _)| short_name(name) == id) {
+            let file = format!("{id}.toml");
+            let text = load::or_built_in(Err(Failure::missing(&file)), &file).await?;
+            files.push((file, text));
+        }
+    }
+    Ok(files)
+}
+
+/// Whether `replicarium site --course` or `package` has made this site for one course.
+pub(crate) fn is_course_site() -> bool {
+    dom::exists("html[data-course]")
 }
 
 /// The name of the file at an address.

@@ -14,9 +14,9 @@ use replicarium_session::Session;
 
 pub(crate) use crate::act::course::Step;
 use crate::course::counting::Counting;
-use crate::course::progress::{Kept, Progress};
+use crate::course::progress::{Best, Kept, Progress};
 use crate::course::progress_store::ProgressStore;
-use crate::course::source::Source;
+use crate::course::source::{Source, is_course_site};
 use crate::labels::Shared;
 
 /// An event may occur slightly after the round time that a text gives, because messages on a link are a microsecond
@@ -82,6 +82,7 @@ pub(crate) struct Opened {
     pub(crate) counting: Counting,
     /// A graded lesson's points, or the best of a build or break challenge, and the maximum.
     pub(crate) right: (u32, u32),
+    best: Option<Best>,
     /// Whether the exercise has been completed, in this attempt or an earlier one.
     pub(crate) done: bool,
     /// The last submission.
@@ -128,6 +129,7 @@ impl Opened {
             tries: 0,
             counting: Counting::default(),
             right: (0, 0),
+            best: None,
             done: false,
             last_submission: None,
             is_regrade: false,
@@ -165,6 +167,7 @@ impl Opened {
 
     fn remember(&mut self, kept: &Kept) {
         (self.tries, self.done, self.right) = (kept.tries, kept.done, (kept.right, kept.asked));
+        self.best.clone_from(&kept.best);
         if self.fits(kept) {
             self.revealed.clone_from(&kept.revealed);
             self.is_revealed = self.exercise.is_variant_of(&self.revealed);
@@ -208,6 +211,13 @@ impl Opened {
         self.reached = self.step;
     }
 
+    /// Remembers a graded try. For questions, the streak decides which try is handed in.
+    pub(crate) fn keep_if_best(&mut self, latest: Best) {
+        if !self.exercise.kind.is_of_questions() && self.best.as_ref().is_none_or(|best| latest.replaces(best)) {
+            self.best = Some(latest);
+        }
+    }
+
     /// The progress to save.
     pub(crate) fn kept(&self, session: &Session) -> Kept {
         let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
@@ -228,6 +238,7 @@ impl Opened {
             picked: open.map(|(question, answer)| (question.clone(), answer.clone())).collect(),
             answers: self.answers.clone(),
             attempt: attempt.unwrap_or_default(),
+            best: self.best.clone(),
         }
     }
 
@@ -399,6 +410,8 @@ pub(crate) struct CourseState {
     /// How many unreadable texts were downloaded. They can be deleted once all of them were.
     pub(crate) downloaded_unreadable: usize,
     pub(crate) opened: Option<Opened>,
+    /// The workshop task that is open instead.
+    pub(crate) workshop: Option<Shared<Exercise>>,
     pub(crate) grading: Option<Grading>,
     /// The state of checking the open exercise's answers.
     pub(crate) deciding: Deciding,
@@ -438,6 +451,7 @@ impl CourseState {
             map: None,
             failed,
             opened: None,
+            workshop: None,
             grading: None,
             deciding: Deciding::default(),
             is_in_lab: false,
@@ -453,20 +467,33 @@ impl CourseState {
     }
 
     /// What comes after the exercise that is open: the next lesson for a student who follows the lessons, else the next
-    /// challenge that isn't solved.
+    /// challenge that isn't solved. In a sequence, it is simply the next exercise.
     pub(crate) fn onward(&self) -> Option<&Entry> {
-        let (map, opened) = (self.map.as_ref()?, self.opened.as_ref()?);
+        let map = self.map.as_ref()?;
+        let exercise = self.opened.as_ref().map(|opened| &opened.exercise).or(self.workshop.as_ref())?;
+        let position = map.entries.iter().position(|entry| entry.id == exercise.id);
+        if let Some(position) = position
+            && map.is_sequence()
+        {
+            return map.entries.get(position + 1);
+        }
         let lesson = self.lesson.as_ref().and_then(|id| map.lessons().position(|entry| entry.id == *id));
         if let Some(lesson) = lesson.and_then(|lesson| map.lessons().nth(lesson + 1)) {
             return Some(lesson);
         }
-        if !opened.exercise.is_challenge() {
+        if !exercise.is_challenge() {
             return None;
         }
-        let at = map.entries.iter().position(|entry| entry.id == opened.exercise.id)?;
         let is_open = |entry: &&Entry| self.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
-        let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != opened.exercise.id && is_open(entry);
-        map.entries.iter().skip(at).chain(&map.entries).find(is_next)
+        let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != exercise.id && is_open(entry);
+        map.entries.iter().skip(position?).chain(&map.entries).find(is_next)
+    }
+
+    /// Whether the student can open an exercise. A course's own site has only those on its map.
+    pub(crate) fn offers(&self, id: &str) -> bool {
+        self.source != Source::BuiltIn
+            || !is_course_site()
+            || self.map.as_ref().is_some_and(|map| map.entry(id).is_some())
     }
 
     /// Saves the progress.

@@ -18,15 +18,23 @@ pub(crate) fn draw(
 ) -> Html {
     let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     let exercise = &opened.exercise;
-    let back = |label: &'static str| if is_draft { "Back to the editor" } else { label };
+    // In such a course, lessons and challenges are numbered together.
+    let mixed = course.filter(|course| course.is_sequence() && course.lessons().count() < course.entries.len());
+    let in_sequence = mixed.and_then(|course| {
+        let index = course.entries.iter().position(|entry| entry.id == exercise.id)?;
+        Some(format!("Exercise {} of {}", index + 1, course.entries.len()))
+    });
+    let back =
+        |label: &'static str| if is_draft { "Back to the editor" } else { mixed.map_or(label, |_| "All exercises") };
     let place = match exercise.kind {
         Kind::Lesson => {
             let number = course.and_then(|course| {
-                Some((course.lessons().position(|entry| entry.id == exercise.id)?, course.lessons().count()))
+                let index = course.lessons().position(|entry| entry.id == exercise.id)?;
+                Some(format!("Lesson {} of {}", index + 1, course.lessons().count()))
             });
             return html! {
                 <section key="lesson" class="lesson-head" aria-label="Toolbar" data-testid="steps">
-                    <span>{ number.map_or_else(|| "Lesson".to_owned(), |(index, count)| format!("Lesson {} of {count}", index + 1)) }</span>
+                    <span>{ in_sequence.or(number).unwrap_or_else(|| "Lesson".to_owned()) }</span>
                     if opened.step != Step::Predict {
                         <button data-testid="again" onclick={emit(|| CourseAct::Again)}>{ "Restart" }<span>{ " the lesson" }</span></button>
                     }
@@ -45,7 +53,7 @@ pub(crate) fn draw(
     if !is_in_lab {
         return html! {
             <section key="simple" class="lesson-head" aria-label="Toolbar" data-testid="steps">
-                <span>{ format!("Challenge · {place}") }</span>
+                <span>{ format!("{} · {place}", in_sequence.as_deref().unwrap_or("Challenge")) }</span>
                 <button data-testid="course-map" onclick={emit(|| CourseAct::Map)}>{ back("All challenges") }</button>
                 <button class="outlined" data-testid="open-lab" onclick={emit(|| CourseAct::InLab(true))}>{ "Open the lab" }</button>
             </section>

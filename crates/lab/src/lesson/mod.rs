@@ -23,7 +23,11 @@ use crate::markdown::{markdown, with_non_breaking_units};
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) opened: Opened,
-    /// The lesson that comes next.
+    /// The name to put in the submission.
+    pub(crate) name: Option<String>,
+    /// The challenge to offer beside the next exercise.
+    pub(crate) challenge: Option<String>,
+    /// The exercise that comes next.
     pub(crate) onward: Option<Entry>,
     /// Its story and its page of the manual, if it belongs to the built-in course.
     pub(crate) related: Option<Related>,

@@ -8,7 +8,7 @@ use super::playback::{Outcome, Playback};
 use super::{Message, Props};
 use crate::act::Act;
 use crate::course::state::Step;
-use crate::course::{CourseAct, address, ask};
+use crate::course::{CourseAct, address, ask, hand_in, onward_label};
 use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The ID of a step's main text, which a screen reader reads when the step gets the focus.
@@ -52,6 +52,9 @@ impl Panel<'_> {
                     <div key={opened.step.word()} class="lesson-body" role="group" tabindex="-1" aria-label={opened.step.title()}
                         aria-describedby={(opened.step != Step::Predict).then_some(LEAD)} data-testid="step-body">{ body }</div>
                 </>
+                if opened.submitted.is_none() && matches!(opened.step, Step::Why | Step::Challenge) {
+                    <div class="ways lesson-hand-in">{ hand_in::one_exercise(self.props.name.as_deref(), &self.props.act) }</div>
+                }
                 // Any earlier, they would give the prediction away.
                 if let Some(related) = self.props.related.filter(|_| matches!(opened.step, Step::Why | Step::Challenge)) {
                     <nav class="lesson-related" aria-label="More on this subject">
@@ -179,11 +182,11 @@ impl Panel<'_> {
         html! {
             <>
                 if let Some(entry) = &self.props.onward {
-                    <a {class} data-testid="onward" href={address(Some(&entry.id))}>{ format!("Next lesson: {}", entry.title) }</a>
+                    <a {class} data-testid="onward" href={address(Some(&entry.id))}>{ onward_label(entry) }</a>
                 } else {
                     { self.course_button("Finish", "finish", if is_due { "primary" } else { "" }, || CourseAct::Map) }
                 }
-                if let Some(id) = self.props.opened.exercise.challenge.as_deref().filter(|_| is_due) {
+                if let Some(id) = self.props.challenge.as_deref().filter(|_| is_due) {
                     <a class="button" data-testid="open-challenge" href={address(Some(id))}>{ "Try the challenge" }</a>
                 }
             </>

@@ -12,6 +12,7 @@ mod sources;
 mod submitted;
 mod variant;
 mod view;
+mod workshop;
 
 use replicarium_engine::sim::Content;
 use replicarium_scenario::Decoded;
@@ -152,6 +153,8 @@ impl Playground {
                 self.with_course(|course| course.grading = None);
                 self.with_opened(|opened| opened.graded = None);
             }
+            CourseAct::DownloadAll => self.download_all(),
+            CourseAct::CodeChecked(json) => self.code_checked(&json),
             CourseAct::Variant => self.next_variant(),
             act => self.in_exercise(act),
         }
@@ -201,6 +204,8 @@ impl Playground {
             | CourseAct::AskStudent
             | CourseAct::Student(_)
             | CourseAct::Export
+            | CourseAct::DownloadAll
+            | CourseAct::CodeChecked(_)
             | CourseAct::DownloadUnreadable
             | CourseAct::DeleteUnreadable
             | CourseAct::Import(_)
@@ -343,6 +348,7 @@ impl Playground {
         self.save_course();
         self.with_course(|course| {
             course.opened = None;
+            course.workshop = None;
             course.grading = None;
             course.simple = None;
         });

@@ -68,6 +68,7 @@ impl Playground {
         course.grading = None;
         course.deciding = Deciding::default();
         course.opened = Some(opened);
+        course.workshop = None;
         if self.parked.is_none() {
             self.save_now();
             self.parked = Some(std::mem::replace(&mut self.runs, Branches::new(session, "your attempt")));

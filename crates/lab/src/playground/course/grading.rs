@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use crate::act::Act;
 use crate::browser::{dom, files, outlet};
+use crate::course::progress::Best;
 use crate::course::state::CourseState;
 use crate::course::{CourseAct, assignment, progress_store};
 use crate::labels::Shared;
@@ -17,17 +18,25 @@ const SLICE_MS: f64 = 8.0;
 
 /// The result sent to an embedding page: the grade, and the submission that reproduces it.
 #[derive(Serialize)]
-struct SubmissionResult {
-    grade: GradeReport,
-    submission: Option<String>,
-    tries: u32,
-    streak: Option<StreakResult>,
+pub(super) struct SubmissionResult {
+    pub(super) grade: GradeReport,
+    pub(super) submission: Option<String>,
+    pub(super) tries: u32,
+    pub(super) streak: Option<StreakResult>,
     /// Whether no later try can change this result.
-    r#final: bool,
+    pub(super) r#final: bool,
+}
+
+impl SubmissionResult {
+    pub(super) fn emit(&self) {
+        if let Ok(text) = serde_json::to_string(self) {
+            outlet::emit("replicarium-result", &text);
+        }
+    }
 }
 
 #[derive(Serialize)]
-struct StreakResult {
+pub(super) struct StreakResult {
     length: u32,
     needed: u32,
 }
@@ -149,10 +158,13 @@ impl Playground {
         }
         opened.grade = Some(Shared::new(grade));
         opened.counterexamples = Shared::new(counterexamples);
-        self.save_course();
         result.submission = self.to_hand_in(submission).map(|(_, text)| text);
-        if let (true, Ok(text)) = (is_new, serde_json::to_string(&result)) {
-            outlet::emit("replicarium-result", &text);
+        if let Some(submission) = result.submission.clone() {
+            self.with_opened(|opened| opened.keep_if_best(Best { score: result.grade.score, submission }));
+        }
+        self.save_course();
+        if is_new {
+            result.emit();
         }
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {
@@ -176,6 +188,17 @@ impl Playground {
         }
     }
 
+    /// Saves the progress in the course's own exercises, which `grade` takes as one submission.
+    pub(super) fn download_all(&mut self) {
+        let Some(CourseState { map: Some(map), progress, .. }) = &self.course else { return };
+        let mut progress = progress.clone();
+        progress.kept.retain(|id, _| map.entry(id).is_some());
+        progress.student = assignment::student(progress.student.as_deref()).or(progress.student);
+        let name = with_student("replicarium-answers", progress.name.as_deref());
+        files::download(&name, &Content::new(progress.text().as_bytes()));
+        self.notify(format!("Your browser has saved {name}. Give that file to your teacher."), false);
+    }
+
     pub(super) fn download_submission(&mut self) {
         // The file holds what was graded, even if the student has tried something else since.
         let last_submission = self.opened().and_then(|opened| opened.last_submission.as_deref().cloned());
@@ -192,9 +215,13 @@ impl Playground {
 
 /// The name of a submission's file. It includes the student's name, so that a class can share one folder.
 fn file_name(submission: &Submission) -> String {
-    let typed = submission.name.as_deref().unwrap_or_default();
+    with_student(&format!("{}-{}", submission.exercise, submission.seed), submission.name.as_deref())
+}
+
+fn with_student(stem: &str, name: Option<&str>) -> String {
+    let typed = name.unwrap_or_default();
     let words = typed.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
-    let mut parts = vec![submission.exercise.clone(), submission.seed.to_string()];
+    let mut parts = vec![stem.to_owned()];
     parts.extend(words.map(str::to_lowercase));
     format!("{}.toml", parts.join("-"))
 }

@@ -1,11 +1,11 @@
 //! Selects the course: the built-in one, one from a URL or from files, or the editor's draft.
 
-use replicarium_course::Course;
+use replicarium_course::{Course, CourseSubmission};
 
 use super::begin::InitialState;
 use crate::act::Act;
 use crate::browser::{dom, files};
-use crate::course::source::Source;
+use crate::course::source::{Source, with_built_in};
 use crate::course::state::CourseState;
 use crate::course::{CourseAct, address};
 use crate::editor;
@@ -92,6 +92,9 @@ impl Playground {
                     (Err(error), _) | (_, Err(error)) => Err(error),
                 };
             }
+            if let Ok(texts) = read {
+                read = with_built_in(texts).await;
+            }
             act.emit(Act::Course(CourseAct::FilesRead(folder, read)));
         });
     }
@@ -102,6 +105,12 @@ impl Playground {
             && self.open_submission(name, text)
         {
             return;
+        }
+        if let Ok([(name, text)]) = read.as_deref()
+            && CourseSubmission::read(name, text).is_ok()
+        {
+            let advice = "This file has the answers to a whole course. To continue with them, use Import on the map.";
+            return self.notify(advice.to_owned(), true);
         }
         let gathered = read.and_then(|texts| match Course::gather(&folder, &texts) {
             Ok(_) => Ok(texts),

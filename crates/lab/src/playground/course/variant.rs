@@ -27,6 +27,10 @@ impl Playground {
                 (course.submitted, course.awaits_revision) = (submitted, true);
                 return self.fetch_text(id.to_owned(), name);
             }
+            (Ok(exercise), None) if exercise.is_workshop_task() => {
+                course.awaited = None;
+                return self.begin_workshop(exercise.clone());
+            }
             (Ok(_), None) if assignment::key().is_some() && assignment::student(typed).is_none() => {
                 course.awaited = None;
                 return self.ask_student();

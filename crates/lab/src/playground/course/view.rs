@@ -12,6 +12,7 @@ use crate::challenge::Challenge;
 use crate::course::card::Card;
 use crate::course::source::Source;
 use crate::course::state::CourseState;
+use crate::course::workshop::WorkshopTask;
 use crate::course::{assignment, map, steps, unreadable};
 use crate::dialogs;
 use crate::editor::{Editor, LabRun};
@@ -25,15 +26,24 @@ impl Playground {
     pub(in crate::playground) fn title(&self) -> String {
         match (&self.course, self.opened()) {
             (_, Some(opened)) => format!("{} · Course", opened.exercise.title),
+            (Some(CourseState { workshop: Some(task), .. }), None) => format!("{} · Course", task.title),
             (Some(course), None) => if course.is_writing { "Exercise editor" } else { "Course" }.to_owned(),
             (None, None) => format!("{} · Lab", self.session().scenario().title()),
         }
     }
 
-    /// The map, if it is the current page.
+    /// The map or a workshop task, if it is the current page.
     pub(in crate::playground) fn view_map(&self) -> Option<Html> {
         let course = self.course.as_ref().filter(|course| course.opened.is_none())?;
         let act = &self.act;
+        if let Some(task) = &course.workshop {
+            let best = course.progress.kept.get(&task.id).and_then(|kept| kept.best.clone());
+            let notices: Html = origin(course).into_iter().chain(unreadable::draw(course, act)).collect();
+            return Some(html! {
+                <WorkshopTask key={task.id.clone()} exercise={task.clone()} {best} name={course.progress.name.clone()}
+                    onward={course.onward().cloned()} {notices} act={act.clone()} />
+            });
+        }
         Some(html! {
             <div class="page on-map">
                 <div key="header" class="top">
@@ -63,9 +73,7 @@ impl Playground {
         html! {
             <>
                 { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, course.simple.is_none(), &self.act) }
-                if let Some(origin) = course.source.origin() {
-                    <p key="origin" class="origin" data-testid="origin">{ format!("This exercise is not part of Replicarium. It comes from {origin}.") }</p>
-                }
+                { for origin(course) }
                 { for assignment::notice(course.progress.student.as_deref().filter(|_| opened.submitted.is_none()), &self.act) }
                 { for unreadable::draw(course, &self.act) }
             </>
@@ -85,7 +93,9 @@ impl Playground {
             }
         } else {
             let related = Related::of_lesson(&opened.exercise.id).filter(|_| course.source == Source::BuiltIn);
-            html! { <Lesson key="lesson" opened={opened.clone()} {onward} {related} {measurements} {act} /> }
+            let is_next = |id: &str| onward.as_ref().is_some_and(|entry| entry.id == id);
+            let challenge = opened.exercise.challenge.clone().filter(|id| course.offers(id) && !is_next(id));
+            html! { <Lesson key="lesson" opened={opened.clone()} name={course.progress.name.clone()} {challenge} {onward} {related} {measurements} {act} /> }
         };
         Some(html! {
             <div class="page on-lesson">
@@ -134,6 +144,11 @@ impl Playground {
             html! { <Card key={format!("exercise-{}", opened.exercise.id)} opened={opened.clone()} act={self.act.clone()} /> },
         )
     }
+}
+
+fn origin(course: &CourseState) -> Option<Html> {
+    let text = format!("This exercise is not part of Replicarium. It comes from {}.", course.source.origin()?);
+    Some(html! { <p key="origin" class="origin" data-testid="origin">{ text }</p> })
 }
 
 /// The IDs of the course's exercises, which links may refer to.

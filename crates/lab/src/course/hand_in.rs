@@ -1,0 +1,89 @@
+//! The controls that save one exercise's submission, or one file for the whole course.
+
+use replicarium_course::{Course, CourseSubmission, Entry, assigned_seed};
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use crate::act::Act;
+use crate::course::progress::Progress;
+use crate::course::{CourseAct, assignment};
+
+/// With more unanswered exercises than this, only their number is shown.
+const TITLES_LIMIT: usize = 5;
+
+/// The field for the student's name, and the button that saves the open exercise.
+pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
+    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Download));
+    html! {
+        <key="hand-in">
+            <NameField key="name" name={name.map(str::to_owned)} act={act.clone()} />
+            <button key="download" data-testid="submission" {onclick}>{ "Save the submission" }</button>
+        </>
+    }
+}
+
+/// The map's section. It reads the progress as `grade` will, so it promises only what the file holds.
+pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<Act>) -> Html {
+    let file = CourseSubmission::read("progress.toml", &progress.text());
+    let is_answered = |entry: &&Entry| file.as_ref().is_ok_and(|file| file.ids().any(|id| id == entry.id));
+    let (answered, open): (Vec<&Entry>, Vec<&Entry>) = course.entries.iter().partition(is_answered);
+    if answered.is_empty() {
+        return Html::default();
+    }
+    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::DownloadAll));
+    html! {
+        <section class="hand-in" aria-label="Hand in">
+            <h2>{ "Hand in" }</h2>
+            <p data-testid="hand-in-contents">
+                { format!("One file for your teacher, with your answers to {} of {} exercises.", answered.len(), course.entries.len()) }
+                if (1..=TITLES_LIMIT).contains(&open.len()) { { format!(" Not answered yet: {}.", titles(&open)) } }
+            </p>
+            { for file.as_ref().ok().and_then(|file| under_assignment(file, &answered)) }
+            <div class="ways">
+                <NameField key="name" name={progress.name.clone()} act={act.clone()} />
+                <button key="all" class={open.is_empty().then_some("primary")} data-testid="hand-in-all" {onclick}>{ "Save all answers" }</button>
+            </div>
+        </section>
+    }
+}
+
+/// The student's ID, and a warning about the answers that `grade --assignment-key` would refuse.
+fn under_assignment(file: &CourseSubmission, answered: &[&Entry]) -> Option<Html> {
+    let key = assignment::key()?;
+    let student = assignment::student(file.student());
+    let assigned = |entry: &Entry| student.as_ref().map(|student| assigned_seed(&key, student, &entry.id));
+    let mut foreign = answered.to_vec();
+    foreign.retain(|entry| file.first_seed(&entry.id).is_some_and(|seed| Some(seed) != assigned(entry)));
+    Some(html! {
+        <>
+            if let Some(student) = &student { <p>{ format!("Your student ID is {student}.") }</p> }
+            if !foreign.is_empty() {
+                <p class="alarm" data-testid="hand-in-foreign">
+                    { format!("These answers may not count, because you gave them under another ID or outside this assignment: {}. ", titles(&foreign)) }
+                    { "Solve each challenge again. A lesson keeps its first answer, so tell your teacher about it." }
+                </p>
+            }
+        </>
+    })
+}
+
+fn titles(entries: &[&Entry]) -> String {
+    entries.iter().map(|entry| format!("“{}”", entry.title)).collect::<Vec<_>>().join(", ")
+}
+
+#[derive(PartialEq, Properties)]
+struct NameProps {
+    name: Option<String>,
+    act: Callback<Act>,
+}
+
+/// A component of its own, so that drawing the page again doesn't undo the typing.
+#[component]
+fn NameField(NameProps { name, act }: &NameProps) -> Html {
+    let onchange = act
+        .reform(|event: Event| Act::Course(CourseAct::Name(event.target_unchecked_into::<HtmlInputElement>().value())));
+    html! {
+        <label class="own-name">{ "Your name (optional)" }
+            <input type="text" maxlength="80" autocomplete="name" value={name.clone().unwrap_or_default()} data-testid="submission-name" {onchange} /></label>
+    }
+}

@@ -1,0 +1,109 @@
+//! A course's workshop task: the workshop's own page in a frame. `static/workshop/course.js` is the other half.
+
+use gloo::events::EventListener;
+use replicarium_course::{CriterionGrade, Entry, Exercise, Grade, Submission};
+use serde::Deserialize;
+use wasm_bindgen::JsCast as _;
+use web_sys::CustomEvent;
+use yew::prelude::*;
+
+use crate::act::Act;
+use crate::browser::dom;
+use crate::course::progress::Best;
+use crate::course::{CourseAct, address, assignment, onward_label};
+use crate::labels::Shared;
+
+/// What the frame reports once it has checked the code.
+#[derive(Deserialize)]
+pub(crate) struct Checked {
+    pub(crate) source: String,
+    criteria: Vec<CheckResult>,
+}
+
+#[derive(Deserialize)]
+struct CheckResult {
+    passed: bool,
+    score: u32,
+    found: String,
+    advice: String,
+}
+
+impl Checked {
+    pub(crate) fn grade(self, exercise: &Exercise, name: Option<String>) -> Grade {
+        let score = self.criteria.iter().map(|result| result.score).sum();
+        let criteria = exercise.criteria.iter().zip(self.criteria).map(|(criterion, result)| CriterionGrade {
+            id: criterion.id.clone(),
+            title: criterion.title.clone(),
+            score: result.score,
+            maximum: criterion.points,
+            passed: result.passed,
+            feedback: result.advice,
+            found: result.found,
+        });
+        Grade {
+            exercise: exercise.id.clone(),
+            title: exercise.title.clone(),
+            seed: exercise.seed,
+            name,
+            score,
+            maximum: exercise.maximum(),
+            passed: score == exercise.maximum(),
+            refusal: None,
+            criteria: criteria.collect(),
+            notes: Vec::new(),
+        }
+    }
+}
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) exercise: Shared<Exercise>,
+    pub(crate) best: Option<Best>,
+    pub(crate) name: Option<String>,
+    pub(crate) onward: Option<Entry>,
+    /// Shown below the toolbar.
+    pub(crate) notices: Html,
+    pub(crate) act: Callback<Act>,
+}
+
+#[component]
+pub(crate) fn WorkshopTask(Props { exercise, best, name, onward, notices, act }: &Props) -> Html {
+    use_effect_with(act.clone(), |act| {
+        let act = act.clone();
+        let report = move |event: &Event| {
+            if let Some(json) = event.dyn_ref::<CustomEvent>().and_then(|event| event.detail().as_string()) {
+                act.emit(Act::Course(CourseAct::CodeChecked(json)));
+            }
+        };
+        let listener = dom::window().map(|window| EventListener::new(&window, "replicarium-checked", report));
+        move || drop(listener)
+    });
+    let standing = best.as_ref().map_or_else(
+        || "Your code counts once you press “Try to break it”.".to_owned(),
+        |best| {
+            format!("Your best code has {} of {} points, and counts for the course.", best.score, exercise.maximum())
+        },
+    );
+    let code = best.as_ref().and_then(|best| Submission::read("best.toml", &best.submission).ok()?.code());
+    let query = if assignment::is_assessment() { "?feedback=assessment" } else { "" };
+    html! {
+        <div class="page on-lesson">
+            <div class="top">
+                <section class="lesson-head" aria-label="Toolbar" data-testid="steps">
+                    <span>{ "Challenge · Program it" }</span>
+                    <button data-testid="course-map" onclick={act.reform(|_| Act::Course(CourseAct::Map))}>{ "All exercises" }</button>
+                </section>
+                { notices.clone() }
+                <p class="workshop-standing" role="status" data-testid="workshop-standing">
+                    { standing }{ " " }
+                    if let Some(entry) = onward {
+                        <a href={address(Some(&entry.id))} data-testid="onward">{ onward_label(entry) }</a>
+                    }
+                </p>
+            </div>
+            <iframe class="workshop-frame" title={exercise.title.clone()} data-testid="workshop" allow="clipboard-write"
+                data-id={exercise.id.clone()} data-exercise={exercise.source.to_string()} data-code={code} data-name={name.clone()}
+                src={format!("workshop/index.html{query}#{}", exercise.id)} />
+        </div>
+    }
+}
