@@ -18,6 +18,9 @@ function teachersFolder(t) {
     "worksheet.csv": "Identifier,Full name,Maximum Grade\nParticipant 11,Student A,100.00\n",
     "gradebook.csv": 'Student,ID,Section,Week 3 (417)\nPoints Possible,,,10\n"A, Student",21,Lab 1,\n',
     "groups.csv": 'name,canvas_user_id,group_name\n"A, Student",21,Red\n',
+    "clinic/course.toml": 'version = 1\ntitle = "Clinic IT"\nexercises = ["lose-an-ok"]\n',
+    "submissions/100017/a.toml": SUBMISSION,
+    "roster.csv": "id\n100017\n",
     "class.csv": "name,id\nStudent A,100017\n",
   });
   execFileSync("python3", ["-m", "zipfile", "--create", "submissions.zip", "astudent_21_901_a.toml"], { cwd: folder });
@@ -32,7 +35,7 @@ test("every command in the teaching docs works with the package", (t) => {
     assert.match(command, /^replicarium /);
     const args = command.match(/"[^"]*"|\S+/g).slice(1).map((word) => word.replaceAll('"', ""));
     // It runs until it is stopped, and has tests of its own.
-    if (args.join(" ") === "serve") {
+    if (args[0] === "serve") {
       continue;
     }
     const { status, stderr } = spawnSync(process.execPath, [program(INSTALLED), ...args], { cwd, encoding: "utf8" });
