@@ -252,7 +252,7 @@ async fn a_scenario_file_is_opened_and_can_be_shared() {
     let seed: web_sys::HtmlInputElement = find("[data-testid='seed']").await.unchecked_into();
     assert_eq!(seed.value(), "7");
     click("[data-testid='share']").await;
-    let link: web_sys::HtmlInputElement = find("[data-testid='share-link']").await.unchecked_into();
+    let link: web_sys::HtmlTextAreaElement = find("[data-testid='share-link']").await.unchecked_into();
     let fragment = link.value().split_once('#').expect("a fragment").1.to_owned();
     let opened = replicarium::session::Session::from_link(&fragment).expect("the link opens");
     assert_eq!((opened.scenario().title(), opened.seed()), ("Two servers of my own", 7));

@@ -3,7 +3,7 @@
 import { unknownName } from "./attributes.js";
 
 /** No other parameter becomes an attribute: an address must not set event handlers, or send "Open" to another site. */
-const KNOWN = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "autoplay", "loop", "theme"];
+const KNOWN = ["scenario", "link", "variation", "seed", "step", "buttons", "caption", "history", "table", "autoplay", "loop", "theme"];
 const EVENTS = ["ready", "caption", "action", "step", "end", "error"];
 
 /** @returns {void} */

@@ -51,9 +51,7 @@ test("the front page plays without any part, and a click waits visibly for its o
   const site = await gatedSite();
   const page = await visit(site.origin);
   await page.getByTestId("button-S1").click();
-  await page.getByTestId("share").click();
-  const link = await page.getByTestId("share-link").inputValue();
-  await page.getByTestId("close").click();
+  await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
   assert.deepEqual(site.named(), []);
 
   await navigate(page, "examples");
@@ -65,7 +63,19 @@ test("the front page plays without any part, and a click waits visibly for its o
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
   assert.deepEqual([...new Set(site.named())], ["stories", "databases"]);
-  await page.goto(link);
+  await page.context().close();
+});
+
+test("Share needs only its own part to export the run", options, async () => {
+  const site = await gatedSite();
+  const page = await visit(site.origin);
+  await page.getByTestId("button-S1").click();
+  await page.getByTestId("share").click();
+  await failAndRetry(site, page);
+  await page.getByTestId("share-file").waitFor();
+  assert.deepEqual([...new Set(site.named())], ["sharing"]);
+  await page.goto(await page.getByTestId("share-link").inputValue());
+  await page.getByRole("dialog").waitFor({ state: "detached" });
   await page.locator("[data-testid=server-S1][data-status=killed]").waitFor();
   await page.context().close();
 });

@@ -22,6 +22,9 @@ async fn save(page: &Page, slug: &str) -> (String, String) {
     .await;
     page.click_in_bar("export").await;
     page.click(&format!("export-{slug}")).await;
+    if slug == "toml" {
+        page.click("share-file").await;
+    }
     let file =
         page.until("window.caught !== null && [window.named, window.caught]", &format!("{slug} was not saved")).await;
     serde_json::from_value(file).expect("a name and a text")

@@ -115,7 +115,7 @@ fn sharing_a_run_too_large_for_a_link_shows_an_explanation() {
         let message = eventually(async || {
             page.click_in_bar("share").await;
             let message = page.find_css("dialog[open]").await.text().await.expect("a dialog has text");
-            if message.contains("No link for this run") {
+            if message.contains("This run can't be put into a link") {
                 return Ok(message);
             }
             // Some writes are still pending.
@@ -123,8 +123,8 @@ fn sharing_a_run_too_large_for_a_link_shows_an_explanation() {
             Err(message)
         })
         .await;
-        assert!(message.contains("This run can't be put into a link"), "{message}");
-        assert!(message.contains("send the file slow.toml and the seed"), "{message}");
+        assert!(message.contains("Go back to an earlier moment"), "{message}");
+        page.expect_text("share-omission", "filler text of the same size for big.txt").await;
         page.check_accessibility().await;
     });
 }

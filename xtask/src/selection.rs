@@ -103,6 +103,7 @@ pub const PLATFORMS: BrowserTests = BrowserTests {
         SEARCH,
         SHARED_LINK,
         STORY,
+        test("demo", "captions survive a reload"),
         test("figure", "one script and one element make a figure"),
         test("figure", "a Raft figure shows its timers and logs"),
         test("free-play", "copies are dragged"),
@@ -120,6 +121,7 @@ pub const PLATFORMS: BrowserTests = BrowserTests {
         test("figure", "the whole cluster is in sight at every size"),
         test("figure-looks", "Raft fits a phone"),
         test("front", "three to eight servers fit every screen"),
+        test("legibility", "every step of every story"),
         test("placeholder", "on every screen the picture has"),
     ],
 };
@@ -152,10 +154,18 @@ pub const SMOKE: &[Test] = &[
 
 /// The tests in `npm/tests/` that CI leaves to `--full`, because they grade many solutions of the workshop.
 pub const SLOW_NPM: &[Test] = &[
+    test("marks", "every check passes"),
     test("marks", "the check “"),
     test("marks", "the checks fail every mutant"),
     test("workshop", "two solutions pass; the starter gets nothing"),
 ];
+
+/// The tests in `tests/cli/` that CI also runs on the npm command.
+pub const CLI_SAMPLE: &[Test] = &[test("check", ""), test("lost", ""), test("programs", ""), test("sweep", "")];
+
+/// The tests in `tests/cli/` that can't run on the npm command. They wait until the process handles signals, as Node
+/// always does, so `npm/tests/cli.test.mjs` interrupts that command.
+pub const NATIVE_CLI: &[Test] = &[test("interrupted", "")];
 
 #[cfg(test)]
 mod tests {

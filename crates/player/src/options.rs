@@ -8,6 +8,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::{Opening, StoredBranches};
 
 use crate::action::Button;
+use crate::demo::snippet::TABLE_SUFFIX;
 use crate::gallery::GALLERY;
 use crate::parts::{NOT_LOADED, part, with_protocols};
 use crate::run::Run;
@@ -39,6 +40,8 @@ const BUTTONS: [(&str, Button); 22] = [
     ("open", Button::Open),
 ];
 const USUAL_BUTTONS: &str = "write add kill search steps play timeline replay open";
+/// A large cluster is drawn as a grid without buttons, which is enough for a story.
+pub(crate) const STORY_SERVERS_LIMIT: usize = 48;
 const PAGE_THEME: &str = "inherited";
 
 /// Where a run comes from.
@@ -77,6 +80,8 @@ pub(crate) struct Options {
     pub(crate) captions: Captions,
     /// Whether the clients' history is shown below the stage.
     pub(crate) history: bool,
+    /// Whether the steps of a story are shown in the table.
+    pub(crate) table: bool,
     pub(crate) autoplay: bool,
     /// The index of the step at which a story opens. Without one, the narrator has the run.
     pub(crate) step: Option<usize>,
@@ -101,6 +106,7 @@ impl Options {
             has_usual_buttons: false,
             captions: Captions::Narrated,
             history: false,
+            table: false,
             autoplay: true,
             step: None,
             requires_steps: false,
@@ -159,6 +165,7 @@ impl Options {
                 Some(text) => Captions::Fixed(text.to_owned()),
             },
             history: switch("history", false)?,
+            table: switch("table", false)?,
             autoplay: switch("autoplay", true)?,
             theme: theme.ok_or_else(|| wrong("theme", "auto, light or dark"))?,
             site: site.map(str::to_owned),
@@ -263,7 +270,9 @@ fn source(sources: Sources<'_>, variation: Option<u64>, seed: Option<u64>) -> Re
             let fragment = link.rsplit('#').next().unwrap_or(link);
             return match fragment.strip_prefix("/example/") {
                 Some(slug) => source((Some(slug), None, None), None, None),
-                None => Ok(Source::Link(fragment.trim_start_matches("/view/").to_owned())),
+                None => {
+                    Ok(Source::Link(fragment.trim_start_matches("/view/").trim_end_matches(TABLE_SUFFIX).to_owned()))
+                }
             };
         }
         _ => {

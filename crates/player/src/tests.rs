@@ -2,6 +2,7 @@
 
 mod captions;
 mod claims;
+mod demo;
 mod guide;
 mod hints;
 mod names;

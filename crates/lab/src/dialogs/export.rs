@@ -18,7 +18,7 @@ const ROWS: [ExportRow; 5] = [
     ("The metrics", "Every measurement so far, with its name, value and unit.", &[(Export::Figures, "CSV", "csv")]),
     (
         "The scenario",
-        "The scenario's source, which you can edit and open again.",
+        "A file that you can open again, edit, or run as a test.",
         &[(Export::Scenario, "TOML", "toml")],
     ),
     (

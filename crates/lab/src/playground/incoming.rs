@@ -11,6 +11,7 @@ use super::Playground;
 use crate::act::candidate::Candidate;
 use crate::act::{Act, Dialog};
 use crate::browser::files;
+use crate::card::steps;
 
 impl Playground {
     /// Reads files, and sends the message that `then` builds for each.
@@ -72,6 +73,9 @@ impl Playground {
             page.dialog = None;
             let chaos = session.chaos_notice(session.scenario().until);
             page.start(session);
+            if let Some(first) = steps::first_moment(page.session()) {
+                page.act(Act::ShowStep(first));
+            }
             page.notify([Some(message), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "), false);
         });
     }

@@ -3,22 +3,28 @@
 use std::sync::Arc;
 
 use gloo::events::EventListener;
+use replicarium_engine::sim::Time;
 use replicarium_scenario::Scenario;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
 
+use super::copy_field::Field;
 use super::database::{self, address};
 use super::dialog::Dialog;
 use super::examples::{self, EXAMPLES};
 use super::lab_link::LabLink;
 use super::player::{Notice, Player};
 use super::save::Save;
+use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::{loading, saved_run, share};
 use crate::action::Button;
+use crate::demo::snippet::TABLE_SUFFIX;
 use crate::free_play;
 use crate::options::{Options, STORIES, Source};
+use crate::parts::{part, with_reader};
+use crate::run::Run;
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 pub(crate) const BUTTONS: [Button; 11] = [
@@ -35,11 +41,18 @@ pub(crate) const BUTTONS: [Button; 11] = [
     Button::Replay,
 ];
 
+type DrawSharing = fn(share::Props) -> Html;
+part!(SHARING: DrawSharing in sharing = with_reader(share::draw as DrawSharing));
+
 pub(crate) enum Message {
     Routed,
     /// A part of the program has arrived.
     Loaded,
     Open(Option<Sheet>),
+    /// The run has been opened.
+    Ready,
+    Share(Page),
+    Advance(Time),
     Failed(String),
 }
 
@@ -47,7 +60,7 @@ pub(crate) enum Message {
 #[derive(Clone)]
 pub(crate) enum Sheet {
     About(Arc<Scenario>),
-    Share,
+    Share(Page, Option<RunSnapshot>),
     Warning(String),
 }
 
@@ -68,6 +81,8 @@ pub(crate) struct Front {
     /// None until the stories have arrived, if the address needs them.
     source: Option<Result<Source, String>>,
     run: SharedRun,
+    /// The title of the story that the address has opened.
+    story_title: Option<String>,
     sheet: Option<Sheet>,
     _route: Option<EventListener>,
 }
@@ -86,7 +101,7 @@ fn source(fragment: &str) -> Option<Result<Source, String>> {
         return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
     }
     if let Some(link) = fragment.strip_prefix("#/view/") {
-        return STORIES.get().map(|_| Ok(Source::Link(link.to_owned())));
+        return STORIES.get().map(|_| Ok(Source::Link(link.trim_end_matches(TABLE_SUFFIX).to_owned())));
     }
     let scenario = match fragment.strip_prefix("#/example/") {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
@@ -113,6 +128,7 @@ impl Component for Front {
             visits: 0,
             source: None,
             run: SharedRun::default(),
+            story_title: None,
             sheet: None,
             _route: route,
         };
@@ -128,7 +144,32 @@ impl Component for Front {
                 (self.moves, self.has_moved) = (self.moves + 1, true);
             }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
+            Message::Ready => {
+                let title =
+                    |run: &Run| (!run.session().steps().is_empty()).then(|| run.session().scenario().title.clone());
+                self.story_title = self.run.read(title).flatten();
+            }
             Message::Open(sheet) => self.sheet = sheet,
+            Message::Share(page) => {
+                let snapshot = self.run.change(|run| {
+                    // The caption may be about an earlier moment, if it is still being read.
+                    if page == Page::Caption && !run.is_caption_current() {
+                        run.seek(run.session().now());
+                    }
+                    let is_table = run.table().is_some() || self.fragment.ends_with(TABLE_SUFFIX);
+                    RunSnapshot::new(run.session(), run.caption().text(), is_table)
+                });
+                self.sheet = Some(Sheet::Share(page, snapshot));
+            }
+            Message::Advance(to) => {
+                self.run.change(|run| {
+                    run.seek(to);
+                    // After a reload, the next action must still come after the caption.
+                    if run.table().is_some() {
+                        saved_run::save(run.session());
+                    }
+                });
+            }
             Message::Failed(error) => {
                 saved_run::set_aside();
                 self.source = Some(Err(error));
@@ -139,6 +180,7 @@ impl Component for Front {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let open = |sheet: Sheet| ctx.link().callback(move |_| Message::Open(Some(sheet.clone())));
+        let share = |page: Page| ctx.link().callback(move |_| Message::Share(page));
         let warn = ctx.link().callback(|text| Message::Open(Some(Sheet::Warning(text))));
         // Without the keys, Yew makes the player anew when a dialog opens, and the run is lost.
         html! {
@@ -150,7 +192,10 @@ impl Component for Front {
                             <button type="button" class="about" data-testid="about" onclick={open(Sheet::About(Arc::clone(scenario)))}>{ "About" }</button>
                             { EXAMPLES.get().map(|examples| (examples.links)(&scenario.slug)) }
                         }
-                        <button type="button" class="share" data-testid="share" onclick={open(Sheet::Share)}>{ "Share" }</button>
+                        if self.example().is_none() && !address::is_route(&self.fragment) {
+                            <button type="button" class="add-caption" data-testid="caption-open" onclick={share(Page::Caption)}>{ Page::Caption.title() }</button>
+                        }
+                        <button type="button" class="share" data-testid="share" onclick={share(Page::Share)}>{ "Share" }</button>
                     }
                     <LabLink run={self.run.clone()} site={None::<String>} {warn}>{ "Open the lab" }</LabLink>
                 </section>
@@ -193,6 +238,7 @@ impl Front {
         } else if !is_back {
             (self.source, self.run) = (source(&fragment), SharedRun::default());
             (self.fragment, self.has_content) = (fragment, true);
+            self.story_title = None;
             self.visits += 1;
         }
     }
@@ -206,7 +252,7 @@ impl Front {
             _ if self.examples.is_some() => "Examples",
             Some(scenario) => &scenario.title,
             None if address::is_route(&self.fragment) => database::TITLE,
-            None => TAGLINE,
+            None => self.story_title.as_deref().unwrap_or(TAGLINE),
         }
     }
 
@@ -246,9 +292,11 @@ impl Front {
             buttons.retain(|button| *button != Button::Picture);
             buttons.push(Button::Variations);
         }
-        let step = self.example().map(|_| 0);
-        let options = Options { has_usual_buttons: true, step, ..Options::in_page(source, buttons) };
+        let step = (self.example().is_some() || matches!(source, Source::Link(_))).then_some(0);
+        let table = self.fragment.ends_with(TABLE_SUFFIX);
+        let options = Options { has_usual_buttons: true, step, table, ..Options::in_page(source, buttons) };
         let notify = ctx.link().batch_callback(|notice| match notice {
+            Notice::Ready => Some(Message::Ready),
             Notice::Error(error) => Some(Message::Failed(error)),
             _ => None,
         });
@@ -263,18 +311,38 @@ impl Front {
             Sheet::About(scenario) => {
                 (scenario.title.clone(), examples.map_or_else(wait, |examples| (examples.about)(scenario)))
             }
-            Sheet::Share => {
-                let address = location().and_then(|location| location.href().ok()).unwrap_or_default();
-                let settings = address::is_route(&self.fragment).then(|| share::settings(&address));
-                let address = address.split('#').next().unwrap_or_default();
-                let content = self.run.read(|run| share::draw(run.session(), address));
-                let content = content.map(|content| html! { <>{ content }<Save run={self.run.clone()} /></> });
-                let content = content.unwrap_or_else(|| html! { <p>{ "There is no run to share." }</p> });
-                ("Share".to_owned(), html! { <>{ settings }{ content }</> })
-            }
+            Sheet::Share(page, run) => (page.title().to_owned(), self.sharing(ctx, *page, run.clone())),
             Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
         };
-        html! { <Dialog key="dialog" {title} {closed}>{ content }</Dialog> }
+        let class = classes!(matches!(sheet, Sheet::Share(..)).then_some("share-dialog"));
+        html! { <Dialog key="dialog" {title} {class} {closed}>{ content }</Dialog> }
+    }
+
+    fn sharing(&self, ctx: &Context<Self>, page: Page, run: Option<RunSnapshot>) -> Html {
+        let link = ctx.link();
+        let has_picture = page == Page::Share && run.is_some();
+        let content = match (run, SHARING.get()) {
+            (None, _) => html! { <p>{ "There is no run to share." }</p> },
+            (Some(_), None) => loading::wait_for(&SHARING, link.callback(|()| Message::Loaded)),
+            (Some(run), Some(draw)) => draw(share::Props {
+                page,
+                host: Host::Front,
+                run,
+                open: link.callback(Message::Share),
+                close: link.callback(|()| Message::Open(None)),
+                advance: link.callback(Message::Advance),
+            }),
+        };
+        html! {
+            <>
+                if page == Page::Share && address::is_route(&self.fragment) {
+                    <Field id="address" label="The address of these settings and their answer"
+                        text={location().and_then(|location| location.href().ok()).unwrap_or_default()} />
+                }
+                { content }
+                if has_picture { <Save run={self.run.clone()} /> }
+            </>
+        }
     }
 }
 

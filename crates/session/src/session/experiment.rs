@@ -10,7 +10,9 @@ use super::Session;
 
 impl Session {
     /// Every command so far from the plan, chaos and the user, in time order. Chaos appears as the faults it generated.
-    pub(crate) fn command_history(&self) -> Vec<TimedCommand> {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn command_history(&self) -> Vec<TimedCommand> {
         let all = self.plan[..self.planned].iter().chain(self.live_chaos.given()).chain(&self.commands[..self.given]);
         let is_plain = |timed: &&TimedCommand| {
             !matches!(timed.command, Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan)

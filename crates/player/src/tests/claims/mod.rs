@@ -8,7 +8,7 @@ mod copies;
 mod evidence;
 mod files;
 mod judge;
-mod runs;
+pub(super) mod runs;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

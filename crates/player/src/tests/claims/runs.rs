@@ -19,10 +19,10 @@ pub(super) struct Design {
     pub(super) min_in_sync: usize,
 }
 
-pub(super) struct Random(rand_pcg::Pcg32);
+pub(in crate::tests) struct Random(rand_pcg::Pcg32);
 
 impl Random {
-    pub(super) fn new(seed: u64) -> Self {
+    pub(in crate::tests) fn new(seed: u64) -> Self {
         Self(rand_pcg::Pcg32::seed_from_u64(seed))
     }
 
@@ -30,7 +30,7 @@ impl Random {
         self.0.next_u32() as usize % limit
     }
 
-    pub(super) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+    pub(in crate::tests) fn pick<T: Copy>(&mut self, items: &[T]) -> T {
         items[self.below(items.len())]
     }
 
@@ -94,7 +94,7 @@ impl Random {
     }
 
     /// A command, which the cluster may refuse.
-    pub(super) fn command(&mut self, view: &View) -> Command {
+    pub(in crate::tests) fn command(&mut self, view: &View) -> Command {
         let chosen = &view.servers[self.below(view.servers.len())];
         let (server, other) = (chosen.id, view.servers[self.below(view.servers.len())].id);
         let leader = view.coordinator.primary.unwrap_or(server);

@@ -21,7 +21,7 @@ use crate::run::Run;
 use crate::story::Tone;
 use crate::suggestion::{NextPress, OPENING, Suggestion};
 use crate::view::dialog::Dialog;
-use crate::view::{board, caption, file, history, loading};
+use crate::view::{caption, file, history, loading};
 use crate::walkthrough::Walkthrough;
 
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
@@ -111,13 +111,13 @@ impl Player {
         html! {
             <>
                 { above }
-                { run.table().map_or_else(|| self.stage.draw(run.scene(), &controls), |table| board::draw(table, &self.board, &self.request)) }
+                { self.draw_table(ctx, run).unwrap_or_else(|| self.stage.draw(run.scene(), &controls)) }
                 { history::HISTORY.get().map(|history| (history.draw)(run, Some(&ctx.link().callback(Message::SeekTime)))) }
                 <div class={classes!("notices", story.filter(|story| story.has_several_runs()).map(|_| "reruns"))} role="status">
                     if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
                     if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
                 </div>
-                if run.table().is_none() && controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {
+                if self.table(run).is_none() && controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {
                     <div class="awaited">{ loading::wait_for(&DIAGRAMS, ctx.link().callback(|()| Message::Loaded)) }</div>
                 }
                 { below }

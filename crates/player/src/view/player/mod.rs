@@ -8,6 +8,7 @@ mod picture;
 mod search;
 mod step_controls;
 mod story;
+mod story_table;
 
 use std::sync::Arc;
 
@@ -34,7 +35,7 @@ use super::time_slice::NextSlice;
 use crate::action::{Action, Button};
 use crate::free_play::advice::Rescue;
 use crate::options::{Options, Source, varied};
-use crate::run::{Run, Shown};
+use crate::run::{Run, Shown, Table};
 use crate::settings::{self, Selector};
 use crate::story::Caption;
 use crate::suggestion::{Suggestion, suggest};
@@ -167,6 +168,7 @@ pub(crate) struct Player {
     drawn: Option<Drawn>,
     stage: Stage,
     board: NodeRef,
+    story_table: Option<Table>,
     /// It stays the same, so that the table's rows can tell that they have not changed.
     request: Callback<Request>,
     menu: Option<ServerId>,
@@ -218,6 +220,7 @@ impl Component for Player {
             drawn: None,
             stage: Stage::default(),
             board: NodeRef::default(),
+            story_table: None,
             request: ctx.link().callback(Message::from),
             menu: None,
             parked: None,
@@ -269,7 +272,7 @@ impl Component for Player {
                 Message::files(event.data_transfer().and_then(|data| data.files()))
             })
         });
-        let onkeydown = (!props.is_front).then(|| ctx.link().batch_callback(|event| story::key(&event)));
+        let onkeydown = (!props.is_front).then(|| self.figure_keys(ctx));
         html! {
             <div {onkeydown} class={classes!("player", props.options.theme, if props.is_front { "page" } else { "figure" })} {ondragover} {ondrop}>
                 { content.unwrap_or_else(|| html! { <p class="opening" role="status">{ "Setting up the cluster…" }</p> }) }
@@ -484,6 +487,7 @@ impl Player {
         let Props { options, run, notify, is_covered, .. } = ctx.props();
         let guard = run.borrow();
         let Some(run) = guard.as_ref() else { return false };
+        let has_new_table = self.update_story_table(ctx, run);
         let story = self.walkthrough.as_ref().filter(|story| story.is_active());
         let is_over = story.map_or_else(|| run.is_over(), Walkthrough::is_over);
         let loops = options.loops && !run.can_undo();
@@ -505,7 +509,7 @@ impl Player {
             before.shown == *run.shown() && before.suggestion == suggestion && before.is_over == is_over
         };
         if is_same_caption && is_same_step && before.is_some_and(is_same) {
-            return false;
+            return has_new_table;
         }
         let mut notices = Vec::new();
         if let Some(story) = story.filter(|_| !is_same_step) {

@@ -7,15 +7,12 @@ use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player, Props};
-use crate::options::{STORIES, Source};
+use crate::options::{STORIES, STORY_SERVERS_LIMIT, Source};
 use crate::parts::NOT_LOADED;
 use crate::run::Run;
 use crate::view::history::HISTORY;
 use crate::view::time_slice::{NextSlice, time_slice};
 use crate::{free_play, settings};
-
-/// A large cluster is drawn as a grid without buttons, which is enough for a story.
-const STORY_SERVERS_LIMIT: usize = 48;
 
 impl Player {
     /// Starts over with a changed scenario.

@@ -31,11 +31,11 @@ pub(super) fn offer(ctx: &Context<Player>) {
 }
 
 fn take(player: &Player, run: &Run) -> Option<Drawing> {
-    let stage = if run.table().is_some() { player.board.cast::<Element>()? } else { player.stage.element()? };
+    let stage = if player.table(run).is_some() { player.board.cast::<Element>()? } else { player.stage.element()? };
     let root = stage.closest(".player").ok()??;
     let parts: Vec<_> = PARTS.into_iter().filter_map(|part| root.query_selector(part).ok()?).collect();
     let surroundings = Surroundings { parts: &parts, omitted: Some(OMITTED), margin: MARGIN };
-    if run.table().is_some() {
+    if player.table(run).is_some() {
         return export::drawing(&stage, "", &surroundings);
     }
     player.stage.picture(run.scene(), run.view(), run.traffic(), &surroundings)

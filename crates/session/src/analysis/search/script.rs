@@ -43,14 +43,7 @@ fn write(
     tail: &str,
 ) -> Result<Arc<Scenario>, SearchError> {
     let original = session.scenario();
-    let until = exact_span(until.max(Span::from_millis(1)));
-    let mut text = format!("version = 2\n{head}seed = {}\nuntil = \"{until}\"\n", session.seed());
-    text.push_str(&design_text(original));
-    for timed in plan {
-        let time = exact_span(timed.at.since(session.start()));
-        let _ = write!(text, "\n[[at]]\ntime = \"{time}\"\n{}\n", entry(timed.command));
-    }
-    text.push_str(tail);
+    let text = session.script(plan, until, head, TEXT_LIMIT_BYTES) + tail;
     let scenario = Scenario::parse(&format!("{}.toml", original.failure_slug()), &text)
         .map_err(|error| SearchError::NotAScenario(format!("{}: {}", error.field, error.message)))?;
     if scenario.settings != original.settings || scenario.files != original.files {
@@ -59,6 +52,23 @@ fn write(
         ));
     }
     Ok(Arc::new(scenario))
+}
+
+impl Session {
+    /// The text of a scenario with this run's design and seed, and another plan. `head` has further top-level keys.
+    /// Contents that are binary or longer than the limit are replaced by generated ones of the same size.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn script(&self, plan: Vec<TimedCommand>, until: Span, head: &str, text_limit_bytes: u64) -> String {
+        let until = exact_span(until.max(Span::from_millis(1)));
+        let mut text = format!("version = 2\n{head}seed = {}\nuntil = \"{until}\"\n", self.seed());
+        text.push_str(&design_text(self.scenario()));
+        for timed in plan {
+            let time = exact_span(timed.at.since(self.start()));
+            let _ = write!(text, "\n[[at]]\ntime = \"{time}\"\n{}\n", entry(timed.command, text_limit_bytes));
+        }
+        text
+    }
 }
 
 /// A planned `set_copies` makes a file adjustable. Without that plan, the design has to say so itself.
@@ -72,9 +82,9 @@ fn design_text(scenario: &Scenario) -> String {
     explicit.as_ref().unwrap_or(scenario).design_text()
 }
 
-fn entry(mut command: Command) -> String {
+fn entry(mut command: Command, text_limit_bytes: u64) -> String {
     let is_long = |content: &&mut Content| {
-        content.size_bytes() > TEXT_LIMIT_BYTES || core::str::from_utf8(content.bytes()).is_err()
+        content.size_bytes() > text_limit_bytes || core::str::from_utf8(content.bytes()).is_err()
     };
     let size =
         command.content_mut().filter(is_long).map(|long| core::mem::replace(long, Content::new(&[])).size_bytes());

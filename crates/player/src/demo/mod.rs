@@ -1,0 +1,15 @@
+//! A visitor's own demo: captions for moments of a run, and the scenario file that holds the run and its captions.
+
+pub(crate) mod draft;
+pub(crate) mod export;
+pub(crate) mod fingerprint;
+pub(crate) mod omission;
+mod outcome;
+pub(crate) mod snippet;
+
+use replicarium_scenario::Scenario;
+
+/// Whether a scenario's text is its user's, and not that of a built-in one.
+fn is_own(scenario: &Scenario) -> bool {
+    !scenario.as_written().is_ok_and(|written| written.is_built_in())
+}

@@ -1,0 +1,102 @@
+//! The addresses of a shared run, and the HTML that puts it into another page.
+
+/// Ends the address of a story that is told in the table.
+pub(crate) const TABLE_SUFFIX: &str = "?table";
+
+/// What is shared. A slug and a link need no escaping.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Target {
+    /// The slug of a built-in scenario.
+    Example(String),
+    /// The link to a run, which the narrator tells.
+    Run(String),
+    /// The link to a run, which its own steps tell.
+    Story(String),
+    /// The same, shown in the table.
+    TableStory(String),
+}
+
+/// The site, as one of its pages sees it.
+pub(crate) struct Site {
+    /// The address of that page, without its fragment.
+    page: String,
+}
+
+impl Site {
+    pub(crate) fn new(address: &str) -> Self {
+        Self { page: address.split('#').next().unwrap_or(address).to_owned() }
+    }
+
+    fn path(&self) -> &str {
+        self.page.split('?').next().unwrap_or_default()
+    }
+
+    fn folder(&self) -> &str {
+        self.path().rsplit_once('/').map_or(self.path(), |(folder, _)| folder)
+    }
+
+    pub(crate) fn lab_link(&self, link: &str) -> String {
+        format!("{}#{link}", self.page)
+    }
+
+    pub(crate) fn link(&self, target: &Target) -> String {
+        match target {
+            // This page has the story's link preview, and forwards to it.
+            Target::Example(slug) => format!("{}/example/{slug}.html", self.folder()),
+            Target::TableStory(link) => format!("{}#/view/{link}{TABLE_SUFFIX}", self.path()),
+            Target::Run(link) | Target::Story(link) => format!("{}#/view/{link}", self.path()),
+        }
+    }
+
+    pub(crate) fn frame_address(&self, target: &Target) -> String {
+        let parameters = match target {
+            Target::Example(slug) => format!("scenario={slug}"),
+            Target::Run(link) => format!("link={link}"),
+            Target::Story(link) => format!("step=1&link={link}"),
+            Target::TableStory(link) => format!("step=1&table&link={link}"),
+        };
+        // A fragment never reaches the server, which would refuse a long link.
+        format!("{}/figure/index.html#{parameters}", self.folder())
+    }
+
+    pub(crate) fn element(&self, target: &Target) -> String {
+        let attributes = match target {
+            Target::Example(slug) => format!("scenario=\"{slug}\""),
+            Target::Run(link) => format!("link=\"{link}\""),
+            Target::Story(link) => format!("step=\"1\" link=\"{link}\""),
+            Target::TableStory(link) => format!("step=\"1\" table link=\"{link}\""),
+        };
+        format!(
+            "<script type=\"module\" src=\"{}/figure/figure.js\"></script>\n\
+             <replicarium-figure {attributes}></replicarium-figure>",
+            in_attribute(self.folder())
+        )
+    }
+
+    pub(crate) fn iframe(&self, target: &Target) -> String {
+        format!(
+            "<iframe src=\"{}\" title=\"Replicarium figure\" width=\"700\" height=\"450\" \
+             style=\"max-width: 100%; border: 0\" loading=\"lazy\"></iframe>",
+            in_attribute(&self.frame_address(target))
+        )
+    }
+}
+
+fn in_attribute(address: &str) -> String {
+    address.replace('&', "&amp;").replace('"', "%22")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_figure_is_found_beside_the_page_whatever_its_address_ends_with() {
+        let chain = Target::Example("chain".to_owned());
+        for address in ["https://example.org/a/", "https://example.org/a/index.html?lab&course=b/c#r3.x"] {
+            let site = Site::new(address);
+            assert!(site.element(&chain).contains("src=\"https://example.org/a/figure/figure.js\""));
+            assert!(site.iframe(&chain).contains("src=\"https://example.org/a/figure/index.html#scenario=chain\""));
+        }
+    }
+}

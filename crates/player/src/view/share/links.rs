@@ -1,0 +1,96 @@
+//! The link to a run, the HTML that embeds it, and its preview.
+
+use replicarium_session::{LinkError, Session};
+use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
+use yew::prelude::*;
+
+use super::props::Host;
+use crate::demo::snippet::{Site, Target};
+use crate::options::STORY_SERVERS_LIMIT;
+use crate::story::{list, short_name};
+use crate::view::copy_field::Field;
+
+fn site() -> Site {
+    Site::new(&web_sys::window().and_then(|window| window.location().href().ok()).unwrap_or_default())
+}
+
+fn is_local() -> bool {
+    let host = web_sys::window().and_then(|window| window.location().hostname().ok()).unwrap_or_default();
+    ["localhost", "127.0.0.1", "[::1]"].contains(&host.as_str())
+}
+
+fn story(link: String, is_table: bool) -> Target {
+    if is_table { Target::TableStory(link) } else { Target::Story(link) }
+}
+
+fn no_link(error: &LinkError) -> Html {
+    let text = format!("This run can't be put into a link: {error}. Go back to an earlier moment and share that one.");
+    html! { <p class="share-warning" data-testid="no-link">{ text }</p> }
+}
+
+/// The fields for a run as it is.
+pub(super) fn of_run(session: &Session, host: Host) -> Html {
+    let link = match session.to_checked_link() {
+        Ok(link) => link,
+        Err(error) => return no_link(&error),
+    };
+    let scenario = session.scenario();
+    let is_example = scenario.is_built_in() && session.commands().is_empty() && session.seed() == scenario.seed;
+    let target = if is_example && host == Host::Front {
+        Target::Example(scenario.slug.clone())
+    } else {
+        Target::Run(link.clone())
+    };
+    let address = if host == Host::Front { site().link(&target) } else { site().lab_link(&link) };
+    let big: Vec<String> = session.stand_ins().iter().map(|name| short_name(name)).collect();
+    html! {
+        <>
+            <Field id="link" label="A link that replays this run" text={address} />
+            if !big.is_empty() {
+                <p class="share-warning">{ format!("Large files don't fit into a link. It has a placeholder for {}.", list(&big, big.len(), "files")) }</p>
+            }
+            { snippets(session, &target) }
+        </>
+    }
+}
+
+/// The fields for a run that its steps tell.
+pub(super) fn of_story(session: &Session, is_table: bool) -> Html {
+    let link = match session.to_checked_link() {
+        Ok(link) => link,
+        Err(error) => return no_link(&error),
+    };
+    let target = story(link.clone(), is_table);
+    let fits = session.view().servers.len() <= STORY_SERVERS_LIMIT;
+    let address = if fits { site().link(&target) } else { site().lab_link(&link) };
+    html! { <><Field id="link" label="A link to your demo" text={address} />{ snippets(session, &target) }</> }
+}
+
+fn snippets(session: &Session, target: &Target) -> Html {
+    let servers = session.view().servers.len();
+    let limit = if session.steps().is_empty() { FIGURE_SERVERS_LIMIT } else { STORY_SERVERS_LIMIT };
+    html! {
+        <>
+            if servers > limit {
+                <p class="share-note">{ format!("There is no HTML for this run. It has {servers} servers, and a figure shows at most {limit}.") }</p>
+            } else {
+                <Field id="element" label="HTML to paste into your own page" text={site().element(target)} />
+                <Field id="iframe" label="The same as an iframe, for pages that allow no scripts" text={site().iframe(target)} />
+            }
+            if is_local() {
+                <p class="share-note">{ "This site runs on your computer, so these addresses work only here. To publish the HTML, copy the site’s folder figure/ to your web server and change the address." }</p>
+            }
+        </>
+    }
+}
+
+/// The very figure that the HTML embeds.
+pub(super) fn preview(session: &Session, is_table: bool) -> Html {
+    let link = match session.to_checked_link() {
+        Ok(link) => link,
+        Err(error) => return no_link(&error),
+    };
+    let theme = web_sys::window().and_then(|window| window.document()?.document_element()?.get_attribute("data-theme"));
+    let src = format!("{}&theme={}", site().frame_address(&story(link, is_table)), theme.as_deref().unwrap_or("auto"));
+    html! { <iframe key={src.clone()} class="demo-frame" title="Your demo as a reader sees it" data-testid="demo-frame" src={src.clone()} /> }
+}

@@ -1,0 +1,23 @@
+//! The dialogs in which a visitor captions, previews and shares a run. The front page and the lab both use them.
+
+mod editor;
+mod links;
+mod output;
+mod props;
+mod storage;
+
+use yew::prelude::*;
+
+pub use self::props::{Host, Page, Props, RunSnapshot};
+pub use self::storage::edited_steps;
+
+/// The content of a dialog.
+pub fn draw(props: Props) -> Html {
+    let key = props.page.title();
+    let content = match props.page {
+        _ if props.host == Host::Exercise => links::of_run(&props.run.session, props.host),
+        Page::Caption | Page::Steps => html! { <editor::Editor {key} ..props /> },
+        Page::Preview | Page::Share | Page::File => html! { <output::Output {key} ..props /> },
+    };
+    html! { <div class="sharing">{ content }</div> }
+}

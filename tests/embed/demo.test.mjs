@@ -1,0 +1,113 @@
+// From free play to a demo in one's own page. The export itself is tested in crates/player.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { dist, folder, serve, visit } from "./browser.mjs";
+import { assertAccessible, says } from "./simple.mjs";
+
+const site = await serve({ "/": folder(dist) });
+const MARKUP = '</script><img src="x"> is text';
+
+async function caption(page, text) {
+  await page.getByTestId("caption-open").click();
+  const draft = await page.getByTestId("caption-text").inputValue();
+  await page.getByTestId("caption-text").fill(text);
+  await page.keyboard.press("Enter");
+  await page.getByTestId("demo-continue").click();
+  return draft;
+}
+
+async function savedFile(page) {
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("share-file").click()]);
+  return { name: download.suggestedFilename(), mimeType: "text/plain", buffer: readFileSync(await download.path()) };
+}
+
+async function close(page) {
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+}
+
+test("captions survive a reload, and become a story in the preview, the link and the HTML", async () => {
+  const page = await visit(site.origin);
+  await caption(page, MARKUP);
+  await page.getByTestId("button-S1").click();
+  assert.match(await caption(page, "A first try"), /draft\.txt/);
+  await caption(page, "One too many");
+  await page.reload();
+  await page.getByTestId("server-S1").waitFor();
+  await page.getByTestId("caption-open").click();
+  await page.getByTestId("demo-step-2").fill("S1 is **gone**");
+  await page.getByTestId("demo-remove-1").click();
+  await page.getByTestId("demo-undo").click();
+  await page.getByTestId("demo-remove-3").click();
+  await assertAccessible(page);
+
+  await page.getByTestId("demo-preview").click();
+  const preview = page.frameLocator("[data-testid=demo-frame]");
+  await preview.getByTestId("step-next").click();
+  await says(preview.getByTestId("caption"), /^S1 is gone$/);
+  await says(preview.getByTestId("server-S1"), /killed/);
+  await page.getByTestId("demo-table").uncheck();
+  await preview.locator(".server").first().waitFor();
+  await page.getByTestId("demo-table").check();
+
+  await page.getByTestId("demo-share").click();
+  const [link, element, iframe] = await Promise.all(["link", "element", "iframe"].map((id) => page.getByTestId(`share-${id}`).inputValue()));
+  const blog = await serve({ "/element": () => `<!doctype html>${element}`, "/iframe": () => `<!doctype html>${iframe}` });
+  for (const url of [link, `${blog.origin}/element`, `${blog.origin}/iframe`]) {
+    const other = await visit(url, { context: page.context() });
+    const figure = url.endsWith("iframe") ? other.frameLocator("iframe") : other;
+    await says(figure.getByTestId("step-count"), /^Step 1 of 2$/);
+    assert.equal(await figure.getByTestId("caption").textContent(), MARKUP);
+    await figure.getByTestId("file-draft.txt").waitFor();
+    assert.deepEqual(other.complaints, []);
+    await other.close();
+  }
+
+  await page.getByTestId("close").click();
+  await page.getByTestId("replay").click();
+  await page.getByTestId("share").click();
+  await says(page.getByTestId("share-left-out"), /1 of your 2 steps/);
+  await close(page);
+});
+
+test("the lab previews a written story, and its edited file opens again", async () => {
+  const story = `version = 2
+    cluster = { zones = ["A", "A", "A", "B", "B"] }
+    protocol = { name = "raft" }
+    at = [{ time = "1 s", kill = "S5" }]
+    step = [{ text = "By hand", event = "fault" }]`;
+  const page = await visit(`${site.origin}/?lab`);
+  await page.getByTestId("scenario-file").setInputFiles({ name: "mine.toml", mimeType: "text/plain", buffer: Buffer.from(story) });
+  await page.getByTestId("story-preview").click();
+  await says(page.frameLocator("[data-testid=demo-frame]").getByTestId("caption"), /^By hand$/);
+  await page.getByTestId("demo-edit").click();
+  await page.getByTestId("demo-step-1").fill("Edited");
+  await page.getByTestId("demo-title").fill("Five voters");
+  await page.getByTestId("demo-share").click();
+  await says(page.getByTestId("share-omission"), /events and conditions/);
+  await assertAccessible(page);
+  const file = await savedFile(page);
+  assert.equal(file.name, "five-voters.toml");
+  await page.keyboard.press("Escape");
+
+  await page.getByTestId("scenario-file").setInputFiles(file);
+  await says(page.getByTestId("toast"), /five-voters/);
+  await says(page.getByTestId("lab-steps"), /Edited/);
+  await page.getByTestId("caption-open").click();
+  await page.getByTestId("caption-text").fill("Added");
+  await page.keyboard.press("Escape");
+  await page.locator("dialog").waitFor({ state: "detached" });
+  await page.getByTestId("caption-open").click();
+  await page.getByTestId("demo-move-1").click();
+  await says(page.getByTestId("demo-status"), /^Moved/);
+  await page.getByTestId("demo-share").click();
+  const text = String((await savedFile(page)).buffer);
+  for (const line of ['name = "raft"', 'kill = "S5"', 'text = "Edited"', 'text = "Added"', 'status = "killed"']) {
+    assert.ok(text.includes(line), `${line} is missing from\n${text}`);
+  }
+  await says(page.getByTestId("lab-steps"), /Added/);
+  await close(page);
+});
