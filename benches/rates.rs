@@ -28,6 +28,14 @@ fn best(rounds: u32, mut round: impl FnMut() -> f64) -> f64 {
     (0..rounds).map(|_| round()).fold(f64::INFINITY, f64::min)
 }
 
+fn headless_test() -> Result<(), replicarium::Error> {
+    let mut cluster = replicarium::Cluster::new(3)?;
+    cluster.write("notes.txt", "Meet at 5")?;
+    cluster.add_server()?;
+    cluster.kill("S1")?;
+    cluster.expect_read("notes.txt", "Meet at 5")
+}
+
 #[wasm_bindgen_test(unsupported = test)]
 fn rates() {
     // Under callgrind, which counts instructions, one short round of one load is enough.
@@ -53,6 +61,14 @@ fn rates() {
         (seconds() - begun) / f64::from(events)
     });
     print_line(&format!("rate: steady load, checked and measured = {:.0} events/s", 1.0 / took));
+    let took = best(5, || {
+        let begun = seconds();
+        for _ in 0..500 {
+            headless_test().expect("the file survives");
+        }
+        (seconds() - begun) / 500.0
+    });
+    print_line(&format!("rate: the README's headless test = {:.0} tests/s", 1.0 / took));
     for is_loaded in [true, false] {
         let mut world = work::raft(is_loaded);
         let virtual_seconds = if is_loaded { 100_u32 } else { 2_000 };

@@ -4,4 +4,4 @@ import load from "./web.js";
 
 await load();
 
-export { Session, check, database, durability, grade, scenarios, version } from "./web.js";
+export { Cluster, Session, check, database, durability, grade, scenarios, version } from "./web.js";

@@ -20,6 +20,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
+//! For a test, start with [`Cluster`], whose calls run virtual time until they have their answer.
+//!
 //! The feature `app` adds the page, `cli` the command line, and `api` the JavaScript interface. Without them, there is
 //! only the engine, with no browser dependencies. The layers live in the `replicarium-*` crates, but only this crate's
 //! paths are stable.
@@ -35,11 +37,15 @@ pub mod world;
 #[doc(inline)]
 pub use replicarium_api as api;
 #[doc(inline)]
+pub use replicarium_cluster::{self as cluster, Cluster, Error, ErrorKind};
+#[doc(inline)]
 pub use replicarium_consistency as consistency;
 #[doc(inline)]
 pub use replicarium_course::{self as exercise, glossary};
 #[doc(inline)]
 pub use replicarium_durability as durability;
+#[doc(inline)]
+pub use replicarium_engine::world::ledger::Verdict;
 #[doc(inline)]
 pub use replicarium_engine::{client, event, notation, sim, text};
 #[cfg(feature = "app")]

@@ -1,5 +1,5 @@
 // What the types allow, and what they don't.
-import { Session, check, durability, scenarios, version, type CheckOptions, type ComparisonReport, type EventReport, type LedgerReport, type RemedyReport, type ViewReport } from "replicarium";
+import { Cluster, Session, check, durability, scenarios, version, type CheckOptions, type ClusterError, type ComparisonReport, type EventReport, type LedgerReport, type RemedyReport, type ViewReport } from "replicarium";
 
 const session: Session = new Session("three-copies", 61);
 session.advance(1000);
@@ -70,3 +70,18 @@ export const chances: [number, number | null] = [coded.summary.fileLoss, coded.a
 export const cheapestParity: number | undefined = coded.goal?.cheapest?.design.parity;
 // @ts-expect-error: a time needs its unit
 durability({ repair: 24 });
+
+session.apply({ read: "notes.txt" });
+session.apply({ kill: ["S1", "S2"] });
+session.apply({ add_server: "A" });
+session.apply({ partition: [["S1"], ["S2", "S3"]] });
+session.apply({ cut_one_way: ["S1", "S2"] });
+
+const cluster = new Cluster({ preset: "kafka", settings: { "system.acks": 1 } });
+cluster.kill(cluster.addServer());
+export const answers: [string, Uint8Array, Session] = [cluster.wait(cluster.startRead("a")), cluster.readBytes("a"), cluster.session()];
+export const isLoss = (error: ClusterError): boolean => error.kind === "lost";
+// @ts-expect-error: a write returns no text
+export const written: string = cluster.wait(cluster.startWrite("a", "one"));
+// @ts-expect-error: there is no such option
+new Cluster({ server: 3 });

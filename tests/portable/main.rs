@@ -2,6 +2,7 @@
 
 #[path = "../support/allocator.rs"]
 mod allocator;
+mod cluster;
 #[path = "../support/depth.rs"]
 mod depth;
 mod engine;

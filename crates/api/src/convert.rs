@@ -1,10 +1,12 @@
 //! Conversions between JavaScript values and the engine's types.
 
+use std::time::Duration;
+
 use js_sys::{ArrayBuffer, Error, Function, Reflect, Symbol, Uint8Array};
-use replicarium_engine::notation::Names;
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::{Command, FILE_SIZE_LIMIT_BYTES};
-use replicarium_scenario::{Override, parse_command};
+use replicarium_scenario::{Override, parse_commands};
+use replicarium_session::Session;
 use serde::Serialize;
 use serde_wasm_bindgen::Serializer;
 use wasm_bindgen::{JsCast as _, JsValue};
@@ -65,6 +67,27 @@ pub fn bytes(value: &JsValue) -> Result<Vec<u8>, Error> {
     Ok(array.to_vec())
 }
 
+/// The text or the bytes of a file.
+pub fn contents(value: &JsValue) -> Result<Vec<u8>, Error> {
+    if byte_array(value).is_some() {
+        return bytes(value);
+    }
+    let wrong = || error(format!("the contents must be a string or a Uint8Array, but their type is {}", kind(value)));
+    value.as_string().map(String::into_bytes).ok_or_else(wrong)
+}
+
+/// A number, a boolean or a flat array. `expected` is the message for any other value.
+pub fn typed<T: serde::de::DeserializeOwned>(value: &JsValue, expected: &str) -> Result<T, Error> {
+    check_depth(value, 1).map_err(|_| error(expected))?;
+    // Through JSON, because a string would otherwise count as a list of its characters.
+    let json = serde_wasm_bindgen::from_value(value.clone()).map_err(|_| error(expected))?;
+    serde_json::from_value(json).map_err(|_| error(expected))
+}
+
+pub fn duration(milliseconds: &JsValue, what: &str) -> Result<Duration, Error> {
+    span(milliseconds, what).map(|span| Duration::from_micros(span.as_micros()))
+}
+
 /// A span of milliseconds, rounded to the microsecond.
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is from 0 to 3.6e9")]
 pub fn span(milliseconds: &JsValue, what: &str) -> Result<Span, Error> {
@@ -102,12 +125,13 @@ pub fn check_depth(value: &JsValue, levels: u32) -> Result<(), Error> {
     Ok(())
 }
 
-/// Parses a command in the format of an `[[at]]` entry. `number` makes generated contents distinct.
-pub fn command(value: JsValue, number: usize, names: &Names) -> Result<Command, Error> {
+/// Parses a command in the format of an `[[at]]` entry. A list of servers gives one command each.
+pub fn commands(value: JsValue, session: &Session) -> Result<Vec<Command>, Error> {
     check_depth(&value, COMMAND_DEPTH)?;
     let table: toml::Table = serde_wasm_bindgen::from_value(value)
         .map_err(|cause| error(format!("a command must be an object such as {{ kill: \"S1\" }}: {cause}")))?;
-    names.resolving(|| parse_command(table, number as u64)).map_err(error)
+    let salt = session.commands().len() as u64;
+    session.names().resolving(|| parse_commands(table, salt)).map_err(error)
 }
 
 /// Parses an optional object of overrides for a scenario's settings.

@@ -1,4 +1,4 @@
-//! The engine for JavaScript and TypeScript: the class `Session` of the npm package.
+//! The engine for JavaScript and TypeScript: the classes `Session` and `Cluster` of the npm package.
 //!
 //! `docs/npm.md` is the user guide. Everything here goes through [`replicarium_session::Session`], the only entry point
 //! to the engine, and returns the types of [`replicarium_report`]. Invalid input throws an `Error` with the engine's
@@ -7,6 +7,7 @@
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
+mod cluster;
 mod command;
 mod consistency;
 mod convert;

@@ -2,10 +2,10 @@
 
 #![allow(clippy::missing_errors_doc, reason = "these docs are also the JavaScript docs, which use `@throws`")]
 
-use std::cell::RefCell;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use js_sys::{Error, Function};
+use replicarium_cluster::Cluster;
 use replicarium_engine::sim::{Content, EventId, OperationId, Time};
 use replicarium_engine::world::{Command, Placement};
 use replicarium_report::{
@@ -29,7 +29,33 @@ use super::search::SearchOptions;
 #[wasm_bindgen]
 pub struct Session {
     // All methods take `&self`, so that an aborted call leaves no exclusive borrow in the bindings.
-    inner: RefCell<Inner>,
+    owner: Arc<Mutex<dyn SessionOwner>>,
+}
+
+/// A session on its own, or a cluster that shares its session.
+trait SessionOwner: Send {
+    fn get(&self) -> &Inner;
+    fn get_mut(&mut self) -> &mut Inner;
+}
+
+impl SessionOwner for Inner {
+    fn get(&self) -> &Inner {
+        self
+    }
+
+    fn get_mut(&mut self) -> &mut Inner {
+        self
+    }
+}
+
+impl SessionOwner for Cluster {
+    fn get(&self) -> &Inner {
+        self.session()
+    }
+
+    fn get_mut(&mut self) -> &mut Inner {
+        self.session_mut()
+    }
 }
 
 /// An operation ID as a JavaScript number.
@@ -42,12 +68,16 @@ fn number(operation: Option<OperationId>) -> Option<f64> {
 const IN_USE: &str = "this session is in the middle of another call";
 
 impl Session {
+    pub(super) fn of_cluster(cluster: Arc<Mutex<Cluster>>) -> Self {
+        Self { owner: cluster }
+    }
+
     fn read<T>(&self, call: impl FnOnce(&Inner) -> Result<T, Error>) -> Result<T, Error> {
-        guarded(|| call(&*self.inner.try_borrow().map_err(|_| error(IN_USE))?))
+        guarded(|| call(self.owner.try_lock().map_err(|_| error(IN_USE))?.get()))
     }
 
     fn change<T>(&self, call: impl FnOnce(&mut Inner) -> Result<T, Error>) -> Result<T, Error> {
-        guarded(|| call(&mut *self.inner.try_borrow_mut().map_err(|_| error(IN_USE))?))
+        guarded(|| call(self.owner.try_lock().map_err(|_| error(IN_USE))?.get_mut()))
     }
 }
 
@@ -71,19 +101,21 @@ impl Session {
             let seed = if is_nullish(seed) { scenario.seed } else { whole(seed, "the seed")? };
             let inner = Inner::new(&scenario, seed);
             inner.check_room().map_err(error)?;
-            Ok(Self { inner: RefCell::new(inner) })
+            Ok(Self { owner: Arc::new(Mutex::new(inner)) })
         })
     }
 
     /// Opens a link that was made by `link()` or copied on the page.
     ///
-    /// @param link - The part of the URL after `#`.
+    /// @param link - The whole address, or its part after `#`.
     /// @throws Error if the link is corrupt or describes a run that can't be replayed.
     #[wasm_bindgen(js_name = fromLink)]
     pub fn from_link(#[wasm_bindgen(unchecked_param_type = "string")] link: &JsValue) -> Result<Session, Error> {
         guarded(|| {
-            let inner = Inner::from_link(&text(link, "the link")?).map_err(error)?;
-            Ok(Self { inner: RefCell::new(inner) })
+            let address = text(link, "the link")?;
+            let link = address.split_once('#').map_or(address.as_str(), |(_, link)| link);
+            let inner = Inner::from_link(link).map_err(error)?;
+            Ok(Self { owner: Arc::new(Mutex::new(inner)) })
         })
     }
 
@@ -141,8 +173,8 @@ impl Session {
         #[wasm_bindgen(unchecked_param_type = "Command")] command: JsValue,
     ) -> Result<Option<f64>, Error> {
         self.change(|session| {
-            let command = convert::command(command, session.commands().len(), &session.names())?;
-            session.apply(command).map(number).map_err(|reason| error(session.named(reason.to_string())))
+            let commands = convert::commands(command, session)?;
+            session.apply_all(commands).map(number).map_err(|reason| error(session.named(reason.to_string())))
         })
     }
 
@@ -388,8 +420,9 @@ impl Session {
     ) -> Result<JsValue, JsValue> {
         let length = convert::until(options)?;
         let on_progress = convert::function(on_progress)?;
+        // Copy it first, because both may be the same run.
+        let b = other.read(|b| Ok(b.clone()))?;
         let mut comparison = self.read(|a| {
-            let b = other.inner.try_borrow().map_err(|_| error(IN_USE))?;
             let length = length.unwrap_or_else(|| Comparison::usual_length(a, &b));
             Ok(Comparison::new(contender(a), contender(&b), length))
         })?;
@@ -430,7 +463,7 @@ pub(super) fn find(scenario: &str, overrides: &[Override]) -> Result<Arc<Scenari
             let changed = Scenario::parse_with(&scenario.file_name(), &scenario.source, overrides);
             Ok(Arc::new(changed.map_err(error)?))
         }
-        None if !scenario.contains('\n') => Err(error(format!("there is no built-in scenario {scenario:?}"))),
+        None if !scenario.contains(['\n', '=']) => Err(error(format!("there is no built-in scenario {scenario:?}"))),
         None => Ok(Arc::new(Scenario::parse_with("scenario.toml", scenario, overrides).map_err(error)?)),
     }
 }

@@ -27,15 +27,15 @@ export type QuorumSize = "majority" | "all" | number;
 /** Each command by its name, as in the entries of `[[at]]` of a scenario. */
 export interface Commands {
     /** Adds a server; by default in the first zone with the fewest servers. */
-    add_server: { zone?: string };
+    add_server: string | { zone?: string };
     /** Removes a server cleanly, as soon as nothing depends on it. */
-    remove_server: ServerName;
+    remove_server: ServerName | ServerName[];
     /** A client writes a file: the given text, or generated text of the given size. */
     write: { file: string; copies?: Copies; adjustable?: boolean; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize } & ({ text: string } | { size: Bytes });
     /** Sets how many copies an adjustable file should have. `server` names the one that gains or loses a copy. */
     set_copies: { file: string; copies: number | "every server"; server?: ServerName };
     /** A client reads a file. */
-    read: { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName; read_quorum?: QuorumSize };
+    read: string | { file: string; from?: "primary" | "nearest" | "any" | ServerName; client?: NodeName; via?: ServerName; read_quorum?: QuorumSize };
     /** A client deletes the file with this name. */
     delete: string | { file: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client changes a counter, a set or a text. Give exactly one of `increment`, `add`, `remove`, `insert` and `erase`. */
@@ -43,21 +43,21 @@ export interface Commands {
     /** A client writes the union of the lines that it last read or wrote, siblings included, and of `add`. */
     merge: string | { file: string; add?: string; client?: NodeName; via?: ServerName; acks?: WriteAcks; ack_when?: WriteAckWhen; write_quorum?: QuorumSize };
     /** A client calls the service with this name. */
-    call: string;
+    call: string | { service: string };
     /** This server stops at once; its disk is kept. */
-    crash: ServerName;
+    crash: ServerName | CoordinatorName | (ServerName | CoordinatorName)[];
     /** This server's process stops at once; its disk and its page cache are kept. */
-    crash_process: ServerName;
+    crash_process: ServerName | ServerName[];
     /** This server stops at once and its disk is lost. */
-    kill: ServerName;
+    kill: ServerName | ServerName[];
     /** Starts a crashed server from its disk, or a killed one with an empty disk. */
-    restart: ServerName;
+    restart: ServerName | CoordinatorName | (ServerName | CoordinatorName)[];
     /** This server does nothing until it is resumed. */
-    pause: ServerName;
+    pause: ServerName | ServerName[];
     /** This paused server resumes. */
-    resume: ServerName;
+    resume: ServerName | ServerName[];
     /** The disk of this server is wiped. */
-    wipe: ServerName;
+    wipe: ServerName | ServerName[];
     /** One bit of one copy on a disk flips silently. */
     rot: { server: ServerName; file: string; bit?: number };
     /** A disk becomes slow, or full, or normal again. */
@@ -67,13 +67,13 @@ export interface Commands {
     /** The link between these two nodes is cut, both ways. */
     cut: [NodeName, NodeName];
     /** One direction of a link is cut. */
-    cut_one_way: { from: NodeName; to: NodeName };
+    cut_one_way: [NodeName, NodeName] | { from: NodeName; to: NodeName };
     /** The link between these two nodes is healed, both ways. */
     heal: [NodeName, NodeName];
     /** Every cut and every bad link is healed. */
     heal_all: true;
     /** A set of nodes is cut off from all others: in both directions, or only for incoming or outgoing messages. */
-    partition: { side: NodeName[]; direction?: "both" | "into" | "out of" };
+    partition: NodeName | (NodeName | NodeName[])[] | { side: NodeName[]; direction?: "both" | "into" | "out of" };
     /** A link loses, duplicates, reorders or delays messages from now on; a field that you leave out becomes normal. */
     link: {
         from: NodeName;
@@ -95,7 +95,7 @@ export interface Commands {
     /** An operator promotes this server, even if it is missing updates. */
     promote: ServerName;
     /** The election timer of this server expires now, in a protocol that elects its own leader. */
-    force_timeout: ServerName;
+    force_timeout: ServerName | ServerName[];
     /** An operator makes this server the only voter of a new cluster. The writes that it lacks are lost. */
     force_configuration: ServerName;
     /** An operator returns every file to its state in a backup, no later than a time such as `2 s`. */
@@ -109,7 +109,7 @@ export interface Commands {
     /** Everything in this backup is lost. */
     destroy_backup: string;
     /** One message is lost: the one with this id, or else the next one on the link. */
-    drop_message: { from: NodeName; to: NodeName; id?: number };
+    drop_message: [NodeName, NodeName] | { from: NodeName; to: NodeName; id?: number };
     /** An operator changes these rules of the protocol and the policy, as in `{ acks: 1 }`. */
     policy: Record<string, string | number | boolean | object>;
     /** The background workload of a client gets another rate or share of reads. */

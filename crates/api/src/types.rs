@@ -46,6 +46,7 @@ mod tests {
             "Read",
             "Merge",
             "Edit",
+            "Call",
             "Rot",
             "DiskCondition",
             "ClockSkew",

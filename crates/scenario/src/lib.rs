@@ -78,7 +78,7 @@ pub use older::modern_key;
 #[doc(hidden)]
 pub use on_demand::load_reader;
 use on_demand::reader;
-pub use plan::{command_from_text, parse_command};
+pub use plan::{command_from_text, commands_from_text, parse_command, parse_commands};
 pub use presentation::Presentation;
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
 use replicarium_engine::notation::Names;

@@ -274,13 +274,21 @@ struct DropForm {
 ///
 /// # Errors
 /// If the table has no command, several, or an invalid one. The message names the field and what was expected.
-pub fn parse_command(mut table: toml::Table, number: u64) -> Result<Command, String> {
+pub fn parse_command(table: toml::Table, number: u64) -> Result<Command, String> {
+    only_command(parse_commands(table, number)?)
+}
+
+/// Like [`parse_command`], but a list of servers gives one command each.
+///
+/// # Errors
+/// If the table has no command, commands of several kinds, or an invalid one.
+pub fn parse_commands(mut table: toml::Table, number: u64) -> Result<Vec<Command>, String> {
     const AT: &str = "0 s";
     if table.insert("time".to_owned(), AT.into()).is_some() {
         return Err("time: an immediate command can't have a time".to_owned());
     }
     let form = AtForm::deserialize(table).map_err(|error| error.to_string().trim_end().replace('\n', ", "))?;
-    only_command(&form, number)
+    immediate_commands(&form, number)
 }
 
 /// Like [`parse_command`], from a text.
@@ -288,10 +296,27 @@ pub fn parse_command(mut table: toml::Table, number: u64) -> Result<Command, Str
 /// # Errors
 /// If the text is not such a command. The message names the field and what was expected.
 pub fn command_from_text(text: &str, number: u64) -> Result<Command, String> {
-    only_command(&super::document::read_entry(text)?, number)
+    only_command(commands_from_text(text, number)?)
 }
 
-fn only_command(form: &AtForm, number: u64) -> Result<Command, String> {
+/// Like [`parse_commands`], from a text.
+///
+/// # Errors
+/// If the text is not such a command.
+pub fn commands_from_text(text: &str, number: u64) -> Result<Vec<Command>, String> {
+    immediate_commands(&super::document::read_entry(text)?, number)
+}
+
+fn only_command(commands: Vec<Command>) -> Result<Command, String> {
+    let [command] = <[Command; 1]>::try_from(commands).map_err(|all| too_many_commands(all.len()))?;
+    Ok(command)
+}
+
+fn too_many_commands(count: usize) -> String {
+    format!("expected only one command, not {count}")
+}
+
+fn immediate_commands(form: &AtForm, number: u64) -> Result<Vec<Command>, String> {
     if form.name.is_some() {
         return Err("name: an immediate command can't have a name".to_owned());
     }
@@ -299,11 +324,10 @@ fn only_command(form: &AtForm, number: u64) -> Result<Command, String> {
         let field = problem.field.split_once('.').map_or("", |(_, field)| field);
         if field.is_empty() { problem.message } else { format!("{field}: {}", problem.message) }
     })?;
-    let count = commands.len();
-    match (commands.into_iter().next(), count) {
-        (Some(command), 1) => Ok(command),
-        (None, _) => Err("expected a command, such as kill".to_owned()),
-        (Some(_), count) => Err(format!("expected only one command, not {count}")),
+    match commands.len() {
+        0 => Err("expected a command, such as kill".to_owned()),
+        count if count > form.longest_list().max(1) => Err(too_many_commands(count)),
+        _ => Ok(commands),
     }
 }
 

@@ -16,7 +16,7 @@ use arrows::{Arrows, arrows};
 use source::Source;
 
 /// The layers, each of which may use only those before it.
-const LAYERS: [&str; 23] = [
+const LAYERS: [&str; 25] = [
     "consistency",
     "systems",
     "durability",
@@ -31,9 +31,11 @@ const LAYERS: [&str; 23] = [
     "scenario",
     "session",
     "analysis",
+    "cluster",
     "course",
     "report",
     "classroom",
+    "cli",
     "api",
     "stage",
     "player",
@@ -43,16 +45,18 @@ const LAYERS: [&str; 23] = [
 ];
 
 /// The crates, and the layer that each one is, unless it has several.
-const CRATES: [(&str, Option<&str>); 14] = [
+const CRATES: [(&str, Option<&str>); 16] = [
     ("consistency", Some("consistency")),
     ("systems", Some("systems")),
     ("durability", Some("durability")),
     ("engine", None),
     ("scenario", Some("scenario")),
     ("session", None),
+    ("cluster", Some("cluster")),
     ("course", Some("course")),
     ("report", Some("report")),
     ("classroom", Some("classroom")),
+    ("cli", Some("cli")),
     ("api", Some("api")),
     ("stage", Some("stage")),
     ("player", Some("player")),

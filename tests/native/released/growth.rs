@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use super::text;
 
 /// The crates whose items `replicarium` re-exports.
-const PUBLIC_CRATES: [&str; 6] = ["consistency", "engine", "scenario", "session", "course", "report"];
+const PUBLIC_CRATES: [&str; 7] = ["consistency", "engine", "scenario", "session", "cluster", "course", "report"];
 
 fn sources(folder: &Path) -> Vec<(PathBuf, String)> {
     let paths = fs::read_dir(folder).expect("it is a folder").map(|entry| entry.expect("it can be read").path());

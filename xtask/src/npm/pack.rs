@@ -38,6 +38,7 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
         copy(&project.root().join(from), &package.join(to))?;
     }
     copy_folder(&project.root().join("npm/cli"), &package.join("cli"))?;
+    copy_folder(&project.root().join("npm/development"), &package.join("development"))?;
     copy_folder(&project.root().join("npm/autograders"), &package.join("autograders"))?;
     if !project.dist().join("index.html").is_file() {
         bail!("{} has no built site: run `cargo xtask build`", project.dist().display());
@@ -45,7 +46,7 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
     copy_folder(&project.dist(), &package.join("site"))?;
     super::docs::copy(&project.root().join("docs"), &package.join("docs"))?;
     for (from, to) in GLUE {
-        copy(&work.join(from), &package.join(to))?;
+        write(&package.join(to), with_freed_check(read(&work.join(from))?)?)?;
     }
     for (from, to) in TYPES {
         write(&package.join(to), LIBRARY.to_owned() + &read(&work.join(from))?)?;
@@ -53,6 +54,20 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
     let template = read(&project.root().join("npm/package.json"))?;
     let manifest = with_version(&template, &version(&read(&project.root().join("Cargo.toml"))?)?)?;
     write(&package.join("package.json"), manifest)
+}
+
+/// Makes a freed object say so. wasm-bindgen rejects it before any of our Rust runs, with "null pointer passed to rust".
+fn with_freed_check(mut glue: String) -> Result<String> {
+    for class in ["Session", "Cluster"] {
+        let unregister = format!("{class}Finalization.unregister(this);");
+        if glue.matches(&unregister).count() != 1 {
+            bail!("wasm-bindgen no longer frees a {class} with `{unregister}`");
+        }
+        let getter = format!("get() {{ throw new Error(\"this {} was freed\"); }}", class.to_lowercase());
+        let check = format!("Object.defineProperty(this, \"__wbg_ptr\", {{ enumerable: false, {getter} }});");
+        glue = glue.replace(&unregister, &format!("{unregister}\n        {check}"));
+    }
+    Ok(glue)
 }
 
 /// The version of the workspace, which is the package's too.

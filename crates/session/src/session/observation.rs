@@ -98,6 +98,13 @@ impl Session {
         readable::check_readable(self)
     }
 
+    /// The current world.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn world(&self) -> &World {
+        &self.world
+    }
+
     /// A copy of the current world. Changing it does not affect this session.
     #[must_use]
     pub fn copy_of_world(&self) -> World {

@@ -1,0 +1,247 @@
+//! The class `Cluster`. It only converts values; its types and their documentation are in `types.d.ts`.
+
+mod failure;
+mod options;
+
+use std::sync::{Arc, Mutex};
+
+use js_sys::{Error, Uint8Array};
+use replicarium_cluster::{Cluster as Inner, Request};
+use replicarium_scenario::VerdictLabel;
+use wasm_bindgen::JsValue;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use self::failure::Failure;
+use super::convert::{self, duration, error, is_nullish, text, typed};
+use super::guard::guarded;
+use super::session::Session;
+
+#[wasm_bindgen(typescript_custom_section)]
+const TYPES: &str = include_str!("types.d.ts");
+
+const FILE: &str = "the file name";
+const NODE: &str = "the node";
+const SERVER: &str = "the server";
+
+enum AnyRequest {
+    Change(Request<()>),
+    Text(Request<String>),
+    Bytes(Request<Vec<u8>>),
+}
+
+#[wasm_bindgen(skip_typescript)]
+pub struct ClusterRequest(AnyRequest);
+
+#[wasm_bindgen]
+impl ClusterRequest {
+    #[wasm_bindgen(getter, js_name = isDone)]
+    pub fn is_done(&self) -> bool {
+        match &self.0 {
+            AnyRequest::Change(request) => request.is_done(),
+            AnyRequest::Text(request) => request.is_done(),
+            AnyRequest::Bytes(request) => request.is_done(),
+        }
+    }
+}
+
+#[wasm_bindgen(skip_typescript)]
+pub struct Cluster {
+    inner: Arc<Mutex<Inner>>,
+}
+
+impl Cluster {
+    fn call<T>(&self, call: impl FnOnce(&mut Inner) -> Result<T, Failure>) -> Result<T, Failure> {
+        let in_use = |_| error("this cluster is in the middle of another call");
+        guarded(|| call(&mut *self.inner.try_lock().map_err(in_use)?))
+    }
+}
+
+/// Exports the methods whose arguments are all strings.
+macro_rules! forward {
+    ($($js_name:ident = $name:ident($($argument:ident),*) -> $result:ty;)*) => {
+        #[wasm_bindgen]
+        impl Cluster {
+            $(
+                #[wasm_bindgen(js_name = $js_name)]
+                pub fn $name(&self, $($argument: &JsValue),*) -> Result<$result, Failure> {
+                    $(let $argument = text($argument, concat!("the argument `", stringify!($argument), "`"))?;)*
+                    self.call(|cluster| Ok(cluster.$name($(&$argument),*)?))
+                }
+            )*
+        }
+    };
+}
+
+forward! {
+    read = read(file) -> String;
+    readBytes = read_bytes(file) -> Vec<u8>;
+    readFrom = read_from(server, file) -> String;
+    delete = delete(file) -> ();
+    removeServer = remove_server(server) -> ();
+    promote = promote(server) -> ();
+    settle = settle() -> ();
+    copies = copies(file) -> Vec<String>;
+    primary = primary(file) -> Option<String>;
+    link = link() -> String;
+    kill = kill(server) -> ();
+    crash = crash(node) -> ();
+    crashProcess = crash_process(server) -> ();
+    restart = restart(node) -> ();
+    pause = pause(server) -> ();
+    resume = resume(server) -> ();
+    wipe = wipe(server) -> ();
+    forceTimeout = force_timeout(server) -> ();
+    zoneOutage = zone_outage(zone) -> ();
+    zoneReturn = zone_return(zone) -> ();
+    cut = cut(first, second) -> ();
+    cutOneWay = cut_one_way(from, to) -> ();
+    heal = heal(first, second) -> ();
+    healAll = heal_all() -> ();
+    dropMessage = drop_message(from, to) -> ();
+    rot = rot(server, file) -> ();
+    fillDisk = fill_disk(server) -> ();
+    stallDisk = stall_disk(server) -> ();
+    repairDisk = repair_disk(server) -> ();
+}
+
+#[wasm_bindgen]
+impl Cluster {
+    #[wasm_bindgen(constructor)]
+    pub fn new(design: &JsValue) -> Result<Cluster, Failure> {
+        let builder = options::builder(design)?;
+        guarded(|| Ok(Self { inner: Arc::new(Mutex::new(builder.build()?)) }))
+    }
+
+    pub fn session(&self) -> Session {
+        Session::of_cluster(Arc::clone(&self.inner))
+    }
+
+    pub fn write(&self, file: &JsValue, contents: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.write(&text(file, FILE)?, convert::contents(contents)?)?))
+    }
+
+    #[wasm_bindgen(js_name = startWrite)]
+    pub fn start_write(&self, file: &JsValue, contents: &JsValue) -> Result<ClusterRequest, Failure> {
+        let request =
+            self.call(|cluster| Ok(cluster.start_write(&text(file, FILE)?, convert::contents(contents)?)?))?;
+        Ok(ClusterRequest(AnyRequest::Change(request)))
+    }
+
+    #[wasm_bindgen(js_name = startRead)]
+    pub fn start_read(&self, file: &JsValue) -> Result<ClusterRequest, Failure> {
+        self.call(|cluster| Ok(ClusterRequest(AnyRequest::Text(cluster.start_read(&text(file, FILE)?)?))))
+    }
+
+    #[wasm_bindgen(js_name = startReadBytes)]
+    pub fn start_read_bytes(&self, file: &JsValue) -> Result<ClusterRequest, Failure> {
+        self.call(|cluster| Ok(ClusterRequest(AnyRequest::Bytes(cluster.start_read_bytes(&text(file, FILE)?)?))))
+    }
+
+    #[wasm_bindgen(js_name = startDelete)]
+    pub fn start_delete(&self, file: &JsValue) -> Result<ClusterRequest, Failure> {
+        self.call(|cluster| Ok(ClusterRequest(AnyRequest::Change(cluster.start_delete(&text(file, FILE)?)?))))
+    }
+
+    pub fn start(&self, command: JsValue) -> Result<ClusterRequest, Failure> {
+        let request = self.call(|cluster| match command.as_string() {
+            Some(line) => Ok(cluster.start(&line)?),
+            None => Ok(cluster.start_commands(convert::commands(command, cluster.session())?)?),
+        })?;
+        Ok(ClusterRequest(AnyRequest::Text(request)))
+    }
+
+    pub fn wait(&self, request: &ClusterRequest) -> Result<JsValue, Failure> {
+        self.call(|cluster| match &request.0 {
+            AnyRequest::Change(request) => Ok(cluster.wait(request).map(|()| JsValue::UNDEFINED)?),
+            AnyRequest::Text(request) => Ok(cluster.wait(request)?.into()),
+            AnyRequest::Bytes(request) => Ok(Uint8Array::from(cluster.wait(request)?.as_slice()).into()),
+        })
+    }
+
+    pub fn apply(&self, command: JsValue) -> Result<(), Failure> {
+        self.call(|cluster| match command.as_string() {
+            Some(line) => Ok(cluster.apply(&line)?),
+            None => Ok(cluster.apply_commands(convert::commands(command, cluster.session())?)?),
+        })
+    }
+
+    pub fn advance(&self, milliseconds: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.advance(duration(milliseconds, "the time to advance by")?)?))
+    }
+
+    #[expect(clippy::cast_precision_loss, reason = "a run's microseconds are far below 2^53")]
+    pub fn elapsed(&self) -> Result<f64, Failure> {
+        self.call(|cluster| Ok(cluster.elapsed().as_micros() as f64 / 1_000.0))
+    }
+
+    #[wasm_bindgen(js_name = addServer)]
+    pub fn add_server(&self, zone: &JsValue) -> Result<String, Failure> {
+        if is_nullish(zone) {
+            return self.call(|cluster| Ok(cluster.add_server()?));
+        }
+        self.call(|cluster| Ok(cluster.add_server_in(&text(zone, "the zone")?)?))
+    }
+
+    #[wasm_bindgen(js_name = setCopies)]
+    pub fn set_copies(&self, file: &JsValue, copies: &JsValue) -> Result<(), Failure> {
+        let copies = typed(copies, "the number of copies must be a whole number from 1 to 255")?;
+        self.call(|cluster| Ok(cluster.set_copies(&text(file, FILE)?, copies)?))
+    }
+
+    pub fn partition(&self, side: &JsValue) -> Result<(), Failure> {
+        let side: Vec<String> = typed(side, "the side must be an array of nodes, such as [\"S1\"]")?;
+        self.call(|cluster| Ok(cluster.partition(side)?))
+    }
+
+    #[wasm_bindgen(js_name = slowLink)]
+    pub fn slow_link(&self, first: &JsValue, second: &JsValue, factor: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.slow_link(&text(first, NODE)?, &text(second, NODE)?, slow_factor(factor)?)?))
+    }
+
+    #[wasm_bindgen(js_name = loseMessages)]
+    pub fn lose_messages(&self, first: &JsValue, second: &JsValue, percent: &JsValue) -> Result<(), Failure> {
+        let percent = typed(percent, "the percentage must be a whole number from 0 to 100")?;
+        self.call(|cluster| Ok(cluster.lose_messages(&text(first, NODE)?, &text(second, NODE)?, percent)?))
+    }
+
+    #[wasm_bindgen(js_name = slowDisk)]
+    pub fn slow_disk(&self, server: &JsValue, factor: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.slow_disk(&text(server, SERVER)?, slow_factor(factor)?)?))
+    }
+
+    #[wasm_bindgen(js_name = skewClock)]
+    pub fn skew_clock(&self, server: &JsValue, offset_ms: &JsValue) -> Result<(), Failure> {
+        let offset_ms = typed(offset_ms, "the offset must be a whole number of milliseconds that fits in 32 bits")?;
+        self.call(|cluster| Ok(cluster.skew_clock(&text(server, SERVER)?, offset_ms)?))
+    }
+
+    pub fn servers(&self) -> Result<Vec<String>, Failure> {
+        self.call(|cluster| Ok(cluster.servers()))
+    }
+
+    pub fn verdict(&self, file: &JsValue) -> Result<String, Failure> {
+        self.call(|cluster| Ok(VerdictLabel::from(&cluster.verdict(&text(file, FILE)?)?).as_str().to_owned()))
+    }
+
+    #[wasm_bindgen(js_name = expectVerdict)]
+    pub fn expect_verdict(&self, file: &JsValue, verdict: &JsValue) -> Result<(), Failure> {
+        let verdict: VerdictLabel = serde_json::from_value(text(verdict, "the verdict")?.into()).map_err(error)?;
+        self.call(|cluster| Ok(cluster.expect_verdict(&text(file, FILE)?, verdict.into())?))
+    }
+
+    #[wasm_bindgen(js_name = expectRead)]
+    pub fn expect_read(&self, file: &JsValue, contents: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.expect_read(&text(file, FILE)?, convert::contents(contents)?)?))
+    }
+
+    pub fn ensure(&self, condition: &JsValue, message: &JsValue) -> Result<(), Failure> {
+        // A function or a promise would be truthy, and pass unchecked.
+        let condition = condition.as_bool().ok_or_else(|| error("the condition must be true or false"))?;
+        self.call(|cluster| Ok(cluster.ensure(condition, &text(message, "the message")?)?))
+    }
+}
+
+fn slow_factor(factor: &JsValue) -> Result<u16, Error> {
+    let limit = replicarium_engine::world::SLOW_FACTOR_LIMIT;
+    typed(factor, &format!("the factor must be a whole number from 1 to {limit}"))
+}

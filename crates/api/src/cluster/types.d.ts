@@ -1,0 +1,164 @@
+/** The design of a new cluster. */
+export interface ClusterOptions {
+    /** The number of servers. The default is one for each entry of `zones`, or else three or the preset's. */
+    servers?: number;
+    /** The default is "primary-replica". */
+    protocol?: "primary-replica" | "chain" | "raft" | "quorum" | "erasure" | "multi-primary" | (string & {});
+    /** The zone of each server, as a letter or a name. Further servers are assigned round-robin. */
+    zones?: readonly string[];
+    /** A real database, which decides the protocol and the client. Its settings start with `system.`. */
+    preset?: DatabaseOptions["system"];
+    /** Any settings of a scenario, as in `{ "protocol.acks": 1 }`. */
+    settings?: Record<string, string | number | boolean | object>;
+    /** The seed of all latencies and timers. The default is fixed, so a test always runs the same way. */
+    seed?: number;
+    /** Whether each file has its own replica group, which `setCopies` needs. The default is true, except with a preset. */
+    adjustable?: boolean;
+    /** How much virtual time a call other than a request may wait. The default is a minute. */
+    timeLimitMs?: number;
+    /** The address of the playground that opens the links. The default is that of `replicarium serve`. */
+    site?: string;
+}
+
+/** Why a call of a cluster failed. */
+export type ClusterErrorKind = "lost" | "unavailable" | "outcome unknown" | "not found" | "stale" | "corrupt" | "conflict" | "timed out" | "expectation" | "invalid" | "limit";
+
+/** What a cluster throws. Its message has the reason and the link. */
+export interface ClusterError extends Error {
+    name: "ClusterError";
+    kind: ClusterErrorKind;
+    /** What went wrong and why, without the link. */
+    reason: string;
+    /** The address that replays the run up to this error. */
+    link: string | undefined;
+    /** What a failed read returned: an old or corrupt value, or the concurrent ones, oldest first. */
+    values: Uint8Array[];
+}
+
+/** A request that was started. `cluster.wait(request)` returns its answer. */
+export interface ClusterRequest<Answer> {
+    /** Whether it has succeeded or failed already. */
+    readonly isDone: boolean;
+    /** Never set. It only carries the type of the answer. */
+    readonly __answer?: Answer;
+}
+
+/**
+ * A simulated cluster whose calls run virtual time until they have their answer. They are synchronous, and throw a
+ * `ClusterError`. A request waits for its client's timeout, which is 5 s by default. A fault takes no time.
+ */
+export class Cluster {
+    /** Starts a cluster with so many servers, or of this design. */
+    constructor(design?: number | ClusterOptions);
+
+    /** Writes text or bytes, and waits for the acknowledgement. */
+    write(file: string, contents: string | Uint8Array): void;
+    /** Reads a file as text. It throws if the client gets no value, or a wrong one. */
+    read(file: string): string;
+    /** Like `read`, for any bytes. */
+    readBytes(file: string): Uint8Array;
+    /** Reads text from one server. Unlike `read`, it accepts a stale value. */
+    readFrom(server: ServerName, file: string): string;
+    /** Deletes a file, and waits for the acknowledgement. */
+    delete(file: string): void;
+    /** Starts a write. No time passes. */
+    startWrite(file: string, contents: string | Uint8Array): ClusterRequest<void>;
+    /** Starts a read of text. */
+    startRead(file: string): ClusterRequest<string>;
+    /** Starts a read of bytes. */
+    startReadBytes(file: string): ClusterRequest<Uint8Array>;
+    /** Starts a deletion. */
+    startDelete(file: string): ClusterRequest<void>;
+    /** Starts any request that `apply` takes. Its answer is the text that it read, which is empty for a write. */
+    start(command: Command | string): ClusterRequest<string>;
+    /** Runs until a started request has its answer, and returns that. */
+    wait<Answer>(request: ClusterRequest<Answer>): Answer;
+
+    /** Adds a server, and returns its name once it has every copy that belongs on it. */
+    addServer(zone?: string): ServerName;
+    /** Removes a server cleanly, and waits until it has left. */
+    removeServer(server: ServerName): void;
+    /** Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost. */
+    promote(server: ServerName): void;
+    /** Sets a file's number of copies, and waits until the running servers have made or dropped theirs. */
+    setCopies(file: string, copies: number): void;
+    /** Waits until clients can read every file that is not lost, and every running server has its copies. */
+    settle(): void;
+    /** Lets up to an hour of virtual time pass. */
+    advance(milliseconds: number): void;
+    /** Applies any command, also as you would type it in the lab. If it is a request, this waits for the answer. */
+    apply(command: Command | string): void;
+
+    /** Stops a server and destroys its disk. */
+    kill(server: ServerName): void;
+    /** Cuts the power of a server or of the `coordinator`. Its disk keeps what was synced. */
+    crash(node: ServerName | CoordinatorName): void;
+    /** Stops only a server's process, so its page cache survives. */
+    crashProcess(server: ServerName): void;
+    /** Starts a crashed server or `coordinator` from its disk, or a killed server with an empty one. */
+    restart(node: ServerName | CoordinatorName): void;
+    /** Freezes a server, as a long garbage collection does. */
+    pause(server: ServerName): void;
+    /** Lets a paused server continue. */
+    resume(server: ServerName): void;
+    /** Erases a server's disk. A running server restarts at once. */
+    wipe(server: ServerName): void;
+    /** Makes a server's election timer expire now. */
+    forceTimeout(server: ServerName): void;
+    /** Cuts the power of every server in a zone. */
+    zoneOutage(zone: string): void;
+    /** Restores a zone's power, and restarts its crashed servers. */
+    zoneReturn(zone: string): void;
+    /** Cuts the link between two nodes, such as `S1`, `coordinator` or `client 1`. */
+    cut(first: NodeName, second: NodeName): void;
+    /** Cuts one direction of a link. */
+    cutOneWay(from: NodeName, to: NodeName): void;
+    /** Restores a link that was cut. */
+    heal(first: NodeName, second: NodeName): void;
+    /** Loses the oldest message in flight on a link, or else the next one. */
+    dropMessage(from: NodeName, to: NodeName): void;
+    /** Cuts these nodes off from all others, including the coordinator and the clients. */
+    partition(side: readonly NodeName[]): void;
+    /** Multiplies a link's latency. This replaces an earlier loss of messages. */
+    slowLink(first: NodeName, second: NodeName, factor: number): void;
+    /** Makes a link lose a share of its messages. This replaces an earlier slowdown. */
+    loseMessages(first: NodeName, second: NodeName, percent: number): void;
+    /** Restores every cut, slow or lossy link. */
+    healAll(): void;
+    /** Silently flips a bit in a server's copy of a file. */
+    rot(server: ServerName, file: string): void;
+    /** Multiplies the time that a server's syncs take. */
+    slowDisk(server: ServerName, factor: number): void;
+    /** Makes a server's disk refuse writes. */
+    fillDisk(server: ServerName): void;
+    /** Keeps a server's disk from syncing. */
+    stallDisk(server: ServerName): void;
+    /** Returns a full, slow or stalled disk to normal. */
+    repairDisk(server: ServerName): void;
+    /** Sets a server's clock ahead by so many milliseconds, or behind if they are negative. */
+    skewClock(server: ServerName, offsetMs: number): void;
+
+    /** The names of all servers, running or not. */
+    servers(): ServerName[];
+    /** The servers, running or not, whose disks have the last acknowledged version of a file, or a shard of it. */
+    copies(file: string): ServerName[];
+    /** The server that takes a file's writes now. There is none during a failover, or in a protocol without a leader. */
+    primary(file: string): ServerName | undefined;
+    /** The survival ledger's verdict on a file now. Call `settle` first to see it after a failover. */
+    verdict(file: string): VerdictLabel;
+    /** Throws the ledger's reason unless a file has this verdict. */
+    expectVerdict(file: string, verdict: VerdictLabel | "lost"): void;
+    /** Reads a file, and throws unless it has this text or these bytes. */
+    expectRead(file: string, contents: string | Uint8Array): void;
+    /** Like `assert`, but its error has the link to the run. */
+    ensure(condition: boolean, message: string): void;
+    /** The milliseconds of virtual time since the cluster was built. */
+    elapsed(): number;
+    /** The address that replays the run so far in the playground. */
+    link(): string;
+    /** The same run as a session, with its events, metrics and analyses. */
+    session(): Session;
+    /** Frees the run's memory, once the results of `session()` are freed too. */
+    free(): void;
+    [Symbol.dispose](): void;
+}

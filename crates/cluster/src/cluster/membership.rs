@@ -1,0 +1,82 @@
+//! Changes of servers and copies, which wait until replication has followed.
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::text::counted;
+use replicarium_engine::world::{Command, CopyCount};
+use replicarium_scenario::toml_string;
+
+use super::Cluster;
+use crate::error::{Error, ErrorKind};
+use crate::{lag, outcome};
+
+impl Cluster {
+    /// Adds a server to the zone with the fewest, and returns its name once it has every copy that belongs on it.
+    pub fn add_server(&mut self) -> Result<String, Error> {
+        self.execute(vec![Command::AddServer { zone: None }])?;
+        self.wait_for_newest_server()
+    }
+
+    /// Like [`Self::add_server`], in this zone.
+    pub fn add_server_in(&mut self, zone: &str) -> Result<String, Error> {
+        self.execute_entry(&format!("add_server = {}", toml_string(zone)))?;
+        self.wait_for_newest_server()
+    }
+
+    fn wait_for_newest_server(&mut self) -> Result<String, Error> {
+        let server = self.session.world().servers().last().expect("a server was just added");
+        self.run_until(&format!("Adding {server}"), |world| lag::of_server(world, server))?;
+        Ok(self.session.names().label(server))
+    }
+
+    /// Removes a server cleanly, and waits until it has left.
+    pub fn remove_server(&mut self, server: &str) -> Result<(), Error> {
+        let server = self.find_server(server)?;
+        self.execute(vec![Command::RemoveServer { server }])?;
+        self.run_until(&format!("Removing {server}"), |world| {
+            let is_present = world.servers().any(|other| other == server);
+            is_present.then(|| "it stays until the other servers are in sync and can acknowledge writes".to_owned())
+        })
+    }
+
+    /// Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost.
+    pub fn promote(&mut self, server: &str) -> Result<(), Error> {
+        let server = self.find_server(server)?;
+        if !self.session.description().has_leader() {
+            return Err(self.error(ErrorKind::Invalid, "this protocol has no leader, so no server can be promoted"));
+        }
+        self.execute(vec![Command::Promote { server }])?;
+        self.run_until(&format!("Promoting {server}"), |world| lag::of_promotion(world, server))
+    }
+
+    /// Sets a file's number of copies, and waits until the running servers have made or dropped theirs. The protocol
+    /// must have a leader.
+    pub fn set_copies(&mut self, file: &str, copies: u8) -> Result<(), Error> {
+        let id = self.find_file(file)?;
+        if outcome::is_lost(self.session.world(), id) {
+            return Err(self.with_replay(outcome::loss(&self.session, id)));
+        }
+        let running = lag::running_servers(self.session.world()).count();
+        if usize::from(copies) > running {
+            let servers = counted(running as u64, "running server");
+            let reason = format!("{file} can't have {} on {servers}; add or restart one", CopyCount::Exactly(copies));
+            return Err(self.error(ErrorKind::Invalid, reason));
+        }
+        let copies = CopyCount::Exactly(copies);
+        self.execute(vec![Command::SetCopies { file: file.to_owned(), copies, server: None }])?;
+        self.run_until(&format!("The change to {copies}"), |world| lag::of_file(world, id))
+    }
+
+    /// Waits for failover, replication and repair: until clients can read every file that is not lost, and every running
+    /// server has the acknowledged copies that belong on it.
+    pub fn settle(&mut self) -> Result<(), Error> {
+        self.run_until("Replication", lag::of_cluster)
+    }
+
+    fn find_server(&self, name: &str) -> Result<ServerId, Error> {
+        let server = self.session.names().resolving(|| replicarium_engine::notation::server(name));
+        server.ok_or_else(|| {
+            let reason = format!("there is no server {name:?}; expected one of {}", self.servers().join(", "));
+            self.error(ErrorKind::Invalid, reason)
+        })
+    }
+}

@@ -1,0 +1,131 @@
+//! What replication still has to do. Each function returns the first such thing as a clause, or `None` if it is done.
+
+use replicarium_engine::check::{CopyHealth, Oracle as _};
+use replicarium_engine::replication::GroupPlacement;
+use replicarium_engine::sim::{FileId, GroupId, ServerId};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{FileDescription, HolderView, MAIN_GROUP, ServerStatus, World};
+
+use crate::outcome::is_lost;
+
+pub(crate) fn of_cluster(world: &World) -> Option<String> {
+    if world.is_restoring() {
+        return Some("a restore is running".to_owned());
+    }
+    if world.files().next().is_none() {
+        return running_servers(world).find_map(|server| of_server(world, server));
+    }
+    stored_files(world).find_map(|file| of_file(world, file))
+}
+
+pub(crate) fn of_server(world: &World, server: ServerId) -> Option<String> {
+    if world.files().next().is_none() {
+        return is_joining(world, MAIN_GROUP, server).then(|| format!("{server} has not joined"));
+    }
+    let mut files = stored_files(world).filter_map(|file| world.describe(file));
+    files.find_map(|file| missing_replacement(world, &file).or_else(|| missing_copy(world, &file, server)))
+}
+
+pub(crate) fn of_file(world: &World, file: FileId) -> Option<String> {
+    let file = world.describe(file)?;
+    outage(world, &file)
+        .or_else(|| missing_replacement(world, &file))
+        .or_else(|| running_servers(world).find_map(|server| missing_copy(world, &file, server)))
+        .or_else(|| surplus_copy(world, &file))
+}
+
+/// Until a server leads every group that has all servers.
+pub(crate) fn of_promotion(world: &World, server: ServerId) -> Option<String> {
+    let leads_main_group = world.group_status(MAIN_GROUP).is_some_and(|status| status.leader == Some(server));
+    if !leads_main_group {
+        return Some(world.reword(format!("{server} is not the primary")));
+    }
+    let mut files = stored_files(world).filter_map(|file| world.describe(file));
+    let is_on_every_server = |file: &FileDescription| world.servers().all(|server| belongs_on(file, server));
+    let file = files.find(|file| is_on_every_server(file) && file.leader != Some(server))?;
+    Some(format!("{server} does not take the writes of {}", world.file_name(file.file)))
+}
+
+pub(crate) fn running_servers(world: &World) -> impl Iterator<Item = ServerId> + '_ {
+    world.servers().filter(|server| world.is_up(*server) && world.is_staying(*server))
+}
+
+/// The files that have something to replicate.
+fn stored_files(world: &World) -> impl Iterator<Item = FileId> + '_ {
+    world.files().filter(|file| world.acknowledged(*file).is_some() && !is_lost(world, *file))
+}
+
+fn holder(file: &FileDescription, server: ServerId) -> Option<&HolderView> {
+    file.holders.iter().find(|holder| holder.server == server)
+}
+
+fn belongs_on(file: &FileDescription, server: ServerId) -> bool {
+    match &file.placement {
+        GroupPlacement::Everyone => true,
+        GroupPlacement::Fixed(servers) | GroupPlacement::Adjustable(servers) => servers.contains(&server),
+        GroupPlacement::Ring { .. } => holder(file, server).is_some_and(|holder| holder.is_member),
+    }
+}
+
+fn is_joining(world: &World, group: GroupId, server: ServerId) -> bool {
+    world.group_status(group).is_some_and(|status| {
+        // Beyond `sync_replicas`, a server follows without ever entering the in-sync set.
+        let has_room = status.members.len() <= world.policy().sync_replicas;
+        has_room && !status.members.contains(&server)
+    })
+}
+
+fn outage(world: &World, file: &FileDescription) -> Option<String> {
+    let lacks_leader = file.protocol.has_leader() && file.leader.is_none();
+    (lacks_leader || !world.ledger_row(file.file).is_reachable).then(|| {
+        let cause = world.outage(file.file).map(|cause| format!(", because {cause}"));
+        format!("{} is unavailable{}", world.file_name(file.file), cause.unwrap_or_default())
+    })
+}
+
+fn missing_copy(world: &World, file: &FileDescription, server: ServerId) -> Option<String> {
+    if !belongs_on(file, server) {
+        return None;
+    }
+    let is_deleted = || world.ledger_row(file.file).verdict == Verdict::Deleted;
+    let problem = match holder(file, server).map_or(CopyHealth::Missing, |holder| holder.health) {
+        CopyHealth::Missing if !is_deleted() => "has no",
+        CopyHealth::Stale | CopyHealth::Diverged => "has a stale",
+        CopyHealth::Corrupt => "has a corrupt",
+        _ if is_joining(world, file.group, server) => "is not in sync for its",
+        CopyHealth::Fresh if hides_acknowledged(world, file, server) => "does not yet serve its",
+        CopyHealth::Fresh | CopyHealth::Missing => return None,
+    };
+    let advice =
+        if file.protocol.compares_copies() { "; without anti-entropy, only a read or a write repairs it" } else { "" };
+    Some(format!("{server} {problem} {} of {}{advice}", file.protocol.piece(), world.file_name(file.file)))
+}
+
+/// A follower stores an update before it applies it.
+fn hides_acknowledged(world: &World, file: &FileDescription, server: ServerId) -> bool {
+    let shown = world.copy_shown(server, file.group, file.file).map(|copy| copy.version);
+    file.protocol.has_leader() && world.frontier(file.file).iter().any(|write| shown < Some(write.version))
+}
+
+/// A killed server whose place a free one is going to take.
+fn missing_replacement(world: &World, file: &FileDescription) -> Option<String> {
+    let can_move = match file.placement {
+        GroupPlacement::Adjustable(_) => true,
+        GroupPlacement::Ring { .. } => file.protocol.splits_files() || file.protocol.has_appointed_leader(),
+        GroupPlacement::Everyone | GroupPlacement::Fixed(_) => false,
+    };
+    let is_down = |server| belongs_on(file, server) && !world.is_up(server);
+    if !can_move || !world.servers().any(is_down) || running_servers(world).all(|server| belongs_on(file, server)) {
+        return None;
+    }
+    let servers = world.view().servers;
+    let killed = servers.iter().find(|server| server.status == ServerStatus::Killed && belongs_on(file, server.id))?;
+    Some(format!("no server has taken over {} from {}", world.file_name(file.file), killed.id))
+}
+
+fn surplus_copy(world: &World, file: &FileDescription) -> Option<String> {
+    let GroupPlacement::Adjustable(wanted) = &file.placement else { return None };
+    let is_surplus = |holder: &&HolderView| world.is_up(holder.server) && !wanted.contains(&holder.server);
+    let holder = file.holders.iter().find(is_surplus)?;
+    Some(format!("{} has not dropped its copy of {}", holder.server, world.file_name(file.file)))
+}

@@ -1,0 +1,118 @@
+//! Turns what a client saw into a value or a typed error.
+
+use replicarium_engine::check::Oracle as _;
+use replicarium_engine::client::{Outcome, Refusal};
+use replicarium_engine::replication::Copy;
+use replicarium_engine::sim::{Content, FileId, OperationId};
+use replicarium_engine::world::{OperationKind, World};
+use replicarium_session::Session;
+
+use crate::error::{Error, ErrorKind};
+
+/// A client's operation.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Operation {
+    pub id: OperationId,
+    pub kind: OperationKind,
+    pub file: FileId,
+}
+
+/// Whether a file's current contents are lost. The ledger's verdict also remembers losses that were overwritten since.
+pub(crate) fn is_lost(world: &World, file: FileId) -> bool {
+    let is_current = |operation| world.frontier(file).iter().any(|revision| revision.write.operation == operation);
+    world.lost_writes(file).iter().any(|lost| is_current(lost.operation))
+}
+
+/// The ledger's reason for its verdict on a file.
+pub(crate) fn ledger_reason(session: &Session, file: FileId) -> String {
+    session.named(session.world().ledger_row(file).reason)
+}
+
+pub(crate) fn loss(session: &Session, file: FileId) -> Error {
+    let reason = ledger_reason(session, file);
+    Error::new(ErrorKind::Lost, format!("An acknowledged write of {} was lost. {reason}", session.file_name(file)))
+}
+
+impl Operation {
+    /// The bytes that it read, which are empty for a write. Call it at the moment when the operation ends.
+    pub fn result(self, session: &Session, outcome: &Outcome) -> Result<Vec<u8>, Error> {
+        match outcome {
+            Outcome::Done(_) | Outcome::Served => Ok(Vec::new()),
+            Outcome::Found(copy) => self.value(session, copy.as_ref()),
+            Outcome::Unknown => {
+                Err(self.failure(session, ErrorKind::OutcomeUnknown, "may or may not have been applied"))
+            }
+            Outcome::Refused(_) if self.kind == OperationKind::Read && is_lost(session.world(), self.file) => {
+                Err(loss(session, self.file))
+            }
+            Outcome::Refused(Refusal::Corrupt) => Err(self.failure(session, ErrorKind::Corrupt, "failed")),
+            Outcome::Refused(_) => Err(self.failure(session, ErrorKind::Unavailable, "failed")),
+        }
+    }
+
+    fn failure(self, session: &Session, kind: ErrorKind, what_happened: &str) -> Error {
+        let noun = match self.kind {
+            OperationKind::Write => "write",
+            OperationKind::Read => "read",
+            OperationKind::Delete => "deletion",
+            OperationKind::Call => "call",
+        };
+        let file = session.file_name(self.file);
+        let world = session.world();
+        if !world.servers().any(|server| world.is_up(server)) {
+            return Error::new(kind, format!("The {noun} of {file} {what_happened}: no server was running."));
+        }
+        let cause = session.failure(self.id).map(|cause| format!(": {}", session.named(cause.in_the_past())));
+        Error::new(kind, format!("The {noun} of {file} {what_happened}{}.", cause.unwrap_or_default()))
+    }
+
+    fn value(self, session: &Session, newest: Option<&Copy>) -> Result<Vec<u8>, Error> {
+        let world = session.world();
+        let file = session.file_name(self.file);
+        let contents = || world.siblings(self.id).iter().chain(newest).filter_map(|copy| copy.content.as_ref());
+        // A retried write can leave the same value twice.
+        let mut values: Vec<Vec<u8>> = Vec::new();
+        for bytes in contents().map(Content::bytes) {
+            if values.iter().all(|value| value != bytes) {
+                values.push(bytes.to_vec());
+            }
+        }
+        let error = if contents().any(Content::is_corrupt) {
+            Error::new(ErrorKind::Corrupt, format!("The read of {file} returned corrupt data."))
+        } else if let Some(error) = self.missed_write(session, newest) {
+            error
+        } else if values.len() > 1 {
+            let reason = format!("{file} has {} concurrent values. Write it again to replace them.", values.len());
+            Error::new(ErrorKind::Conflict, reason)
+        } else if let Some(value) = values.pop() {
+            return Ok(value);
+        } else if world.asks_primary(self.id) {
+            Error::new(ErrorKind::NotFound, format!("The read found no file named {file}."))
+        } else {
+            Error::new(ErrorKind::NotFound, format!("The server that was asked has no file named {file}."))
+        };
+        Err(error.with_values(values))
+    }
+
+    fn missed_write(self, session: &Session, found: Option<&Copy>) -> Option<Error> {
+        let world = session.world();
+        // A read from a replica asks for whatever that server has.
+        if !world.asks_primary(self.id) {
+            return None;
+        }
+        // A delayed retry brings an old value back under a new version, so such a read doesn't count as stale.
+        let is_other_write = found.is_some_and(|copy| !world.frontier(self.file).contains(&copy.revision()));
+        if is_other_write && is_lost(world, self.file) {
+            return Some(loss(session, self.file));
+        }
+        let missed = session.missed_by(self.id)?;
+        let was_replaced = || world.frontier(self.file).iter().all(|revision| revision.version != missed);
+        let was_dropped = || was_replaced() && world.lost_writes(self.file).iter().any(|lost| lost.version == missed);
+        if is_lost(world, self.file) || was_dropped() {
+            return Some(loss(session, self.file));
+        }
+        let file = session.file_name(self.file);
+        let reason = format!("The read of {file} missed {missed}, which was acknowledged before the read began.");
+        Some(Error::new(ErrorKind::Stale, reason))
+    }
+}

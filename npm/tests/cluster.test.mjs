@@ -1,0 +1,117 @@
+// The class `Cluster`. Its behaviour is tested in Rust, so these tests are about the values that cross into JavaScript.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { Cluster, Session } from "replicarium";
+import "replicarium/interpreter";
+import { INSTALLED } from "./cli.mjs";
+
+function withFile(design) {
+  const cluster = new Cluster(design);
+  cluster.write("a", "one");
+  return cluster;
+}
+
+test("a cluster returns text, bytes and names", () => {
+  const cluster = withFile({ protocol: "raft", zones: ["Oslo", "Rome", "Bern"], seed: 4 });
+  const bytes = Uint8Array.of(255, 0, 1);
+  const write = cluster.startWrite("b", bytes);
+  assert.equal(write.isDone, false);
+  assert.equal(cluster.wait(write), undefined);
+  assert.equal(write.isDone, true);
+  assert.deepEqual(cluster.readBytes("b"), bytes);
+  assert.deepEqual(cluster.wait(cluster.startReadBytes("b")), bytes);
+  assert.throws(() => cluster.read("b"), { kind: "invalid", values: [bytes] });
+  assert.equal(cluster.addServer("Rome"), "S4");
+  assert.deepEqual(cluster.copies("a"), cluster.servers());
+  assert.equal(cluster.wait(cluster.start({ read: "a" })), "one");
+  cluster.apply("write c Hello");
+  cluster.setCopies("c", 2);
+  cluster.setCopies("a", 1);
+  assert.deepEqual(cluster.copies("a"), [cluster.primary("a")]);
+  assert.equal(cluster.verdict("a"), "at risk");
+  cluster.wait(cluster.startDelete("a"));
+  cluster.expectVerdict("a", "deleted");
+});
+
+test("a setting can be a list of tables", () => {
+  const cluster = withFile({ settings: { clients: [{}, { name: "Bob", attempts: 2 }] } });
+  assert.equal(cluster.wait(cluster.start({ read: { file: "a", client: "Bob" } })), "one");
+});
+
+test("a cluster runs a protocol in JavaScript", () => {
+  const source = JSON.stringify(readFileSync("workshop/quorum-register.txt", "utf8"));
+  const cluster = withFile({ protocol: "javascript", settings: { "protocol.source": source } });
+  cluster.crash("S1");
+  assert.equal(cluster.read("a"), "one");
+});
+
+test("a cluster's error has a kind and a link, and its session is the same run", () => {
+  const cluster = withFile(2);
+  const session = cluster.session();
+  session.apply({ kill: ["S1", "S2"] });
+  assert.throws(() => cluster.read("a"), (error) => {
+    assert.deepEqual([error.name, error.kind], ["ClusterError", "lost"]);
+    assert.equal(error.message, `${error.reason}\nReplay: ${error.link}`);
+    assert.equal(Session.fromLink(error.link).traceHash(), session.traceHash());
+    assert.match(error.stack, /cluster\.test\.mjs/);
+    return true;
+  });
+});
+
+test("a cluster refuses wrong values, and changes nothing", () => {
+  const cluster = withFile();
+  const before = cluster.link();
+  for (const [call, message] of [
+    [() => new Cluster("3"), /a number of servers/],
+    [() => new Cluster(2.5), /servers must be a whole number/],
+    [() => new Cluster({ server: 3 }), /unknown field `server`/],
+    [() => new Cluster({ zones: "AB" }), /zones must be an array/],
+    [() => cluster.kill(1), /`server` must be a string/],
+    [() => cluster.write("a", [1]), /a string or a Uint8Array/],
+    [() => cluster.setCopies("a", 257), /from 1 to 255/],
+    [() => cluster.partition("S1"), /an array of nodes/],
+    [() => cluster.advance(-1), /milliseconds/],
+    [() => cluster.expectVerdict("a", "fine"), /at risk/],
+    [() => cluster.ensure(() => false, "No."), /true or false/],
+    [() => cluster.apply({ kill: ["S1", "S9"] }), /S9/],
+  ]) {
+    assert.throws(call, { kind: "invalid", message });
+  }
+  assert.equal(cluster.link(), before);
+});
+
+test("the types of a cluster list each method with its arguments", () => {
+  const [, body] = /^export class Cluster \{(.*?)^\}/ms.exec(readFileSync(join(INSTALLED, "replicarium.d.ts"), "utf8"));
+  const declared = [...body.matchAll(/^ +(\w+)(?:<\w+>)?\((.*)\)/gm)].map(([, name, list]) => [name, list.split(":").length - 1]);
+  const names = Object.getOwnPropertyNames(Cluster.prototype).filter((name) => !name.startsWith("__"));
+  assert.deepEqual(new Map(declared), new Map(names.map((name) => [name, Cluster.prototype[name].length])));
+});
+
+test("the page on headless tests shows the message that its failing test prints", () => {
+  const page = readFileSync(join(INSTALLED, "docs", "headless-tests.md"), "utf8").replaceAll("\r\n", "\n");
+  const [, code, shown] = /## When a test fails.*?```js\n(.*?)```.*?```text\n(.*?)…/s.exec(page);
+  const program = `import { Cluster } from "replicarium";\n${code}`;
+  const { stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", program], { encoding: "utf8" });
+  assert.ok(stderr.includes(shown), stderr);
+});
+
+test("a scenario can be one line", () => {
+  assert.equal(new Session("version = 2").view().servers.length, 3);
+  assert.throws(() => new Session("tree-copies"), /no built-in scenario/);
+});
+
+test("a freed session or cluster says so", () => {
+  const session = new Session("three-copies");
+  session.free();
+  for (const call of [() => session.ledger(), () => session.link(), () => session.now, () => session.free(), () => new Session("three-copies").compare(session)]) {
+    assert.throws(call, { message: "this session was freed" });
+  }
+  const cluster = withFile();
+  const shared = cluster.session();
+  cluster.free();
+  assert.throws(() => cluster.read("a"), { message: "this cluster was freed" });
+  assert.equal(shared.ledger().rows[0].verdict, "safe");
+});
