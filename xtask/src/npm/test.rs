@@ -12,8 +12,8 @@ use crate::selection::Selection;
 use crate::tally::Tally;
 use crate::{files, native, setup, test_files};
 
-/// Installs the package as a user would, and tests what was installed.
-pub fn test(project: &Project, package: &Path, selection: &Selection) -> Result<Tally> {
+/// Installs the package as a user would, and tests what was installed. `cli` selects among `tests/cli/`.
+pub fn test(project: &Project, package: &Path, selection: &Selection, cli: Option<&Selection>) -> Result<Tally> {
     // Install outside the checkout, so that nothing works only because the sources are nearby.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
     let folder = temporary.path().to_owned();
@@ -29,15 +29,32 @@ pub fn test(project: &Project, package: &Path, selection: &Selection) -> Result<
     let tests = project.root().join(test_files::NPM);
     files::copy_folder(&tests, &folder)?;
     files::copy_folder(&project.root().join("tests/fixtures/released"), &folder.join("released"))?;
+    copy_example(project, &folder.join("example"))?;
     let mut node = test_files::node(&folder, selection)?;
     node.env("REPLICARIUM_NATIVE", &native)
         .env("REPLICARIUM_PROGRAM", &program)
         .env("REPLICARIUM_SITE", project.dist());
     let mut tally = Tally::of_command(&mut node)?;
+    if let Some(cli) = cli {
+        let name = if cfg!(windows) { "replicarium.cmd" } else { "replicarium" };
+        let mut cargo = native::tests(project);
+        cargo.env("REPLICARIUM_NPM_COMMAND", folder.join("node_modules/.bin").join(name));
+        tally.add(Tally::of_command(cargo.args(["--test", "cli", "--"]).args(cli.rust_arguments()))?);
+    }
     for configuration in files::below(&tests)?.iter().filter(|name| name.starts_with("tsconfig")) {
         tally.add(check_types(&folder, configuration)?);
     }
     Ok(tally)
+}
+
+/// Copies the example project, with its libraries from the cache.
+fn copy_example(project: &Project, to: &Path) -> Result<()> {
+    files::copy_folder(&project.root().join(test_files::NPM_EXAMPLE).join("tests"), &to.join("tests"))?;
+    for name in ["fast-check", "pure-rand"] {
+        let library = crate::node::package(name).with_context(|| format!("{name} is not installed"))?;
+        files::copy_folder(&library, &to.join("node_modules").join(name))?;
+    }
+    Ok(())
 }
 
 /// Packs the package, and returns the tarball's path.
