@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { INSTALLED } from "./cli.mjs";
 import { firstFailure } from "./workshop/checks.mjs";
+import { HELD_OUT, failedCheck } from "./workshop/held-out.mjs";
 import { LADDER } from "./workshop/ladder.mjs";
 import { mutants } from "./workshop/mutants.mjs";
 
@@ -16,6 +17,7 @@ const FACTOR = Number(process.env.REPLICARIUM_SEARCH_FACTOR ?? 1);
 const SAMPLE_EVERY = 45;
 /** The mutants that pass, by solution and name. Each is "right", or "wrong" with the reason. */
 const SURVIVORS = JSON.parse(readFileSync("workshop/survivors.json", "utf8"));
+const MEASURED = JSON.parse(readFileSync("workshop/held-out.json", "utf8"));
 
 const ALL = LADDER.flatMap(({ id, solutions }) =>
   solutions.flatMap((solution, index) => {
@@ -48,9 +50,11 @@ test("the time limits that the tasks state are checked", () => {
 });
 
 for (const file of readdirSync("workshop/wrong")) {
-  test(`the check “search” fails ${file}`, () => {
-    const found = firstFailure(exerciseOf(file), readFileSync(`workshop/wrong/${file}`, "utf8"), { only: "search" });
-    assert.equal(found?.check, "search");
+  // A script has this mistake.
+  const check = file.includes("longest-log") ? "longer-log" : "search";
+  test(`the check “${check}” fails ${file}`, () => {
+    const found = firstFailure(exerciseOf(file), readFileSync(`workshop/wrong/${file}`, "utf8"), { only: check });
+    assert.equal(found?.check, check);
   });
 }
 
@@ -60,10 +64,19 @@ test("the checks fail every mutant that is not listed as a survivor", () => {
   assert.deepEqual(tried.filter(({ id, source }) => !firstFailure(id, source)).map(({ name }) => name), []);
 });
 
-test("the manual gives the share of wrong mutants that fail", () => {
+test("few wrong mutants are listed as survivors", () => {
   const [failing, missed] = [(label) => !label, (label) => label?.startsWith("wrong")].map((is) => ALL.filter(({ label }) => is(label)).length);
   assert.ok(failing / (failing + missed) >= 0.95);
-  assert.match(readFileSync(join(INSTALLED, "docs", "workshop.md"), "utf8"), new RegExp(`${failing} of the ${failing + missed} `));
+});
+
+test("the held-out solutions get their recorded results", { skip: !IS_DEEP && "it takes minutes" }, () => {
+  assert.deepEqual(Object.fromEntries(HELD_OUT.map((file) => [file, failedCheck(file)])), MEASURED);
+});
+
+test("the manual gives the share of held-out solutions that fail", () => {
+  const checks = Object.values(MEASURED);
+  const failing = checks.filter((check) => check !== null).length;
+  assert.match(readFileSync(join(INSTALLED, "docs", "workshop.md"), "utf8"), new RegExp(`${failing} of the ${checks.length} `));
 });
 
 test("the mutants that are listed as right pass", { skip: !IS_DEEP && "it takes an hour" }, () => {
