@@ -62,6 +62,23 @@ export class Editor {
     this.#view.setState(EditorState.create({ doc: text, extensions: this.#extensions }));
   }
 
+  /** @returns {string} a warning if the code declares a function twice, which JavaScript allows; otherwise empty */
+  duplicateWarning() {
+    const { doc } = this.#view.state;
+    /** @type {Map<string, number>} */
+    const lines = new Map();
+    for (const declaration of javascriptLanguage.parser.parse(this.text).topNode.getChildren("FunctionDeclaration")) {
+      const { from, to } = declaration.getChild("VariableDefinition") ?? declaration;
+      const name = doc.sliceString(from, to);
+      const line = doc.lineAt(from).number;
+      if (lines.has(name)) {
+        return `${name} is defined on lines ${lines.get(name)} and ${line}, and only the last definition runs. Delete one of them.`;
+      }
+      lines.set(name, line);
+    }
+    return "";
+  }
+
   /**
    * Underlines the line that an error names.
    *

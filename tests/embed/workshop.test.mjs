@@ -51,6 +51,8 @@ test("a find is told in steps, stays as a test, and passes once the code is righ
   await says(page.locator("#status"), /line 2: SyntaxError/);
   await type(page, solution.replace("state.data = disk", "for (;;) node.random()"));
   await says(page.locator("#status"), /too many steps/);
+  await type(page, `function onStart() {}\n${solution}`);
+  await says(page.locator("#status"), /onStart is defined on lines 1 and 2/);
   await type(page, solution);
   await page.locator("#tests .passed").waitFor();
   await page.reload();
