@@ -128,7 +128,10 @@ fn load(host: &dyn Host, arguments: &Arguments) -> Result<(Input, Input)> {
 /// A scenario's short name with its overrides.
 fn name(scenario: &Scenario) -> String {
     let mut name = scenario.slug().to_owned();
-    for one in &scenario.overrides {
+    for (index, one) in scenario.overrides.iter().enumerate() {
+        if scenario.overrides[index + 1..].iter().any(|later| later.key == one.key) {
+            continue;
+        }
         name.push_str(", ");
         name.push_str(&one.to_string());
     }

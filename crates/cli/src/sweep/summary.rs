@@ -178,7 +178,7 @@ impl<'a> SweepReport<'a> {
         }
         lines.blank();
         let mut rows = vec![
-            ("Passed".to_owned(), self.passed.sentence()),
+            ("Passed the scenario's checks".to_owned(), self.passed.sentence()),
             ("Lost an acknowledged write".to_owned(), self.lost_acknowledged.sentence()),
             ("Ended with an unavailable file".to_owned(), self.unavailable.sentence()),
             ("Not linearizable".to_owned(), self.not_linearizable.sentence()),
