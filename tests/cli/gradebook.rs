@@ -122,6 +122,11 @@ fn the_csv_keeps_its_released_columns_and_has_a_byte_order_mark_only_for_excel()
     assert_eq!(fs::read_to_string(to).unwrap(), format!("\u{feff}{plain}"));
 }
 
+/// The teacher's page, from the author's file. The npm package's own copy has no wrong tries.
+fn teachers_page(submissions: &str, options: &[&str]) -> String {
+    replicarium(&[&["grade", "exercises/lose-an-ok.toml", submissions, "--format", "html"], options].concat()).out
+}
+
 /// The text of the page between a heading and the next one.
 fn section<'a>(page: &'a str, heading: &str) -> &'a str {
     page.split("<h2>").find(|section| section.starts_with(heading)).expect("the page has the section")
@@ -132,7 +137,7 @@ fn the_teachers_page_has_scores_mistakes_and_a_replay_of_each_attempt() {
     let hostile = GOOD.replace("=Ada", "<script>alert(1)</script>");
     let files: &Files<'_> =
         &[("a.toml", hostile.as_bytes()), ("b.toml", &partial()), ("c.toml", &partial()), ("d.pdf", PDF)];
-    let page = grade(&folder("page", files), &["--format", "html", "--site", "https://example.org/r/#/course"]).out;
+    let page = teachers_page(&folder("page", files), &["--site", "https://example.org/r/#/course"]);
     assert!(!page.contains("<script") && page.contains("&lt;script&gt;"), "{page}");
     assert!(section(&page, "Scores").contains("1 of 3</th><td class=\"short\">2 (67%)"), "{page}");
     let missed = section(&page, "Most missed");
@@ -176,7 +181,7 @@ fn the_teachers_page_says_when_it_cannot_tell_the_beliefs() {
     let page = replicarium(&["grade", &copy, &file("page-copy/a.toml", &partial()), "--format", "html"]).out;
     let beliefs = section(&page, "Most common");
     assert!(beliefs.contains("can't tell") && !beliefs.contains("No submission matches"), "{beliefs}");
-    let page = grade(&file("page-copy/b.toml", PASS), &["--format", "html"]).out;
+    let page = teachers_page(&file("page-copy/b.toml", PASS), &[]);
     assert!(section(&page, "Most common").contains("No submission matches"), "{page}");
 }
 

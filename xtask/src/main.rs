@@ -234,7 +234,8 @@ fn run(task: Task) -> Result<ExitCode> {
             build::build(&project, ready.toolchain, How::Small)?;
             let package = npm::build(&project, ready.toolchain, npm::Purpose::Release)?;
             sizes::print(&package)?;
-            !test || npm::test::test(&project, &package, &Selection::ALL)?.failed == 0
+            let cli = Selection::Except(selection::NATIVE_CLI.to_vec());
+            !test || npm::test::test(&project, &package, &Selection::ALL, Some(&cli))?.failed == 0
         }
         Task::Scorm { exercises } => {
             let ready = How::Small.set_up(&project, Scope::Build)?;

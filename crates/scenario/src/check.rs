@@ -74,7 +74,7 @@ fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
         return Ok(());
     }
     let message = "a protocol in JavaScript needs the interpreter of the npm package (docs/install.md); use that package's \
-                   run, sweep, search or grade, or in a program `import \"replicarium/interpreter\"`";
+                   command, or in a program `import \"replicarium/interpreter\"`";
     Err(Problem::new("protocol.name", message))
 }
 
