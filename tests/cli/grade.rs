@@ -51,7 +51,10 @@ fn an_assessment_says_what_happened_and_gives_no_advice() {
     for format in ["json", "gradescope", "prairielearn"] {
         let [practice, assessment] = [&[][..], &["--assessment"]]
             .map(|flag| replicarium(&[&["grade", "lose-an-ok", &path, "--format", format], flag].concat()).out);
-        assert!(practice.contains("Does S1 always send") && !assessment.contains("Does S1 always send"), "{assessment}");
+        assert!(
+            practice.contains("Does S1 always send") && !assessment.contains("Does S1 always send"),
+            "{assessment}"
+        );
         let count = |report: &str| report.matches("No acknowledged file").count();
         assert!(count(&assessment) > 0 && count(&assessment) == count(&practice), "{assessment}");
     }

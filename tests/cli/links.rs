@@ -92,8 +92,9 @@ fn a_sharded_sweep_of_a_link_counts_the_skipped_commands_of_all_shards() {
 
 #[test]
 fn why_and_audit_look_at_the_moment_of_the_link() {
-    let why = replicarium(&["why", &link(), "alone.txt", "--json"]).json();
-    assert_eq!(why["trouble"], "lost after it was acknowledged");
+    let why = replicarium(&["why", &link(), "alone.txt", "--json"]);
+    assert_eq!(why.json()["trouble"], "lost after it was acknowledged");
+    assert!(why.err.contains("at their recorded times"), "{}", why.err);
     let audit = replicarium(&["audit", &link()]).out;
     assert!(audit.contains("starting at 0.900 s") && audit.contains("Existing problems"), "{audit}");
 }

@@ -68,8 +68,11 @@ fn an_invalid_site_or_exercise_is_rejected_and_nothing_is_written() {
     let site = site("package-refused").display().to_string();
     let to = scratch("package-refused.zip");
     let target = to.display().to_string();
+    // The npm package has its own site, so it takes any other folder for a course.
+    let no_site =
+        if crate::is_npm() { "the course has no exercises" } else { "is not a built site: it has no index.html" };
     for (arguments, said) in [
-        (vec!["src"], "is not a built site: it has no index.html"),
+        (vec!["src"], no_site),
         (vec![site.as_str(), "repiar"], "did you mean repair?"),
         (vec![site.as_str(), "repair", "repair"], "the exercise repair is named twice"),
     ] {

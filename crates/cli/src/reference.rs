@@ -14,7 +14,10 @@ const INTRODUCTION: &str = "# Flags\n\n\
 fn page(mut program: Command) -> String {
     program.build();
     let (mut page, mut described) = (INTRODUCTION.to_owned(), Vec::new());
-    for command in program.get_subcommands().filter(|command| !command.is_hide_set() && !command.is_hide_set() && command.get_name() != "help") {
+    for command in program
+        .get_subcommands()
+        .filter(|command| !command.is_hide_set() && !command.is_hide_set() && command.get_name() != "help")
+    {
         let about = command.get_about().map(ToString::to_string).unwrap_or_default();
         let _ = writeln!(page, "\n## `{}`\n\n{about}.", command.get_name());
         let (mut list, mut shared) = (String::new(), Vec::new());

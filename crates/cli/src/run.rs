@@ -187,6 +187,7 @@ impl RunReport {
         }
         if !self.steps.is_empty() {
             lines.head("Steps");
+            lines.add("A step is met if its moment comes and its conditions hold. Its words are not checked.");
         }
         for (number, step) in (1..).zip(&self.steps) {
             let at = step.time_ms.map(|time_ms| format!(" at {}", seconds(time_ms))).unwrap_or_default();

@@ -71,6 +71,12 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     } else {
         target.lines(&explained.lines())?;
     }
+    if !input.commands().is_empty() {
+        host.note(
+            "the remedies were tried with the link's commands at their recorded times. A test that waits for an answer \
+             may act at other times, so try the remedy in that test too",
+        );
+    }
     Ok(if explained.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
 }
 
