@@ -17,7 +17,7 @@ const SLUG: &str = "my-cluster";
 const TITLE: &str = "My cluster";
 /// Without retries, the first write after a failover would go to the dead leader and time out. A database's preset has
 /// its own client.
-const CLIENT: &str = "[[clients]]\nattempts = 5\n";
+const CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
 /// A larger cluster would open as a heat map.
 const MOST_SERVERS: usize = 50;
 /// One for each letter.

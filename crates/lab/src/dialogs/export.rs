@@ -16,11 +16,7 @@ const ROWS: [ExportRow; 5] = [
         &[(Export::JsonLines, "JSON lines", "json-lines")],
     ),
     ("The metrics", "Every measurement so far, with its name, value and unit.", &[(Export::Figures, "CSV", "csv")]),
-    (
-        "The scenario",
-        "A file that you can open again, edit, or run as a test.",
-        &[(Export::Scenario, "TOML", "toml")],
-    ),
+    ("The scenario", "A file that you can open again, edit, or run as a test.", &[(Export::Scenario, "TOML", "toml")]),
     (
         "The stage",
         "The stage as it looks now, in the current theme.",

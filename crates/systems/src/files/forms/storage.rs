@@ -117,7 +117,8 @@ pub(super) fn read(
     for folder in folders.iter().filter(|_| keeps_data) {
         if holder(folder).is_none() {
             // No message quotes a file, so only the image's own folder is named.
-            let place = if *folder == default.as_str() { default.trim_end_matches("/18/docker") } else { "its data folder" };
+            let place =
+                if *folder == default.as_str() { default.trim_end_matches("/18/docker") } else { "its data folder" };
             unit.storage_gap(container.line, &format!("{NOT_KEPT} Mount a volume at {place}."));
         }
     }
