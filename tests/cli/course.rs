@@ -81,10 +81,15 @@ fn marks_come_from_the_answers_and_never_from_the_scores_in_the_file() {
 fn saved_answers_keep_their_best_try_and_their_streak() {
     let saved = include_bytes!("../fixtures/released/formats/course-answers.toml");
     assert_eq!(marks("saved", &[("a.toml", saved)], &["--assignment-key", "spring"]), ["1,8,,9"]);
-    let streak = file("streak-progress.toml", include_bytes!("../fixtures/released/formats/progress-with-streak.toml"));
-    let rows = replicarium(&["grade", "who-wins-the-vote", &streak, "--format", "json"]).json();
-    assert_eq!([&rows[0]["grade"]["score"], &rows[0]["tries"]], [0, 3]);
-    assert_mentions(&rows[0]["grade"]["notes"], "2 of ");
+    // The file says that its two answers are right, but the last is not.
+    let claimed = include_str!("../fixtures/released/formats/progress-with-streak.toml");
+    let right = claimed.replace(r#""keeps" },"#, r#""loses" },"#).replace(r#""keeps" }]"#, r#""loses" }]"#);
+    for (text, length) in [(claimed, "0 of 5"), (right.as_str(), "2 of 5")] {
+        let streak = file("streak-progress.toml", text.as_bytes());
+        let rows = replicarium(&["grade", "who-wins-the-vote", &streak, "--format", "json"]).json();
+        assert_eq!([&rows[0]["grade"]["score"], &rows[0]["tries"]], [0, 3]);
+        assert_mentions(&rows[0]["grade"]["notes"], length);
+    }
 }
 
 #[test]
