@@ -87,7 +87,8 @@ fn rates() {
     for name in ["primary-replica", "quorum", "erasure", "multi-primary"] {
         let mut world = work::with_protocol(name);
         let took = best(5, || {
-            let (begun, before) = (seconds(), world.event_count());
+            let begun = seconds();
+            let before = world.event_count();
             work::run(&mut world, 20_000);
             (seconds() - begun) / f64::from(u32::try_from(world.event_count() - before).unwrap_or(u32::MAX))
         });

@@ -54,7 +54,8 @@ fn sweep(case: &Case, rate: u32) -> Option<u64> {
     let scenario = Arc::new(
         scenario.set("clients[1].workload", "{ rate = 10, read_percent = 40, files = 1 }").expect("it is valid"),
     );
-    let (mut events, mut finds) = (0, 0);
+    let mut events = 0;
+    let mut finds = 0;
     for seed in 1.. {
         let mut run = Session::new(&scenario, seed);
         run.stop_saving_worlds();
@@ -88,7 +89,9 @@ fn has_failed(run: &Session, goal: SearchGoal) -> bool {
 fn search_and_sweep() {
     print_line("| design | faults | search, ms | search, events | sweep, events |");
     for case in cases::all() {
-        let (mut faults, mut times, mut events) = (Vec::new(), Vec::new(), Vec::new());
+        let mut faults = Vec::new();
+        let mut times = Vec::new();
+        let mut events = Vec::new();
         for seed in 1..=SEARCHES {
             let mut settings = case.settings.clone();
             (settings.seed, settings.schedules) = (seed, 5_000);

@@ -87,7 +87,8 @@ pub fn ring_load(servers: u16, events: u64) -> u64 {
     let mut world = World::new(settings, 1);
     world.begin_workloads();
     let (world, meter) = run_checked(world, events);
-    let (ledger, metrics) = (world.ledger(), meter.metrics(&world, world.now()));
+    let ledger = world.ledger();
+    let metrics = meter.metrics(&world, world.now());
     assert!(ledger.rows.len() > 1_000 && metrics.writes.ok > 1_000, "most of the load is done");
     world.event_count()
 }

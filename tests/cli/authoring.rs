@@ -32,7 +32,8 @@ fn a_scenario_and_a_submission_mean_the_same_however_they_are_saved() {
                       name = \"Étudiant 1\"\n[[at]]\ntime = \"338 ms\"\nkill = \"S1\"\n";
     let path = scratch("saved-otherwise.toml");
     let file = path.to_str().unwrap();
-    let (run, grade) = (["run", file, "--json"], ["grade", "lose-an-ok", file, "--format", "json"]);
+    let run = ["run", file, "--json"];
+    let grade = ["grade", "lose-an-ok", file, "--format", "json"];
     for (text, arguments, name) in [(scenario, &run[..], "Été"), (submission, &grade[..], "Étudiant 1")] {
         fs::write(&path, text).unwrap();
         let clean = replicarium(arguments);

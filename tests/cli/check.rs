@@ -31,7 +31,8 @@ fn each_answer_has_its_exit_code() {
 
 #[test]
 fn a_bad_file_does_not_hide_the_others() {
-    let (good, bad) = (saved("good.log", LOG), saved("bad.edn", "{:process 0, :type"));
+    let good = saved("good.log", LOG);
+    let bad = saved("bad.edn", "{:process 0, :type");
     let ended = replicarium(&["check", &bad, "no-such-history", &good, "--format", "json"]);
     assert_eq!(ended.code, Some(2));
     let files = ended.json();

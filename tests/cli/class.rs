@@ -120,7 +120,9 @@ fn every_student_in_a_canvas_download_gets_one_row() {
 fn without_a_platform_a_folder_is_one_student_unless_it_holds_several() {
     let count =
         |files: &Files<'_>| results(&grade(&zip("plain.zip", files), &["--format", "json"]).json(), "name").len();
-    let (a, b, anonymous) = (named("A"), named("B"), GOOD.replace("name = \"=Ada\"\n", "").into_bytes());
+    let a = named("A");
+    let b = named("B");
+    let anonymous = GOOD.replace("name = \"=Ada\"\n", "").into_bytes();
     assert_eq!(count(&[("1/a.toml", &a), ("1/b.toml", &a), ("1/c.pdf", PDF), ("2/a.pdf", PDF)]), 2);
     assert_eq!(count(&[("all/a.toml", &a), ("all/b.pdf", PDF)]), 2);
     assert_eq!(count(&[("am/a.toml", &a), ("am/b.toml", &b), ("pm/a.toml", &anonymous), ("pm/b.toml", &anonymous)]), 4);
@@ -247,7 +249,8 @@ fn an_oversized_archive_is_rejected_and_a_students_archive_affects_only_that_stu
 #[cfg(unix)]
 #[test]
 fn an_autograder_does_not_follow_a_students_symlink() {
-    let (target, repository) = (file("link-target.toml", PASS), folder("link", &[(".git/HEAD", b"x")]));
+    let target = file("link-target.toml", PASS);
+    let repository = folder("link", &[(".git/HEAD", b"x")]);
     std::os::unix::fs::symlink(target, format!("{repository}/a.toml")).unwrap();
     assert_mentions(&grade(&repository, &["--autograder", "--format", "json"]).json()[0]["error"], "symbolic link");
     assert_eq!(grade(&repository, &[]).code, Some(0));

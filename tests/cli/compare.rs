@@ -61,7 +61,8 @@ fn a_scenario_is_compared_with_its_variation() {
         (&1.0.into(), &0.0.into(), &"better".into())
     );
     assert_eq!(lost["delta"], -1.0);
-    let (first, differences) = (&report["firstDifference"], report["differences"].as_array().unwrap());
+    let first = &report["firstDifference"];
+    let differences = report["differences"].as_array().unwrap();
     assert!(first["atMs"].as_f64().is_some_and(|at| at > 100.0 && at < 130.0), "{first}");
     assert!(differences.iter().any(|one| one["mark"] == "acknowledged write lost" && one["world"] == "A"));
     // Each side has the same trace as a separate run.

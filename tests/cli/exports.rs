@@ -8,7 +8,8 @@ use crate::{replicarium, scratch};
 
 #[test]
 fn a_run_is_saved_as_json_lines_and_its_figures_as_csv() {
-    let (lines, figures) = (scratch("exported.jsonl"), scratch("exported.csv"));
+    let lines = scratch("exported.jsonl");
+    let figures = scratch("exported.csv");
     let paths = (lines.to_str().expect("a path"), figures.to_str().expect("a path"));
     let ended =
         replicarium(&["run", "at-work@2", "--until", "1 s", "--json", "--json-lines", paths.0, "--csv", paths.1]);

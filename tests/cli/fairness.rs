@@ -13,7 +13,8 @@ fn submission(exercise: &str, seed: u64, rest: &str) -> String {
 /// A correct submission for a seed's variant of an exercise, with `fields` prepended.
 fn solved(text: &str, id: &str, seed: u64, fields: &str) -> String {
     let exercise = Exercise::parse(&format!("{id}.toml"), text).and_then(|one| one.drawn(seed)).expect("it reads");
-    let (run, mut submission) = (Attempt::run(&exercise.scenario, seed, &[]), Submission::new(&exercise));
+    let run = Attempt::run(&exercise.scenario, seed, &[]);
+    let mut submission = Submission::new(&exercise);
     for question in exercise.asked() {
         let right = question.right(&exercise, &run).expect("it can be judged");
         submission.answers.insert(question.id.clone(), question.solution(&right).expect("one is right"));
@@ -102,8 +103,8 @@ fn lucky() -> (String, u64) {
 #[test]
 fn secret_seeds_add_to_the_public_ones_and_are_never_named() {
     let (text, rough) = lucky();
-    let (exercise, path) =
-        (file("secret/lucky.toml", text.as_bytes()), file("secret/a.toml", submission("lucky", 5, "").as_bytes()));
+    let exercise = file("secret/lucky.toml", text.as_bytes());
+    let path = file("secret/a.toml", submission("lucky", 5, "").as_bytes());
     let secret = file("secret/secret.toml", format!("seeds = [{rough}]").as_bytes());
     assert_eq!(replicarium(&["grade", &exercise, &path]).code, Some(0));
     let ended = replicarium(&["grade", &exercise, &path, "--secret", &secret, "--format", "gradescope"]);
@@ -132,10 +133,13 @@ fn the_lint_reports_a_neighbouring_design_that_passes_by_luck() {
 
 #[test]
 fn an_assignment_key_ties_each_variant_to_a_student() {
-    let (id, text) = ("whose-ack-is-late", text_of("whose-ack-is-late").expect("it is built in"));
+    let id = "whose-ack-is-late";
+    let text = text_of("whose-ack-is-late").expect("it is built in");
     let of =
         |student: &str| solved(text, id, assigned_seed("week-3", student, id), &format!("student = \"{student}\"\n"));
-    let (own, other, random) = (of("S1"), of("s1"), solved(text, id, 4, ""));
+    let own = of("S1");
+    let other = of("s1");
+    let random = solved(text, id, 4, "");
     let class = folder(
         "assigned",
         &[("s1.toml", own.as_bytes()), ("s2.toml", other.as_bytes()), ("s3.toml", random.as_bytes())],

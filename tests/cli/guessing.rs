@@ -16,7 +16,8 @@ fn after(first_seed: u64, results: impl IntoIterator<Item = bool>) -> String {
         let variant = exercise
             .drawn(streak.next_seed(&exercise, None).expect("the built-in exercise is valid"))
             .expect("the built-in exercise is valid");
-        let (question, mut submission) = (&variant.questions[0], Submission::new(&variant));
+        let question = &variant.questions[0];
+        let mut submission = Submission::new(&variant);
         let right = question
             .right(&variant, &Attempt::run(&variant.scenario, variant.seed, &[]))
             .expect("the built-in exercise is valid");

@@ -36,7 +36,8 @@ fn hash(arguments: &[&str]) -> Value {
 
 #[test]
 fn every_form_of_a_link_replays_its_run_to_its_moment() {
-    let (link, expected) = (link(), session(7, &[]).trace_hash());
+    let link = link();
+    let expected = session(7, &[]).trace_hash();
     for form in [link.clone(), format!("#{link}"), format!("https://example.org/lab/?theme=dark#{link}")] {
         let ended = replicarium(&["run", &form, "--json"]);
         let report = ended.json();

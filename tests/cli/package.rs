@@ -38,7 +38,8 @@ fn contents(path: &Path) -> Vec<(String, String)> {
 fn a_lesson_is_packed_with_only_its_own_challenge() {
     let site = site("package-lesson");
     let path = site.with_extension("zip");
-    let (site, to) = (site.display().to_string(), path.display().to_string());
+    let site = site.display().to_string();
+    let to = path.display().to_string();
     let pack = || replicarium(&["package", &site, "waiting-for-some", "--scorm", "2004", "--to", &to]);
     let ended = pack();
     assert_eq!(ended.code, Some(0), "{}", ended.err);
@@ -85,10 +86,12 @@ fn an_invalid_site_or_exercise_is_rejected_and_nothing_is_written() {
 #[test]
 fn an_exercise_with_any_file_name_is_packed_under_a_short_name_and_its_submissions_are_graded() {
     let site = site("package-names");
-    let (to, folder) = (site.with_extension("zip"), scratch("package-names-files"));
+    let to = site.with_extension("zip");
+    let folder = scratch("package-names-files");
     fs::create_dir_all(&folder).unwrap();
     for (name, id) in [("Week 3", "week-3"), ("übung_1.2", "ubung-1-2")] {
-        let (exercise, submission) = (folder.join(format!("{name}.toml")), folder.join("submission.toml"));
+        let exercise = folder.join(format!("{name}.toml"));
+        let submission = folder.join("submission.toml");
         fs::write(&exercise, include_str!("../../exercises/lose-an-ok.toml")).unwrap();
         let exercise = exercise.to_str().unwrap();
         let ended = replicarium(&["package", site.to_str().unwrap(), exercise, "--to", to.to_str().unwrap()]);
@@ -109,7 +112,8 @@ fn an_exercise_with_any_file_name_is_packed_under_a_short_name_and_its_submissio
 #[test]
 fn an_exercise_that_fails_the_lint_is_not_packed() {
     let site = site("package-lint");
-    let (to, exercise) = (site.with_extension("zip"), site.with_extension("toml"));
+    let to = site.with_extension("zip");
+    let exercise = site.with_extension("toml");
     let _ = fs::remove_file(&to);
     let sound = include_str!("../../exercises/lose-an-ok.toml");
     fs::write(&exercise, sound.replace("[allow]", "[allow]\nsettings = [\"protocol.akcs\"]")).unwrap();

@@ -56,7 +56,8 @@ fn shards_merge_into_the_result_of_one_process() {
 
 #[test]
 fn the_stars_in_a_name_are_kept_in_a_saved_find() {
-    let (names, saved) = (r#"cluster.names=["**a***"]"#, scratch("stars.toml").display().to_string());
+    let names = r#"cluster.names=["**a***"]"#;
+    let saved = scratch("stars.toml").display().to_string();
     let scenario = "version = 2\nfiles = [{ name = 'a.txt', text = 'x' }]\nprotocol = { acks = 'none' }\n";
     let search = ["search", "-", "--set", names, "--schedules", "200", "--no-remedy", "--save", &saved];
     assert_eq!(crate::replicarium_reading(&search, scenario).code, Some(1));

@@ -167,7 +167,8 @@ fn no_prefix_of_a_part_and_no_changed_byte_is_accepted() {
 
 #[test]
 fn a_small_part_that_unpacks_past_the_limit_is_refused() {
-    let (folder, part) = (empty_folder("expanding"), part(&SMALL, "1/1"));
+    let folder = empty_folder("expanding");
+    let part = part(&SMALL, "1/1");
     let lines: Vec<&str> = part.lines().collect();
     let zeros = STANDARD.encode(miniz_oxide::deflate::compress_to_vec(&vec![0; 257 << 20], 1));
     save(&folder, "1.part", rewritten(&part, &lines[2..lines.len() - 1].join("\n"), &zeros));

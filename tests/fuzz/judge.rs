@@ -47,7 +47,8 @@ pub fn advance(session: &mut Session, span: Span) {
 
 /// Runs the first seconds of a scenario with its plan, and checks the result.
 pub fn run(scenario: Scenario) {
-    let (seed, length) = (scenario.seed, scenario.until.min(SCENARIO_LIMIT));
+    let seed = scenario.seed;
+    let length = scenario.until.min(SCENARIO_LIMIT);
     let Some(mut session) = open(Opening::new(&Arc::new(scenario), seed)) else { return };
     advance(&mut session, length);
     judge(&session);

@@ -76,10 +76,14 @@ fn scenario(choice: u8) -> &'static Arc<Scenario> {
         let rules = if name == "chain" {
             format!("in_flight = {at_once}, apportioned_reads = {}", pick(0, "true", "false"))
         } else {
-            let (acks, log_limit, min_in_sync) = (pick(0, "1", "'all'"), pick(3, "4", "64"), pick(4, "2", "1"));
+            let acks = pick(0, "1", "'all'");
+            let log_limit = pick(3, "4", "64");
+            let min_in_sync = pick(4, "2", "1");
             format!("window = {at_once}, acks = {acks}, log_limit = {log_limit}, min_in_sync = {min_in_sync}")
         };
-        let (lease, coordinators, scrub) = (pick(2, "400 ms", "never"), pick(5, "3", "1"), pick(7, "500 ms", "never"));
+        let lease = pick(2, "400 ms", "never");
+        let coordinators = pick(5, "3", "1");
+        let scrub = pick(7, "500 ms", "never");
         let source = format!(
             "version = 2
              title = 'Transitions'
@@ -100,7 +104,8 @@ fn command(kind: u8, about: u8) -> Command {
     let server = ServerId(1 + u16::from(about % 4));
     let other = ServerId(1 + u16::from(about / 4 % 4));
     let node = CoordinatorId(1 + about / 4 % 3);
-    let (first, second) = (NodeId::Server(server), NodeId::Server(other));
+    let first = NodeId::Server(server);
+    let second = NodeId::Server(other);
     let coordinator = NodeId::Coordinator(node);
     let file = if about < 128 { "notes.txt" } else { "plan.txt" }.to_owned();
     let part = about / 16 % 8;

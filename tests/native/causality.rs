@@ -83,7 +83,8 @@ fn lost_async_write() -> Session {
 #[test]
 fn a_send_happens_before_its_delivery_and_a_lost_message_orders_nothing() {
     let session = lost_async_write();
-    let (mut arrived, mut lost) = (0, 0);
+    let mut arrived = 0;
+    let mut lost = 0;
     for event in session.events() {
         match (&event.kind, event.cause) {
             (EventKind::MessageReceived { .. }, Some(sent)) => {
@@ -123,7 +124,8 @@ fn two_replicas_store_the_same_update_concurrently() {
     let on_disk = |server: ServerId| {
         last(&session, |kind| matches!(kind, EventKind::UpdateOnDisk { server: of, version, .. } if *of == server && version.0 == 2)).id
     };
-    let (second, third) = (on_disk(S2), on_disk(S3));
+    let second = on_disk(S2);
+    let third = on_disk(S3);
     assert!(!past(&session, second).contains(third) && !past(&session, third).contains(second));
     let ok = last(&session, is_ok).id;
     let before_ok = past(&session, ok);
@@ -202,7 +204,8 @@ fn happened_before_is_a_partial_order_that_agrees_with_time_and_with_its_definit
 fn a_diagram_has_each_message_once_and_only_heartbeats_in_quiet_periods() {
     let session = with_random_faults(13);
     let causality = causality(&session);
-    let (from, to) = (session.start(), session.now());
+    let from = session.start();
+    let to = session.now();
     let diagram = causality.diagram(&session, from, to, to, usize::MAX);
     let messages: BTreeSet<_> = diagram.arrows.iter().map(|arrow| arrow.message).collect();
     assert_eq!(messages.len(), diagram.arrows.len());
@@ -224,7 +227,8 @@ fn a_diagram_has_each_message_once_and_only_heartbeats_in_quiet_periods() {
 #[test]
 fn looking_ahead_matches_the_future_and_changes_nothing() {
     let mut session = lost_async_write();
-    let (from, to) = (session.start(), session.end());
+    let from = session.start();
+    let to = session.end();
     let whole = causality(&session).diagram(&session, from, to, to, usize::MAX);
     let hash = session.trace_hash();
     let mut causality = causality(&session);
@@ -248,7 +252,8 @@ fn a_new_command_in_the_past_invalidates_the_diagram() {
     give(&mut session, Command::Kill { server: S3 });
     run(&mut session, 400);
     kept.refresh(&session);
-    let (from, to) = (session.start(), session.now());
+    let from = session.start();
+    let to = session.now();
     let fresh = causality(&session).diagram(&session, from, to, to, usize::MAX);
     assert_eq!(kept.diagram(&session, from, to, to, usize::MAX), fresh);
 }

@@ -47,7 +47,8 @@ fn is_whole(session: &Session, design: Design) -> bool {
 }
 
 fn mean_repair_time(design: Design) -> f64 {
-    let (mut session, mut total) = (start(design), 0);
+    let mut session = start(design);
+    let mut total = 0;
     for (server, round) in servers(design).cycle().zip(0..24) {
         wait(&mut session, 500 + 37 * round);
         session.apply(Command::Kill { server }).expect("it is up");
@@ -107,7 +108,8 @@ fn assert_agreement(years: u32) {
     let results = CASES.map(|(design, failure_rate)| {
         let expected = predicted(design, failure_rate, mean_repair_time(design));
         let losses: f64 = (0..years).map(|seed| f64::from(loses_the_file(design, failure_rate, seed))).sum();
-        let (found, deviation) = (losses / f64::from(years), (expected * (1.0 - expected) / f64::from(years)).sqrt());
+        let found = losses / f64::from(years);
+        let deviation = (expected * (1.0 - expected) / f64::from(years)).sqrt();
         println!("{design}: engine {found:.3} ± {:.3}", 1.96 * deviation);
         (found - expected) / deviation
     });

@@ -53,7 +53,8 @@ fn the_audit_names_the_order_of_recovery_that_loses_a_write_and_can_replay_it() 
     let finding = report.single_points(Harm::LosesData).find(|finding| finding.faults == [outage]).expect("it loses");
     let replay = audit.writes_in_flight(finding).expect("it needs writes");
     assert!(finding.sentence.contains(" back before S1)"), "{}", finding.sentence);
-    let (at, faults) = (replay.fault_time(&session), outage.commands_in(&session));
+    let at = replay.fault_time(&session);
+    let faults = outage.commands_in(&session);
     for command in replay.writes() {
         session.apply(command.clone()).expect("it is possible");
     }

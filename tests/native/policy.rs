@@ -29,7 +29,8 @@ fn advance(session: &mut Session, milliseconds: u64) {
 }
 
 fn write(text: &str) -> Command {
-    let (file, content) = ("notes.txt".to_owned(), Content::new(text.as_bytes()));
+    let file = "notes.txt".to_owned();
+    let content = Content::new(text.as_bytes());
     Command::Write { file, content, placement: Placement::EveryServer }
 }
 
@@ -111,7 +112,8 @@ fn workload_changes_take_effect_and_replay_after_a_seek_or_from_a_link() {
     advance(&mut session, 2_000);
     assert_eq!(done(&session), quiet);
     assert!(session.apply(at_rate(0, 101)).is_err() && session.apply(at_rate(u32::MAX, 0)).is_err());
-    let (hash, now) = (session.trace_hash(), session.now());
+    let hash = session.trace_hash();
+    let now = session.now();
     assert_eq!(Session::from_link(&session.to_link()).unwrap().trace_hash(), hash);
     session.seek(session.start());
     session.seek(now);
@@ -205,7 +207,8 @@ fn no_guarantee_breaks_under_policy_changes_and_random_faults() {
         let names = session.scenario().file_names();
         let mut faults =
             random_faults(seed).schedule(&session.scenario().settings, &names, seed).into_iter().peekable();
-        let (start, mut passed) = (session.start(), Span::ZERO);
+        let start = session.start();
+        let mut passed = Span::ZERO;
         while passed < Span::from_millis(6_000) {
             passed = passed + Span::from_millis(20 + stream.below(500));
             while let Some(fault) = faults.next_if(|fault| fault.at.since(replicarium::sim::Time::ZERO) <= passed) {
@@ -310,7 +313,9 @@ fn live_chaos_is_reproducible_and_heals_its_faults_when_it_ends() {
     assert!(session.ledger().rows.iter().any(|row| row.verdict == Verdict::LostAcknowledged));
     assert_eq!(session.chaos(), alive.chaos());
     let mut session = alive;
-    let (hash, now, tally) = (session.trace_hash(), session.now(), session.chaos());
+    let hash = session.trace_hash();
+    let now = session.now();
+    let tally = session.chaos();
     let again = Session::from_link(&session.to_link()).unwrap();
     assert_eq!((again.trace_hash(), again.chaos()), (hash.clone(), tally.clone()));
     session.seek(session.start() + Span::from_millis(4_700));

@@ -118,7 +118,8 @@ fn a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it() {
 fn grade(name: &str, exercise: &str, submission: &str) {
     let folder = std::env::temp_dir().join(format!("replicarium-graded-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder for the files");
-    let (own, handed_in) = (folder.join(name), folder.join("handed-in"));
+    let own = folder.join(name);
+    let handed_in = folder.join("handed-in");
     std::fs::write(&own, exercise).expect("the exercise can be written");
     std::fs::write(&handed_in, submission).expect("the submission can be written");
     let program = &crate::pool::environment("REPLICARIUM_PROGRAM");

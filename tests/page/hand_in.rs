@@ -101,7 +101,8 @@ fn questions_pass_only_after_a_streak_and_every_try_is_counted() {
             let seed = "return /^seed = \"?(\\d+)/m.exec(localStorage.getItem('replicarium-course'))[1];";
             let seed = page.script(seed, vec![]).await.as_str().and_then(|seed| seed.parse().ok()).expect("a seed");
             let variant = exercise.drawn(seed).expect("a variant");
-            let (question, run) = (&variant.questions[0], Attempt::run(&variant.scenario, seed, &[]));
+            let question = &variant.questions[0];
+            let run = Attempt::run(&variant.scenario, seed, &[]);
             let right =
                 question.solution(&question.right(&variant, &run).expect("it is judged")).expect("one is right");
             let chosen = question.answers.iter().find(|one| (one.id == right) == is_right).expect("an option");

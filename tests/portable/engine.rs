@@ -307,7 +307,8 @@ fn simultaneous_commands_replay_identically() {
     give(&mut session, Command::Crash { server: S2 });
     give(&mut session, Command::Crash { server: S1 });
     run(&mut session, 1_000);
-    let (hash, end) = (session.trace_hash(), session.now());
+    let hash = session.trace_hash();
+    let end = session.now();
     session.seek(session.start());
     session.seek(end);
     assert_eq!(session.trace_hash(), hash);
@@ -316,7 +317,9 @@ fn simultaneous_commands_replay_identically() {
 #[wasm_bindgen_test(unsupported = test)]
 fn seeking_back_and_forth_changes_nothing() {
     let mut session = eventful(17);
-    let (end, hash, view) = (session.now(), session.trace_hash(), session.view());
+    let end = session.now();
+    let hash = session.trace_hash();
+    let view = session.view();
     for milliseconds in [0, 433, 1_500, 900, 2_100] {
         session.seek(session.start() + Span::from_millis(milliseconds));
     }

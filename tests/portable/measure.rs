@@ -56,7 +56,8 @@ fn run(session: &mut Session, milliseconds: u64) {
 }
 
 fn write(session: &mut Session) {
-    let (file, content) = (FILE.to_owned(), Content::new(&[1; 1_000]));
+    let file = FILE.to_owned();
+    let content = Content::new(&[1; 1_000]);
     give(session, Command::Write { file, content, placement: Placement::EveryServer });
     run(session, 200);
 }
@@ -124,7 +125,8 @@ fn reads_per_second(read_from: ReadTarget) -> u64 {
 #[wasm_bindgen_test(unsupported = test)]
 fn reads_spread_over_replicas_raise_throughput() {
     assert_eq!(workload_file_name(0), FILE);
-    let (one, three) = (reads_per_second(ReadTarget::Primary), reads_per_second(ReadTarget::Any));
+    let one = reads_per_second(ReadTarget::Primary);
+    let three = reads_per_second(ReadTarget::Any);
     assert_eq!((one, three), (200, 550), "one server does 200 in a second, and three keep up");
 }
 
@@ -161,7 +163,8 @@ fn failover_time_is_detection_plus_election() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn a_failover_is_measured_from_the_fault_that_caused_it() {
-    let (one, coordinator) = (NodeId::Server(S1), NodeId::Coordinator(CoordinatorId(1)));
+    let one = NodeId::Server(S1);
+    let coordinator = NodeId::Coordinator(CoordinatorId(1));
     for fault in [
         Command::Kill { server: S1 },
         Command::Wipe { server: S1 },
@@ -181,7 +184,8 @@ fn a_failover_is_measured_from_the_fault_that_caused_it() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn a_fault_that_is_over_is_not_the_cause_of_a_later_hand_over() {
-    let (first, second) = (NodeId::Server(S1), NodeId::Server(S3));
+    let first = NodeId::Server(S1);
+    let second = NodeId::Server(S3);
     for (fault, end) in [
         (Command::Pause { server: S1 }, Command::Resume { server: S1 }),
         (Command::CutLink { first, second }, Command::HealLink { first, second }),
@@ -228,7 +232,8 @@ fn byte_counts_are_exact() {
         write(&mut three);
         write(&mut one);
     }
-    let (three, one) = (three.metrics(), one.metrics());
+    let three = three.metrics();
+    let one = one.metrics();
     assert_eq!((three.logged_bytes, three.written_bytes, three.stored_bytes), (4_000, 13_200, 3_000));
     assert_eq!(three.write_amplification_hundredths, Some(330), "three copies, each with 100 bytes of header");
     assert_eq!((one.logged_bytes, one.written_bytes, one.stored_bytes), (4_000, 4_400, 1_000));
@@ -241,7 +246,8 @@ fn every_message_is_counted_once() {
     let mut session = session(settings());
     let is_sent = |kind: &EventKind| matches!(kind, EventKind::MessageSent { .. });
     let sent = |session: &Session| session.events().iter().filter(|event| is_sent(&event.kind)).count() as u64;
-    let (events, counted) = (sent(&session), session.metrics().messages_sent);
+    let events = sent(&session);
+    let counted = session.metrics().messages_sent;
     write(&mut session);
     let more = session.metrics().messages_sent - counted;
     assert!(more > 0);
@@ -336,7 +342,8 @@ fn seeking_preserves_metrics_and_violations() {
         give(&mut session, Command::Restart { server });
         run(&mut session, 900);
     }
-    let (end, metrics) = (session.now(), session.metrics());
+    let end = session.now();
+    let metrics = session.metrics();
     for milliseconds in [100, 2_300, 900] {
         session.seek(session.start() + Span::from_millis(milliseconds));
         assert_eq!(session.metrics().until, session.now());

@@ -32,7 +32,8 @@ fn audited(session: &Session) -> AuditFindings {
 /// The defaults, or other usual values of the main settings. Backups stay off, since only `database` counts a restore.
 fn configuration(seed: u64) -> Configuration {
     let systems = System::LIST.len() as u64;
-    let (system, stream) = (System::LIST[usize::try_from(seed % systems).expect("it is small")], &mut stream(seed));
+    let system = System::LIST[usize::try_from(seed % systems).expect("it is small")];
+    let stream = &mut stream(seed);
     loop {
         let mut configuration = Configuration::new(system);
         for setting in system.settings().iter().filter(|setting| setting.is_main && setting.name != "backups") {

@@ -129,7 +129,8 @@ fn open(seed: u64, random: &mut Stream) -> (Session, Model) {
         model.every = random.below(4);
         format!("every = '{}', keep = {}", time(model.every), model.keep)
     };
-    let (protocol, log) = (pick(random, &PROTOCOLS), time(model.log));
+    let protocol = pick(random, &PROTOCOLS);
+    let log = time(model.log);
     let (servers, copies) = pick(random, &[(3, ""), (4, ", copies = 3")]);
     let text = format!(
         "version = 2\n{protocol}\ncluster.servers = {servers}\nbackups = [{{ name = 'x', log_archive = '{log}', {kind} }}]
@@ -147,7 +148,8 @@ fn run(seed: u64) -> Option<u64> {
     let rounds = 2 + random.below(7);
     model.begin_round(0, &files);
     for round in 0..rounds {
-        let (file, action) = (pick(random, &FILES), random.below(16));
+        let file = pick(random, &FILES);
+        let action = random.below(16);
         match action {
             0 => {
                 assert_eq!(give(&mut session, "destroy backup x"), !model.held.is_empty());

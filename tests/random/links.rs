@@ -12,7 +12,8 @@ fn random_command(stream: &mut Stream, view: &View) -> Command {
     let servers: Vec<ServerId> = view.servers.iter().map(|server| server.id).collect();
     let mut nodes: Vec<NodeId> = servers.iter().copied().map(NodeId::Server).collect();
     nodes.push(NodeId::Coordinator(CoordinatorId(1)));
-    let (server, second) = (pick(stream, &servers), pick(stream, &nodes));
+    let server = pick(stream, &servers);
+    let second = pick(stream, &nodes);
     let first = NodeId::Server(server);
     match stream.below(10) {
         0..=3 => {

@@ -91,7 +91,8 @@ fn servers_that_are_not_needed(runner: &Runner, view: &View) -> BTreeSet<ServerI
         return BTreeSet::new();
     }
     let mut stream = Streams::new(runner.options.seed).stream(Purpose::Chaos, (u64::MAX - 7, 0));
-    let (wanted, broken_first) = (1 + stream.below(most as u64), stream.below(2) == 0);
+    let wanted = 1 + stream.below(most as u64);
+    let broken_first = stream.below(2) == 0;
     let mut candidates: Vec<_> = view.servers.iter().map(|server| (server, stream.next_u64())).collect();
     candidates.sort_by_key(|(server, drawn)| (broken_first && server.status == ServerStatus::Up, *drawn));
     let mut chosen = BTreeSet::new();

@@ -95,7 +95,8 @@ fn regression_seeds_fail_without_their_rule() {
 fn every_directed_run_needs_its_rule() {
     let mut wrong = Vec::new();
     for run in directed::runs() {
-        let (mutation, noticed_by) = (run.mutation, run.noticed_by);
+        let mutation = run.mutation;
+        let noticed_by = run.noticed_by;
         if let Some(complaint) = run.complaint(None) {
             wrong.push(format!("{mutation:?}: with the rule in place {complaint:?}"));
         }

@@ -279,7 +279,8 @@ fn policy(stream: &mut Stream, family: Family, least_copies: usize) -> Policy {
     let time_out = Detector::TimeOut { after: milliseconds(stream, 160, 300) };
     let mut policy = Policy::default();
     // Keep the order of these draws, or every seed gives a different run.
-    let (own, control) = (&mut policy.primary_replica, &mut policy.control);
+    let own = &mut policy.primary_replica;
+    let control = &mut policy.control;
     (own.acks, own.ack_when, own.when_short) = (acks, ack_when, when_short);
     own.window = pick(stream, &[1, 1, 2, 4, 8]);
     own.min_in_sync = if one_in(stream, 4) { least_copies.min(2) } else { 1 };

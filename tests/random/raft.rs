@@ -99,14 +99,17 @@ fn draft_forced(seed: u64, pace: Pace, stream: &mut Stream) -> Draft {
     let timeout = format!("disk_timeout = {}\nscrub_every", pace.period(pick(stream, &[None, Some(200), Some(200)])));
     draft.sections = draft.sections.replacen("scrub_every", &timeout, 1);
     for _ in 0..3 {
-        let (server, at) = (ServerId(pick(stream, &[1, 2, 3])), stream.below(FAULTS_MS));
+        let server = ServerId(pick(stream, &[1, 2, 3]));
+        let at = stream.below(FAULTS_MS);
         draft.commands.push((at, Command::SetDisk { server, condition: DiskCondition::STALLED }));
         draft.commands.push((at + 700, Command::SetDisk { server, condition: DiskCondition::default() }));
     }
     for _ in 0..stream.below(3) {
-        let (survivor, at) = (pick(stream, &[1, 2, 3]), stream.below(FAULTS_MS - 1_000));
+        let survivor = pick(stream, &[1, 2, 3]);
+        let at = stream.below(FAULTS_MS - 1_000);
         draft.commands.push((at, Command::ForceConfiguration { server: ServerId(survivor) }));
-        let (last_wiped, wiped_at) = (pick(stream, &[0, 2, 9, 9]), at + stream.below(1_000));
+        let last_wiped = pick(stream, &[0, 2, 9, 9]);
+        let wiped_at = at + stream.below(1_000);
         let others = (1..=last_wiped).filter(|other| *other != survivor);
         draft.commands.extend(others.map(|other| (wiped_at, Command::Wipe { server: ServerId(other) })));
     }
@@ -117,7 +120,8 @@ fn draft_forced(seed: u64, pace: Pace, stream: &mut Stream) -> Draft {
 fn interventions(stream: &mut Stream, mut last_server: u16, has_lease: bool) -> Vec<(u64, Command)> {
     let mut servers: Vec<ServerId> = (1..=last_server).map(ServerId).collect();
     let intervention = |at| {
-        let (server, other) = (pick(stream, &servers), pick(stream, &servers));
+        let server = pick(stream, &servers);
+        let other = pick(stream, &servers);
         let command = match stream.below(16) {
             0 if servers.len() < 7 => {
                 last_server += 1;
@@ -147,7 +151,8 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
     // Without a no-op, the first write may commit the leader's own removal, and its successor needs another write.
     let writes = if run.session.settings().policy.raft.no_op_on_election { 1 } else { 2 };
     for _ in 0..writes {
-        let (file, content) = ("last.txt".to_owned(), Content::new(b"last"));
+        let file = "last.txt".to_owned();
+        let content = Content::new(b"last");
         run.give(Command::Write { file, content, placement: Placement::EveryServer });
         run.wait(1_500);
     }
@@ -174,7 +179,8 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
 
 #[test]
 fn safe_and_live_under_all_faults() {
-    let (mut recovered, mut all) = (0, 0);
+    let mut recovered = 0;
+    let mut all = 0;
     inspect_each_seed(ALL_FAULTS, depth::count(50, 150), |session| {
         recovered += u64::from(can_recover(session));
         all += 1;

@@ -54,7 +54,8 @@ fn text(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
 }
 
 fn scenario(trial: &impl Trial, session: &Session, failure: &Failure) -> String {
-    let (family, seed) = (trial.name(), trial.seed());
+    let family = trial.name();
+    let seed = trial.seed();
     let count = session.commands().len();
     let title = toml_string(&format!("Random run {seed} of {family}"));
     let teaches = toml_string(&format!("A check of the random tests fails: {}.", failure.invariant));
@@ -84,7 +85,8 @@ pub fn sections(scenario: &Scenario) -> String {
     }
     for (name, content, placement) in &scenario.files {
         let text = toml_string(std::str::from_utf8(content.bytes()).expect("what is written is a text"));
-        let (name, copies) = (toml_string(name), values::of_placement(*placement));
+        let name = toml_string(name);
+        let copies = values::of_placement(*placement);
         lines.push(format!("\n[[files]]\nname = {name}\ntext = {text}\ncopies = {copies}"));
         if matches!(placement, Placement::Adjustable(_)) {
             lines.push("adjustable = true".to_owned());
@@ -158,7 +160,8 @@ mod tests {
         let end = end(&session);
         session.advance(end);
         session.seek(end);
-        let (seed, until) = (scenario.seed, scenario.until);
+        let seed = scenario.seed;
+        let until = scenario.until;
         let mut again = Session::new(&Arc::new(scenario), seed);
         again.advance(again.start() + until);
         assert_eq!(again.refused(), 0);

@@ -68,7 +68,8 @@ pub fn run(family: impl Draw, seed: u64) {
 
 /// Returns the final session of a passing run. A failure is shrunk, saved as a scenario and reported.
 pub fn passed(trial: &impl Trial) -> Session {
-    let (outcome, seed) = (trial.generate(), trial.seed());
+    let outcome = trial.generate();
+    let seed = trial.seed();
     let Some(failure) = outcome.failure else { return outcome.session.expect("a run that passes has begun") };
     eprintln!("seed {seed} of {}, before it is made small: {}", trial.name(), failure.detail);
     let shrunk = shrink(trial, outcome.commands, failure);

@@ -106,7 +106,8 @@ fn wait_until_settled(runner: &mut Runner) -> Result<(), Failure> {
     let mut done = 0;
     // The workloads end a while after the first phase.
     let quiet_at = runner.session.start() + runner.scaled(Span::from_millis(6_500));
-    let (mut promote_after, mut round) = (runner.session.now(), 0);
+    let mut promote_after = runner.session.now();
+    let mut round = 0;
     let mut acted = 0;
     loop {
         let view = runner.wait(POLL_EVERY)?;
@@ -376,7 +377,8 @@ fn check_reads_from_any_server(runner: &mut Runner) -> Result<(), Failure> {
     if promises.reads_anywhere != ReadsAnywhere::AsFromPrimary {
         return Ok(());
     }
-    let (file, placement) = (FILES[0].to_owned(), runner.options.placement);
+    let file = FILES[0].to_owned();
+    let placement = runner.options.placement;
     for round in 0..ROUNDS {
         let content = Content::new(format!("round {round}").as_bytes());
         runner.give(Command::Write { file: file.clone(), content, placement })?;
@@ -395,7 +397,8 @@ fn is_disk_full_refusal(runner: &Runner, outcome: Option<&OutcomeView>) -> bool 
 
 /// The outcome of an operation, with up to three attempts.
 pub fn try_until_ok(runner: &mut Runner, command: &Command) -> Result<Option<OutcomeView>, Failure> {
-    let (mut outcome, mut last) = (None, None);
+    let mut outcome = None;
+    let mut last = None;
     for _ in 0..3 {
         if !runner.give(command.clone())? {
             return not_recovered(format!("{command:?} is refused")).map(|()| None);

@@ -107,7 +107,8 @@ pub fn with_drawn_timers(mut options: Options) -> Options {
 fn the_first_hundred_seeds_of_every_family_have_very_fast_and_very_slow_heartbeats() {
     for family in super::options::Family::ALL {
         let heartbeats = (0..100).map(|seed| Options::draw(family, seed).settings.policy.control.heartbeat_every);
-        let (fastest, slowest) = (heartbeats.clone().min(), heartbeats.max());
+        let fastest = heartbeats.clone().min();
+        let slowest = heartbeats.max();
         assert!(fastest <= Some(Span::from_millis(5)) && slowest >= Some(Span::from_millis(30_000)), "{family:?}");
     }
 }

@@ -43,7 +43,8 @@ pub trait Trial: Clone + 'static {
 
     /// The shell command that repeats it.
     fn repeat(&self) -> String {
-        let (seed, family) = (self.seed(), self.name());
+        let seed = self.seed();
+        let family = self.name();
         format!("REPLICARIUM_SEED={seed} cargo test --test random {family} -- --exact")
     }
 }
@@ -90,7 +91,8 @@ impl Trial for Options {
 
     /// With fewer servers than acks, no write could ever be acknowledged.
     fn is_possible(&self) -> bool {
-        let (servers, rules) = (self.settings.servers.len(), &self.settings.policy.primary_replica);
+        let servers = self.settings.servers.len();
+        let rules = &self.settings.policy.primary_replica;
         servers > 0 && !matches!(rules.acks, Acks::Count(count) if count >= servers) && rules.min_in_sync <= servers
     }
 }

@@ -97,7 +97,8 @@ pub fn check(session: &Session) -> Result<(), Failure> {
     };
     let claims: Vec<Claim> = world.ledger().rows.into_iter().map(claim).collect();
     world.silence_clients();
-    let (mut look, until) = (world.clone(), world.now() + world.settings().timing().units(FIRST_LOOK_UNITS));
+    let mut look = world.clone();
+    let until = world.now() + world.settings().timing().units(FIRST_LOOK_UNITS);
     let mut reads = Reads::start(&mut look, claims.iter());
     while reads.step(&mut look, until) {}
     for (place, claim) in claims.iter().enumerate() {

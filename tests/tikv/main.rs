@@ -67,7 +67,8 @@ fn compare(seed: u64, size: usize, settings: Settings, coverage: &mut Coverage) 
         let step = Step::draw(&mut random, &before);
         ours.run(&step);
         theirs.run(&step);
-        let (actual, expected) = (ours.states(), theirs.states());
+        let actual = ours.states();
+        let expected = theirs.states();
         if actual != expected {
             return Err(format!(
                 "seed {seed}, step {number}: {step:?}\nbefore: {before:?}\nours:   {actual:?}\ntheirs: {expected:?}"

@@ -53,7 +53,8 @@ impl Node for Ours {
             Input::Heartbeat => raft.on_tick(now, out),
             Input::Proposal(number) => {
                 let operation = OperationId(number);
-                let (change, write) = (Change::Put(Content::new(b"x")), WriteId { operation, attempt: 0 });
+                let change = Change::Put(Content::new(b"x"));
+                let write = WriteId { operation, attempt: 0 };
                 let request = Request::Change { file: FileId(0), change, write };
                 raft.on_client(now, NodeId::Client(ClientId(1)), operation, request, out);
             }

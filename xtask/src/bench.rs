@@ -33,7 +33,8 @@ pub fn bench(project: &Project) -> Result<bool> {
     let ready = setup::setup(project, Scope::Everything)?;
     let (natively, _) = under("natively", || rates(rates_of(&mut native::cargo_test(project))));
     let (in_node, _) = under("Wasm in Node", || rates(rates_of(&mut wasm(project, &ready))));
-    let (natively, in_node) = (natively?, in_node?);
+    let natively = natively?;
+    let in_node = in_node?;
     println!();
     for rate in &natively {
         let other = in_node.iter().find(|other| other.name == rate.name).context("Node measured something else")?;

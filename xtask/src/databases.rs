@@ -48,7 +48,8 @@ fn install() -> Result<PathBuf> {
     apt::install(&MARIADB).context("MariaDB comes from Debian's packages")?;
     let is_root = output(command("id").arg("-u")).as_deref() == Some("0");
     let environment = if is_root { PathBuf::from(SHARED_CACHE) } else { project::cache() }.join("databases");
-    let (programs, marker) = (environment.join("bin"), environment.join("installed.txt"));
+    let programs = environment.join("bin");
+    let marker = environment.join("installed.txt");
     let wanted = format!("{} {PATRONI} {MONGOSH}", PACKAGES.join(" "));
     if fs::read_to_string(&marker).is_ok_and(|installed| installed == wanted) {
         return Ok(programs);

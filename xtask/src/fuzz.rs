@@ -63,7 +63,8 @@ impl Target {
         let name = folder.file_name().context("a target has a folder")?;
         let [examples, known, found, minimized] =
             ["examples", "known", "found", "minimized"].map(|made| project.target().join("fuzz").join(made).join(name));
-        let (archive, crashes) = (folder.join("corpus.zip"), folder.join("crashes"));
+        let archive = folder.join("corpus.zip");
+        let crashes = folder.join("crashes");
         for folder in [&known, &minimized].into_iter().filter(|folder| folder.exists()) {
             fs::remove_dir_all(folder).with_context(|| format!("{} can't be emptied", folder.display()))?;
         }

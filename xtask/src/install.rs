@@ -109,7 +109,8 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
     let submission = project.root().join("tests/fixtures/released/fa610d4f/submissions/lose-an-ok.toml");
     fs::copy(&submission, folder.join("mine.toml"))
         .with_context(|| format!("{} can't be copied", submission.display()))?;
-    let (run, grade) = (["run", "three-copies"], ["grade", "lose-an-ok", "mine.toml"]);
+    let run = ["run", "three-copies"];
+    let grade = ["grade", "lose-an-ok", "mine.toml"];
     for (arguments, expected) in [(&run[..], "notes.txt"), (&grade[..], "3 of 3 points")] {
         let said = output(command(bin.join(&name)).current_dir(folder).args(arguments));
         let said = said.with_context(|| format!("`replicarium {}` failed", arguments.join(" ")))?;

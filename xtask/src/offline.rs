@@ -33,7 +33,8 @@ pub fn add(project: &Project) -> Result<()> {
 
 /// Takes the version out of the built page, which then doesn't ask for the worker.
 pub fn disable(project: &Project) -> Result<()> {
-    let (index, list) = (project.dist().join("index.html"), files::read_text(&project.dist().join("offline.json"))?);
+    let index = project.dist().join("index.html");
+    let list = files::read_text(&project.dist().join("offline.json"))?;
     let version = list.split('"').nth(3).context("offline.json has no version")?;
     files::write(&index, files::read_text(&index)?.replace(version, PLACE))
 }

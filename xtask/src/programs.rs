@@ -91,7 +91,8 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
     let folder = folder(project, program);
     let modified = fs::metadata(built).and_then(|file| file.modified());
     let modified = modified.with_context(|| format!("{} can't be read", built.display()))?;
-    let (stamp, source) = (folder.with_extension("source"), format!("{} {modified:?} {is_optimized}", built.display()));
+    let stamp = folder.with_extension("source");
+    let source = format!("{} {modified:?} {is_optimized}", built.display());
     if folder.is_dir() && fs::read_to_string(&stamp).is_ok_and(|known| known == source) {
         return Ok(());
     }

@@ -38,7 +38,8 @@ impl Site {
     pub fn serve(folder: &Path, prefix: &str, port: u16) -> Result<Self> {
         let folder = fs::canonicalize(folder).with_context(|| format!("{} is not there", folder.display()))?;
         let is_building = Arc::new(AtomicBool::new(false));
-        let (building, below) = (Arc::clone(&is_building), prefix.to_owned());
+        let building = Arc::clone(&is_building);
+        let below = prefix.to_owned();
         let answer = move |target: &str| {
             // A browser asks for this by itself when it shows a file that names no icon, and logs a 404 as an error.
             if target == "/favicon.ico" {

@@ -19,7 +19,8 @@ const ARTICLES: [&str; 2] = ["article.html", "article-2.html"];
 
 /// Writes a site whose front page works. Its lab says that it is still being compiled.
 pub fn begin(project: &Project) -> Result<()> {
-    let (site, sources) = (project.dist(), project.root().join("static"));
+    let site = project.dist();
+    let sources = project.root().join("static");
     files::empty(&site)?;
     for name in COPIES.iter().chain(&ARTICLES) {
         files::write(&site.join(name), files::read(&sources.join(name))?)?;
@@ -43,7 +44,8 @@ pub fn begin(project: &Project) -> Result<()> {
 
 /// Gives the page at this path of the built site the header, the tags for a link preview, and links to its stories.
 pub fn add_header(project: &Project, path: &str) -> Result<()> {
-    let (file, template) = (project.dist().join(path), project.root().join("static/site/header.html"));
+    let file = project.dist().join(path);
+    let template = project.root().join("static/site/header.html");
     let links = stories::links_back(project.root(), path)?;
     let page = files::read_text(&file)?.replacen("</main>", &format!("{links}</main>"), 1);
     let page = header::add(&page, path, &files::read_text(&template)?);
@@ -58,8 +60,10 @@ pub fn finish(project: &Project) -> Result<()> {
 
 /// Adds a program, and gives the page its names and its size. A host that compresses doesn't report that size.
 fn add_to_page(project: &Project, program: &Program) -> Result<()> {
-    let (names, index) = (add(project, program)?, project.dist().join("index.html"));
-    let (page, place) = (files::read_text(&index)?, format!("data-bytes=\"{}-size\"", program.stem));
+    let names = add(project, program)?;
+    let index = project.dist().join("index.html");
+    let page = files::read_text(&index)?;
+    let place = format!("data-bytes=\"{}-size\"", program.stem);
     ensure!(page.matches(&place).count() == 1, "index.html has no place for the size of {}", program.title);
     let size = files::read(&programs::folder(project, program).join(format!("{}_bg.wasm", program.stem)))?.len();
     files::write(&index, renamed(&page, &names).replace(&place, &format!("data-bytes=\"{size}\"")))
@@ -69,7 +73,8 @@ fn add_to_page(project: &Project, program: &Program) -> Result<()> {
 ///
 /// Those names carry a checksum, so that a cache can't mix two versions. The addresses of the scripts stay.
 pub fn add(project: &Project, program: &Program) -> Result<Vec<(String, String)>> {
-    let (built, folder) = (programs::folder(project, program), project.dist().join(program.folder));
+    let built = programs::folder(project, program);
+    let folder = project.dist().join(program.folder);
     let names = names(project, program)?;
     for (old, name) in &names {
         let content = files::read(&built.join(old))?;

@@ -74,7 +74,8 @@ fn check(dist: &Path, downloads: &[Download]) -> Result<Tally> {
 
 /// Prints each file's size, raw and with gzip, which every host serves. Returns the total with gzip.
 fn print_table(title: &str, folder: &Path, names: &[String]) -> Result<usize> {
-    let (mut total, mut total_gzipped) = (0, 0);
+    let mut total = 0;
+    let mut total_gzipped = 0;
     println!("\n{title:<50} {:>11} {:>11}", "raw", "gzip -9");
     for name in names {
         let bytes = files::read(&folder.join(name))?;

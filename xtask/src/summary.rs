@@ -34,7 +34,8 @@ impl Row {
 
 /// A line for each row and one for all tests at the end, and whether all passed.
 pub fn summary(rows: &[Row]) -> (String, bool) {
-    let (mut total, mut not_run) = (Tally::default(), Vec::new());
+    let mut total = Tally::default();
+    let mut not_run = Vec::new();
     for row in rows {
         match &row.outcome {
             Outcome::Prepared => {}

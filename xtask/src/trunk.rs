@@ -36,7 +36,8 @@ pub fn hook(project: &Project) -> Result<()> {
 /// The script element that `trunk serve` has added to its copy of the page. `trunk build` adds none.
 fn reload_script(page: &str) -> Option<&str> {
     let mark = page.find(RELOAD_MARK)?;
-    let (start, length) = (page[..mark].rfind("<script")?, page[mark..].find("</script>")? + "</script>".len());
+    let start = page[..mark].rfind("<script")?;
+    let length = page[mark..].find("</script>")? + "</script>".len();
     Some(&page[start..mark + length])
 }
 

@@ -11,8 +11,10 @@ const FOLDER: &str = "workshop";
 
 /// The offline worker's list is written before this, so a visit to the lab doesn't download the workshop.
 pub fn add(project: &Project) -> Result<()> {
-    let (sources, folder) = (project.root().join("static").join(FOLDER), project.dist().join(FOLDER));
-    let (libraries, lab) = (Library::all(), site::names(project, &LAB)?);
+    let sources = project.root().join("static").join(FOLDER);
+    let folder = project.dist().join(FOLDER);
+    let libraries = Library::all();
+    let lab = site::names(project, &LAB)?;
     for name in files::below(&sources)? {
         let text = site::renamed(&files::read_text(&sources.join(&name))?, &lab);
         files::write(&folder.join(name), with_addresses(&text, &libraries, "./lib"))?;
@@ -23,7 +25,8 @@ pub fn add(project: &Project) -> Result<()> {
     }
     for library in &libraries {
         for file in library.files.iter().chain(&["LICENSE"]) {
-            let (from, to) = (library.folder().join(file), folder.join("lib").join(address(library, file)));
+            let from = library.folder().join(file);
+            let to = folder.join("lib").join(address(library, file));
             if files::has_extension(file, "wasm") {
                 files::copy(&from, &to)?;
             } else {
@@ -46,7 +49,8 @@ fn address(library: &Library, file: &str) -> String {
 /// Code that imports libraries by address. An import map would not reach workers, or other people's pages.
 fn with_addresses(code: &str, libraries: &[Library], lib: &str) -> String {
     libraries.iter().fold(code.to_owned(), |code, library| {
-        let (name, main) = (library.name, format!("from \"{lib}/{}\"", address(library, library.files[0])));
+        let name = library.name;
+        let main = format!("from \"{lib}/{}\"", address(library, library.files[0]));
         let for_browsers = format!("\"{lib}/{}\"", address(library, "emscripten-module.browser.js"));
         [format!("from \"{name}\""), format!("from\"{name}\""), format!("from '{name}'")]
             .iter()

@@ -73,7 +73,8 @@ fn read(history: &JsValue) -> Result<HistoryFile, Error> {
         let text = history.as_string().ok_or_else(|| error("the history must be a string or a Uint8Array"))?;
         return formats::read(text.as_bytes()).map_err(error);
     };
-    let (mut reader, mut start) = (Reader::default(), 0);
+    let mut reader = Reader::default();
+    let mut start = 0;
     while start < array.length() {
         let end = start.saturating_add(CHUNK_BYTES).min(array.length());
         reader = reader.feed(&array.subarray(start, end).to_vec()).map_err(error)?;

@@ -58,9 +58,10 @@ impl Options {
         }
         let mut texts = Vec::new();
         for key in Object::keys(options.unchecked_ref::<Object>()).iter() {
-            let (name, value) =
-                (key.as_string().unwrap_or_default(), Reflect::get(options, &key).map_err(|_| wrong())?);
-            let (number, flag) = (value.as_f64().map(|it| it.to_string()), value.as_bool().map(|it| it.to_string()));
+            let name = key.as_string().unwrap_or_default();
+            let value = Reflect::get(options, &key).map_err(|_| wrong())?;
+            let number = value.as_f64().map(|it| it.to_string());
+            let flag = value.as_bool().map(|it| it.to_string());
             if !is_nullish(&value) {
                 texts.push((name, value.as_string().or(number).or(flag).ok_or_else(wrong)?));
             }

@@ -190,7 +190,8 @@ impl Session {
         #[wasm_bindgen(unchecked_param_type = "string")] file: &JsValue,
         #[wasm_bindgen(unchecked_param_type = "Uint8Array")] bytes: &JsValue,
     ) -> Result<Option<f64>, Error> {
-        let (file, bytes) = (text(file, "the file name")?, convert::bytes(bytes)?);
+        let file = text(file, "the file name")?;
+        let bytes = convert::bytes(bytes)?;
         self.change(|session| {
             let content = Content::new(&bytes);
             session
@@ -379,7 +380,8 @@ impl Session {
         #[wasm_bindgen(unchecked_optional_param_type = "SearchOptions")] options: &JsValue,
         #[wasm_bindgen(js_name = onProgress, unchecked_optional_param_type = "OnProgress")] on_progress: JsValue,
     ) -> Result<JsValue, JsValue> {
-        let (options, on_progress) = (SearchOptions::read(options)?, convert::function(on_progress)?);
+        let options = SearchOptions::read(options)?;
+        let on_progress = convert::function(on_progress)?;
         let begun = self.read(|session| options.begin(session))?;
         guarded(|| Ok(to_js(&options.finish(begun, |step| search(on_progress.as_ref(), step))?)?))
     }
@@ -395,7 +397,8 @@ impl Session {
         #[wasm_bindgen(unchecked_param_type = "string")] file: &JsValue,
         #[wasm_bindgen(js_name = onProgress, unchecked_optional_param_type = "OnProgress")] on_progress: JsValue,
     ) -> Result<JsValue, JsValue> {
-        let (file, on_progress) = (text(file, "the file name")?, convert::function(on_progress)?);
+        let file = text(file, "the file name")?;
+        let on_progress = convert::function(on_progress)?;
         let (explanation, mut remedies) = self
             .read(|session| Ok((session.why(&file).map_err(error)?, Remedies::new(session, &file).map_err(error)?)))?;
         guarded(|| {

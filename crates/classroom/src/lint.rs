@@ -136,7 +136,8 @@ fn collect(host: &dyn Host, folder: &Path, files: &mut Vec<PathBuf>) -> Result<(
     let mut names = host.list(folder).with_context(|| format!("the folder {} can't be read", quoted_path(folder)))?;
     names.sort();
     for name in names {
-        let (path, name) = (folder.join(&name), name.to_string_lossy());
+        let path = folder.join(&name);
+        let name = name.to_string_lossy();
         if name == REVISIONS_FOLDER {
             host.note(&format!("skipped the earlier revisions in {}", quoted_path(&path)));
         } else if host.is_folder(&path) {

@@ -82,7 +82,9 @@ pub fn check(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     ensure!(format != Format::Svg || count == 1, "--format svg draws one file, not {count}");
     ensure!(format == Format::Svg || arguments.key.is_none(), "--key needs --format svg");
     let budget = arguments.steps.map_or_else(Budget::default, |steps| Budget::default().with_steps(steps));
-    let (mut worst, mut has_bad_input, mut entries) = (Answer::Yes, false, Vec::new());
+    let mut worst = Answer::Yes;
+    let mut has_bad_input = false;
+    let mut entries = Vec::new();
     for path in &arguments.files {
         let mut entry = Entry { file: path.display().to_string(), ..Entry::default() };
         match read(host, path, arguments) {

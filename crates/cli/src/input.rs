@@ -100,7 +100,8 @@ impl Input {
     pub fn note_late_commands(&self, host: &dyn Host, length: Span) {
         let late = self.commands().iter().filter(|timed| timed.at > Time::ZERO + length).count();
         if late > 0 {
-            let (end, all) = (value::shown(length), self.commands().len());
+            let end = value::shown(length);
+            let all = self.commands().len();
             host.note(&format!("the run ends at {end}, so {late} of the link's {all} commands won't be applied"));
         }
     }

@@ -111,7 +111,8 @@ impl Part {
         );
         let end = lines.iter().position(|line| line.starts_with(CHECKSUM)).with_context(truncated)?;
         ensure!(end + 1 == lines.len(), "{name} has text after its checksum; save each part alone in its own file");
-        let (expected, found) = (checksum(&lines[..end]), &lines[end][CHECKSUM.len()..]);
+        let expected = checksum(&lines[..end]);
+        let found = &lines[end][CHECKSUM.len()..];
         ensure!(found.len() >= expected.len(), truncated());
         ensure!(found == expected, "{name} was edited or damaged, as its checksum doesn't match; {RERUN}");
 

@@ -13,14 +13,16 @@ const INTRODUCTION: &str = "# Flags\n\n\
 
 fn page(mut program: Command) -> String {
     program.build();
-    let (mut page, mut described) = (INTRODUCTION.to_owned(), Vec::new());
+    let mut page = INTRODUCTION.to_owned();
+    let mut described = Vec::new();
     for command in program
         .get_subcommands()
         .filter(|command| !command.is_hide_set() && !command.is_hide_set() && command.get_name() != "help")
     {
         let about = command.get_about().map(ToString::to_string).unwrap_or_default();
         let _ = writeln!(page, "\n## `{}`\n\n{about}.", command.get_name());
-        let (mut list, mut shared) = (String::new(), Vec::new());
+        let mut list = String::new();
+        let mut shared = Vec::new();
         for argument in command.get_arguments().filter(|one| !one.is_hide_set() && one.get_id() != "help") {
             let line = format!("- `{argument}`: {}\n", description(argument));
             if let Some((_, owner)) = described.iter().find(|(earlier, _)| *earlier == line) {
@@ -60,8 +62,8 @@ fn description(argument: &Arg) -> String {
 
 #[test]
 fn the_manual_lists_every_flag() {
-    let (path, page) =
-        (Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/flags.md"), page(CommandLine::command()));
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/flags.md");
+    let page = page(CommandLine::command());
     if env::var_os("REPLICARIUM_BLESS").is_some() {
         fs::write(&path, &page).unwrap();
     }

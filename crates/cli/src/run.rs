@@ -262,7 +262,8 @@ impl RunReport {
             lines.add(format_args!("{}. {}", one.title, one.note));
         }
         if self.interrupted {
-            let (ran, asked) = (seconds(self.ran_ms), seconds(self.asked_ms));
+            let ran = seconds(self.ran_ms);
+            let asked = seconds(self.asked_ms);
             lines.add(format_args!("Interrupted after {ran} of {asked}. The results below are partial."));
         }
         if let Some(full) = &self.full {

@@ -115,9 +115,11 @@ impl Arguments {
 
 /// Searches for a failure, shrinks it, and searches for a remedy.
 pub fn search(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
-    let (input, settings) = (arguments.choice.load(host)?, arguments.settings()?);
+    let input = arguments.choice.load(host)?;
+    let settings = arguments.settings()?;
     host.watch_signals()?;
-    let (seed, at) = (arguments.seed.unwrap_or(input.seed()), arguments.at.or(input.link_moment()));
+    let seed = arguments.seed.unwrap_or(input.seed());
+    let at = arguments.at.or(input.link_moment());
     let Ran { session, end, .. } = input.run(host, seed, &[], at.unwrap_or(Span::ZERO))?;
     if let RunEnd::Full(full) = end {
         bail!("the search can't start at {}: {full}", value::shown(at.unwrap_or(Span::ZERO)));
@@ -125,7 +127,8 @@ pub fn search(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     if arguments.shard.is_some() && arguments.json {
         host.note("--json doesn't change a part; give it to `replicarium merge`");
     }
-    let (shard, options) = (arguments.shard.unwrap_or(Shard::WHOLE), arguments.options(&settings, seed, at));
+    let shard = arguments.shard.unwrap_or(Shard::WHOLE);
+    let options = arguments.options(&settings, seed, at);
     let begin = if at.is_some() { Search::new } else { Search::from_start };
     let mut search = begin(&session, settings)?.with_shard(shard.number - 1, shard.count);
     while !host.is_interrupted() {

@@ -100,7 +100,9 @@ pub fn sweep(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
         None => report(host, &outcome, arguments.json),
         Some(shard) if outcome.totals.seeds < share_size => Ok(part::interrupted(host, shard)),
         Some(shard) => {
-            let (seeds, first, until) = (arguments.seeds, arguments.first_seed, length.as_micros());
+            let seeds = arguments.seeds;
+            let first = arguments.first_seed;
+            let until = length.as_micros();
             let options = format!("--seeds {seeds} --first-seed {first} --until {until}us");
             part::write(host, Job::new(TASK, &input, options)?, shard, &outcome)
         }
@@ -115,7 +117,8 @@ pub fn merge(host: &dyn Host, job: &Job, parts: &[Part], json: bool) -> Result<E
     for part in others {
         outcome.totals = outcome.totals.merged(part.payload::<SweepOutcome>()?.totals);
     }
-    let (found, asked) = (outcome.totals.seeds, outcome.seeds_asked);
+    let found = outcome.totals.seeds;
+    let asked = outcome.seeds_asked;
     ensure!(found == asked, "the parts hold {found} seeds instead of {asked}; run all shards again with one program");
     report(host, &outcome, json)
 }

@@ -46,7 +46,8 @@ fn main() -> Result<(), Box<dyn Error>> {
 fn measure(name: &str, history: &History) {
     let start = Instant::now();
     let report = check(history);
-    let (time, answer) = (start.elapsed(), report.holds(Level::Linearizable).keyword());
+    let time = start.elapsed();
+    let answer = report.holds(Level::Linearizable).keyword();
     println!("{name:28} {answer:8} {time:>10.1?} {:>11} steps  {}", report.steps, report.sentence());
 }
 

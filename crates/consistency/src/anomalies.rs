@@ -131,7 +131,8 @@ impl<'a> Finder<'a> {
     /// the one before that.
     fn clients(&self, slots: usize) -> (Vec<usize>, Vec<Option<[usize; 2]>>) {
         let actions = self.actions;
-        let (mut clients, mut repeated) = (vec![0; actions.len()], vec![None; actions.len()]);
+        let mut clients = vec![0; actions.len()];
+        let mut repeated = vec![None; actions.len()];
         let mut left: Vec<Option<[usize; 2]>> = vec![None; slots];
         let name = |index: usize| &self.operation(index).client;
         let mut by_client: Vec<usize> = (0..actions.len()).collect();
@@ -163,18 +164,21 @@ impl<'a> Finder<'a> {
     }
 
     fn stale(&mut self, read: usize, write: usize, versions_behind: usize) {
-        let (reader, writer) = (self.operation(read), self.operation(write));
+        let reader = self.operation(read);
+        let writer = self.operation(write);
         let acknowledged = writer.outcome.moment().filter(|_| self.history.unit() == TimeUnit::Microseconds);
         let microseconds_behind = acknowledged.map(|at| reader.invoked.time - at.time);
         let delay = microseconds_behind.map(|time| duration(time) + " ").unwrap_or_default();
-        let (event, behind) = (past(reader), count(versions_behind, "version"));
+        let event = past(reader);
+        let behind = count(versions_behind, "version");
         let sentence = format!("{event}, {behind} behind, {delay}after the {} had been acknowledged.", noun(writer));
         self.add(AnomalyKind::StaleRead { versions_behind, microseconds_behind }, read, &[write], sentence);
     }
 
     /// `failed` is a failed write of the value, as an index into the history.
     fn unwritten(&mut self, index: usize, state: State, failed: Option<usize>) {
-        let (event, read) = (past(self.operation(index)), self.actions[index].id);
+        let event = past(self.operation(index));
+        let read = self.actions[index].id;
         let (kind, sentence) = match failed.map(|id| noun(&self.history.operations()[id])) {
             Some(write) => (AnomalyKind::RolledBackRead, format!("{event}, but the {write} failed.")),
             None if state == State::ABSENT => {
@@ -193,7 +197,8 @@ impl<'a> Finder<'a> {
             && self.actions[read].end < self.actions[last_read].start
             && self.sources[last_read].is_some_and(|last| last.last_end < sources.first_start);
         if sources.all_rolled_back || reverted {
-            let (event, write) = (past(self.operation(read)), noun(self.operation(write)));
+            let event = past(self.operation(read));
+            let write = noun(self.operation(write));
             if sources.all_rolled_back {
                 self.add(
                     AnomalyKind::RolledBackRead,
@@ -226,7 +231,9 @@ impl Acknowledged {
 
     /// The count and the least rank among the actions from `first` on.
     fn since(&self, first: usize) -> (usize, usize) {
-        let (mut node, mut count, mut least) = (self.0.len() - 1 - first, 0, usize::MAX);
+        let mut node = self.0.len() - 1 - first;
+        let mut count = 0;
+        let mut least = usize::MAX;
         while node > 0 {
             (count, least) = (count + self.0[node].0, least.min(self.0[node].1));
             node &= node - 1;

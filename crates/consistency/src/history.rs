@@ -201,7 +201,9 @@ impl Operation {
         invoked: impl Into<Moment>,
         outcome: Outcome,
     ) -> Self {
-        let (client, key, invoked) = (client.into(), key.into(), invoked.into());
+        let client = client.into();
+        let key = key.into();
+        let invoked = invoked.into();
         Self { client, key, call, invoked, outcome, reference: None, rolled_back: false }
     }
 

@@ -125,7 +125,8 @@ impl ConsistencyReport {
 }
 
 fn key(history: &History, report: &KeyReport) -> KeyConsistency {
-    let (mut order, mut blame) = (None, None);
+    let mut order = None;
+    let mut blame = None;
     match &report.verdict {
         Verdict::Yes(points) => {
             order = Some(points.iter().map(|point| operation(history, point.operation, Some(point.time))).collect());
@@ -156,7 +157,8 @@ fn anomaly(history: &History, found: &Anomaly) -> HistoryAnomaly {
         AnomalyKind::StaleRead { versions_behind, microseconds_behind } => (Some(versions_behind), microseconds_behind),
         _ => (None, None),
     };
-    let (sentence, operations) = (found.sentence.clone(), operations(history, &found.operations));
+    let sentence = found.sentence.clone();
+    let operations = operations(history, &found.operations);
     HistoryAnomaly { kind: found.kind.keyword(), sentence, versions_behind, microseconds_behind, operations }
 }
 

@@ -122,13 +122,15 @@ impl Work {
     }
 
     fn start_key(&mut self, history: &History) {
-        let (all, rest) = (history.operations(), &self.by_key[self.done..]);
+        let all = history.operations();
+        let rest = &self.by_key[self.done..];
         let operations = rest[..rest.partition_point(|&id| all[id].key == all[rest[0]].key)].to_vec();
         self.report.steps += STEPS_TO_PREPARE * operations.len() as u64;
         let bounded = edits::anomalies(history, &operations);
         let is_bounded = bounded.is_some();
         if let Some(anomalies) = bounded.filter(|anomalies| !anomalies.is_empty()) {
-            let (key, verdict) = (all[rest[0]].key.clone(), Verdict::No(edits::blame(history, &anomalies[0])));
+            let key = all[rest[0]].key.clone();
+            let verdict = Verdict::No(edits::blame(history, &anomalies[0]));
             self.done += operations.len();
             return self.report.keys.push(KeyReport {
                 key,
@@ -164,8 +166,8 @@ impl Work {
             Decision::Unknown(limit) => Verdict::Unknown(limit),
         };
         self.done += operations.len();
-        let (key, has_appends) =
-            (history.operations()[operations[0]].key.clone(), checker.problem.register.has_appends);
+        let key = history.operations()[operations[0]].key.clone();
+        let has_appends = checker.problem.register.has_appends;
         self.report.keys.push(KeyReport { key, operations, verdict, anomalies, has_appends, is_bounded });
     }
 }

@@ -45,7 +45,8 @@ impl Problem {
         let mut register =
             Model::of(&operations, exists).map_or_else(|| Register::new(&observed, has_appends), Register::edited);
         let ranks = ranks(&operations);
-        let (mut actions, mut failed) = (Vec::new(), Vec::new());
+        let mut actions = Vec::new();
+        let mut failed = Vec::new();
         let mut by_start: Vec<usize> = (0..ids.len()).collect();
         by_start.sort_by_key(|&index| ranks[2 * index]);
         for index in by_start {
@@ -79,7 +80,8 @@ fn ranks(operations: &[&Operation]) -> Vec<u32> {
         moments.extend([operation.invoked, operation.outcome.moment().unwrap_or(operation.invoked)]);
     }
     let mut ranks = vec![0; moments.len()];
-    let (mut rank, mut previous) = (0, None);
+    let mut rank = 0;
+    let mut previous = None;
     let mut in_order: Vec<usize> = (0..moments.len()).collect();
     in_order.sort_by_key(|&index| moments[index]);
     for index in in_order {

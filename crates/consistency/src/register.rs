@@ -142,7 +142,8 @@ impl Register {
         if state == State::UNOBSERVED || self.observed.is_empty() {
             return State::UNOBSERVED;
         }
-        let (first, length) = (state.index().saturating_sub(State::RESERVED_SLOTS), state.length as usize);
+        let first = state.index().saturating_sub(State::RESERVED_SLOTS);
+        let length = state.length as usize;
         let prefix = &self.observed[first][..length];
         let found = first
             + self.observed[first..].partition_point(|value| value.starts_with(prefix) && &value[length..] < suffix);

@@ -9,7 +9,8 @@ pub(crate) fn shown(text: &str) -> String {
     if text.is_empty() {
         return "\"\"".to_owned();
     }
-    let (length, half) = (text.chars().count(), SHOWN_CHARACTERS_MAX / 2);
+    let length = text.chars().count();
+    let half = SHOWN_CHARACTERS_MAX / 2;
     let mut result = String::new();
     for (index, character) in text.chars().enumerate() {
         if length <= SHOWN_CHARACTERS_MAX || index < half - 1 || index >= length - half {

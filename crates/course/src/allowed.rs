@@ -77,7 +77,8 @@ impl Allowed {
                 return Err(self.refusal(&format!("the command {name} is locked")));
             }
             if let Some(most) = limits.time.filter(|most| timed.at.since(Time::ZERO) > *most) {
-                let (at, most) = (timed.at, Time::ZERO + most);
+                let at = timed.at;
+                let most = Time::ZERO + most;
                 return Err(NotAllowed(format!("commands may be given up to {most} here, not at {at}")));
             }
             if timed.at.as_micros() > scenario.until.as_micros() {

@@ -93,7 +93,8 @@ fn acknowledgement(session: &Session, write: OperationId, at: Time) -> Option<St
                     [one] => format!(" while the disk of {one} was stalled"),
                     several => format!(" while the disks of {} were stalled", listed(several)),
                 };
-                let (time, file) = (clock(session, at), session.file_name(file));
+                let time = clock(session, at);
+                let file = session.file_name(file);
                 return Some(format!("At {time}, the write of {file} {version} was acknowledged to {client}{disks}."));
             }
             _ => {}
@@ -149,7 +150,9 @@ fn read(session: &Session) -> Option<String> {
 
 /// The replica whose ack most often completed a write.
 fn last_acks(session: &Session) -> Option<String> {
-    let (mut counts, mut writes, mut ack) = (BTreeMap::new(), 0, None);
+    let mut counts = BTreeMap::new();
+    let mut writes = 0;
+    let mut ack = None;
     for event in events(session) {
         match event.kind {
             EventKind::AckCounted { by, .. } => ack = Some((event.at, by)),
@@ -195,7 +198,8 @@ fn restore(session: &Session, measure: RecoveryMeasure) -> Option<String> {
     let snapshot = snapshots.filter(|at| *at <= point).last().unwrap_or(Time::ZERO);
     let backup = session.scenario().backups().into_iter().find(|backup| backup.name == recovery.backup)?;
     (snapshot < point && backup.log_archive.is_some()).then(|| {
-        let (log, each) = (shown(point.since(snapshot)), shown(backup.replay_time));
+        let log = shown(point.since(snapshot));
+        let each = shown(backup.replay_time);
         format!("The newest snapshot is from {snapshot}, so it has to replay {log} of the log, at {each} a write.")
     })
 }

@@ -67,7 +67,8 @@ fn settled_at(session: &Session, expectation: &Expectation, last: &ExpectationRe
     let Some(number) = (0..SAMPLES).rev().find(|number| differs(sample(*number))) else {
         return failed_request(session, expectation, last).unwrap_or(expectation.at);
     };
-    let (mut before, mut after) = (sample(number), sample(number + 1));
+    let mut before = sample(number);
+    let mut after = sample(number + 1);
     while after - before > 1 {
         let middle = before.midpoint(after);
         if differs(middle) {
@@ -88,7 +89,8 @@ fn discard(mut session: Session, expectation: &Expectation, from: Span, until: T
         _ => false,
     };
     session.seek(until);
-    let (events, start) = (session.events(), session.start());
+    let events = session.events();
+    let start = session.start();
     let is_discard = |event: &Event| event.at >= start + from && matches!(event.kind, EventKind::Truncated { .. });
     Some(events.iter().find(is_discard).filter(|_| is_loss)?.at.since(start))
 }

@@ -95,7 +95,8 @@ impl Exercise {
             combinations = longer;
         }
         let limits = Limits { settings: None, ..self.limits };
-        let (mut designs, mut scenarios) = (Vec::new(), Vec::<Arc<Scenario>>::new());
+        let mut designs = Vec::new();
+        let mut scenarios = Vec::<Arc<Scenario>>::new();
         for (overrides, _) in combinations {
             let Ok(scenario) = self.varied(&overrides) else { continue };
             let is_allowed = self.allowed.check(limits, &scenario, &overrides, &[]).is_ok();

@@ -57,7 +57,8 @@ impl Fact {
                 conditions.push(condition);
             }
         }
-        let (here, there) = (hold(done, &conditions), hold(undone, &conditions));
+        let here = hold(done, &conditions);
+        let there = hold(undone, &conditions);
         let facts = conditions.into_iter().zip(here.into_iter().zip(there));
         let mut facts: Vec<Self> =
             facts.map(|(condition, (is_so, is_so_anyway))| Self { condition, is_so, is_so_anyway }).collect();

@@ -41,7 +41,8 @@ impl Course {
         for (name, text) in &texts {
             let id = short_name(name);
             if let Some(earlier) = exercises.iter().position(|exercise| exercise.id == id) {
-                let (earlier, name) = (quoted(&texts[earlier].0), quoted(name));
+                let earlier = quoted(&texts[earlier].0);
+                let name = quoted(name);
                 return Err(whole(format!("{earlier} and {name} have the same short name, {id}; rename one of them")));
             }
             exercises.push(Exercise::parse(&format!("{id}.toml"), text)?);

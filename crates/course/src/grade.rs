@@ -115,7 +115,8 @@ impl Grading {
         submission.check_belongs("the submission", exercise)?;
         let exercise = exercise.drawn(submission.seed)?;
         let mut notes = Vec::from_iter(submission.engine_notice());
-        let (overrides, commands) = (&submission.overrides, &submission.commands);
+        let overrides = &submission.overrides;
+        let commands = &submission.commands;
         let scenario = exercise.varied(overrides)?;
         let mut is_stuck = false;
         let mut refusal = exercise.check_attempt(&scenario, overrides, commands).err();
@@ -128,7 +129,8 @@ impl Grading {
             is_stuck = telling::serves_no_write(&attempt.session);
             notes.extend(attempt.refused);
         }
-        let (submission, secret) = (submission.clone(), secret.clone());
+        let submission = submission.clone();
+        let secret = secret.clone();
         Ok(Self {
             names: exercise.scenario.names(),
             rubric: exercise.rubric(),
@@ -150,7 +152,8 @@ impl Grading {
     /// # Errors
     /// If a criterion's settings conflict with the submission's, or if its code runs out of real time.
     pub fn step(&mut self) -> Result<Option<Progress>, ExerciseError> {
-        let (criteria, done) = (self.exercise.criteria.len(), self.graded.len());
+        let criteria = self.exercise.criteria.len();
+        let done = self.graded.len();
         let total = criteria + self.exercise.asked().count();
         if done == total {
             return Ok(None);

@@ -88,7 +88,8 @@ impl Exercise {
 
 impl Solved {
     fn of(variant: Exercise) -> Result<Self, ExerciseError> {
-        let (mut deciding, mut right) = (Deciding::default(), Vec::new());
+        let mut deciding = Deciding::default();
+        let mut right = Vec::new();
         while let Some(question) = variant.asked().nth(right.len()) {
             right.extend(deciding.step(&variant, question)?);
         }

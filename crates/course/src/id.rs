@@ -54,7 +54,8 @@ pub fn short_name(file: &str) -> String {
     if is_id(name) {
         return name.to_owned();
     }
-    let (mut plain, mut is_lossy) = (String::new(), false);
+    let mut plain = String::new();
+    let mut is_lossy = false;
     // macOS stores an accent as a character of its own.
     for letter in name.chars().filter(|letter| !('\u{300}'..='\u{36f}').contains(letter)) {
         if letter.is_ascii_alphanumeric() {

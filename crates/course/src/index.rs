@@ -88,8 +88,10 @@ impl Course {
             let _ = write!(text, "\n[[part]]\nname = {}\nabout = {}\n", toml_string(name), toml_string(about));
         }
         for entry in &self.entries {
-            let (id, kind) = (toml_string(&entry.id), toml_string(entry.kind.word()));
-            let (title, summary) = (toml_string(&entry.title), toml_string(&entry.summary));
+            let id = toml_string(&entry.id);
+            let kind = toml_string(entry.kind.word());
+            let title = toml_string(&entry.title);
+            let summary = toml_string(&entry.summary);
             let _ = write!(text, "\n[[exercise]]\nid = {id}\nkind = {kind}\ntitle = {title}\nsummary = {summary}\n");
             if let Some(part) = &entry.part {
                 let _ = writeln!(text, "part = {}", toml_string(part));

@@ -222,7 +222,8 @@ impl Linting {
             .flat_map(|trial| &trial.overrides)
             .map(|one| format!("{} = {}", one.key, one.value))
             .collect::<Vec<_>>();
-        let (exercise, findings) = (&self.exercise, &mut self.findings);
+        let exercise = &self.exercise;
+        let findings = &mut self.findings;
         match task {
             Task::SolutionAgain(_) | Task::NeighbourAgain(_) => {
                 if let Some(missed) = grade.criteria.iter().find(|one| !one.passed) {
@@ -400,7 +401,9 @@ fn check_variant(exercise: &Exercise, seed: u64, findings: &mut Findings) -> Res
         let ends = exercise.scenario.until;
         for answer in &question.answers {
             if let Some(see) = answer.see.filter(|see| *see == Span::ZERO || *see > ends) {
-                let (text, see, ends) = (quoted(&answer.text), Time::ZERO + see, Time::ZERO + ends);
+                let text = quoted(&answer.text);
+                let see = Time::ZERO + see;
+                let ends = Time::ZERO + ends;
                 let message = format!("the answer {text} has `see` at {see}, outside the run, which ends at {ends}");
                 findings.add_under(seed, &part, message);
             }

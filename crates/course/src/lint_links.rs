@@ -59,7 +59,8 @@ fn html_tag(text: &str) -> Option<&str> {
 
 fn links(text: &str) -> Vec<Link<'_>> {
     let link = |(at, _): (usize, &str)| {
-        let (before, rest) = (&text[..at], &text[at + 2..]);
+        let before = &text[..at];
+        let rest = &text[at + 2..];
         let is_picture = before.rfind('[').is_some_and(|begin| before[..begin].ends_with('!'));
         rest.split_once(')').map(|(target, _)| Link { target, is_picture })
     };

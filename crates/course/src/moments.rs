@@ -26,7 +26,8 @@ pub(super) fn even(cycle: Span, moments: u8) -> Vec<Span> {
 /// Adds the moments at which a result can jump, from a run without the criterion's commands. The first command then comes
 /// as a request begins, or just before a backup is updated. A check before the end comes as a snapshot expires.
 pub(super) fn with_critical(mut delays: Vec<Span>, criterion: &Criterion, run: &Session, cycle: Span) -> Vec<Span> {
-    let (first, mut critical) = (criterion.begins_at().as_micros(), Vec::new());
+    let first = criterion.begins_at().as_micros();
+    let mut critical = Vec::new();
     let checks = criterion.expectations.iter().filter(|one| one.at + cycle < run.scenario().until);
     for event in run.events().iter().filter(|event| event.at >= run.start()) {
         let at = event.at.since(run.start()).as_micros();

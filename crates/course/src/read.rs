@@ -97,7 +97,8 @@ impl Exercise {
 
     fn read(file: &str, source: &str, variant: Variant) -> Result<(Self, LessonPlan, Rubric), ExerciseError> {
         let source = &*with_lf(source);
-        let (size, limit) = (source.len(), EXERCISE_SIZE_LIMIT_BYTES);
+        let size = source.len();
+        let limit = EXERCISE_SIZE_LIMIT_BYTES;
         if size > limit {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });
         }
@@ -353,7 +354,8 @@ fn moment(field: &str, form: &MomentForm) -> Result<Moment, Problem> {
     let of = of.ok_or_else(|| Problem::new(format!("{field}.of"), format!("expected one of {}", words.join(", "))))?;
     check_text(&format!("{field}.early"), &form.early, BECAUSE_LIMIT_CHARACTERS)?;
     check_text(&format!("{field}.late"), &form.late, BECAUSE_LIMIT_CHARACTERS)?;
-    let (file, tolerance) = (form.file.clone(), form.tolerance.0);
+    let file = form.file.clone();
+    let tolerance = form.tolerance.0;
     Ok(Moment { of, file, tolerance, early: form.early.clone(), late: form.late.clone() })
 }
 

@@ -63,8 +63,9 @@ impl Rubric {
                 }
                 None => None,
             };
-            let (id, counts_with, moments) =
-                (form.id.clone(), form.counts_with.clone(), form.moments.map(|count| count.0));
+            let id = form.id.clone();
+            let counts_with = form.counts_with.clone();
+            let moments = form.moments.map(|count| count.0);
             Ok(CriterionRules { id, counts_with, search, tolerance, moments, worst_moment: form.worst_moment })
         })?;
         let zones =
@@ -146,7 +147,8 @@ impl Exercise {
         commands: &[TimedCommand],
     ) -> Result<(), NotAllowed> {
         self.allowed.check(self.limits, scenario, overrides, commands)?;
-        let (zones, servers) = (self.zones(), &scenario.settings.servers);
+        let zones = self.zones();
+        let servers = &scenario.settings.servers;
         if zones.is_empty() {
             return Ok(());
         }

@@ -50,7 +50,8 @@ impl Running {
     pub fn step(&mut self) -> bool {
         let attempt = &mut self.attempt;
         let next = self.commands.last().map_or(self.until, |timed| timed.at.since(Time::ZERO));
-        let (now, next) = (attempt.session.now(), attempt.session.start() + next);
+        let now = attempt.session.now();
+        let next = attempt.session.start() + next;
         if now < next {
             attempt.full = attempt.session.check_room().err();
             attempt.session.advance(next.min(now + SLICE));

@@ -119,7 +119,8 @@ impl Submission {
     /// # Errors
     /// As [`Self::read`].
     pub fn read_with_provenance(file: &str, source: &str) -> Result<(Self, Provenance), ExerciseError> {
-        let (size, limit) = (source.len(), SUBMISSION_SIZE_LIMIT_BYTES);
+        let size = source.len();
+        let limit = SUBMISSION_SIZE_LIMIT_BYTES;
         if size > limit {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });
         }
@@ -173,11 +174,14 @@ impl Submission {
     pub fn check_belongs(&self, file: &str, exercise: &Exercise) -> Result<(), ExerciseError> {
         let foreign = |message: String| Err(ExerciseError::Foreign { file: file.to_owned(), message });
         if self.exercise != exercise.id {
-            let (found, expected) = (quoted(&self.exercise), quoted(&exercise.id));
+            let found = quoted(&self.exercise);
+            let expected = quoted(&exercise.id);
             return foreign(format!("it is a submission for the exercise {found}, not for {expected}"));
         }
         if self.revision != exercise.revision {
-            let (id, found, expected) = (&exercise.id, self.revision, exercise.revision);
+            let id = &exercise.id;
+            let found = self.revision;
+            let expected = exercise.revision;
             return foreign(format!(
                 "it was made for revision {found} of {id}, but the exercise is at revision {expected}"
             ));

@@ -60,7 +60,8 @@ impl ToleratesForm {
         if at > until {
             return wrong("time", "a time up to the end of the run");
         }
-        let (count, harms) = (self.any.0.into(), harms(field, &self.keeps)?);
+        let count = self.any.0.into();
+        let harms = harms(field, &self.keeps)?;
         Ok(Tolerance { count, is_of_zones, loses_disks: self.lose_disks, after_write, harms, at })
     }
 }
@@ -127,7 +128,8 @@ impl Tolerating {
 
     fn success(&self) -> String {
         let Tolerance { count, is_of_zones, loses_disks, harms, .. } = &self.tolerance;
-        let (noun, cases) = (if *is_of_zones { "zone" } else { "server" }, self.failures.len());
+        let noun = if *is_of_zones { "zone" } else { "server" };
+        let cases = self.failures.len();
         let subject = match count {
             1 => format!("Each {noun}"),
             _ => format!("Each of the {cases} sets of {count} {noun}s"),
@@ -138,10 +140,8 @@ impl Tolerating {
             Harm::StopsWrites => "writes continued",
             Harm::StopsService => "the services answered",
         };
-        let (verb, kept) = (
-            if *loses_disks { "destroyed" } else { "taken down" },
-            listed(&harms.iter().map(kept).collect::<Vec<_>>()),
-        );
+        let verb = if *loses_disks { "destroyed" } else { "taken down" };
+        let kept = listed(&harms.iter().map(kept).collect::<Vec<_>>());
         let sentence = format!("{subject} was {verb} in turn, and {kept}.");
         if let Some(name) = &self.withheld {
             return format!(
@@ -175,7 +175,8 @@ impl Tolerance {
         } else {
             servers.iter().map(|one| Failure { name: one.id.to_string(), servers: vec![one.id] }).collect()
         };
-        let (all, count) = (units.len(), self.count.min(units.len()));
+        let all = units.len();
+        let count = self.count.min(units.len());
         let mut sets: Vec<Vec<usize>> = vec![Vec::new()];
         for place in 0..count {
             let longer = |set: &Vec<usize>| {
@@ -248,7 +249,8 @@ impl Tolerance {
 
 /// Writes each initial file, and waits for the answers, at most for `limit`. Returns whether all were acknowledged.
 fn write_all(session: &mut Session, via: Option<ServerId>, limit: Span) -> bool {
-    let (scenario, began) = (session.scenario().clone(), session.now());
+    let scenario = session.scenario().clone();
+    let began = session.now();
     let content =
         Content::new(format!("Written at {} ms.", began.since(session.start()).as_micros() / 1_000).as_bytes());
     for (file, _, placement) in &scenario.files {

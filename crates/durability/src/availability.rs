@@ -50,7 +50,8 @@ impl Availability {
         let services = parameters.services.iter().map(|each| Downtime::of_service(each, parameters.server_outage_time));
         let parts: Vec<Downtime> = std::iter::once(Downtime::of_storage(parameters)).chain(services).collect();
         let unavailability = parts.iter().fold(0.0, |down, part| down + (1.0 - down) * part.unavailability);
-        let (nines, seconds) = (nines(unavailability), unavailability * YEAR);
+        let nines = nines(unavailability);
+        let seconds = unavailability * YEAR;
         let time = if seconds < 1.0 { "less than a second".into() } else { format::duration(seconds) };
         let sentence = format!("{}: on average, a file can't be read for {time} a year.", format::nines(nines));
         Self { unavailability, nines, minutes_per_year: unavailability * MINUTES_PER_YEAR, sentence, parts }
@@ -77,7 +78,9 @@ impl Downtime {
         let mut exposure = Exposure::destructive(parameters);
         exposure.disk += server_outages * server_outage_time;
         exposure.zone += zone_outages * zone_outage_time;
-        let (servers, zones, window) = (f64::from(data), f64::from(data.min(parameters.zones)), parameters.window());
+        let servers = f64::from(data);
+        let zones = f64::from(data.min(parameters.zones));
+        let window = parameters.window();
         // A zone's failure causes a failover only if the other zones can take over.
         let zones = if parameters.width().div_ceil(parameters.zones) <= parity { zones } else { 0.0 };
         let interruptions = [
@@ -93,7 +96,8 @@ impl Downtime {
 
     fn of_service(service: &Service, default_outage: f64) -> Self {
         let Service { needed, instances, unavailability, failover, .. } = *service;
-        let (spares, outage) = (instances - needed, service.outage.unwrap_or(default_outage));
+        let spares = instances - needed;
+        let outage = service.outage.unwrap_or(default_outage);
         let failure_rate = unavailability / (1.0 - unavailability) / outage;
         let has_spare = (0..spares).fold(0.0, |sum, down| sum + binomial(instances, unavailability, down));
         let failovers = f64::from(needed) * failure_rate * has_spare * failover.min(outage);

@@ -117,8 +117,8 @@ impl Goal {
                 service.name, service.nines
             );
         }
-        let (zones, width) =
-            (format::counted(parameters.zones.into(), "zone"), parameters.max_width.min(parameters.disks));
+        let zones = format::counted(parameters.zones.into(), "zone");
+        let width = parameters.max_width.min(parameters.disks);
         // No design is safer than the most copies.
         let most = Design::MAX_PARITY + 1;
         let safest = Parameters { data: 1, parity: most - 1, disks: parameters.disks.max(most), ..parameters.clone() };

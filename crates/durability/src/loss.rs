@@ -46,7 +46,8 @@ impl Model {
     pub fn sample_loss(&self, seed: u64) -> Loss {
         let parameters = self.parameters();
         let mut random = Random::new(seed, 0);
-        let (mut chosen, mut total) = (None, self.unprotected_latent_rate(parameters.file_share()));
+        let mut chosen = None;
+        let mut total = self.unprotected_latent_rate(parameters.file_share());
         let latent_chance = transitions::latent_chance(parameters, parameters.file_share());
         transitions::visit(parameters, latent_chance, &mut |transition| {
             total += transition.rate;
@@ -64,7 +65,8 @@ impl Model {
         let mut failures: Vec<Failure> = window.failures.iter().map(renumber).collect();
         let mut zones = vec![0; window.slots.len()];
         for &slot in &window.slots {
-            let (disk, zone) = (rank(slot), slot % parameters.zones);
+            let disk = rank(slot);
+            let zone = slot % parameters.zones;
             zones[disk as usize] = zone;
             let losses = window.zone_losses.iter().filter(|(_, lost)| *lost == zone);
             failures.extend(losses.map(|&(time, _)| Failure { time, disk, cause: Cause::ZoneLoss }));

@@ -79,7 +79,8 @@ impl Model {
     /// The rate of losing any file, by cause, if there is no redundancy or the groups are lost independently.
     pub(crate) fn cluster_loss_rates(&self) -> Option<[f64; 4]> {
         let parameters = self.parameters();
-        let (disks, groups) = (parameters.disks, parameters.groups());
+        let disks = parameters.disks;
+        let groups = parameters.groups();
         if parameters.parity == 0 {
             return Some([
                 f64::from(disks) * parameters.failure_rate,

@@ -16,7 +16,8 @@ const SPARE_BANDWIDTH: f64 = 50e6;
 pub fn notes(model: &Model, nines: f64) -> Vec<String> {
     let parameters = model.parameters();
     let is_set = |name| Input::find(name).is_some_and(|input| !model.inputs().is_default(input));
-    let (is_copyset, window) = (parameters.placement == Placement::Copyset, parameters.window());
+    let is_copyset = parameters.placement == Placement::Copyset;
+    let window = parameters.window();
     let has_bandwidth = parameters.repair_bandwidth.is_some();
     let has_zone_failures = parameters.zone_losses + parameters.zone_outages > 0.0;
     let notes = [
@@ -61,7 +62,8 @@ fn fast_repair(parameters: &Parameters) -> Option<String> {
     let failures = [(zone, "a zone loss"), (disks * parameters.burst_share, "a burst"), (1.0, "a disk fails")];
     let survivable = failures.into_iter().filter(|(lost, _)| *lost < disks);
     let (lost, failure) = survivable.max_by(|one, other| one.0.total_cmp(&other.0))?;
-    let (bytes, seconds) = (lost * parameters.disk_size, parameters.repair * YEAR);
+    let bytes = lost * parameters.disk_size;
+    let seconds = parameters.repair * YEAR;
     // Each rebuilt byte takes `data` reads and one write. A replacement disk needs only to be written once.
     let bandwidth = (bytes * f64::from(parameters.data + 1) / (disks - lost)).min(parameters.disk_size) / seconds;
     (parameters.parity > 0 && parameters.repair_bandwidth.is_none() && bandwidth > SPARE_BANDWIDTH).then(|| {
@@ -78,7 +80,8 @@ fn fast_repair(parameters: &Parameters) -> Option<String> {
 /// How an input was read, where the user may have meant something else.
 fn readings(parameters: &Parameters, name: &str, text: &str) -> Vec<String> {
     let decimal = parse::ambiguous_number(text).map(|number| {
-        let (value, thousands) = (number.trim_end_matches('0').trim_end_matches('.'), number.replace('.', ""));
+        let value = number.trim_end_matches('0').trim_end_matches('.');
+        let thousands = number.replace('.', "");
         format!("In {name}, {number} is read as {value} with a decimal point. If you mean {thousands}, write that.")
     });
     let unit = match name {

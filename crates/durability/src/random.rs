@@ -53,7 +53,8 @@ impl Random {
     /// Picks each number below `count` with the given chance.
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "a whole number below the count")]
     pub fn subset(&mut self, count: u32, chance: f64) -> impl Iterator<Item = u32> {
-        let (rate, mut position) = (-libm::log1p(-chance), -1.0);
+        let rate = -libm::log1p(-chance);
+        let mut position = -1.0;
         std::iter::from_fn(move || {
             position += 1.0 + self.exponential(rate).floor();
             (position < f64::from(count)).then_some(position as u32)

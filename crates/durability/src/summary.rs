@@ -52,7 +52,8 @@ impl Model {
     /// Computes everything but the chance of losing any file, which a [`Sampler`](crate::Sampler) estimates.
     #[must_use]
     pub fn summary(&self) -> Summary {
-        let (parameters, point) = (self.parameters(), self.point());
+        let parameters = self.parameters();
+        let point = self.point();
         let cost = Cost::new(parameters);
         let headline = format::nines(point.nines);
         Summary {
@@ -137,10 +138,12 @@ impl Summary {
             add(&format!("Availability of {}", part.name), Some(downtime(part.nines, part.minutes_per_year)));
         }
         add("Time from failure to repair", Some(format::duration(self.repair_seconds)));
-        let (usable, raw) = (format::bytes(cost.usable_bytes), format::bytes(cost.raw_bytes));
+        let usable = format::bytes(cost.usable_bytes);
+        let raw = format::bytes(cost.raw_bytes);
         add("Storage", Some(format!("{usable} of files on {raw} of disks ({}×)", format::number(cost.overhead))));
         add("Repair traffic", yearly(cost.repair_bytes));
-        let (price, per_terabyte) = (format::dollars(cost.price), format::dollars(cost.price_per_terabyte));
+        let price = format::dollars(cost.price);
+        let per_terabyte = format::dollars(cost.price_per_terabyte);
         add("Price", Some(format!("{price} a year, or {per_terabyte} per TB of files")));
         rows
     }

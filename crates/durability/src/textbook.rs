@@ -18,7 +18,8 @@ pub fn serial_chain(design: Design, failure_rate: f64, repair: f64) -> f64 {
 }
 
 fn chain(design: Design, failure_rate: f64, repair_rate: impl Fn(u32) -> f64) -> f64 {
-    let (mut to_next_state, mut to_loss) = (0.0, 0.0);
+    let mut to_next_state = 0.0;
+    let mut to_loss = 0.0;
     for failed in 0..=design.parity {
         to_next_state =
             (1.0 + repair_rate(failed) * to_next_state) / (f64::from(design.width() - failed) * failure_rate);

@@ -23,7 +23,8 @@ pub struct Slots {
 impl Slots {
     pub fn new(parameters: &Parameters) -> Self {
         let count = if parameters.placement == Placement::Random { parameters.disks } else { parameters.width() };
-        let (size, larger) = (count / parameters.zones, count % parameters.zones);
+        let size = count / parameters.zones;
+        let larger = count % parameters.zones;
         Self { count, zones: [larger, parameters.zones - larger], sizes: [size + 1, size] }
     }
 
@@ -83,8 +84,10 @@ impl Exposure {
 
 /// Sums `term` over the contexts. A term is at most `bound` times its context's probability.
 fn sum_contexts(parameters: &Parameters, exposure: Exposure, bound: f64, term: &mut dyn FnMut(Context) -> f64) -> f64 {
-    let (slots, width) = (Slots::new(parameters), parameters.width());
-    let (zone_chance, mean_bursts) = (at_least_once(exposure.zone), parameters.burst_rate * parameters.window());
+    let slots = Slots::new(parameters);
+    let width = parameters.width();
+    let zone_chance = at_least_once(exposure.zone);
+    let mean_bursts = parameters.burst_rate * parameters.window();
     let mut sum = 0.0;
     // `Parameters::check` keeps the means small, so a negligible probability is past the mode and ends its loop.
     let is_negligible = |probability: f64, sum: f64| probability * bound <= NEGLIGIBLE * sum;
@@ -146,7 +149,9 @@ pub fn exceeds(parameters: &Parameters, limit: f64) -> bool {
 }
 
 fn visit_until(parameters: &Parameters, latent_chance: f64, limit: f64, visitor: &mut dyn FnMut(Transition)) -> f64 {
-    let (slots, width, parity) = (Slots::new(parameters), parameters.width(), parameters.parity);
+    let slots = Slots::new(parameters);
+    let width = parameters.width();
+    let parity = parameters.parity;
     let Parameters { failure_rate, burst_rate, burst_share, zone_losses, zones, .. } = *parameters;
     let all_triggers = f64::from(width) * failure_rate + burst_rate + f64::from(zones) * zone_losses;
     // Indexed by the missing shards, and then by those that the burst destroys.
@@ -157,7 +162,8 @@ fn visit_until(parameters: &Parameters, latent_chance: f64, limit: f64, visitor:
         let slots_up = slots.count - slots.in_zones(context.zones_down);
         let mut sum = 0.0;
         for gone in context.shards_in_zones..=parity {
-            let (missing, healthy) = (gone - context.shards_in_zones, width - gone);
+            let missing = gone - context.shards_in_zones;
+            let healthy = width - gone;
             let state = context.probability * binomial(healthy + missing, context.missing_chance, missing);
             for destroyed in (parity - gone).max(1)..=healthy {
                 let is_latent = gone + destroyed == parity;

@@ -42,12 +42,14 @@ enum Shard {
 impl Window {
     pub fn draw(parameters: &Parameters, transition: &Transition, end: f64, random: &mut Random) -> Self {
         let Transition { context, missing, trigger, destroyed, .. } = *transition;
-        let (slots, length) = (Slots::new(parameters), parameters.window());
+        let slots = Slots::new(parameters);
+        let length = parameters.window();
         let start = end - length;
         let bursts = (0..context.bursts).map(|_| start + random.uniform() * length).collect();
         let mut window = Self { bursts, ..Self::default() };
 
-        let (mut zones_down, mut last_zone) = (Vec::new(), None);
+        let mut zones_down = Vec::new();
+        let mut last_zone = None;
         for (class, first) in [0, slots.zones[0]].into_iter().enumerate() {
             let mut draw = |down: &[u32]| loop {
                 let zone = first + random.below(slots.zones[class]);

@@ -195,7 +195,8 @@ impl Entrance {
                 } else {
                     undo_history::rebuilt(runs.session(), ROOT_BRANCH_NAME).unwrap_or(runs)
                 };
-                let (runs, unreadable) = (Rc::new(RefCell::new(Some(runs))), self.unreadable.take());
+                let runs = Rc::new(RefCell::new(Some(runs)));
+                let unreadable = self.unreadable.take();
                 self.entered = Some(InitialRuns { id, runs, told: notice, is_restored, unreadable });
                 true
             }

@@ -47,7 +47,9 @@ fn Explained(ExplainedProps { text, most }: &ExplainedProps) -> Html {
 fn parts(text: &str, most: usize) -> Vec<Part<'_>> {
     let mut terms: Vec<&'static str> = entries().map(|(term, _)| term).collect();
     terms.sort_by_key(|term| core::cmp::Reverse(term.len()));
-    let (mut parts, mut plain_from, mut at) = (Vec::new(), 0, 0);
+    let mut parts = Vec::new();
+    let mut plain_from = 0;
+    let mut at = 0;
     let mut left = most;
     while at < text.len() && left > 0 {
         let begins_word = !text[..at].ends_with(|letter: char| letter.is_alphanumeric() || letter == '-');

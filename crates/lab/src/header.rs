@@ -95,7 +95,8 @@ impl Component for Header {
             })
         };
         let on_seed = {
-            let (act, seed) = (act.clone(), *seed);
+            let act = act.clone();
+            let seed = *seed;
             Callback::from(move |event: Event| {
                 let field: HtmlInputElement = event.target_unchecked_into();
                 if let Ok(seed) = field.value().trim().parse() {

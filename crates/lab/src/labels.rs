@@ -144,7 +144,8 @@ pub(crate) fn link_faults(quality: LinkQuality) -> Vec<String> {
 
 /// Formats `share` as a percentage, where `one` is the value of 1 %: `2 %`, `0.5 %`.
 fn percent(share: u32, one: u32) -> String {
-    let (whole, tenth) = (share / one, share % one * 10 / one);
+    let whole = share / one;
+    let tenth = share % one * 10 / one;
     if tenth == 0 { format!("{whole} %") } else { format!("{whole}.{tenth} %") }
 }
 

@@ -44,7 +44,8 @@ pub(crate) fn listen(act: &Callback<Act>) -> Vec<EventListener> {
             listeners.push(EventListener::new(&list, "change", move |_| emit(&act, Act::Measure)));
         }
     }
-    let (keys, typing) = (act.clone(), Typing::default());
+    let keys = act.clone();
+    let typing = Typing::default();
     listeners.push(EventListener::new_with_options(&window, "keydown", preventing, move |event| {
         if let Some(event) = event.dyn_ref::<KeyboardEvent>() {
             on_key(&keys, event, &typing);

@@ -361,7 +361,8 @@ impl Component for Playground {
             return page;
         }
         names::set(self.session().names());
-        let (calm, act) = (&self.scene.calm, &self.act);
+        let calm = &self.scene.calm;
+        let act = &self.act;
         let scenario = self.session().scenario();
         let choices = self.attempts.choices(scenario);
         let locks = self.locked();

@@ -78,7 +78,8 @@ fn texts(children: Html) -> Vec<String> {
     let rendering = yew::LocalServerRenderer::<Root>::with_props(RootProps { children: crate::names::shown(children) })
         .hydratable(false)
         .render();
-    let (mut rendering, mut context) = (pin!(rendering), Context::from_waker(Waker::noop()));
+    let mut rendering = pin!(rendering);
+    let mut context = Context::from_waker(Waker::noop());
     let html = loop {
         if let Poll::Ready(html) = rendering.as_mut().poll(&mut context) {
             break html;
@@ -98,8 +99,11 @@ fn texts(children: Html) -> Vec<String> {
 
 /// What the lab shows at the session's present moment.
 fn moment(session: &Session) -> Vec<String> {
-    let (view, timeline, act) = (Shared::new(session.view()), Timeline::new(session), Callback::noop());
-    let (start, figures) = (session.start(), Shared::new(Figures::of(session, &view)));
+    let view = Shared::new(session.view());
+    let timeline = Timeline::new(session);
+    let act = Callback::noop();
+    let start = session.start();
+    let figures = Shared::new(Figures::of(session, &view));
     let broken = Shared::new(ViolationView::news(session, &[]).unwrap_or_default());
     let failures: Vec<_> =
         view.operations.iter().filter_map(|one| Some((one.id, session.failure(one.id)?.clone()))).collect();
@@ -129,7 +133,9 @@ fn moment(session: &Session) -> Vec<String> {
 
 /// What the lab shows about a whole run: the editors, the help, the log, the diagram and the analyses.
 fn whole_run(session: &Session) -> Vec<String> {
-    let (view, scenario, act) = (Shared::new(session.view()), session.scenario(), Callback::noop());
+    let view = Shared::new(session.view());
+    let scenario = session.scenario();
+    let act = Callback::noop();
     let settings = Shared::new(session.settings().clone());
     let mut audit = AuditRun::new(session);
     audit.slice(|| true);
@@ -172,7 +178,8 @@ fn comparison(scenario: &Arc<Scenario>) -> Vec<String> {
     while !comparison.is_complete() {
         comparison.step();
     }
-    let (act, end) = (Callback::noop(), comparison.length());
+    let act = Callback::noop();
+    let end = comparison.length();
     let mut texts = texts(html! {
         <>
             <Outcomes rows={Shared::new(comparison.outcome_at_end())} labels={[String::new(), String::new()]}

@@ -55,8 +55,8 @@ impl WorkshopExercise {
     pub fn description(&self) -> String {
         let Exercise { title, text, hints, criteria, scenario, .. } = &self.exercise;
         let check = |one: &Criterion| json!({ "title": one.title, "maximum": one.points, "already": one.already });
-        let (criteria, condition): (Value, _) =
-            (criteria.iter().map(check).collect(), self.exercise.condition_for_points());
+        let criteria: Value = criteria.iter().map(check).collect();
+        let condition = self.exercise.condition_for_points();
         json!({ "title": title, "text": text, "hints": hints, "criteria": criteria, "condition": condition, "starter": code_of(scenario) })
             .to_string()
     }
@@ -164,7 +164,8 @@ pub fn workshop_repeat(link: &str, source: &str) -> Result<String, String> {
             view.operations.iter().filter(|one| one.started >= session.start() && session.failure(one.id).is_some());
         (failed.count() > pinned.count()).then_some("A request fails, although there is no fault.")
     };
-    let (mut result, outage) = (outcome(&session), outage.map(str::to_owned));
+    let mut result = outcome(&session);
+    let outage = outage.map(str::to_owned);
     result["failure"] = result["error"].as_str().map(str::to_owned).or(anomaly.cloned()).or(outage).into();
     Ok(result.to_string())
 }

@@ -45,7 +45,8 @@ impl Calculation {
     #[wasm_bindgen(constructor)]
     pub fn new(names: Vec<String>, values: Vec<String>) -> Result<Self, String> {
         let refusal = |error: InputError| json!({ "name": error.input, "message": error.message }).to_string();
-        let (mut inputs, mut goal) = (Inputs::default(), None);
+        let mut inputs = Inputs::default();
+        let mut goal = None;
         for (name, value) in names.into_iter().zip(values) {
             if name == GOAL {
                 goal = Some(value.parse::<Goal>().map_err(refusal)?);

@@ -30,7 +30,8 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
     let mut narrator = Narrator::new(&session);
     let mut moments = Vec::new();
     while session.now() < until && session.check_room().is_ok() {
-        let (known, number) = (session.events().len(), narrator.number());
+        let known = session.events().len();
+        let number = narrator.number();
         session.advance((session.now() + RESOLUTION).min(until));
         let ack = session.events().skip(known).iter().find(
             |event| matches!(event.kind, EventKind::OperationDone { operation, .. } if narrator.follows(operation)),

@@ -84,7 +84,8 @@ impl Figure {
             };
             notify.call3(&JsValue::NULL, &name.into(), &first.into(), &second.into()).ok();
         });
-        let (root, run) = (root.unchecked_into::<Element>(), SharedRun::default());
+        let root = root.unchecked_into::<Element>();
+        let run = SharedRun::default();
         style::adopt(&root);
         let props = Props { options, run: run.clone(), is_front: false, is_covered: false, notify };
         Ok(Self { app: Renderer::<Player>::with_root_and_props(root, props).render(), run })

@@ -31,7 +31,8 @@ pub(crate) struct Suggestion {
 /// The next step; none while the visitor should just watch.
 pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     let guide = Guide { run, buttons };
-    let (session, scenario) = (run.session(), run.session().scenario());
+    let session = run.session();
+    let scenario = run.session().scenario();
     let is_untouched = session.given() == 0;
     let clock = Time::ZERO + session.now().since(session.start());
     let has_script = scenario.chaos.is_some() || scenario.plan.iter().any(|timed| timed.command.is_fault());
@@ -146,7 +147,8 @@ impl Guide<'_> {
 
     /// The way back for a lost file that a backup has, unless a restore has followed the visitor's last fault.
     fn restore(&self) -> Option<Suggestion> {
-        let (session, view) = (self.run.session(), self.run.view());
+        let session = self.run.session();
+        let view = self.run.view();
         let fault = session.commands()[..session.given()].iter().rfind(|timed| timed.command.is_fault())?;
         let is_tried = session.recoveries().last().is_some_and(|last| session.start() + last.started >= fault.at);
         let mut gone =
@@ -184,7 +186,8 @@ impl Guide<'_> {
     }
 
     fn for_featured_file(&self) -> Option<Suggestion> {
-        let (run, session) = (self.run, self.run.session());
+        let run = self.run;
+        let session = self.run.session();
         let reading = run.scene().rebuilt.as_ref().map(|rebuilt| &rebuilt.reading);
         if run.narrator().is_following() || (reading.is_none() && !run.is_over()) {
             return None;
@@ -203,7 +206,8 @@ impl Guide<'_> {
     }
 
     fn for_sites(&self) -> Option<Suggestion> {
-        let (session, view) = (self.run.session(), self.run.view());
+        let session = self.run.session();
+        let view = self.run.view();
         let site = self.running().next().map(|server| server.id).filter(|_| !self.run.narrator().is_following())?;
         let differ = view.ledger.rows.iter().any(|row| live_copies(row, view).len() < self.running().count());
         let is_cut = view.links.iter().any(|link| link.cut);
@@ -249,7 +253,8 @@ impl Guide<'_> {
     }
 
     fn next(&self) -> Option<Suggestion> {
-        let (session, view) = (self.run.session(), self.run.view());
+        let session = self.run.session();
+        let view = self.run.view();
         let given = &session.commands()[..session.given()];
         let Some(last_fault) = given.iter().rposition(|timed| timed.command.is_fault()) else {
             return self.first_failure();

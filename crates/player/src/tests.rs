@@ -155,7 +155,8 @@ fn killing_everything_ends_with_the_loss_and_a_way_to_start_over() {
 fn every_example_ends_and_each_of_its_captions_stays_long_enough_to_be_read() {
     for scenario in Scenario::all() {
         let mut visit = Visit::of(scenario);
-        let (mut topic, mut since) = (visit.run.caption().topic, 0.0);
+        let mut topic = visit.run.caption().topic;
+        let mut since = 0.0;
         while !visit.run.is_over() {
             visit.frame();
             assert!(
@@ -209,7 +210,8 @@ fn check_claims(run: &Run, view: &View) -> Result<(), String> {
         for row in view.ledger.rows.iter().filter(|row| text.contains(&row.name)) {
             let is_wrong = match tone {
                 Tone::Good => {
-                    let (running, named) = (holders(&row.name, true), rest.split([' ', ',', '.']));
+                    let running = holders(&row.name, true);
+                    let named = rest.split([' ', ',', '.']);
                     running.is_empty()
                         || named.filter(|word| word.starts_with('S')).any(|id| !running.contains(&id.to_owned()))
                 }

@@ -152,7 +152,8 @@ impl Walkthrough {
     /// Goes to a step, or to the last one if there are fewer. If `is_animated`, the run plays to the following step.
     pub fn go_to(&mut self, run: &mut Run, index: usize, is_animated: bool) {
         let index = index.min(self.steps.len() - 1);
-        let (from, step) = (self.index, &self.steps()[index]);
+        let from = self.index;
+        let step = &self.steps()[index];
         let leaves_opening = self.has_opening && from == 0 && index > 0;
         let is_same_run = self.is_active() && self.steps()[from].variation == step.variation && !leaves_opening;
         if is_same_run && index == from {

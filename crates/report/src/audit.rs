@@ -93,7 +93,8 @@ impl AuditReport {
     #[must_use]
     pub fn new(audited: &AuditFindings, names: &Names) -> Self {
         let mut report = Self::from(audited);
-        let (mut faults, mut harms) = (vec![&mut report.survived, &mut report.unsettled], vec![&mut report.already]);
+        let mut faults = vec![&mut report.survived, &mut report.unsettled];
+        let mut harms = vec![&mut report.already];
         for finding in &mut report.findings {
             faults.push(&mut finding.faults);
             harms.push(&mut finding.harms);

@@ -41,7 +41,8 @@ impl EventReport {
     pub fn new(session: &Session, event: &Event) -> Self {
         // Every event can be serialized as JSON, since all its fields are named.
         let (mut kind, data) = split_variant(event.kind.serialize(Named(session)).unwrap_or_default());
-        let (mut data, mut protocol) = (fields(data), None);
+        let mut data = fields(data);
+        let mut protocol = None;
         if let Some(fact) = data.remove("fact") {
             // Flatten a protocol-specific fact into an ordinary event, and record its protocol.
             let (owner, own) = split_variant(fact);

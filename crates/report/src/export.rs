@@ -93,7 +93,10 @@ mod tests {
 
     /// An RFC 4180 parser that is independent of the writer.
     fn records(text: &str) -> Vec<Vec<String>> {
-        let (mut records, mut record, mut field, mut quoted) = (Vec::new(), Vec::new(), String::new(), false);
+        let mut records = Vec::new();
+        let mut record = Vec::new();
+        let mut field = String::new();
+        let mut quoted = false;
         let mut letters = text.chars().peekable();
         while let Some(letter) = letters.next() {
             match letter {

@@ -95,7 +95,10 @@ files![
 
 /// The slugs and texts that are current, or those that are not.
 const fn select<const COUNT: usize>(is_current: bool) -> [(&'static str, &'static str); COUNT] {
-    let (mut selected, mut count, mut index, mut rest) = ([("", ""); COUNT], 0, 0, TEXTS);
+    let mut selected = [("", ""); COUNT];
+    let mut count = 0;
+    let mut index = 0;
+    let mut rest = TEXTS;
     while count < COUNT {
         let (text, after) = rest.split_at(INDEX[index].1);
         if INDEX[index].2 == is_current {
@@ -113,7 +116,8 @@ static EARLIER: [(&str, &str); INDEX.len() - CURRENT_COUNT] = select(false);
 
 /// Apart from the texts, for the same reason as `has_text`.
 static EARLIER_SLUGS: [&str; EARLIER.len()] = {
-    let (mut slugs, mut index) = ([""; EARLIER.len()], 0);
+    let mut slugs = [""; EARLIER.len()];
+    let mut index = 0;
     while index < slugs.len() {
         slugs[index] = EARLIER[index].0;
         index += 1;

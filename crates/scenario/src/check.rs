@@ -285,7 +285,8 @@ impl<'a> Known<'a> {
                 let protocol = settings.group_of_file(file, Placement::EveryServer).protocol;
                 let data_type = protocol.description(&settings.policy).data_type();
                 if let Some(data_type) = data_type.filter(|data_type| *data_type != edit.data_type()) {
-                    let (is, needed) = (data_type.noun(), edit.data_type().noun());
+                    let is = data_type.noun();
+                    let needed = edit.data_type().noun();
                     return Err((
                         "edit",
                         format!("expected an edit for a {is}, which this file is, not for a {needed}"),

@@ -28,7 +28,8 @@ impl Override {
     #[must_use]
     pub fn from_line(line: &str) -> Option<Self> {
         let (key, value) = line.split_once('=')?;
-        let (key, value) = (key.trim(), value.trim());
+        let key = key.trim();
+        let value = value.trim();
         (!key.is_empty()).then(|| Self { key: modern_key(key).into_owned(), value: value.to_owned() })
     }
 }
@@ -146,7 +147,8 @@ impl<'a> Document<'a> {
         reader::read(&self.root).map_err(|error| {
             // An error without an offset is a missing top-level field.
             let Some(offset) = error.offset else {
-                let (file, field) = (self.file.to_owned(), String::new());
+                let file = self.file.to_owned();
+                let field = String::new();
                 return ScenarioError { file, place: ScenarioPlace::Whole, field, message: error.explained("") };
             };
             let field = self.field_at(offset).unwrap_or_default();

@@ -21,7 +21,8 @@ const FILE: &str = "file";
 
 /// The model's inputs, with `file` in place of the first, which is the redundancy.
 const KEYS: [&str; INPUTS.len()] = {
-    let (mut keys, mut index) = ([FILE; INPUTS.len()], 1);
+    let mut keys = [FILE; INPUTS.len()];
+    let mut index = 1;
     while index < keys.len() {
         keys[index] = INPUTS[index].name;
         index += 1;
@@ -85,7 +86,8 @@ impl Scenario {
     /// # Errors
     /// If a value in `[durability]` is invalid, or the model can't represent the design.
     pub fn durability(&self) -> Result<Inputs, ScenarioError> {
-        let (overrides, file) = (self.overrides_in_effect(), self.file_name());
+        let overrides = self.overrides_in_effect();
+        let file = self.file_name();
         let placed = document::place(&self.source, &overrides);
         let document = Document::parse(&file, &self.source, &overrides, &placed)?;
         let table = document.root().get(TABLE).and_then(|table| table.get_ref().as_table());

@@ -85,7 +85,9 @@ fn windows_1252(byte: u8) -> char {
 /// Straightens the quotes around strings and replaces no-break spaces outside them. Returns the text and what was
 /// replaced. The contents of strings and comments are unchanged.
 fn straighten(text: &str) -> (String, Vec<&'static str>) {
-    let (mut plain, mut has_quotes, mut has_spaces) = (String::new(), false, false);
+    let mut plain = String::new();
+    let mut has_quotes = false;
+    let mut has_spaces = false;
     let mut rest = text;
     while let Some(letter) = rest.chars().next() {
         let mut length = letter.len_utf8();
@@ -129,7 +131,8 @@ impl QuotedString {
             (quotes.clone().count() == count).then(|| quotes.map(char::len_utf8).sum::<usize>())
         };
         let start = after_quotes(text)?;
-        let (mut is_escaped, mut curly_end) = (false, None);
+        let mut is_escaped = false;
+        let mut curly_end = None;
         let mut straight_end = None;
         for (at, letter) in text.char_indices().skip(count) {
             if letter == '\n' && count == 1 {

@@ -228,7 +228,8 @@ impl ExpectForm {
             conditions.push(Condition::Copies { file: file("copies")?, count });
         }
         if let Some(health) = self.health {
-            let (file, server) = (file("health")?, server("health")?);
+            let file = file("health")?;
+            let server = server("health")?;
             conditions.push(Condition::Health { file, server, health: health.into() });
         }
         if let Some(text) = self.text.clone() {
@@ -273,7 +274,8 @@ impl ExpectForm {
             if self.at_least.is_none() && self.at_most.is_none() {
                 return Err(Problem::new(format!("{field}.count"), "expected at_least or at_most in the same entry"));
             }
-            let (least, most) = (self.at_least.map(|least| least.0), self.at_most.map(|most| most.0));
+            let least = self.at_least.map(|least| least.0);
+            let most = self.at_most.map(|most| most.0);
             conditions.push(Condition::Count { counted, least, most });
         }
         if let Some(LevelWord(level)) = self.consistency {

@@ -62,8 +62,10 @@ impl Scenario {
         let mut overrides = self.overrides_in_effect();
         overrides
             .push(Override { key: "cluster.coordinators".to_owned(), value: self.settings.coordinators.to_string() });
-        let (placed, file) = (document::place(&self.source, &overrides), self.file_name());
-        let (mut keys, mut tables) = (String::new(), String::new());
+        let placed = document::place(&self.source, &overrides);
+        let file = self.file_name();
+        let mut keys = String::new();
+        let mut tables = String::new();
         // It has been parsed before, so this can't fail.
         let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) else { return keys };
         for (key, value) in document.root() {
@@ -133,7 +135,8 @@ impl Scenario {
 /// The override that removes one `[[at]]` entry, counted from 1; none if there is no such entry.
 #[must_use]
 pub fn without_entry(scenario: &Scenario, number: usize) -> Option<Override> {
-    let (overrides, file) = (scenario.overrides_in_effect(), scenario.file_name());
+    let overrides = scenario.overrides_in_effect();
+    let file = scenario.file_name();
     let placed = document::place(&scenario.source, &overrides);
     let document = Document::parse(&file, &scenario.source, &overrides, &placed).ok()?;
     let entries = document.root().get("at")?.get_ref().as_array()?;

@@ -223,7 +223,8 @@ impl File<'_> {
             let (mut scenario, presentation) =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
             super::plan::make_adjustable(&mut scenario);
-            let (words, policy) = (super::system::words(document.root()), &mut scenario.settings.policy);
+            let words = super::system::words(document.root());
+            let policy = &mut scenario.settings.policy;
             policy.role_words = words.map(|words| (words.leader, words.follower));
             policy.coordinator_word = words.map(|words| words.coordinator).filter(|word| !word.is_empty());
             Ok((scenario, presentation))
@@ -274,7 +275,8 @@ impl File<'_> {
 /// Checks the size limits of the text and the overrides.
 fn check_size(source: &str, overrides: &[Override]) -> Result<(), (ScenarioPlace, String)> {
     let limit = SCENARIO_SIZE_LIMIT_BYTES;
-    let (size, count) = (source.len(), overrides.len());
+    let size = source.len();
+    let count = overrides.len();
     if size > limit {
         return Err((ScenarioPlace::Whole, format!("expected at most {limit} bytes of text, not {size}")));
     }

@@ -40,7 +40,8 @@ fn copies(scenario: &Scenario, name: &str) -> Option<usize> {
 
 /// Finds options that their protocol doesn't have, or that the cluster is too small for.
 pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem> {
-    let (settings, policy) = (&scenario.settings, &scenario.settings.policy);
+    let settings = &scenario.settings;
+    let policy = &scenario.settings.policy;
     let added = scenario.plan.iter().filter(|timed| matches!(timed.command, Command::AddServer { .. })).count();
     let check = |table: String, protocol: ProtocolKind, options: OperationOptions, copies: Option<usize>| {
         let usual = protocol.description(policy).servers();

@@ -159,7 +159,8 @@ impl Item<'_, '_> {
             DeValue::String(text) => visitor.visit_str(text),
             DeValue::Boolean(is_so) => visitor.visit_bool(*is_so),
             DeValue::Integer(number) => {
-                let (digits, radix) = (number.as_str(), number.radix());
+                let digits = number.as_str();
+                let radix = number.radix();
                 match (i64::from_str_radix(digits, radix), u64::from_str_radix(digits, radix)) {
                     (Ok(number), _) => visitor.visit_i64(number),
                     (_, Ok(number)) => visitor.visit_u64(number),

@@ -9,7 +9,8 @@ use super::error::Problem;
 /// Finds settings with which no file could be written or read. `plan` has the fields of the plan's entries.
 pub(super) fn check(scenario: &Scenario, plan: &[String]) -> Result<(), Problem> {
     let settings = &scenario.settings;
-    let (mut policy, mut servers) = (settings.policy, settings.servers.len());
+    let mut policy = settings.policy;
+    let mut servers = settings.servers.len();
     if let Some((protocol, name, message)) = settings.conflict(&policy, servers) {
         let is_other = |(_, other): &(&str, ProtocolKind)| *other == protocol && protocol != policy.files;
         let table = ProtocolKind::with_rules().find(is_other).map(|(word, _)| format!("{word}.")).unwrap_or_default();

@@ -232,7 +232,8 @@ fn highlight(name: &str) -> Highlight {
 fn parts(text: &str) -> Vec<(bool, String)> {
     // Twice, because the matches in a longer row of stars overlap.
     let unescaped = |text: &str| text.replace("*\\*", "**").replace("*\\*", "**");
-    let (mut parts, mut rest) = (Vec::new(), text.trim());
+    let mut parts = Vec::new();
+    let mut rest = text.trim();
     while let Some((plain, after)) = rest.split_once("**")
         && let Some((bold, after)) = after.split_once("**")
     {

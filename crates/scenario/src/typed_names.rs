@@ -20,7 +20,9 @@ fn is_same(one: &str, other: &str) -> bool {
 pub(super) fn with_ids(verb: &str, arguments: &str) -> Option<String> {
     let names = Some(Names::in_scope()).filter(|names| !names.is_empty())?;
     let typed: Vec<&str> = words(arguments).collect();
-    let (mut result, mut at, mut has_found) = (Vec::new(), 0, false);
+    let mut result = Vec::new();
+    let mut at = 0;
+    let mut has_found = false;
     while at < typed.len() {
         // A file may be called like a server or a client.
         let is_possible = |id: Named| match verb {

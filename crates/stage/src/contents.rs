@@ -16,7 +16,8 @@ const SHORT_CHARACTERS: usize = 60;
 /// The beginning of a text, on one line. A short one that is corrupt keeps what is left of it.
 #[must_use]
 pub fn short_text(content: &Content) -> Option<String> {
-    let (all, is_short) = (content.bytes(), content.bytes().len() <= SHORT_BYTES);
+    let all = content.bytes();
+    let is_short = content.bytes().len() <= SHORT_BYTES;
     let starts_letter = |at: &usize| all[*at] & 0xc0 != 0x80;
     let bytes = if is_short { all } else { &all[..(SHORT_BYTES - 3..=SHORT_BYTES).rfind(starts_letter)?] };
     // Generated contents begin with four words of five letters, and mean nothing.

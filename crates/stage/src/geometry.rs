@@ -89,7 +89,8 @@ impl Rect {
     /// Whether a line segment passes through the interior. Touching an edge doesn't count (Liang and Barsky 1984).
     #[must_use]
     pub fn is_crossed_by(&self, from: Point, to: Point) -> bool {
-        let (mut enters, mut leaves) = (0.0_f64, 1.0_f64);
+        let mut enters = 0.0_f64;
+        let mut leaves = 1.0_f64;
         let axes = [(from.x, to.x, self.x, self.right()), (from.y, to.y, self.y, self.bottom())];
         for (start, end, low, high) in axes {
             let step = end - start;
@@ -98,7 +99,8 @@ impl Rect {
                     return false;
                 }
             } else {
-                let (one, other) = ((low - start) / step, (high - start) / step);
+                let one = (low - start) / step;
+                let other = (high - start) / step;
                 enters = enters.max(one.min(other));
                 leaves = leaves.min(one.max(other));
             }

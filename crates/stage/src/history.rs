@@ -36,7 +36,9 @@ pub fn bars(picture: &Picture, is_judged: bool, select: Option<&Callback<u64>>) 
 fn bar(bar: &Bar, is_judged: bool, select: Option<&Callback<u64>>) -> Html {
     let percent = |share: f32| format!("{:.2}%", share * 100.0);
     let top = |offset: usize| (bar.lane * LANE + offset).to_string();
-    let (is_blamed, point, time) = (is_judged && bar.blamed, bar.point.filter(|_| is_judged), bar.time);
+    let is_blamed = is_judged && bar.blamed;
+    let point = bar.point.filter(|_| is_judged);
+    let time = bar.time;
     let status = match bar.status {
         Status::Failed => Some("failed"),
         Status::Unknown => Some("unknown"),
@@ -54,7 +56,8 @@ fn bar(bar: &Bar, is_judged: bool, select: Option<&Callback<u64>>) -> Html {
             }
         })
     });
-    let (x, width) = (percent(bar.start), percent((bar.end - bar.start).max(0.01)));
+    let x = percent(bar.start);
+    let width = percent((bar.end - bar.start).max(0.01));
     // The labels of short bars are centred, so that they keep the bars' spacing.
     let is_short = bar.end - bar.start < 0.15;
     let (label_x, anchor) =

@@ -200,8 +200,8 @@ impl Target {
         context.begin_path();
         let mut along = phase;
         while along + DASH_PITCH / 2.0 < length {
-            let ((start, _), (end, _)) =
-                (in_lane(way, along / length), in_lane(way, (along + DASH_PITCH / 2.0) / length));
+            let (start, _) = in_lane(way, along / length);
+            let (end, _) = in_lane(way, (along + DASH_PITCH / 2.0) / length);
             context.move_to(start.x, start.y);
             context.line_to(end.x, end.y);
             along += DASH_PITCH;
@@ -221,7 +221,8 @@ impl Target {
         if labels.is_empty() {
             return;
         }
-        let (context, size) = (&self.context, surface.symbol_size());
+        let context = &self.context;
+        let size = surface.symbol_size();
         context.set_font(&format!("600 {:.0}px {}", 12.0 * size, self.palette.font));
         context.set_text_align("center");
         context.set_line_join("round");
@@ -243,7 +244,8 @@ pub(crate) fn place_labels<'a>(
     labels: &'a [(Flight, Cow<'_, str>)],
     measure: &dyn Fn(&str) -> f64,
 ) -> Vec<(Point, &'a Flight, &'a str)> {
-    let (size, mut placed) = (surface.symbol_size(), Vec::new());
+    let size = surface.symbol_size();
+    let mut placed = Vec::new();
     let stage = Rect { x: 0.0, y: 0.0, width: surface.extent().width, height: surface.extent().height };
     let mut taken: Vec<Rect> = Vec::new();
     for (flight, text) in labels {

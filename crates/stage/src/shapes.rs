@@ -192,7 +192,8 @@ pub fn shape(
 pub(crate) fn burst(context: &CanvasRenderingContext2d, palette: &Palette, dying: f64) {
     context.set_stroke_style_str(&palette.lost);
     context.set_line_width(2.0);
-    let (inner, outer) = (3.0 + 9.0 * dying, 7.0 + 13.0 * dying);
+    let inner = 3.0 + 9.0 * dying;
+    let outer = 7.0 + 13.0 * dying;
     context.begin_path();
     for ray in 0..8 {
         let angle = f64::from(ray) * TAU / 8.0;

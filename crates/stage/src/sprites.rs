@@ -52,7 +52,9 @@ impl Sprites {
         let key: SpriteKey = (message.kind, message.file.map(hue_index), flight.doomed, direction);
         let sprite = self.drawn.entry(key).or_insert_with(|| sprite(palette, key, scale)).as_ref()?;
         let half = HALF_SIDE * size;
-        let (x, y, side) = (flight.at.x - half, flight.at.y - half, half * 2.0);
+        let x = flight.at.x - half;
+        let y = flight.at.y - half;
+        let side = half * 2.0;
         context.draw_image_with_image_bitmap_and_dw_and_dh(sprite, x, y, side, side).ok()
     }
 }

@@ -31,7 +31,8 @@ impl Configuration {
     /// The line that gives a setting its value, with whatever else the real system needs for that.
     #[must_use]
     pub fn instruction(&self, name: &str) -> String {
-        let (line, value) = (self.line(name), self.text(name));
+        let line = self.line(name);
+        let value = self.text(name);
         match name {
             "archive_mode" if self.flag(name) => format!("{line}  # needs an archive_command"),
             "commitlog_sync" if value != "periodic" => format!("{line}  # remove commitlog_sync_period"),

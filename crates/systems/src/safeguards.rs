@@ -148,7 +148,8 @@ impl Configuration {
         changes.push(self.one_of("machines", &["separate"]));
         changes.push(self.at_least("zones", 3));
         changes.push(self.one_of("backups", &[if self.flag("backups") { "hourly" } else { "nightly" }]));
-        let (system, kind) = (self.system(), Kind::Recommended);
+        let system = self.system();
+        let kind = Kind::Recommended;
         changes
             .iter()
             .filter_map(|change| {
@@ -160,7 +161,8 @@ impl Configuration {
     /// The other usual values of each simulated setting, such as a longer timeout. Nothing says that they help.
     #[must_use]
     pub fn alternatives(&self) -> Vec<Safeguard> {
-        let (system, safeguards) = (self.system(), self.safeguards());
+        let system = self.system();
+        let safeguards = self.safeguards();
         let mut alternatives = Vec::new();
         // The version is a fact about the system, and neither an arbiter nor a shared machine is a way to keep data.
         let is_free = |name| !matches!(name, "version" | "arbiters" | "machines");

@@ -62,9 +62,10 @@ struct Change<'a> {
 
 impl Change<'_> {
     fn add_to(&self, steps: &mut Steps, manager: &str) {
-        let (Setting { name, source, .. }, value) = (*self.setting, self.value);
-        let (system, is_in_container) =
-            (self.configuration.system(), [COMPOSE, HELM, MANIFEST, VARIABLES, COMMAND_LINE].contains(&manager));
+        let Setting { name, source, .. } = *self.setting;
+        let value = self.value;
+        let system = self.configuration.system();
+        let is_in_container = [COMPOSE, HELM, MANIFEST, VARIABLES, COMMAND_LINE].contains(&manager);
         if name == "archive_mode" && manager != CLOUD_NATIVE {
             steps.first.push("Set `archive_command` to store WAL off-site, as pgBackRest and WAL-G do.".into());
         }
@@ -124,7 +125,8 @@ impl Change<'_> {
     }
 
     fn in_words(&self, steps: &mut Steps) {
-        let (configuration, name) = (self.configuration, self.setting.name);
+        let configuration = self.configuration;
+        let name = self.setting.name;
         let line = configuration.instruction(name);
         let (line, remark) = line.split_once(" (").or(line.split_once("  # ")).unwrap_or((&line, ""));
         let remark = if remark.is_empty() { String::new() } else { format!(" ({})", remark.trim_end_matches(')')) };
@@ -132,13 +134,16 @@ impl Change<'_> {
     }
 
     fn config_set(&self) -> String {
-        let (name, value) = (self.setting.name, self.value);
+        let name = self.setting.name;
+        let value = self.value;
         let quotes = if self.setting.kind == Kind::SavePoints { "\"" } else { "" };
         run(EVERY_SERVER, &format!("CONFIG SET {name} {quotes}{value}{quotes}"))
     }
 
     fn patroni(&self, steps: &mut Steps, manager: &str) {
-        let (configuration, Setting { name, source, .. }, value) = (self.configuration, *self.setting, self.value);
+        let configuration = self.configuration;
+        let Setting { name, source, .. } = *self.setting;
+        let value = self.value;
         let set = |key: &str| format!("In {manager}, set `spec.{key}`.");
         let step = match (manager, source) {
             (CLOUD_NATIVE, _) if name == "archive_mode" => {
@@ -169,7 +174,9 @@ impl Change<'_> {
 
     /// Options on the command line, which override the server's files.
     fn options(&self, steps: &mut Steps, manager: &str) {
-        let (Setting { name, source, .. }, value, system) = (*self.setting, self.value, self.configuration.system());
+        let Setting { name, source, .. } = *self.setting;
+        let value = self.value;
+        let system = self.configuration.system();
         let mut add = |servers: &str, options: &str| {
             steps.add(match manager {
                 VARIABLES if options.starts_with('-') => {
@@ -234,7 +241,9 @@ impl Change<'_> {
     }
 
     fn mysql(&self, steps: &mut Steps) {
-        let (name, value, is_mysql) = (self.setting.name, self.value, self.configuration.system() == System::MySql);
+        let name = self.setting.name;
+        let value = self.value;
+        let is_mysql = self.configuration.system() == System::MySql;
         let in_file = |servers: &str, line: &str| format!("On {servers}, put `{line}` under [mysqld] in my.cnf.");
         let set = |steps: &mut Steps, servers: &str, line: &str| {
             steps.add(run(servers, &format!("SET {} {line}", if is_mysql { "PERSIST" } else { "GLOBAL" })));
@@ -267,7 +276,8 @@ impl Change<'_> {
     }
 
     fn concern(&self, steps: &mut Steps) {
-        let (configuration, name) = (self.configuration, self.setting.name);
+        let configuration = self.configuration;
+        let name = self.setting.name;
         let option = if name == "j" { "journal" } else { name };
         if configuration.number("members") + configuration.number("arbiters") == 1 {
             return steps.add(format!("Add `{option}={}` to every client's connection string.", self.value));
@@ -297,7 +307,8 @@ impl Change<'_> {
     }
 
     fn topic(&self, steps: &mut Steps, manager: &str) {
-        let (name, value) = (self.setting.name, self.value);
+        let name = self.setting.name;
+        let value = self.value;
         let key = self.setting.aliases.first().unwrap_or(&name);
         match (name, manager) {
             _ if matches!(self.setting.kind, Kind::Duration { .. }) => self.in_words(steps),

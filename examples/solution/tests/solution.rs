@@ -54,7 +54,8 @@ fn each_mistake_is_detected_and_can_be_replayed() {
         let broken = judge(mistake, story, SEEDS_OF_STUDENTS).unwrap_or_else(|| panic!("{mistake} goes unnoticed"));
         assert_eq!(broken.kind, kind, "{mistake}: {}", broken.sentence);
         let scenario = Scenario::parse("broken.toml", &broken.scenario).unwrap_or_else(|error| panic!("{error}"));
-        let (seed, until) = (scenario.seed, scenario.until);
+        let seed = scenario.seed;
+        let until = scenario.until;
         let mut session = Session::new(&Arc::new(scenario), seed);
         session.advance(session.start() + until);
         assert!(reports(&session, &broken), "{mistake}, by its scenario:\n{}", broken.scenario);
@@ -83,7 +84,8 @@ fn the_documentation_quotes_the_first_failure_after_each_blank() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn the_blanks_are_the_solution_without_its_function_bodies() {
-    let (blanks, solution) = (include_str!("../../student/server.rs"), include_str!("../server.rs"));
+    let blanks = include_str!("../../student/server.rs");
+    let solution = include_str!("../server.rs");
     let is_given = |line: &&str| ["//!", "    ///", "    fn "].iter().any(|begin| line.starts_with(begin));
     let mut solved = solution.lines();
     for line in blanks.lines().filter(is_given) {

@@ -92,7 +92,8 @@ impl<S: Listed> Member<S> {
             }
             Then::Send { to, message } => out.send(to, message),
             Then::Promise { to, epoch } => {
-                let (incarnation, last) = (self.identity.incarnation, self.written.last());
+                let incarnation = self.identity.incarnation;
+                let last = self.written.last();
                 out.report_to(to, MemberReport::Promise { epoch, incarnation, last });
             }
         }
@@ -128,7 +129,8 @@ impl<S: Listed> Member<S> {
                     let Some(update) = self.written.update(number).map(|update| (**update).clone()) else { continue };
                     let has_it =
                         |(server, known): &(&ServerId, &Known)| **server != self.group.me && known.on_disk >= number;
-                    let (acks, version) = (self.known.iter().filter(has_it).count(), update.version);
+                    let acks = self.known.iter().filter(has_it).count();
+                    let version = update.version;
                     out.note(Note::Answered { update, acks });
                     out.answer(client.node, client.operation, Answer::Done { version });
                 }
@@ -185,7 +187,8 @@ impl<S: Listed> Member<S> {
             self.server = S::start(self.variant, &self.written);
         }
         self.follow(epoch, out);
-        let (number, incarnation) = (self.written.end(), self.identity.incarnation);
+        let number = self.written.end();
+        let incarnation = self.identity.incarnation;
         self.after_sync(now, Then::Send { to: from, message: Message::Ack { epoch, number, incarnation } }, out);
     }
 
@@ -249,7 +252,8 @@ impl<S: Listed> Protocol for Member<S> {
 
     fn on_start(identity: Identity<()>, disk: &Disk, _: &mut Out<Self>) -> Self {
         let variant = S::Variant::default();
-        let (me, epoch) = (identity.server, disk.epoch);
+        let me = identity.server;
+        let epoch = disk.epoch;
         Self {
             identity,
             variant,
@@ -314,7 +318,8 @@ impl<S: Listed> Protocol for Member<S> {
     }
 
     fn on_client(&mut self, now: Time, node: NodeId, operation: OperationId, request: Request, out: &mut Out<Self>) {
-        let (client, mut actions) = (Client { node, operation }, Actions::default());
+        let client = Client { node, operation };
+        let mut actions = Actions::default();
         match request {
             Request::Change { file, write: id, .. } if self.group.is_primary && self.written.has(id) => {
                 // A retry of a logged write must not be applied again.

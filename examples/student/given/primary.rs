@@ -33,7 +33,8 @@ impl Known {
 impl<S: Listed> Member<S> {
     /// The coordinator has named this server the primary, or has changed its group's members.
     pub(super) fn on_named(&mut self, now: Time, out: &mut Out<Self>) {
-        let (me, epoch) = (self.group.me, self.group.epoch);
+        let me = self.group.me;
+        let epoch = self.group.epoch;
         let Membership { in_sync, joining, incarnations, .. } = &*self.membership;
         if self.group.is_primary {
             // A server that has caught up counts even before the coordinator knows, unless its disk has changed.
@@ -66,7 +67,9 @@ impl<S: Listed> Member<S> {
     pub(super) fn send_log(&mut self, now: Time, to: ServerId, out: &mut Out<Self>) {
         let known = self.known.entry(to).or_insert(Known::nothing(now));
         (known.has_log, known.heard) = (true, now);
-        let (epoch, log, membership) = (self.group.epoch, Arc::new(self.written.clone()), self.membership.number);
+        let epoch = self.group.epoch;
+        let log = Arc::new(self.written.clone());
+        let membership = self.membership.number;
         out.send(to, Message::Log { epoch, log, membership });
     }
 
@@ -111,7 +114,8 @@ impl<S: Listed> Member<S> {
         known.on_disk = known.on_disk.max(number);
         if from != self.group.me {
             let has_it = |member: &ServerId| self.known.get(member).is_some_and(|known| known.on_disk >= number);
-            let (acks, acks_needed) = (self.group.backups().filter(has_it).count(), self.group.members.len() - 1);
+            let acks = self.group.backups().filter(has_it).count();
+            let acks_needed = self.group.members.len() - 1;
             out.note(Note::Acknowledged { by: from, index: number, acks, acks_needed });
         }
         let mut actions = Actions::default();
@@ -126,7 +130,8 @@ impl<S: Listed> Member<S> {
     }
 
     fn report_caught_up(&self, out: &mut Out<Self>) {
-        let (epoch, membership) = (self.group.epoch, self.membership.number);
+        let epoch = self.group.epoch;
+        let membership = self.membership.number;
         for replica in self.group.members.intersection(&self.membership.joining).copied() {
             if let Some(Known { incarnation, .. }) = self.known.get(&replica).copied() {
                 out.report(MemberReport::CaughtUp { epoch, membership, replica, incarnation });
@@ -136,7 +141,8 @@ impl<S: Listed> Member<S> {
 
     /// Resends the log to lagging members, and sends it to returning servers.
     pub(super) fn watch_members(&mut self, now: Time, out: &mut Out<Self>) {
-        let (me, end) = (self.group.me, self.written.end());
+        let me = self.group.me;
+        let end = self.written.end();
         let others = self.group.members.union(&self.membership.joining).copied().filter(|member| *member != me);
         for member in others.collect::<Vec<_>>() {
             let comes_back = !self.group.members.contains(&member);
@@ -151,7 +157,8 @@ impl<S: Listed> Member<S> {
         }
         self.report_caught_up(out);
         // Every member has all acknowledged writes, so any of them may leave.
-        let (epoch, membership) = (self.group.epoch, self.membership.number);
+        let epoch = self.group.epoch;
+        let membership = self.membership.number;
         for replica in self.membership.leaving.iter().chain(&self.membership.departed).copied() {
             out.report(MemberReport::MayLeave { epoch, membership, replica });
         }

@@ -81,13 +81,15 @@ impl Story {
 
 /// Runs a scenario until a check fails, or to its end.
 pub(crate) fn run_until_broken(scenario: Scenario) -> (Session, Option<Fault>) {
-    let (seed, until) = (scenario.seed, scenario.until);
+    let seed = scenario.seed;
+    let until = scenario.until;
     let mut session = Session::new(&Arc::new(scenario), seed);
     let end = session.start() + until;
     while session.now() < end {
         session.advance(end.min(session.now() + STEP));
         if let Some(violation) = session.violations().first().cloned() {
-            let (kind, sentence) = (violation.invariant.name().to_owned(), violation.sentence);
+            let kind = violation.invariant.name().to_owned();
+            let sentence = violation.sentence;
             let after = violation.at.since(session.start());
             return (session, Some(Fault { kind, at: violation.at, after, sentence, is_at_end: false }));
         }

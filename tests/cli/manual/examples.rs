@@ -14,7 +14,8 @@ const GAP: &str = "...";
 
 #[test]
 fn the_examples_show_what_the_program_prints() {
-    let (mut problems, mut blocks) = (Vec::new(), 0);
+    let mut problems = Vec::new();
+    let mut blocks = 0;
     for (index, path) in pages().iter().enumerate() {
         let folder = crate::scratch(&format!("manual-{index}"));
         let _ = fs::remove_dir_all(&folder);
@@ -34,10 +35,12 @@ fn the_examples_show_what_the_program_prints() {
 
 /// The block, with the real output in place of any that differs.
 fn replay(block: &str, folder: &Path) -> String {
-    let (mut result, mut code) = (String::new(), None);
+    let mut result = String::new();
+    let mut code = None;
     let lines: Vec<&str> = block.lines().collect();
     for step in lines.chunk_by(|_, next| !next.starts_with("$ ")) {
-        let (command, shown) = (step[0], &step[1..]);
+        let command = step[0];
+        let shown = &step[1..];
         let printed = match words(command)[..] {
             ["$", "cat", name] => {
                 fs::write(folder.join(name), shown.join("\n") + "\n").expect("the file can be written");

@@ -26,7 +26,8 @@ const TABLES: [(&str, &str); 7] = [
 #[test]
 fn the_reference_lists_every_setting() {
     let schema = replicarium(&["schema"]).json();
-    let (definitions, mut page) = (&schema["$defs"], INTRODUCTION.to_owned());
+    let definitions = &schema["$defs"];
+    let mut page = INTRODUCTION.to_owned();
     let protocols = &definitions["Protocol"]["properties"];
     for name in protocols["name"]["enum"].as_array().unwrap().iter().filter_map(Value::as_str) {
         page += &section(name, &protocols[name]);

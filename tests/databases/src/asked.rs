@@ -68,7 +68,8 @@ impl Asked {
         let is_whole = reading.gaps.is_empty() && reading.observed_version.is_some();
         ensure!(is_whole && reading.configuration.system() == system.model(), "{reading:?}");
         for (name, value) in &self.observed {
-            let (found, origin) = (reading.configuration.text(name), reading.origin(name).name());
+            let found = reading.configuration.text(name);
+            let origin = reading.origin(name).name();
             ensure!(found == value && origin == "observed", "{name} is {found} ({origin}), not {value}");
         }
         let is_expected = match (&reading.differences[..], &self.difference) {

@@ -118,10 +118,8 @@ impl Rows {
     /// If the file can't be written.
     pub fn save(&self, system: System) -> Result<()> {
         let rows: Vec<String> = self.rows.iter().map(|(key, outcome)| format!("{key:?} = {outcome}\n")).collect();
-        let (path, text) = (
-            system.file_in("rows"),
-            format!("{RECORDED}\nversions = {:?}\n\n[rows]\n{}", self.versions, rows.concat()),
-        );
+        let path = system.file_in("rows");
+        let text = format!("{RECORDED}\nversions = {:?}\n\n[rows]\n{}", self.versions, rows.concat());
         fs::write(&path, text).with_context(|| format!("{} can't be written", path.display()))
     }
 }

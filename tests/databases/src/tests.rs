@@ -5,7 +5,8 @@ const RECORD: &str = "record it with `REPLICARIUM_BLESS=1 cargo xtask test datab
 #[test]
 fn every_case_has_a_current_outcome() {
     for system in System::WITH_CASES {
-        let (cases, recording) = (Case::load(system).unwrap(), Recording::load(system).unwrap());
+        let cases = Case::load(system).unwrap();
+        let recording = Recording::load(system).unwrap();
         assert!(!cases.is_empty() && !recording.versions.is_empty(), "{system:?}");
         for (name, case) in &cases {
             let outcome = recording.outcomes.get(name).unwrap_or_else(|| panic!("{name} has no outcome; {RECORD}"));

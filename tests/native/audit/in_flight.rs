@@ -92,7 +92,8 @@ fn asynchronous_replication_does_not_survive_the_death_of_its_primary() {
 #[test]
 fn an_idle_only_audit_has_the_other_findings() {
     let session = opened("ack-none");
-    let (idle, mut full) = (finished(Audit::idle_only(&session, SINGLES)).finish(), singles(&session));
+    let idle = finished(Audit::idle_only(&session, SINGLES)).finish();
+    let mut full = singles(&session);
     assert!(idle.survived.contains(&kill(S1)) && !in_flight(&full).is_empty(), "{:#?}", sentences(&full));
     full.findings.retain(|finding| !finding.needs_writes_in_flight());
     assert_eq!(idle.findings, full.findings);

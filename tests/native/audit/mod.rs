@@ -302,7 +302,8 @@ fn existing_harm_is_reported_separately() {
 #[test]
 fn an_audit_is_read_only_and_deterministic() {
     let session = opened("three-copies");
-    let (hash, now) = (session.trace_hash(), session.now());
+    let hash = session.trace_hash();
+    let now = session.now();
     let report = singles(&session);
     assert_eq!(singles(&session), report);
     assert_eq!((session.trace_hash(), session.now()), (hash, now));
@@ -334,7 +335,8 @@ fn an_audit_in_the_smallest_slices_has_the_same_result() {
     let settings = AuditSettings { pairs: false, singles_limit: 6, ..AuditSettings::default() };
     let session = opened("three-copies");
     let mut audit = Audit::new(&session, settings);
-    let (mut pieces, mut most) = (0, 0);
+    let mut pieces = 0;
+    let mut most = 0;
     while let Some(progress) = audit.go_on(|| false) {
         pieces += 1;
         most = most.max(progress.done);
@@ -373,7 +375,8 @@ fn five_servers_with_all_pairs() {
     let session = session_with(settings, &[("notes.txt", Placement::EveryServer)]);
     let begun = std::time::Instant::now();
     let report = pairs(&session);
-    let (singles, pairs) = (report.singles_tried, report.pairs_tried);
+    let singles = report.singles_tried;
+    let pairs = report.pairs_tried;
     eprintln!("{singles} single faults and {pairs} pairs took {} ms", begun.elapsed().as_millis());
     assert_eq!((singles, pairs), (42, 831));
     assert!(report.notes.is_empty());

@@ -43,7 +43,8 @@ fn chaos_brings_a_server_back_after_the_outage() {
         "chaos = { until = '60 s', crash = { per_minute = 30, lasts = '1 s' }, kill = { per_minute = 30, lasts = '1 s' }, zone_outage = { per_minute = 30, lasts = '1 s' } }",
     );
     let scenario = session.scenario();
-    let (mut has_power, mut restarts) = ([true; 3], 0);
+    let mut has_power = [true; 3];
+    let mut restarts = 0;
     for timed in scenario.chaos.as_ref().expect("it has chaos").schedule(&scenario.settings, &[], 1) {
         match timed.command {
             Command::ZoneOutage { zone } => has_power[usize::from(zone.0)] = false,

@@ -72,7 +72,8 @@ fn only_the_registry_names_a_protocol_outside_its_folder() {
 fn names_setting(text: &str, name: &str) -> bool {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     text.match_indices(name).any(|(at, _)| {
-        let (before, after) = (&text[..at], &text[at + name.len()..]);
+        let before = &text[..at];
+        let after = &text[at + name.len()..];
         let is_whole = !before.ends_with(is_of_word) && !after.starts_with(is_of_word);
         let is_alone = before.is_empty() && after.is_empty();
         let is_set = before.ends_with("protocol.") || after.trim_start().starts_with('=');

@@ -27,7 +27,10 @@ pub struct Source {
 
 impl Source {
     pub fn read(text: &str) -> Self {
-        let (imports, tests, paths_written, texts) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let imports = Vec::new();
+        let tests = Vec::new();
+        let paths_written = Vec::new();
+        let texts = Vec::new();
         let mut source = Self { imports, tests, paths: paths_written, calls: Vec::new(), of_policy: Vec::new(), texts };
         let mut code = String::new();
         let is_code = |line: &&str| !line.trim_start().starts_with("//");
@@ -96,7 +99,8 @@ fn expand(before: &str, declared: &str, visit: &mut impl FnMut(&str)) {
     };
     let inside = inside.trim_end().strip_suffix('}').expect("braces are closed");
     let before = format!("{before}{}", outside.trim());
-    let (mut depth, mut begin) = (0, 0);
+    let mut depth = 0;
+    let mut begin = 0;
     for (at, letter) in inside.char_indices().chain([(inside.len(), ',')]) {
         match letter {
             '{' => depth += 1,

@@ -33,7 +33,8 @@ fn read(session: &mut Session, server: u16) -> Option<Vec<u8>> {
 
 #[test]
 fn any_two_servers_can_fail_but_no_three() {
-    let (mut written, photo) = (played(6, ERASURE, &[], 0), content_bytes(7, 100_001));
+    let mut written = played(6, ERASURE, &[], 0);
+    let photo = content_bytes(7, 100_001);
     write(&mut written, &photo);
     written.advance(written.now() + Span::from_millis(500));
     assert_eq!(written.metrics().stored_bytes, 6 * 25_002);
@@ -52,7 +53,8 @@ fn any_two_servers_can_fail_but_no_three() {
 /// All servers lose power at each moment of an overwrite in turn.
 #[test]
 fn an_interrupted_overwrite_leaves_the_old_or_the_new_file() {
-    let (before, mut found) = (played(6, ERASURE, &[], 0), Vec::new());
+    let before = played(6, ERASURE, &[], 0);
+    let mut found = Vec::new();
     // The request has arrived by then.
     for milliseconds in (21..180).step_by(3) {
         let mut session = before.clone();

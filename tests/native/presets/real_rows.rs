@@ -35,16 +35,19 @@ fn every_row_and_its_remedy_end_as_on_real_servers() {
     let mut compared = 0;
     for recorded in database_cases::System::ALL {
         let system = System::from_name(recorded.name()).unwrap();
-        let (setups, rows) = (Setup::load(recorded).unwrap(), Rows::load(recorded).unwrap().rows);
+        let setups = Setup::load(recorded).unwrap();
+        let rows = Rows::load(recorded).unwrap().rows;
         let is_run = |wanted: &Configuration, failure: &str| {
             setups.values().any(|one| {
                 configuration(system, &one.settings) == *wanted && one.failures.iter().any(|name| name == failure)
             })
         };
         for (name, setup) in &setups {
-            let (own, is_base) = (configuration(system, &setup.settings), BASES.contains(&name.as_str()));
+            let own = configuration(system, &setup.settings);
+            let is_base = BASES.contains(&name.as_str());
             for row in DatabaseSearch::new(&own).unwrap().with_remedies(is_base).finish().unwrap().rows {
-                let (failure, ours) = (row.failure.name(), outcome(&row));
+                let failure = row.failure.name();
+                let ours = outcome(&row);
                 let place = format!("{}/{name}/{failure}", system.name());
                 if !row.failure.needs_backup() {
                     assert!(!is_base || is_run(&own, failure), "{place} is not in setups.toml");
@@ -77,7 +80,8 @@ fn every_row_and_its_remedy_end_as_on_real_servers() {
 fn the_answer_to_a_servers_status_and_its_remedy_end_as_on_that_server() {
     for system in database_cases::System::ALL {
         for (name, asked) in Asked::load(system).unwrap() {
-            let (status, place) = (Status::load(system, &name).unwrap(), format!("{}/{name}", system.name()));
+            let status = Status::load(system, &name).unwrap();
+            let place = format!("{}/{name}", system.name());
             let row = |mut configuration: Configuration, finds_remedies| {
                 // Each server's folder stands for a machine.
                 configuration.set("machines", "separate").unwrap();

@@ -67,7 +67,8 @@ fn compared(seed: u64) -> BTreeMap<String, Vec<String>> {
         let system = System::from_name(recorded.name()).expect("the system has a preset");
         let recording = Recording::load(recorded).expect("the outcomes are valid");
         for (name, case) in Case::load(recorded).expect("the cases are valid") {
-            let (real, (ours, mut differences)) = (&recording.outcomes[&name], simulated::run(system, &case, seed, ""));
+            let real = &recording.outcomes[&name];
+            let (ours, mut differences) = simulated::run(system, &case, seed, "");
             assert_eq!(
                 (&ours.checksum, ours.answers.len()),
                 (&real.checksum, real.answers.len()),

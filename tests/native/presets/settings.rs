@@ -71,8 +71,8 @@ fn every_offered_value_acknowledges_writes_and_every_extreme_is_a_valid_scenario
             for value in [min.to_string(), max.to_string(), format!("{min}ms"), format!("{max}ms")] {
                 let mut configuration = base.clone();
                 if let Ok(preset) = configuration.set(setting.name, &value).and_then(|()| configuration.preset()) {
-                    let (named, mut mapped) =
-                        (scenario(&configuration.to_toml()).settings, scenario(&preset.to_toml()).settings);
+                    let named = scenario(&configuration.to_toml()).settings;
+                    let mut mapped = scenario(&preset.to_toml()).settings;
                     // Only `[system]` changes the words.
                     mapped.policy.role_words = named.policy.role_words;
                     mapped.policy.coordinator_word = named.policy.coordinator_word;

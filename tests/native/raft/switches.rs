@@ -61,7 +61,8 @@ fn competing_changes(commit_before_change: bool) -> Session {
 
 #[test]
 fn a_membership_change_before_the_leaders_first_commit_loses_a_committed_entry() {
-    let (with, without) = (competing_changes(true), competing_changes(false));
+    let with = competing_changes(true);
+    let without = competing_changes(false);
     assert_eq!(broken(&with), []);
     assert!(with.ledger().rows[0].verdict.is_intact());
     assert!(broken(&without).contains(&Invariant::LeaderCompleteness), "{:?}", broken(&without));

@@ -62,7 +62,8 @@ fn no_re_export_is_a_glob() {
 
 #[test]
 fn every_new_public_struct_can_gain_a_field() {
-    let (sources, released) = (public_sources(), text("api.rs"));
+    let sources = public_sources();
+    let released = text("api.rs");
     let words = sources.iter().flat_map(|(_, source)| re_exports(source));
     let exported: Vec<&str> = words.flat_map(|names| names.split(|letter: char| !letter.is_alphanumeric())).collect();
     // The scenario crate exports these for the other crates, but `replicarium` doesn't re-export them.

@@ -39,8 +39,10 @@ pub fn all() -> Vec<Case> {
     };
     let mut power_cuts = looking_for(LostWrite, 0);
     power_cuts.kinds = Some(vec![SearchFault::PowerCut]);
-    let (quorum, figure_8) = ("protocol.name = \"quorum\"", "protocol.commit_own_term_only = false");
-    let (no_pre_vote, no_no_op) = ("protocol.pre_vote = false", "protocol.no_op_on_election = false");
+    let quorum = "protocol.name = \"quorum\"";
+    let figure_8 = "protocol.commit_own_term_only = false";
+    let no_pre_vote = "protocol.pre_vote = false";
+    let no_no_op = "protocol.no_op_on_election = false";
     let retries =
         "protocol.name = \"raft\"\nclients = [{ attempts = 2, attempt_time_out = \"500 ms\", time_out = \"2 s\" }]";
     vec![

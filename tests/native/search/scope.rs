@@ -93,8 +93,8 @@ fn every_built_in_scenario_can_be_searched_from_its_start_and_its_end() {
 
 #[test]
 fn slices_and_shards_do_not_change_the_result() {
-    let (design, settings) =
-        (session("protocol.acks = 1\nprotocol.fencing = false"), looking_for(SearchGoal::LostWrite, 0));
+    let design = session("protocol.acks = 1\nprotocol.fencing = false");
+    let settings = looking_for(SearchGoal::LostWrite, 0);
     let whole = design.search(settings.clone()).expect("it runs");
     let mut sliced = Search::new(&design, settings.clone()).expect("it starts");
     while sliced.go_on(|| false).is_some() {}

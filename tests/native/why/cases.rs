@@ -245,7 +245,8 @@ fn a_write_is_not_lost_while_its_update_is_in_flight() {
     let plan = [slow("S2"), slow("S3"), write_a("100 ms"), at("125 ms", "kill = \"S1\"")].concat();
     let verdict =
         |until: &str| run_text(&[until, "[policy]\nacks = \"none\"\n", FILE, &plan].concat()).ledger().rows.remove(0);
-    let (during, after) = (verdict("until = \"125 ms\"\n"), verdict("until = \"1 s\"\n"));
+    let during = verdict("until = \"125 ms\"\n");
+    let after = verdict("until = \"1 s\"\n");
     assert!(
         during.reason.starts_with("The disks no longer have all of v2, but data in memory or in flight"),
         "{during:?}"
@@ -298,7 +299,8 @@ fn remedy_of(session: &Session) -> RemediesFound {
 #[test]
 fn a_remedy_addresses_what_the_user_saw() {
     let one_copy = "[[files]]\nname = \"a\"\ntext = \"one\"\ncopies = \"one server S1\"\n";
-    let (rot, read) = (at("100 ms", "rot = { file = \"a\", server = \"S1\" }"), at("1 s", "read = { file = \"a\" }"));
+    let rot = at("100 ms", "rot = { file = \"a\", server = \"S1\" }");
+    let read = at("1 s", "read = { file = \"a\" }");
     let by_hand = [at("100 ms", "cut = [\"S1\", \"S2\"]"), write_a("1 s"), at("2 s", "promote = \"S2\"")].concat();
     let hasty = "[[clients]]\ntime_out = \"20 ms\"\nattempt_time_out = \"20 ms\"\n";
     for (text, start) in [

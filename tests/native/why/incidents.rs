@@ -74,10 +74,9 @@ fn a_write_that_is_stuck_is_a_trouble_with_a_cause_and_a_remedy() {
 #[test]
 fn the_remedy_is_a_setting_that_the_user_has() {
     let isolated = "0.5 s: partition = ['S1']; 0.5 s: heal = ['S1', 'client 1']";
-    let (of_client, of_write) = (
-        format!("{isolated}; 0.55 s: WRITE; 2 s: heal_all = true; 4 s"),
-        format!("{isolated}; 0.55 s: write = {{ file = 'a', text = 'two', acks = 'none' }}; 2 s: heal_all = true; 4 s"),
-    );
+    let of_client = format!("{isolated}; 0.55 s: WRITE; 2 s: heal_all = true; 4 s");
+    let of_write =
+        format!("{isolated}; 0.55 s: write = {{ file = 'a', text = 'two', acks = 'none' }}; 2 s: heal_all = true; 4 s");
     let standby_is_down = "1 s: crash = 'S2'; 2 s: WRITE; 40 s";
     for (design, plan, settings) in [
         (

@@ -523,7 +523,8 @@ fn random_run(seed: u64) -> Session {
 
 #[test]
 fn random_runs_are_explained_by_real_events() {
-    let (mut lost, mut explanations) = (0, 0);
+    let mut lost = 0;
+    let mut explanations = 0;
     for seed in 0..150 {
         let session = random_run(seed);
         for row in session.view().ledger.rows {

@@ -75,7 +75,8 @@ impl Frames {
         let mut longest_task_ms: f64 = 0.0;
         for event in trace.iter().filter(complete).filter(on_page) {
             let number = |name: &str| event[name].as_f64();
-            let (from, took) = (number("ts").unwrap_or_default(), number("dur").unwrap_or_default());
+            let from = number("ts").unwrap_or_default();
+            let took = number("dur").unwrap_or_default();
             let began = number("tts").unwrap_or(from);
             let thread = [began, began + number("tdur").unwrap_or(took)];
             let name = event["name"].as_str().unwrap_or_default();
@@ -92,7 +93,8 @@ impl Frames {
     fn from_tasks(tasks: &[Task]) -> Self {
         let mut frames = Self::default();
         let mut last_frame = None;
-        let (mut work, mut processor) = (Coverage::default(), Coverage::default());
+        let mut work = Coverage::default();
+        let mut processor = Coverage::default();
         for task in tasks {
             if task.begins_frame {
                 if let Some(last) = last_frame {

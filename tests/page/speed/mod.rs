@@ -86,9 +86,11 @@ fn measure_frames(name: &str, scenario: &Arc<Scenario>, speed: &str, at_most: [f
         page.speed(speed).await;
         tokio::time::sleep(WARM_UP).await;
         let clock = "return +document.querySelector('[data-testid=clock]').dataset.micros;";
-        let (from, before) = (page.script(clock, Vec::new()).await, counters(&page).await);
+        let from = page.script(clock, Vec::new()).await;
+        let before = counters(&page).await;
         tokio::time::sleep(MEASUREMENT).await;
-        let (to, after) = (page.script(clock, Vec::new()).await, counters(&page).await);
+        let to = page.script(clock, Vec::new()).await;
+        let after = counters(&page).await;
         let took = after[0] - before[0];
         let intervals_ms = refresh_intervals_ms(&page).await;
         let frames = Frames::between(&page.trace().await, before[0], after[0]);

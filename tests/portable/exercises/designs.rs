@@ -172,8 +172,8 @@ fn recovery(draw: &mut Draw) -> Marks {
 }
 
 fn quorums(draw: &mut Draw) -> Marks {
-    let (write, read) =
-        (draw.set("protocol.write_quorum", &[1, 2, 3, 4, 5]), draw.set("protocol.read_quorum", &[1, 2, 3, 4, 5]));
+    let write = draw.set("protocol.write_quorum", &[1, 2, 3, 4, 5]);
+    let read = draw.set("protocol.read_quorum", &[1, 2, 3, 4, 5]);
     let keeps_both = draw.set("protocol.conflicts", &["version vectors", "last writer wins"]) == "version vectors";
     vec![
         ("reads", Some(read <= 2)),
@@ -187,7 +187,8 @@ fn archive(draw: &mut Draw) -> Marks {
     let data: usize = draw.set("protocol.data_shards", &[1, 2, 3, 4, 5, 6, 6, 7, 8]);
     let parity: usize = draw.set("protocol.parity_shards", &[1, 2, 3, 3, 4, 5]);
     let extra = draw.set("protocol.extra_shards", &[0, 1, 1, 2, 3]);
-    let (shards, needed) = (data + parity, (data + extra).max(parity + 1));
+    let shards = data + parity;
+    let needed = (data + extra).max(parity + 1);
     vec![
         ("space", decided(2 * shards <= 3 * data && 60_000 % (2 * data) == 0, 2 * shards > 3 * data)),
         ("zone", Some(shards.div_ceil(3) <= parity)),
@@ -340,7 +341,8 @@ fn at_any_moment_means_the_worst_moment() {
     let rare = with_log("500 ms");
     assert!(!is_met(&rare, "loss") && rare.criteria[0].found.contains("lost data was 691"), "{rare:#?}");
     let often = with_log("200 ms");
-    let (loss, space) = (&often.criteria[0].found, &often.criteria[3].found);
+    let loss = &often.criteria[0].found;
+    let space = &often.criteria[3].found;
     assert!(often.passed && loss.starts_with("It holds at all") && loss.contains("At the worst, "), "{often:#?}");
     assert!(space.ends_with("kB are in backups. The goal is at most 350 kB."), "{space}");
 }

@@ -88,7 +88,9 @@ fn page_for_teachers(exercises: &[Exercise]) -> String {
     ] {
         let _ = write!(text, "\n## {heading}\n");
         for exercise in exercises.iter().filter(|exercise| exercise.kind == kind) {
-            let (id, title, minutes) = (&exercise.id, &exercise.title, exercise.minutes);
+            let id = &exercise.id;
+            let title = &exercise.title;
+            let minutes = exercise.minutes;
             let _ = write!(text, "\n### {title}\n\n`#/course/{id}`, {minutes} minutes.\n");
             let Some(teacher) = &exercise.teacher else { continue };
             let _ = write!(text, "\n- **Teaches**: {}\n", teacher.teaches);

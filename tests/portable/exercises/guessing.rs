@@ -62,7 +62,8 @@ impl Student {
 
     fn answer_at(&mut self, seed: u64, is_right: bool) {
         let variant = self.exercise.drawn(seed).expect("it parses");
-        let (question, mut submission) = (&variant.questions[0], Submission::new(&variant));
+        let question = &variant.questions[0];
+        let mut submission = Submission::new(&variant);
         let right = question.right(&variant, &Attempt::run(&variant.scenario, seed, &[])).expect("it can be judged");
         let answer = question.answers.iter().find(|answer| question.judge(&right, &answer.id).0 == is_right);
         submission.answers.insert(question.id.clone(), answer.expect("there is one").id.clone());
@@ -108,7 +109,8 @@ fn only_a_whole_streak_earns_points_and_a_miss_starts_it_again() {
 fn a_repeated_or_chosen_variant_is_practice() {
     let mut student = Student::new(None);
     student.answer_at(99, false);
-    let (before, due) = (student.streak.clone(), student.next_seed());
+    let before = student.streak.clone();
+    let due = student.next_seed();
     for seed in [99, 100] {
         student.answer_at(seed, true);
         assert_eq!((&student.streak, student.next_seed()), (&before, due));
@@ -132,7 +134,8 @@ fn the_variants_of_a_sequence_differ_and_an_assignment_fixes_them() {
         }
         seeds
     };
-    let (one, other) = (sequence(1_000), sequence(1_001));
+    let one = sequence(1_000);
+    let other = sequence(1_001);
     assert_eq!((one[0], other[0]), (1_000, 1_001));
     assert_eq!(one.iter().chain(&other).collect::<BTreeSet<_>>().len(), 2 * one.len());
 }

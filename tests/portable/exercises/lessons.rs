@@ -55,7 +55,8 @@ fn a_lesson_begins_with_the_students_action_and_tells_the_same_story_under_any_s
     for lesson in lessons() {
         let story = |seed: u64| {
             let lesson = lesson.drawn(seed).expect("it reads well");
-            let (plan, run) = (lesson.lesson_plan().expect("it reads well"), Attempt::run(&lesson.scenario, seed, &[]));
+            let plan = lesson.lesson_plan().expect("it reads well");
+            let run = Attempt::run(&lesson.scenario, seed, &[]);
             assert!(plan.opening_action().is_some() && plan.practice.is_some(), "{}", lesson.id);
             for result in plan.pauses.iter().flat_map(|pause| run.session.judge(&pause.expectations)) {
                 assert_eq!(result.fulfilment, Fulfilment::Met, "{} under seed {seed}: {}", lesson.id, result.sentence);

@@ -156,7 +156,9 @@ fn an_ack_names_the_file_and_version_that_it_acknowledges() {
         let expected = ("ack v2".to_owned(), "S2 sent the ack of notes.txt v2 to S1.".to_owned());
         assert_eq!(acks_sent(&lab, S2).last(), Some(&expected), "{files:?}");
         let last = |kind| in_flight.iter().rfind(|message| message.kind == kind).expect("one was in flight");
-        let (request, update, ack) = (last(MessageKind::Request), last(MessageKind::Update), last(MessageKind::Ack));
+        let request = last(MessageKind::Request);
+        let update = last(MessageKind::Update);
+        let ack = last(MessageKind::Ack);
         assert!(update.file.is_some());
         assert_eq!((request.file, ack.file, ack.label.as_str()), (update.file, update.file, "v2"), "{files:?}");
     }

@@ -401,7 +401,8 @@ mod schema {
         for (name, inner) in schema["$defs"].as_object().expect("there are definitions") {
             assert_documented(name, inner);
         }
-        let (mut schemas, mut compiler) = (boon::Schemas::new(), boon::Compiler::new());
+        let mut schemas = boon::Schemas::new();
+        let mut compiler = boon::Compiler::new();
         compiler.add_resource("schema.json", schema).expect("the schema has a good address");
         let index = compiler.compile("schema.json", &mut schemas).expect("the schema is one");
         for scenario in Scenario::all() {

@@ -49,7 +49,8 @@ fn without_a_primary_no_update_is_shown() {
 fn a_replica_is_shown_as_acknowledged_when_the_primary_counts_its_ack() {
     let scenario = Scenario::by_slug("at-work").expect("it is built in");
     let mut session = Session::new(scenario, 61);
-    let (end, mut counts) = (session.start() + Span::from_millis(400), Vec::new());
+    let end = session.start() + Span::from_millis(400);
+    let mut counts = Vec::new();
     while session.now() < end {
         session.advance(session.now() + Span::from_micros(100));
         let view = session.view();
@@ -78,7 +79,8 @@ fn ticked_after(settings: &str, fault: Option<Command>) -> Vec<ServerId> {
     for command in fault.into_iter().chain([write]) {
         session.apply(command).expect("it is possible");
     }
-    let (written, mut ticked) = (session.now(), Vec::new());
+    let written = session.now();
+    let mut ticked = Vec::new();
     while session.now() < written + Span::from_millis(120) {
         session.advance(session.now() + Span::from_micros(250));
         let ripple = session.view().ripple().expect("the leader is running");
@@ -97,7 +99,8 @@ fn ticked_after(settings: &str, fault: Option<Command>) -> Vec<ServerId> {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn only_acks_that_arrived_are_ticked() {
-    let (s1, s3) = (NodeId::Server(ServerId(1)), NodeId::Server(ServerId(3)));
+    let s1 = NodeId::Server(ServerId(1));
+    let s3 = NodeId::Server(ServerId(3));
     for settings in ["acks = \"all\"", "acks = 1", "acks = \"none\"", "name = \"raft\""] {
         assert_eq!(ticked_after(settings, None), [ServerId(2), ServerId(3)], "{settings}");
         for cut in [Command::CutLink { first: s1, second: s3 }, Command::CutOneWay { from: s3, to: s1 }] {

@@ -37,7 +37,8 @@ fn a_workload_that_writes_too_much_ends_the_run() {
     let room_for = full.room_for().expect("the opening has room");
     assert_eq!(full, RunIsFull::Contents { room_for });
     assert!(full.to_string().starts_with("the run reached its limit of 268435456 written bytes after 1."), "{full}");
-    let (now, link) = (session.now(), session.to_link());
+    let now = session.now();
+    let link = session.to_link();
     session.seek(session.start());
     assert_eq!(session.check_room(), Ok(()), "there was room before");
     session.advance(now + Span::from_millis(1_000));

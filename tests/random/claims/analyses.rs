@@ -67,7 +67,8 @@ pub fn check_in_flight(session: &Session, finding: &Finding, replay: Option<Writ
         let harmed = acknowledged.filter(|file| world.ledger_row(*file).verdict == verdict && !is_conflict(*file));
         harmed.map(|file| world.file_name(file).to_owned()).collect::<Vec<String>>()
     };
-    let (with, without) = (run(&finding.faults), run(&[]));
+    let with = run(&finding.faults);
+    let without = run(&[]);
     for file in finding.harms.iter().flat_map(|done| &done.files) {
         if !with.contains(file) || without.contains(file) {
             return wrong(&format!("a replay harms {with:?} with the faults and {without:?} without"));
@@ -98,10 +99,8 @@ pub fn check_findings(session: &Session, report: &AuditFindings) -> Result<(), F
             matches!(row.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable)
                 && !names(&report.already, &row.name)
         }) {
-            let (moment, is_reported) = (
-                Moment::new(session, after.clone(), row.file),
-                finding.is_some_and(|finding| names(&finding.harms, &row.name)),
-            );
+            let moment = Moment::new(session, after.clone(), row.file);
+            let is_reported = finding.is_some_and(|finding| names(&finding.harms, &row.name));
             let leader = after.group_status(moment.group()).and_then(|status| status.leader);
             let is_kept = moment.is_on_disks() && leader.is_none_or(|leader| moment.has_exactly(leader));
             let is_gone = !moment.may_be_whole() && after.ledger_row(row.file).verdict != Verdict::Deleted;
@@ -236,7 +235,10 @@ pub fn check_summary(session: &Session, comparison: &Comparison) -> Result<(), F
 /// `reported`.
 pub fn check_vacancy(session: &Session, reported: Span) -> Result<(), Failure> {
     const SAMPLE_US: u64 = 10_000;
-    let (mut run, mut samples, mut changes, mut was_led) = (session.clone(), 0, 1, true);
+    let mut run = session.clone();
+    let mut samples = 0;
+    let mut changes = 1;
+    let mut was_led = true;
     for step in 0..session.now().since(session.start()).as_micros() / SAMPLE_US {
         run.seek(run.start() + Span::from_micros(step * SAMPLE_US));
         let is_led = has_all_leaders(&run);

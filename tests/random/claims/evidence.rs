@@ -89,7 +89,8 @@ impl<'a> Moment<'a> {
     }
 
     pub fn in_memory(&self, server: ServerId) -> Vec<Copy> {
-        let (world, group) = (&self.world, self.group());
+        let world = &self.world;
+        let group = self.group();
         world
             .copy_in_memory(server, group, self.file)
             .into_iter()

@@ -163,8 +163,10 @@ pub fn is_blocked(moment: &Moment<'_>) -> bool {
 
 /// Whether a read through this server gets no answer as long as the ledger and the server's copy stay the same.
 pub fn is_not_served_at_once(moment: &Moment<'_>, server: ServerId) -> bool {
-    let (file, world) = (moment.file, &moment.world);
-    let (outage, reason) = (world.outage(file), world.ledger_reason(file));
+    let file = moment.file;
+    let world = &moment.world;
+    let outage = world.outage(file);
+    let reason = world.ledger_reason(file);
     let shown = |world: &World| world.copy_shown(server, moment.group(), file).map(Copy::revision);
     let has_changed = |later: &World| {
         later.outage(file) != outage || later.ledger_reason(file) != reason || shown(later) != shown(world)
@@ -189,7 +191,8 @@ pub fn misses_new_writes(moment: &Moment<'_>, server: ServerId) -> bool {
     let mut world = calmed(moment);
     let leader = |world: &World| world.group_status(moment.group()).and_then(|status| status.leader);
     let _ = world.apply(Command::HealAll);
-    let (file, content) = (world.file_name(moment.file).to_owned(), Content::new(b"new"));
+    let file = world.file_name(moment.file).to_owned();
+    let content = Content::new(b"new");
     let request = FileRequest::Write { file, content, placement: Placement::EveryServer };
     let Ok(Some(write)) = world.apply(Command::ByClient { client: ClientId(1), via: None, request }) else {
         return false;

@@ -39,7 +39,8 @@ fn explained(session: &Session) -> impl Iterator<Item = (Moment<'_>, Vec<Claim>)
 #[test]
 fn every_kind_of_claim_is_rejected_somewhere() {
     let snapshots = snapshots();
-    let (mut places, mut claims) = (Vec::new(), BTreeMap::<String, Vec<Claim>>::new());
+    let mut places = Vec::new();
+    let mut claims = BTreeMap::<String, Vec<Claim>>::new();
     for (place, session) in snapshots.iter().enumerate() {
         let failures = if place % 8 == 7 { diagnoses(session) } else { Vec::new() };
         let said = ledger_statements(session)
@@ -136,8 +137,10 @@ fn a_corrupt_copy_at_a_site_counts_only_if_its_log_has_the_update() {
         session.advance(session.start() + Span::from_millis(1_000));
         session
     };
-    let (logged, never_logged) = (played(""), played("{ time = '50 ms', crash = 'S2' }, "));
-    let (mut world, server) = (logged.copy_of_world(), ServerId(2));
+    let logged = played("");
+    let never_logged = played("{ time = '50 ms', crash = 'S2' }, ");
+    let mut world = logged.copy_of_world();
+    let server = ServerId(2);
     world.apply(Command::Rot { server, file: "a".to_owned(), bit: 0 }).expect("it has a copy");
     let file = world.files().next().expect("there is a file");
     let holds = |session| Moment::new(session, world.clone(), file).confirms(&Claim::Holders(vec![server]));

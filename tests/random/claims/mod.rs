@@ -73,7 +73,8 @@ families! {
         draft(seed, &format!("servers = 3\n[protocol]\nname = \"chain\"\napportioned_reads = {apportioned}"), stream)
     },
     raft: |seed, stream| {
-        let (servers, no_op) = (pick(stream, &[3, 3, 5]), pick(stream, &[true, true, false]));
+        let servers = pick(stream, &[3, 3, 5]);
+        let no_op = pick(stream, &[true, true, false]);
         draft(seed, &format!("servers = {servers}\n[protocol]\nname = \"raft\"\nno_op_on_election = {no_op}"), stream)
     },
     quorum: |seed, stream| {
@@ -154,9 +155,11 @@ fn draft_of(seed: u64, design: &str, stream: &mut Stream) -> Draft {
     let files = FILES.map(|name| format!("[[files]]\nname = \"{name}\"\ntext = \"first\"\n")).concat();
     // The planned command is refused, which shifts the numbers of all later events against those of a rerun.
     let sections = format!("{design}{files}[[at]]\ntime = \"0 ms\"\nrestart = \"S1\"\n");
-    let (mut commands, mut at) = (Vec::new(), 0);
+    let mut commands = Vec::new();
+    let mut at = 0;
     while at < FAULTS_MS {
-        let (client, file) = (ClientId(pick(stream, &[1, 2])), pick(stream, &FILES).to_owned());
+        let client = ClientId(pick(stream, &[1, 2]));
+        let file = pick(stream, &FILES).to_owned();
         let server = ServerId(pick(stream, &[1, 2, 3]));
         let request = match stream.below(8) {
             0..3 => {
@@ -268,6 +271,7 @@ fn verify<'a>(
     text: &impl std::fmt::Display,
 ) -> Result<(), Failure> {
     let Some(claim) = claims.find(|claim| !moment.confirms(claim)) else { return Ok(()) };
-    let (at, name) = (moment.world.now().since(moment.session.start()), moment.world.file_name(moment.file));
+    let at = moment.world.now().since(moment.session.start());
+    let name = moment.world.file_name(moment.file);
     failure(CHECK, format!("after {} µs, \"{text}\" says of {name}: {claim:?}, which is false", at.as_micros()))
 }

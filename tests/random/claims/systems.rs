@@ -14,7 +14,8 @@ const STREAMING: &str = "[protocol]\nresend_after = '100 ms'\ndrop_after = '300 
 pub fn draft(seed: u64, stream: &mut Stream) -> Draft {
     let (system, policy) = match stream.below(6) {
         0 => {
-            let (commit, names) = (pick(stream, &["on", "off"]), pick(stream, &["", "ANY 1 (*)", "ANY 2 (*)"]));
+            let commit = pick(stream, &["on", "off"]);
+            let names = pick(stream, &["", "ANY 1 (*)", "ANY 2 (*)"]);
             let own = format!("synchronous_commit = '{commit}'\nsynchronous_standby_names = '{names}'");
             (format!("'postgresql'\n{own}\nwal_writer_delay = '10ms'\n{STREAMING}"), FAILOVER.to_owned())
         }
@@ -24,7 +25,8 @@ pub fn draft(seed: u64, stream: &mut Stream) -> Draft {
             (format!("{system}\n{STREAMING}"), format!("{FAILOVER}\nstep_down_after = '150 ms'"))
         }
         2 => {
-            let (acks, in_sync) = (pick(stream, &["1", "all"]), pick(stream, &[1, 2]));
+            let acks = pick(stream, &["1", "all"]);
+            let in_sync = pick(stream, &[1, 2]);
             let system = format!("'kafka'\nreplication.factor = 3\nacks = '{acks}'\nmin.insync.replicas = {in_sync}");
             (format!("{system}\n{STREAMING}"), FAILOVER.to_owned())
         }
@@ -46,7 +48,9 @@ pub fn draft(seed: u64, stream: &mut Stream) -> Draft {
     let design = format!("[system]\nname = {system}\n[policy]\n{policy}\n{client}{client}{backup}");
     let mut draft = draft_of(seed, &design, stream);
     for _ in 0..3 {
-        let (at, server, node) = (stream.below(FAULTS_MS), ServerId(pick(stream, &[1, 2, 3])), CoordinatorId(1));
+        let at = stream.below(FAULTS_MS);
+        let server = ServerId(pick(stream, &[1, 2, 3]));
+        let node = CoordinatorId(1);
         let commands = match stream.below(6) {
             0 => vec![Command::CrashCoordinator { node }, Command::RestartCoordinator { node }],
             1 => vec![Command::ForceConfiguration { server }],

@@ -64,8 +64,8 @@ pub fn moment_of<'a>(session: &'a Session, row: &LedgerRow, search: &CauseSearch
 
 /// Repeats the run up to now, with only the faults whose events `keeps` accepts.
 fn rerun(session: &Session, scenario: &Arc<Scenario>, keeps: impl Fn(EventId) -> bool) -> Session {
-    let (mut original, mut other) =
-        (Session::new(session.scenario(), session.seed()), Session::new(scenario, session.seed()));
+    let mut original = Session::new(session.scenario(), session.seed());
+    let mut other = Session::new(scenario, session.seed());
     original.stop_saving_worlds();
     other.stop_saving_worlds();
     for timed in session.commands_since_entry() {

@@ -13,7 +13,8 @@ pub fn runs() -> Vec<Directed> {
     let retries = |after_ms: u64, with_key: bool| {
         move |settings: &mut WorldSettings| {
             constant_latency(settings);
-            let (time_out, attempt_time_out) = (Span::from_millis(2_500), Span::from_millis(after_ms));
+            let time_out = Span::from_millis(2_500);
+            let attempt_time_out = Span::from_millis(after_ms);
             settings.clients =
                 vec![ClientSettings { attempts: 2, time_out, attempt_time_out, with_key, ..ClientSettings::default() }];
         }

@@ -73,7 +73,8 @@ fn check_history(run: &Run, is_linearizable: bool) -> Result<(), Failure> {
 
 /// After the faults, a new file survives any m lost disks with the same bytes, and no more.
 fn check_margin(run: &mut Run, parity: usize) -> Result<(), Failure> {
-    let (file, bytes) = (FILES[0], b"the last write, which takes several shards".to_vec());
+    let file = FILES[0];
+    let bytes = b"the last write, which takes several shards".to_vec();
     run.ask(FileRequest::Write {
         file: file.to_owned(),
         content: Content::new(&bytes),
@@ -102,7 +103,8 @@ fn check_margin(run: &mut Run, parity: usize) -> Result<(), Failure> {
 }
 
 fn judge(run: &mut Run) -> Result<(), Failure> {
-    let (code, keeps_disks) = (run.session.settings().policy.erasure, !has_all_faults(run.seed));
+    let code = run.session.settings().policy.erasure;
+    let keeps_disks = !has_all_faults(run.seed);
     check_history(run, code.data_shards > code.parity_shards && keeps_disks)?;
     run.check_invariants()?;
     if let Some(file) = FILES.into_iter().find(|file| keeps_disks && run.is_lost(file)) {
@@ -129,7 +131,8 @@ pub(super) fn even_split(seed: u64) -> Result<(), Failure> {
     run.session.apply(Command::Partition { side, direction: Direction::Both }).expect("there are two sides");
     // The client belongs to neither side.
     for server in [1, 2] {
-        let (first, second) = (NodeId::Client(ClientId(1)), NodeId::Server(ServerId(server)));
+        let first = NodeId::Client(ClientId(1));
+        let second = NodeId::Server(ServerId(server));
         run.session.apply(Command::HealLink { first, second }).expect("the partition has cut it");
     }
     let writes = [1, 3].map(|server| {
@@ -156,7 +159,8 @@ fn neither_half_of_an_even_partition_commits() {
 /// that server, and the second can't.
 pub(super) fn interrupted_commit(seed: u64) -> Result<(), Failure> {
     let mut run = calm(seed, "[cluster]\nservers = 6\n[protocol]\nname = \"erasure\"");
-    let (file, side) = (FILES[0].to_owned(), vec![NodeId::Server(ServerId(1))]);
+    let file = FILES[0].to_owned();
+    let side = vec![NodeId::Server(ServerId(1))];
     let give = |run: &mut Run, command, wait_ms| {
         run.session.apply(command).expect("it can be done");
         run.wait(wait_ms);

@@ -56,7 +56,8 @@ pub fn has_all_faults(seed: u64) -> bool {
 
 /// `[cluster]` and `[protocol]`, followed by three clients with `attempts` attempts each, and the files.
 pub fn sections(cluster: &str, attempts: u8, pace: Pace) -> String {
-    let (time_out, attempt) = (pace.time(800), pace.time(300));
+    let time_out = pace.time(800);
+    let attempt = pace.time(300);
     let client = |zone| {
         format!(
             "[[clients]]\nzone = \"{zone}\"\nattempts = {attempts}\ntime_out = {time_out}\nattempt_time_out = {attempt}\n"
@@ -80,9 +81,11 @@ pub fn draft(
     step_ms: u64,
     change: impl Fn(&mut Stream, String, u64) -> FileRequest,
 ) -> Draft {
-    let (mut commands, mut at) = (Vec::new(), 0);
+    let mut commands = Vec::new();
+    let mut at = 0;
     for step in 0..FAULTS_MS / step_ms {
-        let (client, file) = (ClientId(pick(stream, &[1, 2, 3])), pick(stream, &FILES).to_owned());
+        let client = ClientId(pick(stream, &[1, 2, 3]));
+        let file = pick(stream, &FILES).to_owned();
         let is_read = stream.below(5) < 3;
         let request =
             if is_read { FileRequest::Read { file, from: ReadFrom::Primary } } else { change(stream, file, step) };
@@ -147,7 +150,8 @@ impl Run {
 
 /// Runs the seeds, and makes sure that enough operations succeeded for the checks to mean something.
 fn check_seeds(family: Scripted, count: u64) {
-    let (mut succeeded, mut all) = (0, 0);
+    let mut succeeded = 0;
+    let mut all = 0;
     inspect_each_seed(family, crate::depth::count(count.min(30), count), |session| {
         let operations = session.view().operations;
         let is_ok = |operation: &&OperationView| matches!(operation.outcome, OutcomeView::Ok { .. });

@@ -118,7 +118,8 @@ fn missing_line<'a>(successes: &'a [Success], before: Time, values: &[Vec<u8>]) 
 
 fn no_acknowledged_line_is_lost(run: &mut Run) -> Result<(), Failure> {
     run.check_invariants()?;
-    let (settings, keeps_disks) = (run.session.settings().policy.quorum, !has_all_faults(run.seed));
+    let settings = run.session.settings().policy.quorum;
+    let keeps_disks = !has_all_faults(run.seed);
     let has_overlap = settings.read_quorum + settings.write_quorum > settings.replication_factor && !settings.sloppy;
     for file in FILES {
         let successes = run.successes(file);

@@ -129,7 +129,8 @@ pub fn add_changes_of_copies(commands: &mut Vec<TimedCommand>, unit: Span, strea
 }
 
 pub fn commands(data_type: DataType, unit: Span, stream: &mut Stream) -> Vec<TimedCommand> {
-    let (mut commands, mut at) = (Vec::new(), 1_000);
+    let mut commands = Vec::new();
+    let mut at = 1_000;
     // Whole writes and removals among the edits hide how often each was applied, so most runs have none.
     let is_mixed = stream.below(4) == 0;
     for number in 0..6 {

@@ -201,7 +201,8 @@ impl Run {
         let mut run = self.clone();
         let reads = CLIENTS.map(|client| (0..3).any(|_| run.succeeds(client, None, draw::read())));
         let first = *run.requests.keys().find(|id| !self.requests.contains_key(id)).expect("it has read");
-        let (mut reader, mut writer) = (run.clone(), run.clone());
+        let mut reader = run.clone();
+        let mut writer = run.clone();
         for server in self.session.copy_of_world().servers() {
             reader.succeeds(CLIENTS[0], Some(server), draw::read());
         }

@@ -20,7 +20,8 @@ fn require(holds: bool, name: &'static str, detail: impl FnOnce() -> String) -> 
 }
 
 pub fn check(drawn: &Drawn, commands: &[TimedCommand], faulty: &Run, healed: &Run) -> Checked {
-    let (before, after) = (faulty.probe(), healed.probe());
+    let before = faulty.probe();
+    let after = healed.probe();
     for (run, probe) in [(faulty, &before), (healed, &after)] {
         judge_and_metrics(&probe.run)?;
         why(run, probe, &after)?;
@@ -36,7 +37,8 @@ pub fn check(drawn: &Drawn, commands: &[TimedCommand], faulty: &Run, healed: &Ru
 impl Probe {
     /// An acknowledged change that no read shows, through any server.
     fn lost(&self) -> Option<&Operation> {
-        let (seen, reads) = (&self.everywhere, || self.everywhere.reads_from(self.first));
+        let seen = &self.everywhere;
+        let reads = || self.everywhere.reads_from(self.first);
         seen.missed_by(reads().next()?)
             .find(|change| reads().all(|read| seen.missed_by(read).any(|one| one.id == change.id)))
     }
@@ -61,7 +63,8 @@ impl Probe {
 }
 
 fn judge_and_metrics(run: &Run) -> Checked {
-    let (seen, report) = (run.seen(), run.session.consistency().report);
+    let seen = run.seen();
+    let report = run.session.consistency().report;
     match (report.holds(Level::Linearizable), seen.is_linearizable()) {
         (Answer::Yes, false) => return failure("linearizable-is-earned", report.sentence()),
         (Answer::No | Answer::Unknown, true) => return failure("anomaly-is-real", report.sentence()),
@@ -98,7 +101,8 @@ fn why(run: &Run, probe: &Probe, healed: &Probe) -> Checked {
 }
 
 fn ledger(run: &Run, probe: &Probe) -> Checked {
-    let (row, seen) = (run.session.ledger().rows.remove(0), &probe.everywhere);
+    let row = run.session.ledger().rows.remove(0);
+    let seen = &probe.everywhere;
     let said = || format!("{:?}: {}", row.verdict, row.reason);
     if let Some(lost) = probe.lost() {
         // Siblings keep a concurrent value beside a tombstone. That is no loss, but the row has to say so.

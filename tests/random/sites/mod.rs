@@ -46,7 +46,8 @@ fn draft_sites(seed: u64, pace: Pace, stream: &mut Stream) -> Draft {
         is_crdt || stream.below(3) > 0,
     );
     let change = |stream: &mut Stream, file: String, step: u64| {
-        let (takes, at) = (takes_away(seed) && stream.below(2) == 0, pick(stream, &[0, 1, 2, 5, 9, 99]));
+        let takes = takes_away(seed) && stream.below(2) == 0;
+        let at = pick(stream, &[0, 1, 2, 5, 9, 99]);
         let edit = match (resolution(seed), takes) {
             (_, true) if step.is_multiple_of(7) => return FileRequest::Delete { file },
             (_, true) if step.is_multiple_of(3) => {
@@ -79,9 +80,11 @@ fn values(session: &Session, site: ServerId, file: FileId) -> Vec<String> {
 
 fn judge(run: &mut Run) -> Result<(), Failure> {
     run.check_invariants()?;
-    let (session, world) = (&run.session, run.session.copy_of_world());
+    let session = &run.session;
+    let world = run.session.copy_of_world();
     for file in world.files() {
-        let (name, sites) = (world.file_name(file), world.fixed_members(world.group_of(file).expect("it exists")));
+        let name = world.file_name(file);
+        let sites = world.fixed_members(world.group_of(file).expect("it exists"));
         let states: BTreeSet<Vec<String>> = sites.iter().map(|site| values(session, *site, file)).collect();
         if states.len() > 1 || session.site_difference(file).is_some() {
             return failure("sites-converge", format!("{name} ends as {states:?}"));
@@ -98,7 +101,8 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
 }
 
 fn check_edits(run: &Run, file: &str, values: &[String]) -> Result<(), Failure> {
-    let (mut accepted, mut acknowledged) = (BTreeSet::new(), BTreeSet::new());
+    let mut accepted = BTreeSet::new();
+    let mut acknowledged = BTreeSet::new();
     for event in run.session.events() {
         match event.kind {
             EventKind::UpdateLogged { operation, .. } => accepted.extend([operation]),

@@ -81,7 +81,8 @@ impl History {
     }
 
     fn edit(&mut self, site: usize, edit: Edit) {
-        let (past, before) = (self.seen[site].clone(), self.text(site));
+        let past = self.seen[site].clone();
+        let before = self.text(site);
         self.ask(site, FileRequest::Edit { file: FILE.to_owned(), edit: edit.clone() });
         self.seen[site].insert(self.updates.len());
         self.updates.push(Update { site, past, edit, before });
@@ -115,7 +116,8 @@ impl History {
     fn text(&self, site: usize) -> Vec<char> {
         let mut updates: Vec<&Update> = self.known(site).map(|(_, update)| update).collect();
         updates.sort_by_key(|update| (update.past.len(), update.site));
-        let (mut all, mut erased) = (Vec::new(), Vec::new());
+        let mut all = Vec::new();
+        let mut erased = Vec::new();
         for Update { edit, before, .. } in updates {
             match edit {
                 Edit::Insert { at, text } => {
@@ -146,7 +148,8 @@ fn compare<Replica: Clone + Default>(
 ) {
     for seed in 0..count(12, 300) {
         let mut stream = Streams::new(seed).stream(Purpose::Exercise, (0, 0));
-        let (mut history, mut library) = (History::new(resolution, first, seed), <[Replica; 3]>::default());
+        let mut history = History::new(resolution, first, seed);
+        let mut library = <[Replica; 3]>::default();
         println!("{resolution}, seed {seed}");
         for _ in 0..40 {
             if stream.below(3) == 0 {
@@ -254,7 +257,8 @@ fn text() {
         },
         |letters, other| other.log.into_iter().for_each(|operation| letters.apply(operation)),
         |history, letters, site| {
-            let (mut own, mut other): (Vec<char>, _) = (history.values(site)[0].chars().collect(), letters.text());
+            let mut own: Vec<char> = history.values(site)[0].chars().collect();
+            let mut other = letters.text();
             assert_eq!(own, history.text(site));
             // The library orders concurrent insertions by another rule.
             if history.known(site).enumerate().any(|(earlier, (_, update))| update.past.len() < earlier) {
@@ -271,7 +275,8 @@ fn siblings_are_a_multi_value_register() {
     compare(
         ("siblings", "first"),
         |history, register: &mut MVReg<String, usize>, site, stream| {
-            let (file, value) = (FILE.to_owned(), stream.next_u64().to_string());
+            let file = FILE.to_owned();
+            let value = stream.next_u64().to_string();
             history.ask(site, FileRequest::Read { file: file.clone(), from: ReadFrom::Primary });
             let content = Content::new(value.as_bytes());
             history.ask(site, FileRequest::Write { file, content, placement: Placement::EveryServer });

@@ -9,7 +9,8 @@ use wasm_bindgen_cli_support::Bindgen;
 fn main() -> Result<()> {
     let mut bindgen = Bindgen::new();
     bindgen.typescript(true).omit_default_module_path(false);
-    let (mut arguments, mut folder) = (env::args().skip(1), None);
+    let mut arguments = env::args().skip(1);
+    let mut folder = None;
     while let Some(argument) = arguments.next() {
         let mut value = || arguments.next().with_context(|| format!("{argument} needs a value"));
         match argument.as_str() {

@@ -17,7 +17,8 @@ const CONTENTS: &str = "SUMMARY.md";
 /// Gets mdBook if it is missing, and adds the manual to a finished site. The offline worker's list is written by then,
 /// so a visit to the lab doesn't download the manual.
 pub fn add(project: &Project) -> Result<()> {
-    let (docs, manual) = (project.root().join("docs"), project.dist().join(FOLDER));
+    let docs = project.root().join("docs");
+    let manual = project.dist().join(FOLDER);
     let has_mdbook = setup::mdbook()?;
     files::empty(&manual)?;
     if !has_mdbook {
@@ -30,7 +31,8 @@ pub fn add(project: &Project) -> Result<()> {
     let mut published = files::below(&built)?.into_iter().filter(|name| !name.starts_with('.'));
     published.try_for_each(|name| files::write(&manual.join(&name), files::read(&built.join(&name))?))?;
     pages(&docs)?.iter().try_for_each(|name| {
-        let (address, markdown) = (address(name), files::read_text(&docs.join(name))?);
+        let address = address(name);
+        let markdown = files::read_text(&docs.join(name))?;
         let html = files::read_text(&built.join(&address))?;
         files::write(&manual.join(&address), description::replace(&html, &markdown))?;
         site::add_header(project, &format!("{FOLDER}/{address}"))
@@ -72,7 +74,8 @@ mod tests {
 
     #[test]
     fn without_mdbook_each_page_says_where_to_read_it() {
-        let (docs, manual) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs"), tempfile::tempdir().unwrap());
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+        let manual = tempfile::tempdir().unwrap();
         write_notices(&docs, manual.path()).unwrap();
         for (address, source) in
             [("index.html", "docs/README.md"), ("teaching/grading.html", "docs/teaching/grading.md")]

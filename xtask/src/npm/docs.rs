@@ -16,7 +16,8 @@ pub fn copy(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
     for entry in fs::read_dir(from).with_context(|| format!("{} can't be read", from.display()))? {
         let entry = entry?;
-        let (source, copied) = (entry.path(), to.join(entry.file_name()));
+        let source = entry.path();
+        let copied = to.join(entry.file_name());
         if source.is_dir() {
             copy(&source, &copied)?;
         } else if source.extension().is_some_and(|extension| extension == "md") {

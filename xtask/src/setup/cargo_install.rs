@@ -56,7 +56,9 @@ pub fn prebuilt(tool: &Tool) -> Vec<Way> {
 
 /// The ways to install a program: prebuilt if possible, and otherwise from source.
 pub fn ways(tool: &Tool) -> Vec<Way> {
-    let (mut ways, name, options) = (prebuilt(tool), tool.package, tool.options);
+    let mut ways = prebuilt(tool);
+    let name = tool.package;
+    let options = tool.options;
     let package = format!("{}@{}", tool.package, tool.version);
     ways.push(Way::new("cargo install", move || install(name, |cargo| cargo.arg(&package).args(options))));
     ways

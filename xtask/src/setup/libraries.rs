@@ -52,7 +52,8 @@ fn install() -> Result<()> {
     let cache = project::cache();
     fs::create_dir_all(&cache).with_context(|| format!("{} can't be created", cache.display()))?;
     let staging = tempfile::tempdir_in(&cache).with_context(|| format!("{} can't be written", cache.display()))?;
-    let (libraries, into) = (Library::all(), staging.path());
+    let libraries = Library::all();
+    let into = staging.path();
     thread::scope(|scope| {
         let downloads: Vec<_> = libraries.iter().map(|library| scope.spawn(|| library.download(into))).collect();
         downloads.into_iter().try_for_each(|download| download.join().map_err(|_| anyhow!("a download panicked"))?)

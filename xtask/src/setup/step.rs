@@ -122,7 +122,8 @@ mod tests {
             if self.on.get() { Ok("on".into()) } else { Err(anyhow!("it is off")) }
         }
         fn ways(&self) -> Vec<Way> {
-            let (on, works) = (Rc::clone(&self.on), self.works);
+            let on = Rc::clone(&self.on);
+            let works = self.works;
             vec![
                 Way::new("wishing", || Err(anyhow!("wishes move nothing"))),
                 Way::new("pressing", move || {

@@ -17,7 +17,8 @@ pub fn write_previews(root: &Path, site: &Path) -> Result<()> {
     for name in files::below(&scenarios)? {
         let Some(slug) = name.strip_suffix(".toml").filter(|slug| !slug.contains('/')) else { continue };
         let file = scenarios.join(&name);
-        let (title, address) = (value(&file, "title")? + " · Replicarium", format!("../index.html#/example/{slug}"));
+        let title = value(&file, "title")? + " · Replicarium";
+        let address = format!("../index.html#/example/{slug}");
         let preview = header::preview(&title, &value(&file, "teaches")?, "../");
         let page = format!(
             "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\" />\n<title>{title}</title>\n{preview}\
@@ -56,7 +57,8 @@ pub fn links_back(root: &Path, path: &str) -> Result<String> {
 
 /// The first string with this key in a built-in file, escaped for HTML. A TOML parser would slow down the first build.
 fn value(file: &Path, key: &str) -> Result<String> {
-    let (text, start) = (files::read_text(file)?, format!("{key} = \""));
+    let text = files::read_text(file)?;
+    let start = format!("{key} = \"");
     let value = text.lines().find_map(|line| line.strip_prefix(&start)?.strip_suffix('"'));
     let value = value.with_context(|| format!("{} has no line {start}…\"", file.display()))?;
     Ok(value.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace("\\\"", "&quot;"))

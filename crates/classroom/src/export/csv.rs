@@ -24,7 +24,8 @@ pub fn csv(class: &Class<'_>) -> Result<String> {
             record.extend(ids.iter().map(|id| score(id).unwrap_or_default()));
         }
         record.resize(6 + ids.len(), String::new());
-        let (student, notes) = (&row.student, row.all_notes().collect::<Vec<_>>().join(" "));
+        let student = &row.student;
+        let notes = row.all_notes().collect::<Vec<_>>().join(" ");
         let problem = row.problem().unwrap_or_default();
         let tries = row.tries.map(|tries| tries.to_string()).unwrap_or_default();
         let rest = [problem, &notes, &student.name, student.any_id(), &student.email, row.status.into(), &tries];

@@ -25,7 +25,8 @@ impl Points {
     /// The row's score on this scale, rounded to two decimals. A row without a grade stays empty.
     fn share(self, row: &Row) -> String {
         let Some(grade) = &row.grade else { return String::new() };
-        let (score, maximum) = (u64::from(grade.score), u64::from(grade.maximum.max(1)));
+        let score = u64::from(grade.score);
+        let maximum = u64::from(grade.maximum.max(1));
         Self((self.0 * score + maximum / 2) / maximum).to_string()
     }
 }
@@ -97,7 +98,8 @@ pub fn moodle(rows: &[Row], points: Points, further: &[Assignment<'_>]) -> Resul
         let identifier = if moodle_id.is_empty() { moodle_id } else { format!("Participant {moodle_id}") };
         // Moodle shows feedback as HTML.
         let feedback = partial_escape(feedback(row)).into_owned();
-        let (grade, maximum) = (points.share(row), points.to_string());
+        let grade = points.share(row);
+        let maximum = points.to_string();
         let mut record = vec![identifier, name, email, id, login, grade, maximum, String::new(), feedback];
         record.extend(further.iter().map(|assignment| assignment.cell(index)));
         records.push(record);

@@ -57,8 +57,8 @@ pub(super) fn results(class: &Class<'_>, site: &str, ignored: usize) -> Result<S
     let graded = scores.len();
     chart(&mut page, ("Scores", "Points"), &distribution(class, &scores), graded, "No submission was graded.")?;
     chart(&mut page, ("Most missed criteria", "Criterion"), &missed(class), graded, "No criterion was missed.")?;
-    let (beliefs, is_unknown) =
-        (beliefs(class), !class.exercise.criteria.is_empty() && class.exercise.wrong.is_empty());
+    let beliefs = beliefs(class);
+    let is_unknown = !class.exercise.criteria.is_empty() && class.exercise.wrong.is_empty();
     let none = if is_unknown {
         NO_WRONG_TRIES
     } else {
@@ -116,7 +116,8 @@ fn chart(page: &mut String, labels: (&str, &str), bars: &[(String, usize)], tota
     )?;
     page.push_str("<tbody>\n");
     for (label, students) in bars {
-        let (label, percent) = (escape(label), (100 * students + total / 2) / total.max(1));
+        let label = escape(label);
+        let percent = (100 * students + total / 2) / total.max(1);
         writeln!(
             page,
             "<tr><th scope=\"row\">{label}</th><td class=\"short\">{students} ({percent}%)</td>\

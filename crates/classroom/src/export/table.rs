@@ -9,7 +9,8 @@ use crate::text::{Lines, count};
 
 /// One student in full, or a line for each of many.
 pub fn table(class: &Class<'_>) -> String {
-    let (exercise, mut lines) = (class.exercise, Lines::default());
+    let exercise = class.exercise;
+    let mut lines = Lines::default();
     lines.add(format_args!("{} ({}), {}", exercise.title, exercise.id, count(exercise.maximum() as usize, "point")));
     lines.add("");
     if let [row] = class.rows {

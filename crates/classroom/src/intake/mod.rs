@@ -186,7 +186,8 @@ impl Collector<'_> {
         intake.folders.push(place.clone());
         names.sort();
         for name in names {
-            let (path, place) = (folder.join(&name), place.join(&[name.to_string_lossy().into_owned()]));
+            let path = folder.join(&name);
+            let place = place.join(&[name.to_string_lossy().into_owned()]);
             if is_system_file(place.name()) {
                 intake.ignored += 1;
                 continue;

@@ -92,7 +92,8 @@ pub fn package(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     let version = arguments.scorm.name();
     let path = arguments.to.clone().unwrap_or_else(|| format!("replicarium-scorm-{version}.zip").into());
     host.write(&path, &bytes).with_context(|| format!("{} can't be written", quoted_path(&path)))?;
-    let (exercises, size) = (count(course.entries.len(), "exercise"), bytes.len().div_ceil(1_000));
+    let exercises = count(course.entries.len(), "exercise");
+    let size = bytes.len().div_ceil(1_000);
     let mut lines = Lines::default();
     lines.add(format_args!("{}: {title}, {exercises}, for SCORM {version}, {size} kB", path.display()));
     host.print(&lines.finish())?;

@@ -132,7 +132,8 @@ fn with_used_parts(mut course: Course) -> Course {
 fn collect(host: &dyn Host, folder: &Path, prefix: &str, files: &mut BTreeMap<String, Vec<u8>>) -> Result<()> {
     let unreadable = |path: &Path| format!("{} can't be read", quoted_path(path));
     for name in host.list(folder).with_context(|| unreadable(folder))? {
-        let (path, relative) = (folder.join(&name), format!("{prefix}{}", name.to_string_lossy()));
+        let path = folder.join(&name);
+        let relative = format!("{prefix}{}", name.to_string_lossy());
         if host.is_folder(&path) {
             collect(host, &path, &format!("{relative}/"), files)?;
         } else {

@@ -213,7 +213,8 @@ impl<'a> Index<'a> {
             work.notes.push("Matches several students on the roster.".to_owned());
             return Match::Ambiguous(lines);
         }
-        let (found, is_moodle) = (work.student.name.clone(), !work.student.moodle_id.is_empty());
+        let found = work.student.name.clone();
+        let is_moodle = !work.student.moodle_id.is_empty();
         let listed = lines.first().map(|line| (*line, self.roster.students[*line].name.as_str()));
         let is_named = listed.is_some_and(|(_, name)| names::contains(&found, name));
         if is_moodle && !is_named && !self.groups.is_empty() && self.is_from("Moodle") {

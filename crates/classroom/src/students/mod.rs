@@ -103,7 +103,8 @@ impl<'a> Work<'a> {
     }
 
     fn absorb(&mut self, other: Self) {
-        let (own, found) = (&mut self.student, other.student);
+        let own = &mut self.student;
+        let found = other.student;
         for (field, value) in
             [(&mut own.name, found.name), (&mut own.moodle_id, found.moodle_id), (&mut own.canvas_id, found.canvas_id)]
         {

@@ -26,7 +26,8 @@ pub fn keys(name: &str) -> Vec<String> {
 
 /// Whether some consecutive words of the text are this name.
 pub fn contains(text: &str, name: &str) -> bool {
-    let (words, keys) = (words(text), keys(name));
+    let words = words(text);
+    let keys = keys(name);
     (1..=words.len()).flat_map(|length| words.windows(length)).any(|run| keys.contains(&run.concat()))
 }
 

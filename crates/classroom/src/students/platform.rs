@@ -94,7 +94,10 @@ fn canvas_after(file: &str, name_parts: usize) -> Option<(Owner, Option<&str>)> 
 /// A name like `hw_1_2_final.toml` fits Canvas's pattern by chance. In a real download most files fit it, they are all
 /// in one folder, and a user has one name. An attachment repeats only for the members of a group.
 fn is_canvas_download(files: &BTreeSet<&[String]>, prefixes: &BTreeSet<String>) -> bool {
-    let (mut folders, mut attachments, mut users, mut matches) = (BTreeSet::new(), BTreeSet::new(), BTreeMap::new(), 0);
+    let mut folders = BTreeSet::new();
+    let mut attachments = BTreeSet::new();
+    let mut users = BTreeMap::new();
+    let mut matches = 0;
     for (name, folder) in files.iter().filter_map(|parts| parts.split_last()) {
         let found = canvas_with_groups(name, prefixes);
         if let Some((owner, attachment)) = found.filter(|_| !folder.iter().any(|part| moodle(part).is_some())) {

@@ -224,7 +224,8 @@ impl<'a> Header<'a> {
     fn check(&self) -> Result<()> {
         for (index, column) in self.columns.iter().enumerate().filter(|(_, column)| column.is_some()) {
             if let Some(earlier) = self.columns[..index].iter().position(|earlier| earlier == column) {
-                let (first, second) = (quoted(&self.cells[earlier]), quoted(&self.cells[index]));
+                let first = quoted(&self.cells[earlier]);
+                let second = quoted(&self.cells[index]);
                 bail!("the columns {first} and {second} mean the same; rename or remove one of them");
             }
         }
@@ -280,7 +281,9 @@ impl<'a> Header<'a> {
         let plain = |cell: &str| cell.strip_suffix(".0").filter(|whole| is_number(whole)).unwrap_or(cell).to_owned();
         let cell = |column| plain(self.cell(cells, column));
         let either = |first: String, second: String| if first.is_empty() { second } else { first };
-        let (first, last, name) = (cell(Column::FirstName), cell(Column::LastName), cell(Column::Name));
+        let first = cell(Column::FirstName);
+        let last = cell(Column::LastName);
+        let name = cell(Column::Name);
         // Beside a column of first names, "Name" may be the family name.
         let last = either(last, if name.contains(&first) { String::new() } else { name.clone() });
         let name = if first.is_empty() || last.is_empty() {
@@ -297,7 +300,8 @@ impl<'a> Header<'a> {
             canvas_id: plain(self.extra(cells, &["canvasuserid"])),
             ..Student::default()
         };
-        let (id, identifier) = (cell(Column::Id), cell(Column::Identifier));
+        let id = cell(Column::Id);
+        let identifier = cell(Column::Identifier);
         match identifier.strip_prefix("Participant").map(str::trim) {
             Some(number) if is_number(number) => number.clone_into(&mut student.moodle_id),
             _ => student.id = either(student.id, identifier),

@@ -7,7 +7,8 @@ use crate::lines::Lines;
 use crate::table;
 
 pub(super) fn lines(reading: &Reading, report: &DatabaseReport) -> Lines {
-    let (mut lines, system) = (Lines::default(), reading.configuration.system());
+    let mut lines = Lines::default();
+    let system = reading.configuration.system();
     // Patroni doesn't report its own version.
     let title = if report.observed_version.is_some() && system.name() == "patroni" {
         "Patroni with PostgreSQL"

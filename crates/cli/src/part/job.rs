@@ -44,7 +44,8 @@ impl Job {
 
     /// A job that its options describe completely.
     pub fn without_scenario(task: &str, options: String) -> Self {
-        let (task, engine) = (task.to_owned(), ENGINE_VERSION.to_owned());
+        let task = task.to_owned();
+        let engine = ENGINE_VERSION.to_owned();
         Self { task, engine, scenario: "none".to_owned(), digest: String::new(), settings: Vec::new(), options }
     }
 

@@ -23,7 +23,8 @@ pub struct PartSet {
 impl PartSet {
     /// The job is the one to which most parts belong, among those with `count` shards if that is given.
     pub fn read(host: &dyn Host, files: &[PathBuf], count: Option<u64>) -> Self {
-        let (mut readable, mut problems) = (Vec::new(), Vec::new());
+        let mut readable = Vec::new();
+        let mut problems = Vec::new();
         for file in files {
             match Part::read(host, file) {
                 Ok(part) => readable.push(part),

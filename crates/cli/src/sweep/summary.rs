@@ -203,7 +203,9 @@ impl<'a> SweepReport<'a> {
         if !self.metrics.is_empty() {
             let rows = self.metrics.iter().map(|spread| {
                 let number = |value: f64| format!("{value:.2}");
-                let (least, median, most) = (number(spread.least), number(spread.median), number(spread.most));
+                let least = number(spread.least);
+                let median = number(spread.median);
+                let most = number(spread.most);
                 vec![spread.measure.to_owned(), spread.runs.to_string(), least, median, most]
             });
             lines.blank();

@@ -16,7 +16,8 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
     let mut by_end: Vec<usize> = (0..steps.len()).collect();
     by_end.sort_by_key(|&index| end(index));
     let by_start: Vec<usize> = (0..steps.len()).collect();
-    let (ended_sums, begun_sums) = (sums(&steps, &by_end), sums(&steps, &by_start));
+    let ended_sums = sums(&steps, &by_end);
+    let begun_sums = sums(&steps, &by_start);
     let initial = i128::from(counted(key.initial));
     // A counter that may wrap around has no bounds.
     begun_sums.last()?.iter().try_for_each(|sum| i64::try_from(initial + sum).ok().map(drop))?;
@@ -32,9 +33,13 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
         }
         let ended = by_end.partition_point(|&index| end(index) < read.invoked);
         let begun = key.edits.partition_point(|(_, edit, _)| edit.invoked <= read_end);
-        let ([sure_down, sure_up], [down, up]) = (ended_sums[ended], begun_sums[begun]);
-        let (least, most, seen) = (initial + sure_up + down, initial + sure_down + up, i128::from(counted(text)));
-        let (excess, is_last) = (seen - seen.clamp(least, most), place + 1 == key.reads.len());
+        let [sure_down, sure_up] = ended_sums[ended];
+        let [down, up] = begun_sums[begun];
+        let least = initial + sure_up + down;
+        let most = initial + sure_down + up;
+        let seen = i128::from(counted(text));
+        let excess = seen - seen.clamp(least, most);
+        let is_last = place + 1 == key.reads.len();
         if excess == 0 {
             // A counter that only grows must not fall below a value that was read, unless that one was too high.
             let earlier = highest[..highest.partition_point(|(end, ..)| *end < read.invoked)].last();

@@ -87,8 +87,8 @@ impl Model {
 
     /// The value after an edit. An absent one counts as empty.
     pub fn apply(&mut self, value: Option<usize>, edit: usize) -> usize {
-        let (mut stored, edit) =
-            (value.map_or(&[][..], |value| self.values.get(value)).to_vec(), self.edits[edit].clone());
+        let mut stored = value.map_or(&[][..], |value| self.values.get(value)).to_vec();
+        let edit = self.edits[edit].clone();
         match &edit {
             Edit::Add(item) | Edit::Remove(item) if self.items.is_some() => {
                 self.switch(&mut stored, item.identity(), matches!(edit, Edit::Add(_)));
@@ -100,7 +100,8 @@ impl Model {
 
     /// Whether no edits can turn the first value into the second.
     pub fn has_passed(&self, value: usize, wanted: usize) -> bool {
-        let (value, wanted) = (self.values.get(value), self.values.get(wanted));
+        let value = self.values.get(value);
+        let wanted = self.values.get(wanted);
         let count = |bytes| counted(&String::from_utf8_lossy(bytes));
         self.grows
             && if self.is_counter {

@@ -95,7 +95,8 @@ fn find_missing<'a>(key: &Key<'a>, items: &mut Items<'a>, found: &mut Vec<Anomal
             present += usize::from(item.read_by.replace(id) != Some(id) && is_due(item));
         }
         let due = &order[..order.partition_point(|&number| is_due(&items.all[number]))];
-        let (behind, is_last) = (due.len() - present, place + 1 == key.reads.len());
+        let behind = due.len() - present;
+        let is_last = place + 1 == key.reads.len();
         let missing = due.iter().map(|&number| &items.all[number]).filter(|item| item.read_by != Some(id));
         for item in missing.take(if is_last { behind } else { behind.min(1) }) {
             let other = since(item).map(|(_, other)| other);
@@ -107,7 +108,8 @@ fn find_missing<'a>(key: &Key<'a>, items: &mut Items<'a>, found: &mut Vec<Anomal
                 }
                 Some(earlier) => format!("{} had already read it", shown(&earlier.client)),
             };
-            let (client, label) = (shown(&read.client), shown(item.label));
+            let client = shown(&read.client);
+            let label = shown(item.label);
             found.push(if is_last {
                 anomaly(
                     AnomalyKind::Lost,

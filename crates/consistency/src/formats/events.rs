@@ -42,7 +42,8 @@ impl Events {
             return Err(too_many(line));
         }
         let datum = |form| Datum::new(form).map_err(|problem| ReadError::at(line, problem));
-        let (key, value) = (entry.key.map(datum).transpose()?, entry.value.map_or(Ok(Datum::Nil), datum)?);
+        let key = entry.key.map(datum).transpose()?;
+        let value = entry.value.map_or(Ok(Datum::Nil), datum)?;
         self.size.add(key.as_ref().map_or(0, Datum::size) + value.size())?;
         self.list.push(Event { line, process, kind, function, key, value, has_error });
         Ok(())
@@ -113,7 +114,8 @@ impl Events {
         strings: bool,
         additions: Option<Additions>,
     ) -> Result<(History, Vec<usize>), ReadError> {
-        let (mut history, mut failed_cas) = (History::new(TimeUnit::Order), Vec::new());
+        let mut history = History::new(TimeUnit::Order);
+        let mut failed_cas = Vec::new();
         if let Some(initial) = additions.map(Additions::zero).or(strings.then(|| Value::new(""))) {
             history.set_default_initial(initial);
         }

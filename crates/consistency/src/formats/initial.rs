@@ -108,7 +108,8 @@ fn first_observed<'a>(history: &'a History, key: &KeyReport) -> Vec<&'a Value> {
     let operations = || key.operations.iter().map(|&index| &history.operations()[index]);
     let succeeded = |operation: &Operation| matches!(operation.outcome, Outcome::Ok(_) | Outcome::Read(..));
     let first_end = operations().filter(|operation| succeeded(operation)).filter_map(|one| one.outcome.moment()).min();
-    let (mut certain, mut possible) = (Vec::new(), Vec::new());
+    let mut certain = Vec::new();
+    let mut possible = Vec::new();
     for operation in operations().take_while(|operation| first_end.is_none_or(|end| operation.invoked <= end)) {
         match (&operation.call, &operation.outcome) {
             (_, Outcome::Read(_, Some(value))) | (Call::CompareAndSet { from: Some(value), .. }, Outcome::Ok(_)) => {

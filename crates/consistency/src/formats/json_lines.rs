@@ -122,7 +122,8 @@ impl JsonLines {
                 }
             }
         }
-        let (format, notation) = (Format::JsonLines, Notation::Plain);
+        let format = Format::JsonLines;
+        let notation = Notation::Plain;
         Ok(HistoryFile {
             history,
             format,
@@ -237,7 +238,8 @@ fn operation(line: &Line) -> Result<Operation, String> {
             ));
         }
     };
-    let (client, start) = (name("client", line.client.as_ref())?, moment("start", line.start.as_ref())?);
+    let client = name("client", line.client.as_ref())?;
+    let start = moment("start", line.start.as_ref())?;
     Ok(Operation::new(client, key(line)?, call, start, outcome).with_rolled_back(line.rolled_back == Some(true)))
 }
 

@@ -115,7 +115,9 @@ impl Maps {
         }
         let kind = field("type")?.and_then(Form::name).and_then(Kind::parse);
         self.is_jepsen |= kind.is_some();
-        let (process, function, value) = (field("process")?, field("f")?.and_then(Form::name), field("value")?);
+        let process = field("process")?;
+        let function = field("f")?.and_then(Form::name);
+        let value = field("value")?;
         if process.and_then(Form::name) == Some("nemesis") {
             self.events.nemesis_entries += 1;
             return Ok(());

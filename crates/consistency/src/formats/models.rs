@@ -95,7 +95,8 @@ pub(super) fn refuse_other_reads<'a>(
     invocations: impl Iterator<Item = &'a Event>,
     reads: impl Iterator<Item = (&'a Event, &'a Event)>,
 ) -> Result<(), ReadError> {
-    let (mut first_collection, mut has_scalar_result) = (None, false);
+    let mut first_collection = None;
+    let mut has_scalar_result = false;
     for (invocation, result) in reads.filter(|(_, result)| result.value != Datum::Nil) {
         // Knossos copies a read's result into its invocation. Any other collection there is an argument.
         if invocation.value.is_collection() && invocation.value != result.value {

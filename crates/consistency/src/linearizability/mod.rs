@@ -36,7 +36,8 @@ pub(crate) struct Checker {
 impl Checker {
     /// `suspects` are indices of actions that probably have no order.
     pub fn new(problem: Problem, suspects: Vec<usize>, budget: Budget) -> Self {
-        let (mut order, mut shrinker) = (None, None);
+        let mut order = None;
+        let mut shrinker = None;
         if budget.shortcuts {
             match unique::decide(&problem) {
                 Some(Ok(found)) => order = Some(found),

@@ -51,7 +51,8 @@ pub(super) struct Search {
 impl Search {
     pub fn new(problem: &Problem, actions: &[Action], memory_bytes: usize) -> Self {
         let has_mismatch = actions.iter().any(|action| matches!(action.effect, Effect::Mismatch(_)));
-        let (mut timed, mut unknown) = (Vec::new(), Vec::new());
+        let mut timed = Vec::new();
+        let mut unknown = Vec::new();
         for &action in actions {
             if action.end != NEVER {
                 timed.push(action);
@@ -72,7 +73,9 @@ impl Search {
         }
         let current =
             Configuration { state: problem.initial, candidates: Vec::new(), used: vec![0; unknown.len().div_ceil(32)] };
-        let (visited, stack, order) = (Visited::new(memory_bytes), Vec::new(), Vec::new());
+        let visited = Visited::new(memory_bytes);
+        let stack = Vec::new();
+        let order = Vec::new();
         Self {
             timed,
             unknown,
@@ -194,7 +197,8 @@ impl Search {
             self.order.extend(fits.then_some(action.id));
             fits
         };
-        let (timed, candidates) = (&self.timed, &mut self.current.candidates);
+        let timed = &self.timed;
+        let candidates = &mut self.current.candidates;
         candidates.retain(|&index| !take_read(&timed[index as usize]));
         while let Some(action) = timed.get(admitted) {
             if candidates.first().is_some_and(|&first| timed[first as usize].end < action.start) {

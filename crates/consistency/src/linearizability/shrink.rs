@@ -113,10 +113,12 @@ impl Shrinker {
 /// The actions with all but `kept` relaxed, without those that can't affect a kept one.
 fn relax(problem: &Problem, kept: &[usize]) -> Vec<Action> {
     let Some(&first) = kept.first() else { return Vec::new() };
-    let (actions, register) = (&problem.actions, &problem.register);
+    let actions = &problem.actions;
+    let register = &problem.register;
     let mut is_kept = vec![false; actions.len()];
     let mut required = vec![false; register.slots()];
-    let (mut any_state_matters, mut last_end) = (register.has_appends, 0);
+    let mut any_state_matters = register.has_appends;
+    let mut last_end = 0;
     for &index in kept {
         let action = actions[index];
         is_kept[index] = true;

@@ -36,7 +36,8 @@ impl Picture {
         by_client.sort_by_key(|&index| name(index));
         let mut rows = Vec::new();
         for own in by_client.chunk_by(|&a, &b| name(a) == name(b)) {
-            let (mut bars, mut lane_ends) = (Vec::new(), Vec::new());
+            let mut bars = Vec::new();
+            let mut lane_ends = Vec::new();
             for &index in own {
                 let mut bar = bar(history, key, ids[index], &axis);
                 bar.blamed = marked.contains(&bar.operation);
@@ -118,7 +119,8 @@ fn bar(history: &History, key: &KeyReport, id: usize, axis: &Axis) -> Bar {
     });
     let label = label(operation);
     let description = format!("{}: {label} ({})", shown(&operation.client), place(history, operation));
-    let (reference, time) = (operation.reference, operation.invoked.time);
+    let reference = operation.reference;
+    let time = operation.invoked.time;
     Bar { operation: id, reference, time, label, description, start, end, lane: 0, status, blamed: false, point }
 }
 

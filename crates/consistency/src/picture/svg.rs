@@ -94,7 +94,8 @@ impl Canvas {
 
     /// Assigns lanes anew, since a label can be wider than its bar.
     fn row(&mut self, row: &Row) {
-        let (top, end) = (self.y, self.left + self.span);
+        let top = self.y;
+        let end = self.left + self.span;
         self.parts.push(format!("<path class=\"rule\" d=\"M{MARGIN} {top}H{end}\"/>"));
         self.text("strong", MARGIN, top + 32, &row.client);
         let mut lane_ends: Vec<usize> = Vec::new();
@@ -127,7 +128,8 @@ impl Canvas {
         let label = format!("{mark}{}", bar.label);
         self.text(weight, x, top + 15, &label);
         if let Some(point) = bar.point {
-            let (centre, number) = (self.x(point.position), point.number.to_string());
+            let centre = self.x(point.position);
+            let number = point.number.to_string();
             let radius = 7.max(3 * number.len() + 1);
             self.parts.push(format!(
                 "<ellipse class=\"point\" cx=\"{centre}\" cy=\"{}\" rx=\"{radius}\" ry=\"7\"/>",

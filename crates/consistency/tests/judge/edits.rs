@@ -60,7 +60,8 @@ fn generate(seed: u64, operations: usize, fault_in: u32) -> (Data, History) {
     let empty = [Data::Counter(0), Data::Set(BTreeSet::new()), Data::Text(Vec::new())][(seed % 3) as usize].clone();
     // Some runs only grow, some also shrink, and some also write.
     let kinds = [5, 5, 7, 8][(seed / 3 % 4) as usize];
-    let (mut free, mut planned) = ([0; 4], Vec::new());
+    let mut free = [0; 4];
+    let mut planned = Vec::new();
     for number in 0..operations {
         let item = Value::new(if kinds == 5 { number.to_string() } else { below(3).to_string() });
         let call = match (below(kinds), &empty) {
@@ -79,7 +80,8 @@ fn generate(seed: u64, operations: usize, fault_in: u32) -> (Data, History) {
         planned.push((point, start, free[number % 4], number % 4, call));
     }
     planned.sort_by_key(|(point, ..)| *point);
-    let (mut data, mut history) = (empty.clone(), History::new(TimeUnit::Order));
+    let mut data = empty.clone();
+    let mut history = History::new(TimeUnit::Order);
     for (_, start, end, client, call) in planned {
         let (outcome, times) = match below(if operations < 100 { 8 } else { 200 }) {
             _ if call == Call::Read => (Outcome::read(end, Some(Value::new(data.text()))), 0),
@@ -95,7 +97,8 @@ fn generate(seed: u64, operations: usize, fault_in: u32) -> (Data, History) {
 }
 
 fn stateright_accepts(empty: Data, history: &History) -> bool {
-    let (all, mut events) = (history.operations(), Vec::new());
+    let all = history.operations();
+    let mut events = Vec::new();
     for (id, operation) in all.iter().enumerate().filter(|(_, one)| !matches!(one.outcome, Outcome::Failed(_))) {
         events.push((operation.invoked, false, id));
         events.extend(operation.outcome.moment().map(|end| (end, true, id)));
@@ -146,7 +149,8 @@ fn one_after_another(edits: &[Edit], reads: &[&str]) -> Vec<(AnomalyKind, String
 
 #[test]
 fn the_operation_that_was_lost_doubled_or_missed_is_named() {
-    let (counter, set) = ([1, 10].map(Edit::Increment), ["a", "b"].map(|item| Edit::Add(item.into())));
+    let counter = [1, 10].map(Edit::Increment);
+    let set = ["a", "b"].map(|item| Edit::Add(item.into()));
     for (edits, reads, keyword, words) in [
         (
             &counter,

@@ -48,7 +48,8 @@ pub fn generate(seed: u64, shape: Shape) -> History {
     if let Some(value) = &state {
         history.set_initial("x", value.clone());
     }
-    let (mut states, mut operations) = (vec![state.clone()], Vec::new());
+    let mut states = vec![state.clone()];
+    let mut operations = Vec::new();
     for (number, (_, client, start, end, unknown)) in planned.into_iter().enumerate() {
         let call = call(shape.workload, number, &mut below);
         let failed = !unknown && below(2000) < shape.unknown;

@@ -74,8 +74,10 @@ pub fn linearizable(history: &History, ids: impl Iterator<Item = usize>) -> bool
 
 pub fn assert_valid_order(history: &History, points: &[LinearizationPoint]) {
     let all = history.operations();
-    let (mut register, mut seen) = (initial(history), vec![false; all.len()]);
-    let (mut latest_start, mut time) = (Moment::default(), 0);
+    let mut register = initial(history);
+    let mut seen = vec![false; all.len()];
+    let mut latest_start = Moment::default();
+    let mut time = 0;
     for point in points {
         let operation = &all[point.operation];
         assert!(!std::mem::replace(&mut seen[point.operation], true) && !failed(operation));

@@ -13,7 +13,9 @@ const WORKLOADS: [Workload; 4] = [Workload::Unique, Workload::Deletes, Workload:
 fn small(workload: Workload) -> impl Iterator<Item = History> {
     (0..1500_u16).map(move |seed| {
         let number = usize::from(seed);
-        let (operations, clients, unknown) = (5 + number % 5, 1 + number % 7 % 4, number % 3 * 150);
+        let operations = 5 + number % 5;
+        let clients = 1 + number % 7 % 4;
+        let unknown = number % 3 * 150;
         generate(seed.into(), Shape { workload, operations, clients, unknown, wrong: 700 })
     })
 }
@@ -36,7 +38,8 @@ fn assert_minimal(history: &History, blame: &Blame) {
 #[test]
 fn verdicts_agree_with_stateright_and_come_with_proof() {
     for workload in WORKLOADS {
-        let (mut yes, mut no) = (0, 0);
+        let mut yes = 0;
+        let mut no = 0;
         for history in small(workload) {
             let expected = model::linearizable(&history, 0..history.operations().len());
             *(if expected { &mut yes } else { &mut no }) += 1;
@@ -58,7 +61,8 @@ fn shortcuts_agree_with_the_general_search_on_longer_histories() {
         let mut yes = 0;
         for seed in 0..100 {
             let history = generate(seed, Shape { workload, operations: 80, clients: 5, unknown: 60, wrong: 40 });
-            let (fast, general) = (check(&history), check_within(&history, Budget::default().without_shortcuts()));
+            let fast = check(&history);
+            let general = check_within(&history, Budget::default().without_shortcuts());
             assert_eq!(fast.holds(Level::Linearizable), general.holds(Level::Linearizable), "{workload:?} {seed}");
             for report in [fast, general] {
                 if let Verdict::Yes(points) = &report.keys[0].verdict {
@@ -85,7 +89,8 @@ fn long_histories_of_a_correct_register_are_linearizable() {
 #[test]
 fn session_guarantees_raise_no_false_alarm_and_miss_little() {
     for (level, after_writes) in [(Level::ReadYourWrites, true), (Level::MonotonicReads, false)] {
-        let (mut found, mut missed) = (0, 0);
+        let mut found = 0;
+        let mut missed = 0;
         for history in WORKLOADS[..3].iter().flat_map(|&workload| small(workload)) {
             let answer = check(&history).holds(level);
             let possible = model::session_guarantee_possible(&history, after_writes);
@@ -102,7 +107,8 @@ fn session_guarantees_raise_no_false_alarm_and_miss_little() {
 fn stale_reads_match_their_definition() {
     let mut total = 0;
     for history in WORKLOADS[..3].iter().flat_map(|&workload| small(workload)) {
-        let (all, report) = (history.operations(), check(&history));
+        let all = history.operations();
+        let report = check(&history);
         for (id, read) in all.iter().enumerate() {
             let sources = model::sources(&history, read);
             let newer = |write: &&Operation| {

@@ -112,7 +112,8 @@ fn pause(field: &str, form: &PauseForm, scenario: &Scenario) -> Result<Pause, Re
 
 /// A pause before each planned fault, so that the student causes it.
 fn before_faults(scenario: &Scenario, begins: Span, ends: Span) -> Vec<Pause> {
-    let (mut pauses, names) = (Vec::<Pause>::new(), scenario.names());
+    let mut pauses = Vec::<Pause>::new();
+    let names = scenario.names();
     for timed in scenario.plan.iter().filter(|timed| timed.command.is_fault()) {
         let at = timed.at.since(Time::ZERO);
         if at == Span::ZERO || at <= begins || at > ends || pauses.iter().any(|pause| pause.at == at) {

@@ -138,7 +138,8 @@ impl Manuscript {
     /// # Errors
     /// If it is too big, or not valid TOML.
     pub fn read(file: &str, source: &str) -> Result<Self, ExerciseError> {
-        let (size, limit) = (source.len(), EXERCISE_SIZE_LIMIT_BYTES);
+        let size = source.len();
+        let limit = EXERCISE_SIZE_LIMIT_BYTES;
         if size > limit {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });
         }

@@ -62,7 +62,8 @@ impl Mark<'_> {
     }
 
     fn line(&self) -> Option<Area> {
-        let (top, bottom) = (self.independent, self.correlated?);
+        let top = self.independent;
+        let bottom = self.correlated?;
         Some(Area { x: self.x, y: top.midpoint(bottom), width: 2.0, height: (bottom - top).abs() })
     }
 }

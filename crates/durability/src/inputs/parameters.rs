@@ -164,7 +164,8 @@ impl Parameters {
     pub fn check(&self) -> Result<(), InputError> {
         let refuse = |input, message: &str| Err(InputError::new(input, message));
         let design = self.design().checked().map_err(|message| InputError::new("redundancy", &message))?;
-        let (disks, zones) = (f64::from(self.disks), f64::from(self.zones));
+        let disks = f64::from(self.disks);
+        let zones = f64::from(self.zones);
         if self.disks < self.width() {
             return refuse("disks", &format!("use at least {} disks for {design}, not {disks}", self.width()));
         }

@@ -27,7 +27,8 @@ impl Loss {
         let mut intact: Vec<u32> = (0..self.design.width()).collect();
         let copies = |intact: &[u32]| format!("{{ file = \"{FILE}\", copies = {} }}", intact.len());
         let mut tables = vec![step(&self.opening(), 0, &[], &copies(&intact))];
-        let (mut time, mut last_failure) = (0, None);
+        let mut time = 0;
+        let mut last_failure = None;
         for event in &self.events {
             time += PAUSE_MS;
             intact.retain(|disk| !event.disks.contains(disk));
@@ -71,7 +72,8 @@ impl Loss {
     }
 
     fn opening(&self) -> String {
-        let (width, repair) = (self.design.width(), format::duration(self.repair_seconds));
+        let width = self.design.width();
+        let repair = format::duration(self.repair_seconds);
         match self.design.data {
             1 if width == 1 => "A photo is stored on one disk. **There is no other copy.**".to_owned(),
             1 => format!("A photo has {width} copies, each on its own disk. **Replacing a lost copy takes {repair}.**"),

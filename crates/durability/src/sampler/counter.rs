@@ -44,11 +44,13 @@ impl Counter {
     }
 
     pub fn count(&mut self, cluster: &Cluster, year: &Year, random: &mut Random) -> Losses {
-        let (mut losses, window) = (Losses::default(), self.window);
+        let mut losses = Losses::default();
+        let window = self.window;
         let fewest_fatal = self.parity as usize + usize::from(self.latent_chance == 0.0);
         let episodes = year.failures.chunk_by(|earlier, later| earlier.time >= later.time - window);
         for episode in episodes.filter(|episode| episode.len() >= fewest_fatal) {
-            let (mut repaired, mut failed) = (0, 0);
+            let mut repaired = 0;
+            let mut failed = 0;
             for batch in episode.chunk_by(|a, b| a.time >= b.time) {
                 let time = batch[0].time;
                 while episode[repaired].time < time - window {

@@ -61,9 +61,11 @@ impl Tally {
     #[expect(clippy::cast_precision_loss, reason = "53 bits are enough")]
     pub(super) fn estimate(&self, max_weight: f64, upper_bound: f64) -> Estimate {
         let weights = self.weights_by_cause.map(|sum| sum as f64 / UNIT);
-        let (sum, squares) = (weights.iter().sum::<f64>(), self.squared_weights as f64 / UNIT / UNIT);
-        let (trials, plain_trials, plain_losses) =
-            (f64::from(self.trials), f64::from(self.plain_trials), f64::from(self.plain_losses));
+        let sum = weights.iter().sum::<f64>();
+        let squares = self.squared_weights as f64 / UNIT / UNIT;
+        let trials = f64::from(self.trials);
+        let plain_trials = f64::from(self.plain_trials);
+        let plain_losses = f64::from(self.plain_losses);
         let mean = (sum > 0.0).then(|| (sum / trials * max_weight).min(1.0));
         let (probability, low, high) = match mean {
             // Close to certainty, the weights only add noise.
@@ -125,7 +127,8 @@ pub struct Estimate {
 
 impl Estimate {
     pub(super) fn exact(rates: [f64; 4]) -> Self {
-        let (chance, causes) = (at_least_once(rates.iter().sum()), cause::shares(rates));
+        let chance = at_least_once(rates.iter().sum());
+        let causes = cause::shares(rates);
         Self {
             probability: Some(chance),
             low: chance,
@@ -140,7 +143,8 @@ impl Estimate {
 
 impl fmt::Display for Estimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (low, high) = (format::probability(self.low), format::probability(self.high));
+        let low = format::probability(self.low);
+        let high = format::probability(self.high);
         let years =
             format!("{} sampled year{}", format::whole(self.trials.into()), if self.trials == 1 { "" } else { "s" });
         let status = if self.is_converged { "" } else { "not converged: " };

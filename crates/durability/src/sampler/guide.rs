@@ -20,7 +20,8 @@ fn occasions(parameters: &Parameters, zones: u32, bursts: u32) -> f64 {
     if zones + bursts == 0 {
         return f64::INFINITY;
     }
-    let (window, zone_rate) = (parameters.window(), f64::from(parameters.zones) * parameters.zone_losses);
+    let window = parameters.window();
+    let zone_rate = f64::from(parameters.zones) * parameters.zone_losses;
     let chance = poisson(zone_rate * window, zones) * poisson(parameters.burst_rate * window, bursts);
     chance * f64::from(zones + bursts) / window
 }

@@ -23,7 +23,8 @@ impl Year {
     pub fn draw(parameters: &Parameters, cluster: &Cluster, forced: Option<&Transition>, random: &mut Random) -> Self {
         let Parameters { disks, zones, .. } = *parameters;
         let length = parameters.window();
-        let (end, group) = (random.uniform(), random.below(parameters.groups()));
+        let end = random.uniform();
+        let group = random.below(parameters.groups());
         let window = forced.map(|way| Window::draw(parameters, way, end, random)).unwrap_or_default();
         let members = members_by_shard(parameters, cluster.members(group), &window, random);
         let is_in_window = |time: f64| forced.is_some() && end - length <= time && time <= end;

@@ -28,10 +28,17 @@ fn storage_is_down_when_too_many_servers_or_zones_are() {
 #[test]
 fn a_pair_with_failover_agrees_with_a_simulation() {
     // In minutes. Each instance is up 99 % of the time.
-    let (uptime, outage, failover, end) = (9900.0, 100.0, 2.0, 2e9);
+    let uptime = 9900.0;
+    let outage = 100.0;
+    let failover = 2.0;
+    let end = 2e9;
     let mut dice = Dice::new(1);
-    let (mut is_up, mut changes) = ([true; 2], [0.0, 500.0]);
-    let (mut active, mut now, mut ready, mut served) = (0, 0.0_f64, 0.0, 0.0);
+    let mut is_up = [true; 2];
+    let mut changes = [0.0, 500.0];
+    let mut active = 0;
+    let mut now = 0.0_f64;
+    let mut ready = 0.0;
+    let mut served = 0.0;
     while now < end {
         let next = usize::from(changes[1] < changes[0]);
         if is_up[active] {

@@ -37,7 +37,8 @@ fn repairing_one_disk_at_a_time_is_worse_by_m_factorial() {
 
 #[test]
 fn the_chain_gives_the_mean_time_to_loss_of_a_mirror() {
-    let (failure, repair) = (2.0, 10.0);
+    let failure = 2.0;
+    let repair = 10.0;
     let mean_time = (3.0 * failure + repair) / (2.0 * failure * failure);
     assert_close(textbook::parallel_chain(Design::copies(2), failure, 1.0 / repair), 1.0 / mean_time, 1e-12);
 }

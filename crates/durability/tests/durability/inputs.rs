@@ -74,7 +74,8 @@ fn random_extreme_inputs_are_refused_or_give_probabilities() {
         "0|1|2|7|17|1 ms|90 days|0.001 %|100 %|900 %|1e-9|1e-300|3+0|4+16|1 B|20 x 99.9999999999 %"
             .split('|')
             .collect();
-    let (mut dice, mut accepted) = (Dice::new(1), 0);
+    let mut dice = Dice::new(1);
+    let mut accepted = 0;
     for seed in 0..400 {
         let mut inputs = Inputs::default();
         inputs.set("disks", "41").unwrap();
@@ -87,7 +88,8 @@ fn random_extreme_inputs_are_refused_or_give_probabilities() {
         accepted += 1;
         let mut sampler = Sampler::new(&model, seed);
         sampler.sample(0..60);
-        let (summary, any) = (model.summary(), sampler.estimate());
+        let summary = model.summary();
+        let any = sampler.estimate();
         for chance in [summary.file_loss, summary.availability.unavailability, any.probability.unwrap_or(any.high)] {
             assert!(chance > 0.0 && chance <= 1.0, "{chance} for {:?}", inputs.changed());
         }

@@ -9,7 +9,8 @@ fn notes(settings: &str) -> String {
 }
 
 fn goal(settings: &str, nines: f64) -> String {
-    let (model, goal) = (model(settings), Goal::new(nines));
+    let model = model(settings);
+    let goal = Goal::new(nines);
     goal.sentence(&model, model.cheapest(&goal).as_ref())
 }
 

@@ -42,7 +42,8 @@ struct Case {
 impl Case {
     /// The losses of a given file per year, and the share of the years with any loss.
     fn simulate(&self) -> (f64, f64) {
-        let (zones, width) = ([0o007, 0o070, 0o700], self.data + self.parity);
+        let zones = [0o007, 0o070, 0o700];
+        let width = self.data + self.parity;
         let is_spread = |group: &u32| zones.iter().all(|zone| (group & zone).count_ones() <= width.div_ceil(3));
         let all = (0..1_u32 << DISKS).filter(|group| group.count_ones() == width);
         let groups: Vec<u32> = all.filter(|group| self.placement == "random" || is_spread(group)).collect();
@@ -54,8 +55,11 @@ impl Case {
 
         let [disk, burst, zone] = [9.0 * self.rates[0], self.rates[1], 3.0 * self.rates[2]];
         let mut dice = Dice::new(1);
-        let (mut now, mut repaired_at) = (0.0, [0.0; DISKS]);
-        let (mut files, mut bad_years, mut counted_until) = (0.0, 0.0, 0.0);
+        let mut now = 0.0;
+        let mut repaired_at = [0.0; DISKS];
+        let mut files = 0.0;
+        let mut bad_years = 0.0;
+        let mut counted_until = 0.0;
         while now < f64::from(YEARS) {
             now += dice.wait(disk + burst + zone);
             let hit: usize = match dice.uniform() * (disk + burst + zone) {
@@ -94,7 +98,8 @@ fn the_model_agrees_with_an_independent_simulation() {
         ));
         let mut sampler = Sampler::new(&model, 1);
         sampler.sample(0..30_000);
-        let ((file, any), estimate) = (case.simulate(), sampler.estimate());
+        let (file, any) = case.simulate();
+        let estimate = sampler.estimate();
         println!("{data} + {parity}: file {:.3e} and {file:.3e}, any {estimate} and {any:.4}", model.file_loss_rate());
         assert_close(model.file_loss_rate(), file, 0.03);
         assert_close(estimate.probability.unwrap(), any, 0.03);

@@ -86,7 +86,8 @@ fn disk_with(log_length: u64) -> Disk {
 }
 
 fn heartbeat() -> Message {
-    let (previous, round) = (Position::default(), Round::default());
+    let previous = Position::default();
+    let round = Round::default();
     let rpc = Rpc::AppendEntries { previous, entries: Vec::new(), commit_index: 0, round };
     Message { term: OLD_TERM, disk: Incarnation::FIRST.disk, rpc }
 }

@@ -223,7 +223,8 @@ impl fmt::Display for Claim {
             Self::DiskFull(server) => write!(formatter, "the disk of {server} {is} full"),
             Self::Cut(first, second) => write!(formatter, "{first} {} reach {second}", tense("can't", "could not")),
             Self::Voters { needed, running } => {
-                let (needs, has) = (tense("needs", "needed"), tense("has", "had"));
+                let needs = tense("needs", "needed");
+                let has = tense("has", "had");
                 write!(formatter, "a majority {needs} {needed} running voters and {has} {running}")
             }
             Self::CutFromCoordinator(client) => {

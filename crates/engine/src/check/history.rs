@@ -110,7 +110,8 @@ impl WriteHistory {
     pub fn on_logged(&mut self, update: &Update) {
         let deletes = update.change == Change::Delete;
         let history = self.file(update.file);
-        let (revision, order) = (update.revision(), history.count);
+        let revision = update.revision();
+        let order = history.count;
         // Without a log, epochs restart once all disks are lost, so only the logging order says which write is later.
         let answered_in = if update.position.index == 0 { Epoch(0) } else { revision.epoch };
         let replaces = update.replaces.clone();
@@ -394,7 +395,9 @@ impl FileHistory {
     }
 
     fn record_loss(&mut self, write: Revision, outranked_by: Option<Version>) {
-        let (version, operation, deletes) = (write.version, write.write.operation, self.deletes(write));
+        let version = write.version;
+        let operation = write.write.operation;
+        let deletes = self.deletes(write);
         if !self
             .written
             .get_mut(&write)
@@ -454,7 +457,8 @@ impl FileHistory {
 
     /// A revision and all its ancestors, each once. Versions decrease along the way, so the walk terminates.
     fn lineage(&self, revision: Revision) -> impl Iterator<Item = Revision> + '_ {
-        let (mut next, mut others) = (Some(revision), Vec::new());
+        let mut next = Some(revision);
+        let mut others = Vec::new();
         // Two paths can lead to the same ancestor only after a write with several parents.
         let mut visited = BTreeSet::new();
         core::iter::from_fn(move || {

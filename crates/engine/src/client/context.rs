@@ -36,7 +36,8 @@ impl Contexts {
     pub fn next_write(&mut self, client: ClientId, file: FileId) -> (WriteContext, Revisions) {
         let contexts = self.file(file);
         contexts.writes += 1;
-        let (version, seen) = (Version(contexts.writes), contexts.clients.entry(client).or_default());
+        let version = Version(contexts.writes);
+        let seen = contexts.clients.entry(client).or_default();
         seen.vector = seen.vector.merged(&VersionVector::of(client, version));
         (
             WriteContext { version, vector: seen.vector.clone() },

@@ -130,7 +130,8 @@ impl Client {
     /// A client that knows no primary yet, and `coordinators` nodes to ask.
     #[must_use]
     pub fn new(id: ClientId, settings: ClientSettings, coordinators: u8) -> Self {
-        let (directory, tick) = (Directory::new(coordinators), tick(&settings, TICK, Span::ZERO));
+        let directory = Directory::new(coordinators);
+        let tick = tick(&settings, TICK, Span::ZERO);
         Self { id, settings, directory, pending: BTreeMap::new(), tick, ticking: false }
     }
 
@@ -394,7 +395,8 @@ impl Client {
 /// A sixth of the shorter timeout, at most `longest`. It falls below [`TICK`] only for a very short timeout, and not to
 /// retry sooner than an answer can arrive.
 fn tick(settings: &ClientSettings, longest: Span, round_trip: Span) -> Span {
-    let (time_out, attempt) = (settings.time_out.max(PERIOD_MIN), settings.attempt_time_out.max(PERIOD_MIN));
+    let time_out = settings.time_out.max(PERIOD_MIN);
+    let attempt = settings.attempt_time_out.max(PERIOD_MIN);
     let shortest = TICK.min(time_out.divided_by(2)).min(attempt.divided_by(2).max(round_trip));
     time_out.min(attempt).divided_by(6).min(longest).max(shortest)
 }

@@ -44,7 +44,8 @@ pub fn content_bytes(salt: u64, size_bytes: u64) -> Vec<u8> {
         bytes.extend(letters.map(|(shift, consonant)| letter(bits >> shift, consonant)));
         bytes.push(if quarter == 0 { b'\n' } else { b'-' });
     }
-    let (mut state, mut end) = (salt, bytes.len());
+    let mut state = salt;
+    let mut end = bytes.len();
     bytes.resize(room, 0);
     while end < size {
         let mut bits = next(&mut state);

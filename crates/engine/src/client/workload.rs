@@ -251,7 +251,8 @@ impl Size {
     )]
     fn draw(self, stream: &mut Stream) -> u64 {
         let ends = |first: u64, second: u64| {
-            let (first, second) = (first.min(CONTENT_LIMIT_BYTES), second.min(CONTENT_LIMIT_BYTES));
+            let first = first.min(CONTENT_LIMIT_BYTES);
+            let second = second.min(CONTENT_LIMIT_BYTES);
             (first.min(second), first.max(second))
         };
         match self {
@@ -261,7 +262,8 @@ impl Size {
             }
             Self::LogUniform { least, most } => {
                 let (least, most) = ends(least.max(1), most.max(1));
-                let (low, high) = (libm::log(least as f64), libm::log(most as f64));
+                let low = libm::log(least as f64);
+                let high = libm::log(most as f64);
                 let size = libm::round(libm::exp(low + stream.unit() * (high - low))) as u64;
                 size.clamp(least, most)
             }

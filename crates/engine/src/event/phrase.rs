@@ -112,7 +112,8 @@ pub fn skew(offset_us: i64, drift_ppm: i32) -> String {
         rest => format!("{}.{rest:03} ms", micros / 1_000),
     };
     let percent = |ppm: u32| {
-        let (whole, rest) = (ppm / 10_000, format!("{:04}", ppm % 10_000));
+        let whole = ppm / 10_000;
+        let rest = format!("{:04}", ppm % 10_000);
         match rest.trim_end_matches('0') {
             "" => format!("{whole} %"),
             rest => format!("{whole}.{rest} %"),

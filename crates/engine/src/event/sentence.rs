@@ -221,7 +221,8 @@ texts! { names:
     EventKind::QuorumReached { server, file, is_write, version, servers, .. } =>
         format!("{} quorum", if *is_write { "write" } else { "read" }),
         {
-            let (servers, name) = (listed(servers), names(*file));
+            let servers = listed(servers);
+            let name = names(*file);
             match (is_write, version) {
                 (true, Some(version)) => format!("{server} has enough acks for {name} {version}, from {servers}."),
                 (false, Some(version)) => format!("{server} read {name} from {servers}. The newest is {version}."),
@@ -231,7 +232,8 @@ texts! { names:
     EventKind::SiblingsFound { client, file, versions, .. } =>
         format!("{} siblings", versions.len()),
         {
-            let (client, file) = (capital(&client.to_string()), names(*file));
+            let client = capital(&client.to_string());
+            let file = names(*file);
             match versions[..] {
                 [one, other] if one == other => format!("{client} got siblings of {file}: two different values of {one}."),
                 _ => format!("{client} got siblings of {file}: {} are concurrent.", listed(versions)),
@@ -396,7 +398,8 @@ texts! { names:
     EventKind::Promoted { server, group, epoch, index, by_hand: false } =>
         format!("promotes {server}, epoch {epoch}"),
         {
-            let (log, of) = (whose_log(*index), of_group(*group));
+            let log = whose_log(*index);
+            let of = of_group(*group);
             format!("The coordinator promotes {server}{log} to primary{of} in epoch {epoch}.")
         };
     EventKind::Promoted { server, epoch, index, by_hand: true, .. } =>

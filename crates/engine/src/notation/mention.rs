@@ -76,10 +76,13 @@ pub(super) struct Mention {
 /// The IDs that are whole words: `S1`, `C1`, `client 1` and `Zone A`. In quotation marks, only the values of commands
 /// and settings count, as in `kill = "S1"`.
 pub(super) fn mentions(text: &str) -> impl Iterator<Item = Mention> {
-    let (mut at, mut key) = (0, "");
+    let mut at = 0;
+    let mut key = "";
     core::iter::from_fn(move || {
         loop {
-            let (start, before, rest) = (at, &text[..at], &text[at..]);
+            let start = at;
+            let before = &text[..at];
+            let rest = &text[at..];
             let letter = rest.chars().next()?;
             at += letter.len_utf8();
             if letter == '=' {
@@ -109,7 +112,8 @@ fn joins(letter: char) -> bool {
 
 /// The length of the quotation that the text begins with, including its marks.
 fn quotation(text: &str) -> Option<usize> {
-    let (mut letters, mut is_escaped) = (text.char_indices(), false);
+    let mut letters = text.char_indices();
+    let mut is_escaped = false;
     let end = match letters.next()?.1 {
         '"' => '"',
         '“' => '”',

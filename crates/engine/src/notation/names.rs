@@ -130,7 +130,8 @@ impl Names {
             let covers = |(start, file): (usize, &str)| (start..start + file.len()).contains(&at);
             table.files.iter().any(|file| text.match_indices(file.as_str()).any(covers))
         };
-        let (mut result, mut copied) = (String::new(), 0);
+        let mut result = String::new();
+        let mut copied = 0;
         for mention in mentions(&text).filter(|mention| !is_in_file_name(mention.range.start)) {
             let Some(name) = self.get(mention.id) else { continue };
             result.push_str(&text[copied..mention.range.start]);
@@ -204,7 +205,8 @@ fn check(name: &str) -> Result<(), String> {
         letter.is_whitespace()
             || matches!(letter, '\u{200c}' | '\u{200d}' | '\u{2800}' | '\u{3164}' | '\u{fe00}'..='\u{fe0f}')
     };
-    let (length, lower) = (name.chars().count(), folded(name));
+    let length = name.chars().count();
+    let lower = folded(name);
     let is_id = |text: &str| mentions(text).next().is_some();
     let problem = if name.chars().all(is_blank) {
         "is blank; write a name such as \"db-east\""

@@ -74,7 +74,8 @@ pub fn alone<'de, T: Table + Default, D: Deserializer<'de>>(deserializer: D) -> 
         }
 
         fn visit_map<A: MapAccess<'de>>(self, mut table: A) -> Result<T, A::Error> {
-            let (mut settings, names) = (T::default(), T::names().collect::<Vec<_>>());
+            let mut settings = T::default();
+            let names = T::names().collect::<Vec<_>>();
             while let Some(name) = table.next_key_seed(OneOf(&names))? {
                 settings.read(name, &mut table)?;
             }

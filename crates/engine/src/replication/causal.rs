@@ -56,7 +56,8 @@ impl WriteContext {
     /// The write as an update. Every attempt of an operation makes the same revision.
     #[must_use]
     pub fn update(&self, file: FileId, change: Change, operation: OperationId, replaces: Revisions) -> Update {
-        let (position, write) = (Position { epoch: Epoch(1), index: 0 }, WriteId { operation, attempt: 0 });
+        let position = Position { epoch: Epoch(1), index: 0 };
+        let write = WriteId { operation, attempt: 0 };
         Update { position, file, version: self.version, change, write, replaces }
     }
 }
@@ -78,7 +79,8 @@ mod tests {
     fn writes_that_share_only_a_past_have_not_seen_each_other() {
         let write = |client, version| VersionVector::of(ClientId(client), Version(version));
         let first = write(1, 1);
-        let (left, right) = (first.merged(&write(1, 2)), first.merged(&write(2, 3)));
+        let left = first.merged(&write(1, 2));
+        let right = first.merged(&write(2, 3));
         assert!(left.has_seen(&first) && right.has_seen(&first) && !first.has_seen(&left));
         assert!(!left.has_seen(&right) && !right.has_seen(&left));
         let merge = left.merged(&right).merged(&write(2, 4));

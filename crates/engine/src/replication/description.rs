@@ -94,7 +94,8 @@ fn plural(role: &str) -> String {
 /// Replaces a whole word, but not a part of `replicated`, `primary-replica` or `primary.txt`.
 fn replace_word(text: &str, old: &str, new: &str) -> String {
     let joins = |letter: char| letter.is_alphanumeric() || matches!(letter, '-' | '–' | '_');
-    let (mut result, mut copied) = (String::new(), 0);
+    let mut result = String::new();
+    let mut copied = 0;
     for (at, _) in text.match_indices(old) {
         let after = &text[at + old.len()..];
         if !text[..at].ends_with(joins) && !after.strip_prefix('.').unwrap_or(after).starts_with(joins) {

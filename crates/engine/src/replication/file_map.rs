@@ -148,7 +148,8 @@ mod tests {
 
     #[test]
     fn the_plain_map_follows_every_change_and_a_clone_follows_none() {
-        let (file, mut files) = (FileId(3), FileMap::default());
+        let file = FileId(3);
+        let mut files = FileMap::default();
         assert_eq!(files.as_files(), &Files::new());
         files.insert(file, copy(1));
         assert_eq!(files.as_files(), &Files::from([(file, copy(1))]));

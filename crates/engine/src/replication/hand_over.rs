@@ -35,7 +35,9 @@ impl HandOver {
 
     /// No update is in flight any more. Returns the report that says so, unless it was just sent.
     pub fn ready(&mut self, membership: &Membership) -> Option<MemberReport> {
-        let (epoch, replica, membership) = (membership.epoch, membership.primary?, membership.number);
+        let epoch = membership.epoch;
+        let replica = membership.primary?;
+        let membership = membership.number;
         let is_new = self.reported.replace(membership) != Some(membership);
         is_new.then_some(MemberReport::MayLeave { epoch, membership, replica })
     }

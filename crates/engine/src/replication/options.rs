@@ -109,7 +109,8 @@ impl OperationOptions {
     /// protocol's settings put them, so "all" and a number can't replace each other.
     #[must_use]
     pub fn weakens(self, contract: &Contract) -> bool {
-        let (usual, own) = (contract.promises.acks, self.ack_terms(contract.promises.acks));
+        let usual = contract.promises.acks;
+        let own = self.ack_terms(contract.promises.acks);
         let has_other_acks = match (own.by, usual.by) {
             (_, Acks::None) | (Acks::All, Acks::All) => false,
             (Acks::Count(own), Acks::Count(usual)) => own < usual,

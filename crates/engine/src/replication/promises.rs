@@ -149,7 +149,8 @@ impl Contract {
 
     /// The little that a contract says about its protocol.
     pub(crate) fn description(&self) -> Description {
-        let (description, write) = (self.members.description(Redundancy::Replicas), self.promises.acks.in_sync_min);
+        let description = self.members.description(Redundancy::Replicas);
+        let write = self.promises.acks.in_sync_min;
         if self.is_leaderless() { description.with_quorums(write, 1, write) } else { description }
     }
 
@@ -333,7 +334,8 @@ mod tests {
             let promises = Promises { keeps, reads, ..Promises::NONE };
             Contract { promises, writes, members: DecidedBy::Manager }.consistency()
         };
-        let (one_line, kept) = (WriteOrder::OneLine, Keeps::WhileOneInSync);
+        let one_line = WriteOrder::OneLine;
+        let kept = Keeps::WhileOneInSync;
         assert_eq!(found(kept, ReadsForward::UnderLease, one_line), Consistency::Linearizable);
         // A read after a failover misses the writes that the failover lost.
         let until_failover = Consistency::LinearizableUntilFailover;

@@ -97,7 +97,8 @@ impl Ring {
         let mut new: Vec<(u64, ServerId)> = new.collect();
         new.sort_unstable();
         // Those that stay are in order, so a merge is enough.
-        let (mut virtual_nodes, mut rest) = (Vec::new(), &new[..]);
+        let mut virtual_nodes = Vec::new();
+        let mut rest = &new[..];
         for node in stay {
             let (earlier, later) = rest.split_at(rest.partition_point(|new| *new < node));
             virtual_nodes.extend_from_slice(earlier);

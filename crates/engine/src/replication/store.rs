@@ -109,7 +109,8 @@ impl Store {
             return Some(self.snapshot());
         }
         let position = self.position(index)?;
-        let (mut files, mut writes) = (self.base.files.clone(), (*self.base.writes).clone());
+        let mut files = self.base.files.clone();
+        let mut writes = (*self.base.writes).clone();
         for update in self.log.iter().take_while(|update| update.position.index <= index) {
             apply(&mut files, update);
             remember(&mut writes, update);

@@ -237,7 +237,8 @@ impl Copy {
     /// The update that made it, in a protocol without a log.
     #[must_use]
     pub fn update(&self, file: FileId) -> Update {
-        let (position, change) = (Position { epoch: self.epoch, index: 0 }, self.content.clone());
+        let position = Position { epoch: self.epoch, index: 0 };
+        let change = self.content.clone();
         let change = change.map_or(Change::Delete, Change::Put);
         Update { position, file, version: self.version, change, write: self.write, replaces: Revisions::None }
     }

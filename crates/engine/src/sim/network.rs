@@ -314,7 +314,9 @@ impl<M: Clone> Network<M> {
     }
 
     fn link(&mut self, from: NodeId, to: NodeId) -> (&mut Link, &Latency) {
-        let (settings, nodes, streams) = (&self.settings, &self.nodes, &self.streams);
+        let settings = &self.settings;
+        let nodes = &self.nodes;
+        let streams = &self.streams;
         let link = self.links.entry(short_key(from) << 32 | short_key(to)).or_insert_with(|| {
             let zone = |node| nodes.get(&node).copied().flatten();
             let distance = match (zone(from), zone(to)) {

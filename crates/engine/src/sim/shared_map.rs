@@ -35,7 +35,8 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         K: Borrow<Q>,
     {
         let hint = self.hint.load(Ordering::Relaxed);
-        let (leaf, place) = (hint / LEAF_ENTRIES_MAX, hint % LEAF_ENTRIES_MAX);
+        let leaf = hint / LEAF_ENTRIES_MAX;
+        let place = hint % LEAF_ENTRIES_MAX;
         let Some((_, entries)) = self.leaves.get(leaf) else { return self.search(key) };
         let is_at = |place: usize| entries.get(place).is_some_and(|(known, _)| known.borrow() == key);
         if is_at(place) {
@@ -217,7 +218,9 @@ mod tests {
     #[test]
     fn it_behaves_like_a_btree_map_and_no_change_reaches_a_clone() {
         let mut random = Pcg32::new(1, 1);
-        let (mut map, mut model, mut clones) = (SharedMap::default(), BTreeMap::new(), Vec::new());
+        let mut map = SharedMap::default();
+        let mut model = BTreeMap::new();
+        let mut clones = Vec::new();
         for step in 0..20_000_u32 {
             let key = random.next_u32() % 600;
             // The map grows to several leaves, and then becomes empty again.

@@ -117,7 +117,8 @@ impl World {
             (1..).map(ServerId).zip(&settings.servers).map(|(id, zone)| (id, *zone)).collect();
         for number in 1..=settings.coordinators {
             let id = CoordinatorId(number);
-            let (policy, ring) = (settings.policy, settings.ring);
+            let policy = settings.policy;
+            let ring = settings.ring;
             let node = Coordinator::new(id, settings.coordinators, policy, ring, servers.iter().copied());
             self.coordinators.add(id, node.with_timing(settings.timing()));
             self.network.add(NodeId::Coordinator(id), None);

@@ -28,7 +28,9 @@ fn a_message_of_a_primary_or_a_replica_carries_what_it_says() {
     use MessageKind::{Ack, Control, FullCopy, Update};
     use primary_replica::Message;
 
-    let (epoch, incarnation, of_epoch) = (EPOCH, Incarnation::FIRST, Some(EPOCH));
+    let epoch = EPOCH;
+    let incarnation = Incarnation::FIRST;
+    let of_epoch = Some(EPOCH);
     let append = |indices: &[u64]| {
         let updates = indices.iter().map(|index| update(place(2, *index))).collect();
         Message::Append { epoch, previous: Position::default(), updates, end_index: 2, membership: 1 }
@@ -53,17 +55,20 @@ fn a_message_of_a_chain_carries_what_it_says() {
     use MessageKind::{Ack, Control, FullCopy, Heartbeat, Request, Update};
     use chain::Message;
 
-    let (epoch, of_epoch) = (EPOCH, Some(EPOCH));
+    let epoch = EPOCH;
+    let of_epoch = Some(EPOCH);
     let route = super::chain::route(1, &[ServerId(1)], None);
     let pass = |indices: &[u64]| {
         let updates = indices.iter().map(|index| Passed { update: update(place(2, *index)), client: None }).collect();
-        let (route, previous) = (Arc::clone(&route), Position::default());
+        let route = Arc::clone(&route);
+        let previous = Position::default();
         Message::Pass { epoch, route, previous, updates, end_index: 2, membership: 1 }
     };
     assert_cargo(&pass(&[1, 2]), (Update, A_FILE, Some(2), 2, of_epoch), 220, true);
     assert_cargo(&pass(&[]), (Control, None, None, 0, of_epoch), 0, false);
     assert_cargo(&Message::Ack { epoch, route: 1, index: 7 }, (Ack, None, None, 7, of_epoch), 0, false);
-    let (way, snapshot) = (Arc::clone(&route), snapshot(place(2, 5)));
+    let way = Arc::clone(&route);
+    let snapshot = snapshot(place(2, 5));
     let copy = Message::FullCopy { epoch, route: way, snapshot, membership: 1 };
     assert_cargo(&copy, (FullCopy, None, None, 1, of_epoch), 10, true);
     let good = Message::GoodCopy { file: FILE, copy: update(place(2, 5)).copy() };
@@ -79,7 +84,8 @@ fn a_message_of_a_chain_carries_what_it_says() {
 fn a_request_names_its_file_and_the_answer_its_version() {
     use MessageKind::{Answer as Answered, Request as Asked};
 
-    let (operation, copy) = (OperationId(1), update(place(2, 5)).copy());
+    let operation = OperationId(1);
+    let copy = update(place(2, 5)).copy();
     let read = Request::Read { file: FILE, any_server: true };
     assert_cargo(
         &ClientMessage::Request { operation, sending: 1, request: write(1) },

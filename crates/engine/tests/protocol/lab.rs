@@ -44,7 +44,9 @@ where
     P::Message: Summary,
 {
     pub fn started(server: ServerId, disk: &P::Durable, change: impl FnOnce(&mut Identity<P::Settings>)) -> Self {
-        let (incarnation, control, settings) = (Incarnation::FIRST, ControlPolicy::default(), P::Settings::default());
+        let incarnation = Incarnation::FIRST;
+        let control = ControlPolicy::default();
+        let settings = P::Settings::default();
         let mut identity = Identity { server, incarnation, control, settings };
         change(&mut identity);
         Self { state: P::on_start(identity, disk, &mut Out::default()), now: Time::ZERO, written: 0 }
@@ -185,7 +187,8 @@ pub fn disk(place: Position) -> LogDisk {
 /// S1 leads these servers in [`EPOCH`].
 pub fn membership(number: u64, in_sync: &[ServerId], joining: &[ServerId]) -> Membership {
     let set = |servers: &[ServerId]| servers.iter().copied().collect::<BTreeSet<_>>();
-    let (in_sync, joining) = (set(in_sync), set(joining));
+    let in_sync = set(in_sync);
+    let joining = set(joining);
     Membership { number, epoch: EPOCH, primary: Some(S1), in_sync, joining, ..Membership::default() }
 }
 

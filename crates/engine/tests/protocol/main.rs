@@ -137,7 +137,8 @@ fn an_update_truncated_before_its_sync_is_neither_applied_nor_acknowledged() {
     );
     let first = writes(&receive(&mut replica, S1, append(1, Position::default())));
     let updates = vec![update_of(Epoch(2), 1)];
-    let (epoch, previous) = (Epoch(2), Position::default());
+    let epoch = Epoch(2);
+    let previous = Position::default();
     let other = Message::Append { epoch, previous, updates, end_index: 1, membership: 2 };
     let second = writes(&receive(&mut replica, S3, other));
     assert!(!sends(&synced(&mut replica, first), is_applied_notice), "update 1 of epoch 1 was cut off");

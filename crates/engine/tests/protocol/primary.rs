@@ -98,7 +98,8 @@ fn messages_about_another_epoch_are_ignored() {
         member.syncs(&[]);
         member
     };
-    let (incarnation, done) = (Incarnation::FIRST, "client of 1: v1 is done");
+    let incarnation = Incarnation::FIRST;
+    let done = "client of 1: v1 is done";
     let cases: [Case; 4] = [
         (
             with_update(AckWhen::OnDisk),
@@ -230,10 +231,12 @@ fn a_missing_applied_ack_is_probed_even_after_the_on_disk_ack() {
 #[test]
 fn a_leaving_server_is_released_once_the_others_have_caught_up() {
     let leaves = |leaving: &[ServerId], departed: &[ServerId]| {
-        let (leaving, departed) = (leaving.iter().copied().collect(), departed.iter().copied().collect());
+        let leaving = leaving.iter().copied().collect();
+        let departed = departed.iter().copied().collect();
         Membership { leaving, departed, ..membership(2, &[S1, S2, S3], &[]) }
     };
-    let (may_leave, is_forgotten) = ("coordinator: S3 may leave", "coordinator: S4 may leave");
+    let may_leave = "coordinator: S3 may leave";
+    let is_forgotten = "coordinator: S4 may leave";
     let mut member = primary(|_| ());
     member.receive_membership(leaves(&[S3], &[S4]), &[may_leave, is_forgotten]);
     member.receive(S2, has(0), &[]);
@@ -335,11 +338,13 @@ fn only_updates_before_a_truncation_are_applied() {
     let mut replica = Member::started(S2, &LogDisk::default(), |identity| {
         (identity.settings.ack_when, identity.settings.apply_time) = (AckWhen::Applied, Span::from_millis(50));
     });
-    let (epoch, updates) = (Epoch(1), [1, 2].map(|index| update(place(1, index))).to_vec());
+    let epoch = Epoch(1);
+    let updates = [1, 2].map(|index| update(place(1, index))).to_vec();
     let previous = place(0, 0);
     replica.receive(S1, Message::Append { epoch, previous, updates, end_index: 2, membership: 1 }, &[]);
     replica.syncs(&["S1: has 2"]);
-    let (previous, updates) = (place(1, 1), Vec::new());
+    let previous = place(1, 1);
+    let updates = Vec::new();
     replica.receive(S3, Message::Append { epoch: EPOCH, previous, updates, end_index: 1, membership: 2 }, &[]);
     replica.syncs(&["S3: has 1"]);
     let mut is_woken = || replica.input(|state, now, out| state.on_timer(now, Timer::Applied, out));

@@ -24,7 +24,8 @@ fn group(settings: Settings) -> Group {
 
 /// A client's change, which replaces the same client's earlier ones and no others.
 fn change(server: &mut Server, client: u16, version: u64, change: Change) {
-    let (operation, version) = (OperationId(version), Version(version));
+    let operation = OperationId(version);
+    let version = Version(version);
     let request = Request::Change { file: FILE, change, write: WriteId { operation, attempt: 0 } };
     let context = WriteContext { version, vector: VersionVector::of(ClientId(client), version) };
     server.input(|state, now, out| state.on_causal_client(now, CLIENT, operation, request, context, out));

@@ -78,7 +78,8 @@ fn keep(key: &str, text: &str) {
 pub(crate) fn new_id() -> String {
     // Both are non-negative, and the fraction doesn't matter.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-    let (time, random) = (js_sys::Date::now() as u64, (js_sys::Math::random() * 1e9) as u64);
+    let time = js_sys::Date::now() as u64;
+    let random = (js_sys::Math::random() * 1e9) as u64;
     format!("{time:x}-{random:x}")
 }
 

@@ -66,7 +66,8 @@ impl Attempts {
     /// Checks whether the running variation has reached its result. Returns the message to announce, once.
     pub(crate) fn look(&mut self, session: &Session) -> Option<String> {
         let scenario = session.scenario();
-        let (number, one) = (scenario.variation?, scenario.tried()?);
+        let number = scenario.variation?;
+        let one = scenario.tried()?;
         if !matches!(self.outcomes.get(&number), Some(VariationOutcome::Due(_))) || session.now() < due(session, one) {
             return None;
         }

@@ -72,7 +72,8 @@ impl Design {
     }
 
     fn with_pending(&self, exercise: &Exercise) -> Result<Scenario, String> {
-        let (original, given) = (settings(exercise, &exercise.scenario), exercise.scenario.overrides.len());
+        let original = settings(exercise, &exercise.scenario);
+        let given = exercise.scenario.overrides.len();
         let mut changes: Vec<(String, String)> =
             self.scenario.overrides.iter().skip(given).map(|one| (one.key.clone(), one.value.clone())).collect();
         for (key, value) in &self.pending {

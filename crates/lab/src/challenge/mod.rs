@@ -129,7 +129,8 @@ impl Component for Challenge {
             self.keep_explaining(ctx);
             return known != self.takeaway.as_ref().map(Takeaway::progress);
         }
-        let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.shown().run.is_moving());
+        let is_frame = matches!(message, Message::Frame(_));
+        let was_moving = self.shown().run.is_moving();
         let is_handed_over = !matches!(message, Message::Frame(_) | Message::Resized);
         self.handle(ctx.props(), message);
         let has_changed = self.refresh(ctx);
@@ -141,7 +142,8 @@ impl Component for Challenge {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (props, send) = (ctx.props(), ctx.link().callback(|message| message));
+        let props = ctx.props();
+        let send = ctx.link().callback(|message| message);
         let kind = format!("{:?}", props.opened.exercise.kind).to_lowercase();
         html! {
             <main class="lesson challenge" data-testid="exercise" data-step={props.opened.step.word()} data-kind={kind}>
@@ -299,7 +301,8 @@ impl Challenge {
     fn restart(&mut self, opened: &Opened) {
         let commands = opened.submission(self.own.session()).commands;
         let last = commands.last().map(|timed| Span::from_micros(timed.at.as_micros()));
-        let (scenario, seed) = (&self.design.scenario, opened.exercise.seed);
+        let scenario = &self.design.scenario;
+        let seed = opened.exercise.seed;
         let session =
             last.map_or_else(|| Session::new(scenario, seed), |at| Attempt::run(scenario, seed, &commands).at(at));
         (self.own, self.review, self.menu) = (Playback::new(&opened.exercise, session), None, None);

@@ -129,7 +129,8 @@ impl Moves<'_> {
 
     /// Checks that one more command, given now, keeps the attempt within the limits.
     pub(super) fn check(&self, command: &Command) -> Result<(), NotAllowed> {
-        let (exercise, scenario) = (self.exercise, self.playback.session().scenario());
+        let exercise = self.exercise;
+        let scenario = self.playback.session().scenario();
         let is_counted = |command: &Command| {
             exercise.kind != Kind::Build || !is_test(command) || exercise.allowed.allows_command(&name_of(command))
         };

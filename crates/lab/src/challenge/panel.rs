@@ -66,7 +66,8 @@ impl Panel<'_> {
     }
 
     fn work(&self) -> Html {
-        let (opened, design) = (&self.props.opened, &self.challenge.design);
+        let opened = &self.props.opened;
+        let design = &self.challenge.design;
         let moves = self.challenge.moves(opened);
         let mut elsewhere = design.only_in_lab(&opened.exercise);
         elsewhere.extend(moves.iter().flat_map(Moves::only_in_lab));
@@ -145,8 +146,10 @@ impl Panel<'_> {
 
     /// The student's commands, and what is left of the limits.
     fn given(&self, moves: &Moves<'_>) -> Html {
-        let (exercise, session) = (moves.exercise, moves.playback.session());
-        let (given, limits) = (moves.playback.given(), exercise.limits);
+        let exercise = moves.exercise;
+        let session = moves.playback.session();
+        let given = moves.playback.given();
+        let limits = exercise.limits;
         let faults = given.iter().filter(|timed| timed.command.is_fault()).count();
         let used = [("Faults", faults, limits.faults), ("Commands", given.len(), limits.commands)];
         let mut notes: Vec<String> =
@@ -197,7 +200,8 @@ impl Panel<'_> {
 
     /// The main buttons, which stay in sight.
     fn way(&self) -> Html {
-        let (Props { opened, act, .. }, challenge) = (self.props, self.challenge);
+        let Props { opened, act, .. } = self.props;
+        let challenge = self.challenge;
         let exercise = &opened.exercise;
         if !exercise.questions.is_empty() || opened.submitted.is_some() || opened.graded.is_some() {
             return html! { <div key="way" /> };

@@ -13,9 +13,11 @@ fn letter(zone: ZoneId) -> String {
 
 /// `change` takes the setting's key and the zones of all servers.
 pub(super) fn draw(design: &Design, setting: &Setting, change: &Callback<(String, String)>) -> Html {
-    let (placed, names) = (&design.scenario.settings.servers, design.scenario.names());
+    let placed = &design.scenario.settings.servers;
+    let names = design.scenario.names();
     let server = |(number, own): (u16, &ZoneId)| {
-        let (key, letters): (_, Vec<String>) = (setting.key.clone(), placed.iter().copied().map(letter).collect());
+        let key = setting.key.clone();
+        let letters: Vec<String> = placed.iter().copied().map(letter).collect();
         let onchange = change.reform(move |event: Event| {
             let mut letters = letters.clone();
             letters[usize::from(number - 1)] = event.target_unchecked_into::<HtmlSelectElement>().value();

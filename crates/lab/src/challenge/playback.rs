@@ -69,7 +69,8 @@ impl Playback {
     /// Takes a stride, but not past `limit`. If the student `can_act`, quiet times pass in parts.
     pub(super) fn stride(&mut self, stride: Stride, limit: Span, can_act: bool) {
         self.run.arrive();
-        let (start, now) = (self.session().start(), self.session().now());
+        let start = self.session().start();
+        let now = self.session().now();
         let until = match stride {
             Stride::Back => now,
             Stride::Next if can_act => (now + LONGEST_STEP).min(start + limit),
@@ -78,7 +79,8 @@ impl Playback {
         };
         let mut all = moments(self.session(), until).into_iter();
         // A moment ends up to a millisecond after its events, which the stage may be showing already.
-        let (earlier, later) = (now - Span::from_millis(1), now + Span::from_millis(1));
+        let earlier = now - Span::from_millis(1);
+        let later = now + Span::from_millis(1);
         self.moment = match stride {
             Stride::Back => all.rfind(|moment| moment.at <= earlier),
             Stride::Next => all.find(|moment| moment.at > later),

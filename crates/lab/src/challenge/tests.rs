@@ -54,7 +54,8 @@ fn played(exercise: &Exercise, script: &[&str]) -> Playback {
             let label = presses.next().unwrap();
             let verb = moves.verbs().into_iter().find(|verb| verb.label == label);
             let verb = verb.unwrap_or_else(|| panic!("{}: no {label} at {:?}", exercise.id, playback.run.clock()));
-            let (mut command, mut picked) = (moves.only_command(verb), Vec::<NodeId>::new());
+            let mut command = moves.only_command(verb);
+            let mut picked = Vec::<NodeId>::new();
             for press in presses {
                 let choices = moves.targets(verb, &picked).choices;
                 match choices.iter().find(|(label, _)| label.ends_with(press)) {

@@ -70,7 +70,8 @@ impl Challenge {
         if !can_act && !opened.exercise.kind.is_of_questions() && self.own.session().commands().is_empty() {
             return Html::default();
         }
-        let (now, end) = (self.shown().run.clock(), self.end(opened));
+        let now = self.shown().run.clock();
+        let end = self.end(opened);
         let is_held = now >= end && end < opened.exercise.scenario.until;
         html! {
             <>
@@ -94,7 +95,8 @@ fn steps(review: &Review, send: &Callback<Message>) -> Html {
         .rerun
         .as_ref()
         .map_or_else(|| "The run that".to_owned(), |settings| format!("A rerun with {settings}. It"));
-    let (number, count) = (review.story.index() + 1, review.story.steps().len());
+    let number = review.story.index() + 1;
+    let count = review.story.steps().len();
     html! {
         <>
             <div class="stepper" data-testid="review" data-step={number.to_string()} data-met={review.is_met.to_string()}>

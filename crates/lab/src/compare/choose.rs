@@ -102,7 +102,8 @@ impl Component for Choose {
         });
         let option = |key: String, name: String, note: &str, own: Pick| {
             let is_chosen = own == *pick;
-            let (act, side) = (act.clone(), *side);
+            let act = act.clone();
+            let side = *side;
             let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Compare(Move::Pick(side, own.clone()))));
             html! {
                 <li key={key.clone()}>

@@ -136,7 +136,8 @@ pub(crate) fn Clock(props: &Props) -> Html {
             <div key="controls" class="transport" role="group" aria-label="Time">{ controls(props) }</div>
             <ul key="legend" class="mark-legend" aria-label="Timeline markers">
                 { for LEGEND.into_iter().filter_map(|landmark| {
-                    let ((class, _), what) = (mark_style(landmark), props.lanes.legend(landmark)?);
+                    let (class, _) = mark_style(landmark);
+                    let what = props.lanes.legend(landmark)?;
                     Some(html! { <li key={class}><i class={classes!("mark", class)} aria-hidden="true"></i>{ what }</li> })
                 }) }
             </ul>

@@ -97,7 +97,8 @@ pub(crate) fn NearbyEvents(props: &Props) -> Html {
 
 fn draw(line: &Line, now: Span, act: &Callback<Act>) -> Html {
     let onclick = {
-        let (act, at) = (act.clone(), line.at);
+        let act = act.clone();
+        let at = line.at;
         Callback::from(move |_: MouseEvent| act.emit(Act::Compare(Move::To(at))))
     };
     let is_same = line.only.iter().all(Vec::is_empty);

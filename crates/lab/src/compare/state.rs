@@ -343,7 +343,8 @@ impl ComparisonState {
         if span == Span::ZERO {
             return false;
         }
-        let (now, end) = (arena.comparison.now(), arena.comparison.length());
+        let now = arena.comparison.now();
+        let end = arena.comparison.length();
         arena.comparison.seek((now + span).min(end));
         if now + span >= end {
             self.play(false);

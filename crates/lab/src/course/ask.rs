@@ -32,7 +32,9 @@ pub(crate) fn form(
     // Hide the options that can no longer be chosen, to make room for the next question.
     let options = options.filter(|answer| !is_locked || picked == Some(&answer.id)).map(|answer| {
         let is_picked = picked == Some(&answer.id);
-        let (act, question, chosen) = (act.clone(), id.clone(), answer.id.clone());
+        let act = act.clone();
+        let question = id.clone();
+        let chosen = answer.id.clone();
         let onchange = Callback::from(move |event: Event| {
             if event.target_unchecked_into::<HtmlInputElement>().checked() {
                 act.emit(Act::Course(CourseAct::Pick(question.clone(), chosen.clone())));

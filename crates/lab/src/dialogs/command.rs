@@ -316,7 +316,8 @@ impl CommandDialog {
                 <summary>{ title }</summary>
                 <ul>
                     { for examples.into_iter().map(|(line, meaning)| {
-                        let (locked, tried) = (is_locked(&line, ctx.props()), line.clone());
+                        let locked = is_locked(&line, ctx.props());
+                        let tried = line.clone();
                         let onclick = ctx.link().callback(move |_: MouseEvent| Msg::Try(tried.clone()));
                         html! {
                             <li key={line.to_string()}>

@@ -32,7 +32,8 @@ const ROWS: [ExportRow; 5] = [
 pub(crate) fn draw(act: &Callback<Act>) -> Html {
     let rows = ROWS.iter().map(|(title, description, kinds)| {
         let buttons = kinds.iter().map(|(what, label, slug)| {
-            let (act, what) = (act.clone(), *what);
+            let act = act.clone();
+            let what = *what;
             let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Export(what)));
             html! {
                 <button key={*slug} data-testid={format!("export-{slug}")} aria-label={format!("{title} as {label}")} {onclick}>{ *label }</button>

@@ -256,7 +256,8 @@ impl HistoryDialog {
     }
 
     fn options_form(&self, ctx: &Context<Self>, file: &HistoryFile) -> Html {
-        let (options, link) = (&self.options, ctx.link());
+        let options = &self.options;
+        let link = ctx.link();
         let onsubmit = link.callback(|event: SubmitEvent| {
             event.prevent_default();
             Msg::CheckAgain
@@ -289,11 +290,13 @@ impl HistoryDialog {
     }
 
     fn result(&self, ctx: &Context<Self>, report: &Report, key: &KeyReport) -> Html {
-        let (Props { source, act }, link) = (ctx.props(), ctx.link());
+        let Props { source, act } = ctx.props();
+        let link = ctx.link();
         let picture = Picture::new(&self.history, key, &self.view);
         let session = if let HistorySource::Run(session) = source { Some(session) } else { None };
         let select = session.map(|session| {
-            let (act, start) = (act.clone(), session.start());
+            let act = act.clone();
+            let start = session.start();
             Callback::from(move |micros| {
                 act.emit(Act::CloseDialog);
                 act.emit(Act::Seek(start + Span::from_micros(micros)));

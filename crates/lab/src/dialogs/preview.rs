@@ -48,7 +48,8 @@ impl Component for Preview {
             },
         };
         let download = {
-            let (act, file_preview) = (act.clone(), file_preview.clone());
+            let act = act.clone();
+            let file_preview = file_preview.clone();
             Callback::from(move |_: MouseEvent| act.emit(Act::Download(file_preview.clone())))
         };
         html! {

@@ -42,11 +42,13 @@ fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
     let at: String =
         js_sys::Date::new(&entry.at_ms.into()).to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED).into();
     let open = {
-        let (act, id) = (act.clone(), entry.id.clone());
+        let act = act.clone();
+        let id = entry.id.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::SavedRuns(SavedRunsAct::Open(id.clone()))))
     };
     let forget = {
-        let (act, id) = (act.clone(), entry.id.clone());
+        let act = act.clone();
+        let id = entry.id.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::SavedRuns(SavedRunsAct::Forget(id.clone()))))
     };
     let download = {

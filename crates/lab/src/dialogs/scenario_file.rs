@@ -18,7 +18,8 @@ pub(crate) fn draw(candidate: &Candidate, act: &Callback<Act>) -> Html {
 
 fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -> Html {
     let open = {
-        let (act, scenario) = (act.clone(), Arc::clone(scenario));
+        let act = act.clone();
+        let scenario = Arc::clone(scenario);
         Callback::from(move |_: MouseEvent| act.emit(Act::RunScenario(Arc::clone(&scenario))))
     };
     html! {
@@ -59,7 +60,9 @@ fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> H
 }
 
 fn store(candidate: &Candidate, act: &Callback<Act>) -> Html {
-    let (act, name, content) = (act.clone(), candidate.name.clone(), candidate.content.clone());
+    let act = act.clone();
+    let name = candidate.name.clone();
+    let content = candidate.content.clone();
     let onclick = Callback::from(move |_: MouseEvent| {
         act.emit(Act::CloseDialog);
         act.emit(Act::Store(name.clone(), content.clone()));

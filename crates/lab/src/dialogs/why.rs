@@ -96,7 +96,8 @@ pub(crate) fn draw(shown: &Shown, act: &Callback<Act>) -> Html {
 
 fn explained(explanation: &Explanation, shown: &Shown, act: &Callback<Act>) -> Html {
     let steps = explanation.steps.iter().map(|step| {
-        let (act, at) = (act.clone(), step.at);
+        let act = act.clone();
+        let at = step.at;
         let onclick = Callback::from(move |_: MouseEvent| {
             act.emit(Act::CloseDialog);
             act.emit(Act::Seek(at));
@@ -160,7 +161,8 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
 fn proof(remedy: &Remedy, act: &Callback<Act>) -> Html {
     let settings: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
     let onclick = {
-        let (act, settings) = (act.clone(), remedy.settings.clone());
+        let act = act.clone();
+        let settings = remedy.settings.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::RunRemedy(settings.clone())))
     };
     html! {

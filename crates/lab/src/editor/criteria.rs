@@ -47,10 +47,12 @@ fn offered(form: &Form<'_>) -> Html {
     let is_new = |fact: &&Fact| fact.is_so && !fact.is_so_anyway && !asked.contains(&fact.condition.says());
     let rows = form.editor.known.facts.iter().filter(is_new).take(OFFERED).enumerate().map(|(index, fact)| {
         let says = fact.condition.says();
-        let (title, entry) = (title_of(&says), Field::entry(&fact.condition.text()));
+        let title = title_of(&says);
+        let entry = Field::entry(&fact.condition.text());
         let label = title.clone();
         let onclick = form.link.callback(move |_: MouseEvent| {
-            let (title, entry) = (title.clone(), entry.clone());
+            let title = title.clone();
+            let entry = entry.clone();
             change(move |manuscript| add(manuscript, &title, ("expect", Field::List(entry.into_iter().collect()))))
         });
         html! { <li key={says.clone()}><button type="button" class="fact" data-testid={format!("fact-{index}")} {onclick}><span aria-hidden="true">{ "+" }</span>{ label }</button></li> }
@@ -102,7 +104,8 @@ fn criterion(form: &Form<'_>, number: usize) -> Html {
     let path = format!("criterion[{number}]");
     let own = |field: &str| format!("{path}.{field}");
     let manuscript = form.manuscript();
-    let (id, audit) = (manuscript.said(&own("id")), manuscript.entries(&own("audit.keeps")));
+    let id = manuscript.said(&own("id"));
+    let audit = manuscript.entries(&own("audit.keeps"));
     html! {
         <div key={path.clone()} class="entry" data-testid={format!("criterion-{number}")}>
             <div key="head" class="entry-head"><h3>{ format!("Criterion {number}") }</h3>{ form.remover("Remove this criterion", &path) }</div>

@@ -213,7 +213,8 @@ impl Draft {
     pub(super) fn prepare(&mut self) {
         let manuscript = &mut self.manuscript;
         let kind = manuscript.said("kind").to_owned();
-        let (action_parts, questions) = (["criterion", "allow", "limits", "solution", "wrong"], ["question"]);
+        let action_parts = ["criterion", "allow", "limits", "solution", "wrong"];
+        let questions = ["question"];
         let lesson = ["part", "predict", "observe", "happened", "task", "hide", "challenge"];
         let is_lesson = kind == Kind::Lesson.word();
         if !is_lesson && manuscript.said("explain").is_empty() {

@@ -25,12 +25,14 @@ pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
         }
     });
     let chosen = {
-        let (path, facts) = (path.to_owned(), form.editor.known.facts.clone());
+        let path = path.to_owned();
+        let facts = form.editor.known.facts.clone();
         form.link.batch_callback(move |event: Event| {
             let field: HtmlSelectElement = event.target_unchecked_into();
             let fact = field.value().parse().ok().and_then(|index: usize| facts.get(index)).cloned();
             field.set_value("");
-            let (path, entry) = (path.clone(), Field::entry(&fact?.condition.text())?);
+            let path = path.clone();
+            let entry = Field::entry(&fact?.condition.text())?;
             Some(change(move |manuscript| manuscript.push(&path, entry)))
         })
     };

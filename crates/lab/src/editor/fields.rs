@@ -73,7 +73,8 @@ impl Form<'_> {
         let oninput = {
             let path = path.to_owned();
             self.link.callback(move |event: InputEvent| {
-                let (path, text) = (path.clone(), event.target_unchecked_into::<HtmlInputElement>().value());
+                let path = path.clone();
+                let text = event.target_unchecked_into::<HtmlInputElement>().value();
                 let is_removable = kind == "number" || is_optional(&path);
                 change(move |manuscript| match text.trim() {
                     "" if is_removable => manuscript.remove(&path),
@@ -123,7 +124,8 @@ impl Form<'_> {
     ) -> Html {
         let id = id_of(path);
         let oninput = self.link.callback(move |event: InputEvent| {
-            let (set, text) = (set.clone(), event.target_unchecked_into::<HtmlTextAreaElement>().value());
+            let set = set.clone();
+            let text = event.target_unchecked_into::<HtmlTextAreaElement>().value();
             change(move |manuscript| set(manuscript, text))
         });
         let is_wrong = self.fault(path).is_some();

@@ -74,7 +74,8 @@ impl Runs {
 impl Work {
     /// Finds the facts that hold at the end of the run.
     pub(super) fn run(exercise: Exercise) -> Self {
-        let (running, undone) = (with_solution(&exercise), Some(untouched(&exercise)));
+        let running = with_solution(&exercise);
+        let undone = Some(untouched(&exercise));
         Self::new(Job::Run(Box::new(Runs { exercise, running, undone, done: None })))
     }
 

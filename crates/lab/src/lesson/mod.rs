@@ -99,13 +99,15 @@ impl Component for Lesson {
         if crash::stopped() {
             return false;
         }
-        let (is_frame, was_moving) = (matches!(message, Message::Frame(_)), self.playback.run.is_moving());
+        let is_frame = matches!(message, Message::Frame(_));
+        let was_moving = self.playback.run.is_moving();
         self.handle(ctx.props(), message);
         self.refresh(ctx) || !is_frame || was_moving != self.playback.run.is_moving()
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (props, send) = (ctx.props(), ctx.link().callback(|message| message));
+        let props = ctx.props();
+        let send = ctx.link().callback(|message| message);
         let step = props.opened.step;
         let buttons = self.server_buttons(&props.opened);
         let button = |server: ServerId| {
@@ -168,7 +170,8 @@ impl Lesson {
     }
 
     fn handle(&mut self, Props { opened, act, .. }: &Props, message: Message) {
-        let (playback, exercise) = (&mut self.playback, &*opened.exercise);
+        let playback = &mut self.playback;
+        let exercise = &*opened.exercise;
         match message {
             Message::Frame(at_ms) => playback.run.approach(self.ticker.frame(at_ms)),
             Message::Resized => self.stage.measure(),

@@ -29,7 +29,8 @@ fn measured(result: &ExpectationResult) -> Html {
 impl Panel<'_> {
     pub(super) fn draw(&self) -> Html {
         let opened = &self.props.opened;
-        let (number, steps) = (opened.step.number(), if self.has_task() { 4 } else { 3 });
+        let number = opened.step.number();
+        let steps = if self.has_task() { 4 } else { 3 };
         let body = match opened.step {
             Step::Predict | Step::Work => self.predict(),
             Step::Observe => self.observe(),
@@ -94,7 +95,8 @@ impl Panel<'_> {
     }
 
     fn observe(&self) -> Html {
-        let (opened, playback) = (&self.props.opened, self.playback);
+        let opened = &self.props.opened;
+        let playback = self.playback;
         let predicted =
             opened.exercise.predict.as_ref().and_then(|question| Some((&question.ask, opened.given(question)?)));
         // It stays the same element, so that it keeps the focus from pause to pause.

@@ -130,7 +130,8 @@ impl Playback {
     /// The figures that the task's goal is about, once a move has been shown.
     pub(super) fn measurements(&self) -> Vec<ExpectationResult> {
         let (Some(practice), Some((played, Some(_)))) = (&self.plan.practice, &self.played) else { return Vec::new() };
-        let (session, mut goals) = (&played.session, Vec::new());
+        let session = &played.session;
+        let mut goals = Vec::new();
         for condition in practice.goal.iter().filter(|condition| is_measurement(condition) && !self.run.is_moving()) {
             let at = session.now().since(session.start());
             goals.push(Expectation { at, condition: condition.clone(), because: String::new() });
@@ -188,7 +189,8 @@ mod tests {
     fn every_fault_of_a_lesson_waits_for_the_student() {
         for lesson in lessons() {
             let mut playback = Playback::new(&lesson);
-            let (mut caused, mut seconds) = (Vec::new(), 0.0);
+            let mut caused = Vec::new();
+            let mut seconds = 0.0;
             playback.approach();
             loop {
                 seconds += watch(&mut playback);

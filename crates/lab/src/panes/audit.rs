@@ -223,7 +223,9 @@ const NAMES: usize = 3;
 fn rows(findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
     let row = |finding: &&Finding| {
         let onclick = {
-            let (act, at, faults) = (act.clone(), shown.from, finding.faults.clone());
+            let act = act.clone();
+            let at = shown.from;
+            let faults = finding.faults.clone();
             let writes = shown.replays.iter().find(|(known, _)| known == *finding).map(|(_, writes)| writes.clone());
             Callback::from(move |_: MouseEvent| act.emit(Act::PlayFaults(at, faults.clone(), writes.clone())))
         };

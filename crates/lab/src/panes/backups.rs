@@ -49,7 +49,8 @@ impl Backups {
     pub(super) fn draw(&self, locks: &Locks, act: &Callback<Act>) -> Html {
         let row = |BackupRow { name, state, actions }: &BackupRow| {
             let buttons = actions.iter().cloned().map(|(label, command)| {
-                let (title, locked) = (labels::sentence(&command_label(&command)), locks.mark(&command));
+                let title = labels::sentence(&command_label(&command));
+                let locked = locks.mark(&command);
                 let onclick = act.reform(move |_: MouseEvent| Act::Apply(command.clone()));
                 let id = format!("{}-{name}", label.to_lowercase());
                 html! { <button key={label} class="quiet" data-testid={id} aria-disabled={locked} {title} {onclick}>{ label }</button> }

@@ -24,7 +24,8 @@ fn chooser(id: &str, label: &str, choices: Choices, locks: &Locks, act: &Callbac
         choices.iter().map(|choice| (choice.slug, choice.name, is_locked(choice))).collect();
     let is_all_locked = options.iter().all(|(slug, _, is_locked)| *is_locked || *slug == present);
     let onchange = {
-        let (act, options) = (act.clone(), options.clone());
+        let act = act.clone();
+        let options = options.clone();
         Callback::from(move |event: Event| {
             let field: HtmlSelectElement = event.target_unchecked_into();
             let value = field.value();
@@ -52,7 +53,8 @@ fn chooser(id: &str, label: &str, choices: Choices, locks: &Locks, act: &Callbac
 }
 
 fn button(id: String, label: String, command: Command, locks: &Locks, act: &Callback<Act>) -> Html {
-    let (act, is_locked) = (act.clone(), locks.mark(&command));
+    let act = act.clone();
+    let is_locked = locks.mark(&command);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Apply(command.clone())));
     html! {
         <button key={id.clone()} class="quiet" data-testid={id} aria-disabled={is_locked}
@@ -89,7 +91,8 @@ pub(crate) fn of_link(server: ServerId, link: &LinkView, view: &View, locks: &Lo
 /// The button that flips one bit of a copy.
 pub(crate) fn rot(server: ServerId, file: &str, locks: &Locks, act: &Callback<Act>) -> Html {
     let command = Command::Rot { server, file: file.to_owned(), bit: 77 };
-    let (act, is_locked) = (act.clone(), locks.mark(&command));
+    let act = act.clone();
+    let is_locked = locks.mark(&command);
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Apply(command.clone())));
     html! {
         <button key="rot" class="quiet" data-testid="rot" data-file={file.to_owned()} aria-disabled={is_locked}

@@ -38,7 +38,8 @@ impl Component for Inspector {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { view, selected, lines, locks, act } = ctx.props();
         let chooser = view.servers.iter().map(|server| {
-            let (id, act) = (server.id, act.clone());
+            let id = server.id;
+            let act = act.clone();
             let on = *selected == Some(id);
             html! {
                 <button key={id.to_string()} class={classes!("chip", on.then_some("on"))} aria-pressed={on.to_string()}

@@ -133,7 +133,8 @@ impl Component for Invariants {
 
 /// A violation, with a button that seeks to it.
 fn violation_item(index: usize, one: &ViolationView, protocol: Description, act: &Callback<Act>) -> Html {
-    let (act, at) = (act.clone(), one.at);
+    let act = act.clone();
+    let at = one.at;
     let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)));
     html! {
         <li key={index.to_string()} data-testid="violation" data-invariant={one.invariant.name()}>

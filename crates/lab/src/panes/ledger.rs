@@ -217,7 +217,10 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(make()))
     };
-    let (read, delete, why, file) = (row.name.clone(), row.name.clone(), row.name.clone(), row.file);
+    let read = row.name.clone();
+    let delete = row.name.clone();
+    let why = row.name.clone();
+    let file = row.file;
     let last_read = view.operations.iter().rev().find_map(|operation| match &operation.outcome {
         OutcomeView::Ok { version, content: Some(content) }
             if operation.kind == OperationKind::Read && operation.file == row.file =>
@@ -262,11 +265,13 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
 /// The Open and Download buttons for a file's contents.
 pub(crate) fn open_and_download_buttons(file_preview: &FilePreview, act: &Callback<Act>) -> Html {
     let open = {
-        let (act, file_preview) = (act.clone(), file_preview.clone());
+        let act = act.clone();
+        let file_preview = file_preview.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Open(crate::act::Dialog::Preview(file_preview.clone()))))
     };
     let download = {
-        let (act, file_preview) = (act.clone(), file_preview.clone());
+        let act = act.clone();
+        let file_preview = file_preview.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::Download(file_preview.clone())))
     };
     let what = format!("{} {}", file_preview.name, file_preview.origin);

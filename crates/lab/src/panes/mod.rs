@@ -109,7 +109,8 @@ impl Component for Panes {
             }
         };
         let onkeydown = {
-            let (act, tab) = (act.clone(), *tab);
+            let act = act.clone();
+            let tab = *tab;
             Callback::from(move |event: KeyboardEvent| {
                 let to = match event.key().as_str() {
                     "ArrowRight" => tab.moved(1),

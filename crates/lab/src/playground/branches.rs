@@ -104,7 +104,8 @@ impl Playground {
 
     /// Names a new run after how it differs from the current one.
     fn name_of(&self, session: &Session) -> String {
-        let (old, new) = (self.session().scenario(), session.scenario());
+        let old = self.session().scenario();
+        let new = session.scenario();
         if design::is_new_cluster(new) && old.source != new.source {
             return Software::of(new).summary(&new.settings.servers);
         }

@@ -103,7 +103,8 @@ impl Playground {
 
     fn move_comparison(&mut self, what: Move) {
         if self.comparing.is_none() {
-            let (current, family) = (self.runs.current(), self.runs.family());
+            let current = self.runs.current();
+            let family = self.runs.family();
             match what {
                 Move::Open => {
                     self.compare_with(family.iter().rev().map(|branch| branch.id).find(|branch| *branch != current));

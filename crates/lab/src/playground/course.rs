@@ -339,7 +339,8 @@ impl Playground {
     fn unsaved_attempt(&self) -> Option<(String, Kept)> {
         // Someone else's submission is not the learner's own progress.
         let opened = self.opened().filter(|opened| opened.submitted.is_none())?;
-        let (id, kept) = (opened.exercise.id.clone(), opened.kept(self.session()));
+        let id = opened.exercise.id.clone();
+        let kept = opened.kept(self.session());
         (self.course.as_ref()?.progress.kept.get(&id) != Some(&kept)).then_some((id, kept))
     }
 

@@ -44,7 +44,8 @@ impl Playground {
             },
             Export::Png(view) => match self.picture_of(view) {
                 Some(drawing) => {
-                    let (act, name) = (self.act.clone(), format!("{slug}-{}.png", name(view)));
+                    let act = self.act.clone();
+                    let name = format!("{slug}-{}.png", name(view));
                     wasm_bindgen_futures::spawn_local(
                         async move { act.emit(Act::Exported(name, drawing.to_png().await)) },
                     );

@@ -46,7 +46,8 @@ impl Playground {
 
     /// `refusal` is shown instead of the dialog if the file is no history at all.
     fn read_history(&self, file: web_sys::File, refusal: Option<String>) {
-        let (act, name) = (self.act.clone(), file.name());
+        let act = self.act.clone();
+        let name = file.name();
         wasm_bindgen_futures::spawn_local(async move {
             let source = match (read_in_pieces(&file.into()).await, refusal) {
                 (Err(error), _) => Err(format!("{name} can't be read: {error}")),
@@ -90,7 +91,8 @@ fn source(name: String, read: Result<HistoryFile, ReadError>) -> HistorySource {
 }
 
 async fn read_in_pieces(blob: &Blob) -> Result<Result<HistoryFile, ReadError>, FileReadError> {
-    let (mut reader, mut start) = (Reader::default(), 0);
+    let mut reader = Reader::default();
+    let mut start = 0;
     while start < blob.size() {
         let end = blob.size().min(start + PIECE_BYTES);
         reader = match reader.feed(&read_as_bytes(&blob.slice(start, end)).await?) {

@@ -64,9 +64,11 @@ impl Playground {
         let span = span + self.pay_back(span);
         memory::grow_ahead();
         let began_ms = dom::now_ms();
-        let (from, until) = (self.session().now(), self.bounded(self.session().now() + span));
+        let from = self.session().now();
+        let until = self.bounded(self.session().now() + span);
         let session = self.runs.session_mut();
-        let (mut step, mut passed_ms) = (STEP, 0.0);
+        let mut step = STEP;
+        let mut passed_ms = 0.0;
         while session.now() < until && session.check_room().is_ok() && passed_ms < BUDGET_MS {
             session.advance((session.now() + step).min(until));
             let took_ms = dom::now_ms() - began_ms - passed_ms;

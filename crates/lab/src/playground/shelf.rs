@@ -35,7 +35,8 @@ impl SaveState {
 ///
 /// This sends no message: after a slow frame Yew defers messages to a timer, which never fires in a page that is unloading.
 pub(super) fn save_when_hidden(page: &Scope<Playground>) -> Option<EventListener> {
-    let (page, document) = (page.clone(), dom::document()?);
+    let page = page.clone();
+    let document = dom::document()?;
     Some(EventListener::new(&document, "visibilitychange", move |_| {
         match page.get_component().filter(|_| !crash::stopped()) {
             Some(page) if page.parked.is_some() => page.store_attempt(),
@@ -57,7 +58,8 @@ impl Playground {
             SavedRunsAct::Show => {
                 self.save_now();
                 self.dialog = Some(Dialog::Runs(Kept::Asked));
-                let (act, own) = (self.act.clone(), self.save_state.id.clone());
+                let act = self.act.clone();
+                let own = self.save_state.id.clone();
                 wasm_bindgen_futures::spawn_local(async move {
                     let kept = shelf::list().await;
                     act.emit(Act::SavedRuns(SavedRunsAct::Are(
@@ -133,7 +135,8 @@ impl Playground {
             at_ms: js_sys::Date::now(),
             is_unreadable: false,
         };
-        let (act, bytes) = (self.act.clone(), self.runs.to_bytes());
+        let act = self.act.clone();
+        let bytes = self.runs.to_bytes();
         tab::remember(&entry.id);
         tab::remember_runs(&bytes);
         self.save_view_settings();

@@ -234,7 +234,8 @@ impl Playground {
 
     /// When a server became or stopped being the primary, unless it has been the primary from the start.
     fn change(&self, node: NodeId, diagram: &Diagram) -> Option<String> {
-        let (now, start) = (self.session().now(), self.session().start());
+        let now = self.session().now();
+        let start = self.session().start();
         let mut until_now = diagram.primacies.iter().rev().filter(|primacy| primacy.from <= now);
         let last = until_now.find(|primacy| NodeId::Server(primacy.server) == node)?;
         let clock = |at: Time| Time::ZERO + at.since(start);

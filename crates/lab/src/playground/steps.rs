@@ -37,7 +37,8 @@ impl Playground {
                 self.play(false);
                 self.toast = None;
                 let ahead = if self.stop == Stop::Event { NEAR } else { FAR };
-                let (from, end) = (self.session().now(), self.session().end());
+                let from = self.session().now();
+                let end = self.session().end();
                 self.stepping = Some(Search { until: self.bounded(from + ahead), from, end });
                 self.step_further();
             }

@@ -37,7 +37,8 @@ impl Playground {
     pub(super) fn inspect(&mut self) {
         let server = self.inspected.filter(|_| self.tab == Tab::Inspect);
         if !self.playing || self.due.has(Topic::Panes) || self.lines.0 != server {
-            let (session, view) = (self.session(), &self.scene.live);
+            let session = self.session();
+            let view = &self.scene.live;
             let of_protocol = |server| match self.scene.scene.focus {
                 Some(focus) => session.server_lines_of(server, focus.group),
                 None => session.server_lines(server),

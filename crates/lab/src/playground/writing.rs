@@ -37,7 +37,9 @@ pub(super) struct Writing {
 
 impl Writing {
     pub(super) fn new(name: String, session: &Session) -> Self {
-        let (session, pieces, began_ms) = (session.clone(), Array::new(), dom::now_ms());
+        let session = session.clone();
+        let pieces = Array::new();
+        let began_ms = dom::now_ms();
         Self { name, session, written: 0, text: Vec::new(), pieces, began_ms, drawn_ms: began_ms }
     }
 
@@ -79,7 +81,8 @@ impl Playground {
             self.later(Act::WriteSlice);
             return is_drawn;
         }
-        let (name, file) = (writing.name.clone(), writing.file());
+        let name = writing.name.clone();
+        let file = writing.file();
         self.writing = None;
         match file.and_then(|file| files::download_blob(&name, file)) {
             Some(()) => self.notify(format!("Saved {name}."), false),
@@ -98,7 +101,8 @@ impl Playground {
     pub(super) fn writing(&self) -> Html {
         let is_slow = |writing: &&Writing| dom::now_ms() - writing.began_ms >= CARD_DELAY_MS;
         let Some(writing) = self.writing.as_ref().filter(is_slow) else { return Html::default() };
-        let (written, all) = (writing.written as u64, writing.session.events().len() as u64);
+        let written = writing.written as u64;
+        let all = writing.session.events().len() as u64;
         let words = format!("{} % of the events written.", 100 * written / all.max(1));
         let stop = self.act.reform(|_: MouseEvent| Act::StopWriting);
         waiting::card("Writing", &writing.name, (written, all), &words, stop)

@@ -107,8 +107,11 @@ impl ChaosPanel {
     /// Starts chaos and closes the panel, so that the faults are visible. It also leaves slow motion, in which the
     /// first fault would take minutes.
     fn start(&self, props: &Props) -> Callback<MouseEvent> {
-        let (act, rates, seconds) = (props.act.clone(), self.rates(props), self.seconds);
-        let (is_open, is_slow) = (props.is_open, props.speed > REAL_TIME);
+        let act = props.act.clone();
+        let rates = self.rates(props);
+        let seconds = self.seconds;
+        let is_open = props.is_open;
+        let is_slow = props.speed > REAL_TIME;
         Callback::from(move |_: MouseEvent| {
             let some = rates.iter().filter(|(_, rate)| *rate > 0);
             let lasts = Span::from_millis(1_000);

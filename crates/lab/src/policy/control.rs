@@ -89,7 +89,9 @@ fn input(setting: &Setting, value: &str, id: &str, change: &Callback<(String, St
 type Labels = (String, String);
 
 fn emit(change: &Callback<(String, String)>, key: &str, value: &str) -> Callback<MouseEvent> {
-    let (change, key, value) = (change.clone(), key.to_owned(), value.to_owned());
+    let change = change.clone();
+    let key = key.to_owned();
+    let value = value.to_owned();
     Callback::from(move |_: MouseEvent| change.emit((key.clone(), value.clone())))
 }
 
@@ -103,7 +105,9 @@ fn segments(
 ) -> Html {
     let at = setting.choices.iter().position(|choice| choice.value == value).unwrap_or(0);
     let onkeydown = {
-        let (change, setting, id) = (change.clone(), setting.clone(), id.to_owned());
+        let change = change.clone();
+        let setting = setting.clone();
+        let id = id.to_owned();
         Callback::from(move |event: KeyboardEvent| {
             let count = setting.choices.len();
             let to = match event.key().as_str() {
@@ -158,7 +162,8 @@ fn steps(setting: &Setting, value: &str, id: &str, (label, says): Labels, change
         }
     };
     let onkeydown = {
-        let (change, setting) = (change.clone(), setting.clone());
+        let change = change.clone();
+        let setting = setting.clone();
         Callback::from(move |event: KeyboardEvent| {
             let last = setting.choices.len() - 1;
             let to = match event.key().as_str() {
@@ -185,7 +190,8 @@ fn steps(setting: &Setting, value: &str, id: &str, (label, says): Labels, change
 
 fn list(setting: &Setting, value: &str, id: &str, (label, says): Labels, change: &Callback<(String, String)>) -> Html {
     let onchange = {
-        let (change, key) = (change.clone(), setting.key.clone());
+        let change = change.clone();
+        let key = setting.key.clone();
         Callback::from(move |event: Event| {
             let field: HtmlSelectElement = event.target_unchecked_into();
             change.emit((key.clone(), field.value()));
@@ -202,7 +208,8 @@ fn list(setting: &Setting, value: &str, id: &str, (label, says): Labels, change:
 
 fn text(setting: &Setting, value: &str, id: &str, (label, says): Labels, change: &Callback<(String, String)>) -> Html {
     let onchange = {
-        let (change, key) = (change.clone(), setting.key.clone());
+        let change = change.clone();
+        let key = setting.key.clone();
         Callback::from(move |event: Event| {
             let field: HtmlInputElement = event.target_unchecked_into();
             change.emit((key.clone(), field.value()));

@@ -138,7 +138,8 @@ impl Adjustments {
 
     fn finish(self, old: &Scenario, new: Scenario) -> Fitted {
         let mut notes = Vec::new();
-        let (had, has) = (old.settings.servers.len(), new.settings.servers.len());
+        let had = old.settings.servers.len();
+        let has = new.settings.servers.len();
         let is_switch = old.settings.policy.files != new.settings.policy.files;
         if self.servers > 0 {
             notes.push(format!("This needs {has} servers, and the scenario has {had}."));

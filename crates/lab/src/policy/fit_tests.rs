@@ -68,7 +68,8 @@ fn expected_refusal(scenario: &Scenario, key: &str, value: &str) -> Option<Refus
         if asked == key { value.to_owned() } else { reading::value(&asked, &settings).value }
     };
     let numbers = |names: [&str; 3]| names.map(|name| rule(name).parse::<usize>().unwrap());
-    let (servers, copies) = (settings.servers.len(), copies(scenario, key, value));
+    let servers = settings.servers.len();
+    let copies = copies(scenario, key, value);
     match protocol::name(settings.policy.files) {
         "erasure" => of_shards(numbers(["data_shards", "parity_shards", "extra_shards"]), servers, copies),
         "quorum" => of_quorums(numbers(["replication_factor", "write_quorum", "read_quorum"]), servers, copies),

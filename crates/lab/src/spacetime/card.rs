@@ -98,7 +98,8 @@ pub(crate) fn EventCard(Props { told, act }: &Props) -> Html {
     };
     let links = told.chain.iter().map(|(event, clock, sentence)| {
         let is_it = *event == told.event;
-        let (act, event) = (act.clone(), *event);
+        let act = act.clone();
+        let event = *event;
         let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(SpaceTimeAct::Pin(Some(event)))));
         html! {
             <li key={event.0} class={is_it.then_some("it")} aria-current={is_it.then_some("true")}>

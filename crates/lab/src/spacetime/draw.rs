@@ -97,18 +97,21 @@ pub(crate) fn now(picture: &Picture, now: Time) -> Html {
 }
 
 fn line(picture: &Picture, lane: f64, (from, to): (f64, f64)) -> String {
-    let ((x, y), (right, bottom)) = (picture.frame.xy(from, lane), picture.frame.xy(to, lane));
+    let (x, y) = picture.frame.xy(from, lane);
+    let (right, bottom) = picture.frame.xy(to, lane);
     format!("M{x:.1} {y:.1}L{right:.1} {bottom:.1}")
 }
 
 fn across(picture: &Picture, along: f64) -> String {
     let frame = &picture.frame;
-    let ((x, y), (right, bottom)) = (frame.xy(along, frame.across.0), frame.xy(along, frame.across.1));
+    let (x, y) = frame.xy(along, frame.across.0);
+    let (right, bottom) = frame.xy(along, frame.across.1);
     format!("M{x:.1} {y:.1}L{right:.1} {bottom:.1}")
 }
 
 fn arrow(drawn: &DrawnArrow, rank: Option<Rank>) -> Html {
-    let ((x, y), (right, bottom)) = (drawn.begins, drawn.ends);
+    let (x, y) = drawn.begins;
+    let (right, bottom) = drawn.ends;
     let cargo = &drawn.arrow.cargo;
     let fate = match drawn.arrow.fate {
         Fate::Delivered => "delivered",
@@ -155,7 +158,8 @@ fn rect(key: String, class: &'static str, (x, y, width, height): (f64, f64, f64,
 /// The epoch bands at the top, and along each lane whose node has learned of an epoch after the first.
 fn epochs(picture: &Picture) -> Html {
     let Some(word) = picture.epoch_word else { return Html::default() };
-    let (diagram, frame) = (&picture.diagram, &picture.frame);
+    let diagram = &picture.diagram;
+    let frame = &picture.frame;
     let begins: Vec<_> = diagram.epochs();
     let band = match frame.way {
         Way::Right => (18.0, 40.0),
@@ -226,7 +230,8 @@ fn unit(frame: &Frame) -> Html {
 }
 
 fn lanes(picture: &Picture) -> Html {
-    let (diagram, frame) = (&picture.diagram, &picture.frame);
+    let diagram = &picture.diagram;
+    let frame = &picture.frame;
     let drawn = diagram.lanes.iter().filter_map(|node| {
         let lane = frame.lane(*node)?;
         let away = diagram.outages.iter().filter(|outage| outage.node == *node).enumerate().map(|(index, outage)| {
@@ -269,7 +274,8 @@ fn lane_names(picture: &Picture, roles: &[LaneRole]) -> Html {
     let frame = &picture.frame;
     let drawn = roles.iter().filter_map(|LaneRole { node, name, role, change }| {
         let lane = frame.lane(*node)?;
-        let (given, room) = (names::text(name), if frame.way == Way::Right { 13 } else { 8 });
+        let given = names::text(name);
+        let room = if frame.way == Way::Right { 13 } else { 8 };
         let name = &if given == *name { given } else { crate::labels::fit(&given, room) };
         Some(match frame.way {
             Way::Right => html! {
@@ -294,7 +300,8 @@ fn lane_names(picture: &Picture, roles: &[LaneRole]) -> Html {
 }
 
 fn waits(picture: &Picture) -> Html {
-    let (diagram, frame) = (&picture.diagram, &picture.frame);
+    let diagram = &picture.diagram;
+    let frame = &picture.frame;
     let drawn = diagram.waits.iter().take(60).filter_map(|wait| {
         let lane = frame.lane(wait.node)?;
         let from = frame.scale.place(wait.from) + 6.0;
@@ -316,7 +323,8 @@ fn losses(picture: &Picture, losses: &[Loss]) -> Html {
         [certain, Some((loss.carried_out, "loss", "lost"))].into_iter().flatten().filter_map(
             move |(event, class, words)| {
                 let mark = picture.mark_of(event)?;
-                let (cx, cy) = (format!("{:.1}", mark.x), format!("{:.1}", mark.y));
+                let cx = format!("{:.1}", mark.x);
+                let cy = format!("{:.1}", mark.y);
                 Some(html! {
                     <circle key={format!("{}-{}", event.0, loss.operation.0)} {class} {cx} {cy} r="11">
                         <title>{ format!("{} {words}", loss.version) }</title>
@@ -353,7 +361,9 @@ fn folds(picture: &Picture) -> Html {
 fn tear(picture: &Picture, along: f64) -> String {
     let frame = &picture.frame;
     let (from, to) = frame.across;
-    let (mut path, mut at, mut out) = (String::new(), from, 0.0);
+    let mut path = String::new();
+    let mut at = from;
+    let mut out = 0.0;
     while at <= to {
         let (x, y) = frame.xy(along + out, at);
         let verb = if path.is_empty() { 'M' } else { 'L' };

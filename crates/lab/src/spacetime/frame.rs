@@ -91,7 +91,8 @@ impl Frame {
 
     /// Converts ranges along and across the time axis to x, y, width and height.
     pub(crate) fn rect(&self, along: (f64, f64), across: (f64, f64)) -> (f64, f64, f64, f64) {
-        let ((x, y), (right, bottom)) = (self.xy(along.0, across.0), self.xy(along.1, across.1));
+        let (x, y) = self.xy(along.0, across.0);
+        let (right, bottom) = self.xy(along.1, across.1);
         (x, y, (right - x).max(0.0), (bottom - y).max(0.0))
     }
 }

@@ -157,7 +157,8 @@ impl Component for SpaceTime {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { picture, pinned, hovered, filter, roles, losses, now, act } = ctx.props();
-        let (frame, link) = (&picture.frame, ctx.link());
+        let frame = &picture.frame;
+        let link = ctx.link();
         let clock = |at: Time| (Time::ZERO + at.since(picture.zero)).to_string();
         let label = format!(
             "Space-time diagram from {} to {}: {} lines, {} messages",

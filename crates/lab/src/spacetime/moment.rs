@@ -54,7 +54,8 @@ impl Moments {
                 (frame, details.places.clone())
             }
         };
-        let (handle, start) = (self.handle.clone(), session.start());
+        let handle = self.handle.clone();
+        let start = session.start();
         self.shown = Some(Shared::new(Moment { event, frame, handle, marked, start }));
     }
 

@@ -82,7 +82,8 @@ pub(crate) struct Picture {
 
 impl Picture {
     pub(crate) fn new(diagram: Diagram, options: Options, anchor: Time, session: &Session, room: (f64, f64)) -> Self {
-        let (zero, epoch_word) = (session.start(), session.description().roles().map(|roles| roles.epoch));
+        let zero = session.start();
+        let epoch_word = session.description().roles().map(|roles| roles.epoch);
         let folds = if options.fold { folds(&diagram, room) } else { Vec::new() };
         let frame = Frame::new(&diagram, room, &folds);
         let is_heartbeat = |arrow: &&Arrow| arrow.cargo.kind == MessageKind::Heartbeat;
@@ -143,7 +144,8 @@ fn folds(diagram: &Diagram, room: (f64, f64)) -> Vec<Quiet> {
 fn left_out(diagram: &Diagram, arrows: (usize, usize), marks: (usize, usize)) -> Option<String> {
     let window = diagram.is_cut.then_some("The time range was shortened because it has too many events to draw.");
     let nearest = (arrows.1 + marks.1 > 0).then(|| {
-        let (drawn, all) = (arrows.0, arrows.0 + arrows.1);
+        let drawn = arrows.0;
+        let all = arrows.0 + arrows.1;
         format!("Showing the {drawn} messages closest to this moment, out of {all}. Zoom in to see the rest.")
     });
     let nothing = (arrows.0 + marks.0 == 0)
@@ -178,7 +180,8 @@ fn arrows(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (
 }
 
 fn drawn(frame: &Frame, arrow: &Arrow) -> Option<DrawnArrow> {
-    let (from, to) = (frame.lane(arrow.from)?, frame.lane(arrow.to)?);
+    let from = frame.lane(arrow.from)?;
+    let to = frame.lane(arrow.to)?;
     let sent = frame.scale.place(arrow.sent_at);
     let ended = frame.scale.place(arrow.ended_at);
     // Estimate how far across the message got. One that was lost immediately is drawn as a stub.
@@ -252,7 +255,9 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
     named.sort_by_key(|mark| (std::cmp::Reverse(mark.importance), mark.at));
     for mark in named {
         if let Some(spot) = places.find(&mark.label, &around(frame.way, mark.x, mark.y)) {
-            let (text, event, importance) = (mark.label.clone(), mark.event, mark.importance);
+            let text = mark.label.clone();
+            let event = mark.event;
+            let importance = mark.importance;
             labels.push(Label { text, spot, event, importance, is_message: false });
         }
         if labels.len() >= MOST_LABELS {
@@ -268,7 +273,8 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
             Spot { x, y: y - 13.0, anchor: Anchor::Middle },
         ];
         if let Some(spot) = places.find(&drawn.arrow.label, &spots) {
-            let (text, event) = (drawn.arrow.label.clone(), drawn.arrow.sent);
+            let text = drawn.arrow.label.clone();
+            let event = drawn.arrow.sent;
             labels.push(Label { text, spot, event, importance: Importance::Routine, is_message: true });
         }
         if labels.len() >= MOST_LABELS {

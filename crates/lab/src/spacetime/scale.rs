@@ -36,7 +36,9 @@ impl Scale {
         #[allow(clippy::cast_precision_loss)]
         let room = (ends - begins - FOLD_WIDTH * folds.len() as f64).max(1.0);
         let per_micro = room / (micros(to.since(from)) - folded).max(1.0);
-        let (mut pieces, mut at, mut place) = (Vec::new(), from, begins);
+        let mut pieces = Vec::new();
+        let mut at = from;
+        let mut place = begins;
         let mut push = |to: Time, is_fold: bool| {
             let width = if is_fold { FOLD_WIDTH } else { micros(to.since(at)) * per_micro };
             pieces.push(Piece { from: at, to, begins: place, ends: place + width, is_fold });

@@ -143,7 +143,8 @@ impl DiagramState {
         let with_future = self.options.filter == super::options::Filter::PastAndFuture;
         let how = (self.options.heartbeats, with_future);
         let trace = |event: EventId| Shared::new(Trace::new(&self.causality, session, &picture, event, how));
-        let (pinned, hovered) = (self.pinned.map(trace), self.hovered.map(trace));
+        let pinned = self.pinned.map(trace);
+        let hovered = self.hovered.map(trace);
         let known = self.causality.last(session);
         let has_details = |event| {
             let details = self.details.as_ref().filter(|details| details.is_of(event, &self.causality));

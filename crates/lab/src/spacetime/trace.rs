@@ -53,8 +53,8 @@ impl Trace {
         (heartbeats, with_future): (bool, bool),
     ) -> Self {
         let points = &picture.diagram.points;
-        let (first, last) =
-            (points.first().map_or(event, |point| point.event), points.last().map_or(event, |point| point.event));
+        let first = points.first().map_or(event, |point| point.event);
+        let last = points.last().map_or(event, |point| point.event);
         let heartbeats = if heartbeats { Heartbeats::Counted } else { Heartbeats::LeftOut };
         // Include messages that were sent before the window and arrive within it.
         let first = picture.diagram.arrows.iter().map(|arrow| arrow.sent).min().map_or(first, |sent| sent.min(first));
@@ -82,7 +82,8 @@ impl Trace {
         if drawn.arrow.fate != Fate::Delivered {
             return None;
         }
-        let (sent, arrived) = (drawn.arrow.sent, drawn.arrow.ended?);
+        let sent = drawn.arrow.sent;
+        let arrived = drawn.arrow.ended?;
         if self.chain.contains(&sent) && (self.chain.contains(&arrived) || arrived == self.event) {
             return Some(Rank::Cause);
         }
@@ -96,7 +97,8 @@ impl Trace {
 
     /// The highlighted segments of all lanes.
     pub(crate) fn stretches(&self, picture: &Picture) -> Vec<Stretch> {
-        let (diagram, frame) = (&picture.diagram, &picture.frame);
+        let diagram = &picture.diagram;
+        let frame = &picture.frame;
         let mut stretches = Vec::new();
         for node in &diagram.lanes {
             let here: Vec<_> = diagram.points.iter().filter(|point| point.place == Some(*node)).collect();

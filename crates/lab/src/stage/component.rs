@@ -132,7 +132,9 @@ impl Component for LabStage {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { handle, act, start, has_menus, adjustments, marked, locks, .. } = ctx.props();
-        let (Frame { view, scene }, open, link) = (&self.frame, self.open_menu(ctx), ctx.link());
+        let Frame { view, scene } = &self.frame;
+        let open = self.open_menu(ctx);
+        let link = ctx.link();
         let mut stage = handle.stage();
         stage.prepare(scene, adjustments);
         let overlay = stage.layout().map(|layout| {

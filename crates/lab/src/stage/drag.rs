@@ -54,7 +54,8 @@ impl Drag {
     }
 
     fn point_of(&self, event: &PointerEvent) -> Point {
-        let (stage, scale) = (self.stage.get_bounding_client_rect(), self.layout.scale);
+        let stage = self.stage.get_bounding_client_rect();
+        let scale = self.layout.scale;
         Point {
             x: (f64::from(event.client_x()) - stage.left()) / scale,
             y: (f64::from(event.client_y()) - stage.top()) / scale,
@@ -66,7 +67,8 @@ impl Drag {
     }
 
     fn offset(&self) -> Point {
-        let (first, last) = (self.path[0], self.path[self.path.len() - 1]);
+        let first = self.path[0];
+        let last = self.path[self.path.len() - 1];
         Point { x: last.x - first.x, y: last.y - first.y }
     }
 

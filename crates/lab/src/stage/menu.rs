@@ -97,7 +97,8 @@ pub(crate) fn menu(target: &Target, context: MenuContext) -> Option<Menu> {
 impl MenuContext<'_> {
     fn item(&self, slug: impl Into<String>, title: impl Into<String>, hint: impl Into<String>, acts: Vec<Act>) -> Item {
         let is_locked = acts.iter().any(|act| self.locks.on(act).is_some());
-        let (act, acts) = (self.act.clone(), std::cell::RefCell::new(acts));
+        let act = self.act.clone();
+        let acts = std::cell::RefCell::new(acts);
         Item {
             slug: slug.into(),
             title: title.into(),
@@ -315,7 +316,8 @@ impl MenuContext<'_> {
     }
 
     fn link(&self, link: &LinkView) -> Menu {
-        let (first, second) = (link.first, link.second);
+        let first = link.first;
+        let second = link.second;
         let mut choices = faults::link(first, link);
         for choice in &mut choices.all {
             // "Mute" and "deaf" describe a node, not a link. The hints below say which end stops receiving.

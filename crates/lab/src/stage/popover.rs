@@ -61,7 +61,8 @@ impl Component for Popover {
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         let Some(frame) = self.frame.cast::<HtmlElement>() else { return };
-        let (is_new, needs_reposition) = (std::mem::take(&mut self.is_new), std::mem::take(&mut self.needs_reposition));
+        let is_new = std::mem::take(&mut self.is_new);
+        let needs_reposition = std::mem::take(&mut self.needs_reposition);
         if is_new || needs_reposition {
             place(&frame, &ctx.props().target);
         }

@@ -238,7 +238,8 @@ mod tests {
         let mut session = Session::new(&scenario.set("protocol.acks", "1").expect("a setting").into(), 1);
         let write = Command::Write { file: "a".to_owned(), content: vec![1].into(), placement: Placement::EveryServer };
         session.apply(write).expect("a write");
-        let (from, to) = (ServerId(3).into(), ServerId(1).into());
+        let from = ServerId(3).into();
+        let to = ServerId(1).into();
         while !session.messages().iter().any(|message| message.kind == MessageKind::Ack && message.from == from) {
             assert!(session.step());
         }

@@ -41,7 +41,8 @@ impl Target {
 
     /// The copy on whose chip a DOM event occurred.
     pub(super) fn of_chip(event: &Event, Frame { view, .. }: &Frame) -> Option<Self> {
-        let (server, file) = (closest(event, "data-server")?, closest(event, "data-file")?);
+        let server = closest(event, "data-server")?;
+        let file = closest(event, "data-file")?;
         let server = view.servers.iter().find(|one| one.id.0.to_string() == server)?;
         let copy = server.copies.iter().find(|copy| copy.file.0.to_string() == file)?;
         Some(Self::Copy(server.id, copy.name.clone()))

@@ -52,7 +52,9 @@ impl Component for Tools {
             Callback::from(move |_: MouseEvent| act.emit(make()))
         };
         let choose = {
-            let (file, act, is_locked) = (self.file.clone(), act.clone(), write.is_some());
+            let file = self.file.clone();
+            let act = act.clone();
+            let is_locked = write.is_some();
             Callback::from(move |_: MouseEvent| {
                 if is_locked {
                     // The action is rejected, which shows the reason for the lock.
@@ -126,6 +128,7 @@ pub(crate) fn reset(act: &Callback<Act>) -> Html {
 }
 
 fn call(service: &str, act: &Callback<Act>) -> Callback<MouseEvent> {
-    let (act, service) = (act.clone(), service.to_owned());
+    let act = act.clone();
+    let service = service.to_owned();
     Callback::from(move |_: MouseEvent| act.emit(Act::Apply(Command::Call { service: service.clone() })))
 }

@@ -150,7 +150,8 @@ mod tests {
     #[test]
     fn a_stroke_over_one_link_cuts_that_link() {
         let (session, layout) = stage();
-        let (one, other) = (NodeId::Server(ServerId(2)), NodeId::Server(ServerId(3)));
+        let one = NodeId::Server(ServerId(2));
+        let other = NodeId::Server(ServerId(3));
         let middle = layout.way(one, other).expect("both are there").at(0.5);
         let stroke = [Point { x: middle.x - 12.0, ..middle }, Point { x: middle.x + 12.0, ..middle }];
         let commands = cut_by(&stroke, &session.view(), &scene(&session), &layout);

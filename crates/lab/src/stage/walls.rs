@@ -30,7 +30,8 @@ pub(super) struct Props {
 
 impl PartialEq for Props {
     fn eq(&self, other: &Self) -> bool {
-        let (view, old) = (&self.view, &other.view);
+        let view = &self.view;
+        let old = &other.view;
         Rc::ptr_eq(&self.layout, &other.layout) && view.links == old.links && view.client_cuts == old.client_cuts
     }
 }

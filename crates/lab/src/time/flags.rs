@@ -87,7 +87,8 @@ pub(crate) fn draw(flags: &[Flag], scale: Scale, act: &Callback<Act>) -> Html {
         let texts = texts.into_iter().take(MOST_DESCRIBED).collect::<Vec<_>>().join(" ");
         let label = format!("{}: {texts}{more}", labels::clock(flag.at, scale.start));
         let onclick = {
-            let (act, at) = (act.clone(), flag.at);
+            let act = act.clone();
+            let at = flag.at;
             Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)))
         };
         html! {

@@ -13,7 +13,8 @@ const BACK: Span = Span::from_millis(1_000);
 /// The notice, if the run is full.
 pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
     let full = session.check_room().err()?;
-    let (start, now) = (session.start(), session.now());
+    let start = session.start();
+    let now = session.now();
     let back = Time::max(start, now - BACK.min(now.since(start)));
     let send = |make: Box<dyn Fn() -> Act>| {
         let act = act.clone();

@@ -357,7 +357,8 @@ mod tests {
     #[test]
     fn a_long_run_is_scanned_once_in_batches() {
         let mut session = busy();
-        let (start, end) = (session.start(), session.start() + Span::from_millis(4_000));
+        let start = session.start();
+        let end = session.start() + Span::from_millis(4_000);
         let mut follower = Timeline::new(&session);
         for step in 1..=400 {
             session.advance(start + Span::from_millis(10 * step));

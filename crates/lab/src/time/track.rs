@@ -70,7 +70,8 @@ pub(crate) fn draw(track: &Shared<Track>, scale: Scale, begin: Time, end: Time) 
     let bands = track.bands.iter().enumerate().map(|(index, band)| {
         let from = scale.percent(band.from.max(begin));
         let next = track.bands.get(index + 1).map(|next| scale.percent(next.from.max(begin)));
-        let (to, edge) = (next.unwrap_or(right), next.unwrap_or(100.0));
+        let to = next.unwrap_or(right);
+        let edge = next.unwrap_or(100.0);
         let class = if index % 2 == 0 { "band" } else { "band odd" };
         html! {
             <div key={band.epoch.to_string()} {class} style={format!("left:{from:.2}%;width:{:.2}%", (edge - from).max(0.0))}>
@@ -106,7 +107,8 @@ fn Marks(MarksProps { track, scale, begin }: &MarksProps) -> Html {
     // Of overlapping marks of the same kind, draw only the first.
     let mut last: Vec<(&str, f64)> = Vec::new();
     let marks = marks.filter(|mark| {
-        let (class, at) = (log::tone(mark.importance).0, scale.percent(mark.at));
+        let class = log::tone(mark.importance).0;
+        let at = scale.percent(mark.at);
         let same = last.iter_mut().find(|(other, _)| *other == class);
         match same {
             Some((_, before)) if at - *before < APART_PERCENT => return false,

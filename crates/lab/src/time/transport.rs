@@ -135,7 +135,8 @@ fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind
 
 /// The back and play buttons, shared with the comparison's clock.
 pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
-    let (to_start, toggle) = (act.reform(|_: MouseEvent| Act::ToStart), act.reform(|_: MouseEvent| Act::TogglePlay));
+    let to_start = act.reform(|_: MouseEvent| Act::ToStart);
+    let toggle = act.reform(|_: MouseEvent| Act::TogglePlay);
     html! {
         <>
             <button key="back" class="icon" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
@@ -216,7 +217,8 @@ pub(crate) fn icon(path: &'static str) -> Html {
 fn seek(props: &Props, scale: Scale) -> Html {
     let Props { at, start, act, .. } = props;
     let oninput = {
-        let (act, start) = (act.clone(), *start);
+        let act = act.clone();
+        let start = *start;
         Callback::from(move |event: InputEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
             let micros = field.value().parse::<u64>().unwrap_or(start.as_micros());

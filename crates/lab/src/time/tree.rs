@@ -198,14 +198,16 @@ fn menu(ctx: &Context<Tree>, twig: &BranchRow) -> Html {
     let id = twig.id;
     let rename = ctx.link().callback(move |_: MouseEvent| Msg::Rename(id));
     let delete = {
-        let (act, close) = (ctx.props().act.clone(), ctx.link().callback(|(): ()| Msg::Menu(None)));
+        let act = ctx.props().act.clone();
+        let close = ctx.link().callback(|(): ()| Msg::Menu(None));
         Callback::from(move |_: MouseEvent| {
             close.emit(());
             act.emit(Act::Branch(BranchAct::Delete(id)));
         })
     };
     let compare = {
-        let (act, close) = (ctx.props().act.clone(), ctx.link().callback(|(): ()| Msg::Menu(None)));
+        let act = ctx.props().act.clone();
+        let close = ctx.link().callback(|(): ()| Msg::Menu(None));
         Callback::from(move |_: MouseEvent| {
             close.emit(());
             act.emit(Act::Compare(Move::With(id)));

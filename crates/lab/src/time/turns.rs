@@ -121,7 +121,8 @@ mod tests {
     #[test]
     fn heavy_traffic_halves_the_update_rate() {
         let counts = |is_crowded| second(16.7, is_crowded).map(|moments| moments.len() - 1);
-        let (usual, crowded) = (counts(false), counts(true));
+        let usual = counts(false);
+        let crowded = counts(true);
         assert!(
             crowded.iter().zip(usual).all(|(crowded, usual)| (1..=usual / 2).contains(crowded)),
             "{crowded:?} {usual:?}"

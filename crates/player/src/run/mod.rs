@@ -93,7 +93,8 @@ impl Run {
     /// The same, with some details left out.
     #[must_use]
     pub fn without(session: Session, hidden: Hidden) -> Self {
-        let (narrator, view) = (Narrator::new(&session), session.view());
+        let narrator = Narrator::new(&session);
+        let view = session.view();
         let scene = Scene::of(&session, &view, Detail::default(), None);
         let mut run = Self {
             shown: Shown { scene, tallies: Vec::new(), history: None, table: None },
@@ -247,7 +248,8 @@ impl Run {
 
     /// The times of the planned faults and of the visitor's.
     pub(crate) fn faults(&self) -> Vec<Time> {
-        let (plan, start) = (&self.session.scenario().plan, self.session.start());
+        let plan = &self.session.scenario().plan;
+        let start = self.session.start();
         let end = self.session.commands().iter().find(|timed| timed.command == Command::EndPlan);
         let planned = plan.iter().map(|timed| (start + timed.at.since(Time::ZERO), &timed.command));
         let planned = planned.filter(|(at, _)| end.is_none_or(|end| *at <= end.at));
@@ -263,7 +265,8 @@ impl Run {
 
     fn look(&mut self) {
         self.view = self.session.view();
-        let (session, view) = (&self.session, &self.view);
+        let session = &self.session;
+        let view = &self.view;
         let detail = Detail::for_story(session);
         let coordinator = (detail.coordinator || self.detail.coordinator) && !self.hidden.roles;
         let detail = Detail { coordinator, zones: detail.zones || self.detail.zones, ..detail };
@@ -445,7 +448,8 @@ impl Run {
 }
 
 fn highlight(scene: &mut Scene, all: &[Highlight], view: &View) {
-    let (mut nodes, mut files) = (Vec::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut files = Vec::new();
     for one in all {
         match one {
             Highlight::Node(node) => nodes.push(*node),

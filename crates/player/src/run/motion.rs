@@ -29,9 +29,12 @@ impl Run {
         self.unread_ms -= frame_ms;
         self.written_ms += frame_ms;
         if self.is_caption_current() {
-            let (now, is_following) = (self.session.now(), self.narrator.is_following());
+            let now = self.session.now();
+            let is_following = self.narrator.is_following();
             let timeout = self.scene().timers.iter().map(|(_, timer)| timer.expires.since(timer.set)).max();
-            let (messages, unread_ms, shows_heartbeats) = (&self.messages, self.unread_ms, self.shows_heartbeats());
+            let messages = &self.messages;
+            let unread_ms = self.unread_ms;
+            let shows_heartbeats = self.shows_heartbeats();
             let moment = PaceInput { now, messages, unread_ms, is_following, shows_heartbeats, timeout };
             let step = self.pace.step(frame_ms, moment);
             self.advance((now + step).min(self.horizon).min(limit));
@@ -102,12 +105,14 @@ impl Run {
     /// Advances in small steps, and stops early at a new beat or at the first message after a wait.
     fn advance(&mut self, until: Time) {
         let step = Span::from_micros((until.since(self.session.now()).as_micros() / 32).max(500));
-        let (scene, shows_heartbeats) = (&self.shown.scene, self.shows_heartbeats());
+        let scene = &self.shown.scene;
+        let shows_heartbeats = self.shows_heartbeats();
         let is_paced = |message: &MessageView| {
             (shows_heartbeats || message.kind != MessageKind::Heartbeat) && scene.draws(message)
         };
         let was_idle = !self.messages.iter().any(is_paced);
-        let (mut has_changed, events) = (false, self.session.events().len());
+        let mut has_changed = false;
+        let events = self.session.events().len();
         while self.session.now() < until && self.session.check_room().is_ok() {
             self.session.advance((self.session.now() + step).min(until));
             let is_new = self.narrator.read(&self.session);

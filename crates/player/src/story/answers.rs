@@ -14,7 +14,9 @@ use super::{Caption, Claim, Tone};
 pub(super) type Versions = (Option<Version>, Option<Version>);
 
 pub(super) fn read(caption: &mut Caption, subject: (&str, &str), request: Request, versions: Versions, corrupt: bool) {
-    let ((client, file), read, (found, acknowledged)) = (subject, request.operation, versions);
+    let (client, file) = subject;
+    let read = request.operation;
+    let (found, acknowledged) = versions;
     let version = caption.claim(Claim::Found { read, version: found });
     caption.say(&match found {
         Some(_) => format!("{client} reads {file} {version}."),

@@ -244,7 +244,8 @@ impl Beat {
             }
             (Self::ZoneOutage(first), Self::ZoneOutage(more)) => Some(Self::ZoneOutage([&first[..], more].concat())),
             _ => {
-                let ((count, are_cut), (_, same)) = (links(self)?, links(later)?);
+                let (count, are_cut) = links(self)?;
+                let (_, same) = links(later)?;
                 (are_cut == same).then_some(Self::Links { count: count + 1, are_cut })
             }
         }

@@ -77,7 +77,8 @@ fn asks(caption: &mut Caption, campaign: &Campaign, session: &Session, group: &C
     };
     caption.say(&sentence);
     if let Some(candidate) = candidates().find(|one| one.id == server && one.votes.len() < one.votes_needed) {
-        let (count, needed) = (candidate.votes.len(), candidate.votes_needed);
+        let count = candidate.votes.len();
+        let needed = candidate.votes_needed;
         let votes = caption.claim(Claim::Votes { server, term, count, needed });
         caption.say(&format!("{votes}."));
     }
@@ -115,7 +116,8 @@ fn deposed(caption: &mut Caption, leader: &ConsensusServerView, group: GroupId) 
 /// Who leads, or why nobody does.
 pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView, session: &Session) {
     let is_up = |id: &&ServerId| group.servers.iter().any(|one| one.id == **id && one.status == ServerStatus::Up);
-    let (up, needed) = (group.status.members.iter().filter(is_up).count(), group.status.quorum.unwrap_or(1));
+    let up = group.status.members.iter().filter(is_up).count();
+    let needed = group.status.quorum.unwrap_or(1);
     let newest = running(group, ConsensusRole::Leader).max_by_key(|leader| leader.term);
     match newest {
         _ if (1..needed).contains(&up) => {

@@ -49,7 +49,8 @@ pub fn outcome(session: &Session, view: &View) -> Option<Caption> {
 
 fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session: &Session, view: &View) {
     let request = Request { operation: own.id, client: NodeId::Client(own.client), kind: own.kind, file: own.file };
-    let (client, file) = (client_subject(request.client, view), short_name(&own.name));
+    let client = client_subject(request.client, view);
+    let file = short_name(&own.name);
     let what = match own.kind {
         OperationKind::Write => format!("write of {file}"),
         OperationKind::Read => format!("read of {file}"),

@@ -60,7 +60,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             caption.say(&format!("so {server} confirms the write."));
         }
         Beat::Read { request, found, acknowledged, is_corrupt: false, gathered: Some(ref gathered) } => {
-            let (client, read) = (client_subject(request.client, view), request.operation);
+            let client = client_subject(request.client, view);
+            let read = request.operation;
             let row = view.ledger.rows.iter().find(|row| row.file == request.file);
             if gathered.siblings.len() > 1 {
                 let count = caption.claim(Claim::Siblings { read, count: gathered.siblings.len() });
@@ -95,7 +96,8 @@ fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w,
 }
 
 fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, versions: Versions, is_deleted: bool) {
-    let (read, (found, acknowledged)) = (request.operation, versions);
+    let read = request.operation;
+    let (found, acknowledged) = versions;
     let got = caption.claim(Claim::Found { read, version: found });
     let Some(written) = gathered.written.filter(|written| found <= Some(*written)) else {
         caption.say(&format!("The client gets {got}."));

@@ -138,7 +138,8 @@ impl Writer<'_> {
             }
             Beat::Confirmed { update, acks } => self.confirmed(update, acks),
             Beat::Read { request, found, acknowledged, is_corrupt, .. } => {
-                let (client, file) = (self.client(request.client), self.file(request.file));
+                let client = self.client(request.client);
+                let file = self.file(request.file);
                 answers::read(&mut self.caption, (&client, &file), request, (found, acknowledged), is_corrupt);
             }
             Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
@@ -173,7 +174,8 @@ impl Writer<'_> {
             }
             Beat::Fenced { server, from } => self.fenced(server, from),
             Beat::Discarded(server, count) => {
-                let (updates, leader) = (counted(count, "update"), self.roles.leader);
+                let updates = counted(count, "update");
+                let leader = self.roles.leader;
                 self.say(&format!("{server} discards {updates} that the {leader} doesn't have."));
                 self.losses();
             }
@@ -233,7 +235,8 @@ impl Writer<'_> {
     }
 
     fn request(&mut self, Request { client, kind, file, .. }: Request) {
-        let (client, file) = (self.client(client), self.file(file));
+        let client = self.client(client);
+        let file = self.file(file);
         self.say(&match kind {
             OperationKind::Write => format!("{client} writes {file}."),
             OperationKind::Read => format!("{client} asks for {file}."),
@@ -243,7 +246,8 @@ impl Writer<'_> {
     }
 
     fn update(&mut self, Update { server, file: id, version }: Update, to: &[ServerId], after_ack: bool) {
-        let (file, leader) = (self.file(id), self.roles.leader);
+        let file = self.file(id);
+        let leader = self.roles.leader;
         let receivers = self.caption.claim(Claim::Sent { server, file: id, version, to: to.to_vec() });
         let version = self.caption.claim(Claim::Logged { server, file: id, version });
         let replicas = match to.len() {
@@ -324,7 +328,8 @@ impl Writer<'_> {
     }
 
     fn takeover(&mut self, server: ServerId, group: GroupId, epoch: Epoch) {
-        let (name, leader) = (self.caption.claim(Claim::TookOver { server, group, epoch }), self.roles.leader);
+        let name = self.caption.claim(Claim::TookOver { server, group, epoch });
+        let leader = self.roles.leader;
         let files = self.partial_takeover(server, group);
         let of_files = format!(" of {}", list(&files, 2, "files"));
         let scope = match self.station(server) {

@@ -37,12 +37,14 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
         }
         Beat::Request(Request { client, kind: OperationKind::Write, file, .. }) => {
             let Some(code) = session.describe(file).and_then(|file| code(file.protocol)) else { return false };
-            let (client, shards) = (client_subject(client, view), claim_code(caption, code));
+            let client = client_subject(client, view);
+            let shards = claim_code(caption, code);
             caption.say(&format!("{client} writes {}. One server turns it into {shards}.", name(file)));
         }
         Beat::Stored { server, file, version, ref servers } => {
             caption.claim(Claim::WriteQuorum { file, version, servers: servers.clone() });
-            let (count, file) = (servers.len(), name(file));
+            let count = servers.len();
+            let file = name(file);
             caption
                 .say(&format!("{count} servers have stored their shards of {file}, so {server} confirms the write."));
         }
@@ -83,7 +85,8 @@ pub(super) fn survival(caption: &mut Caption, session: &Session, view: &View) ->
 
 /// Returns whether a lack of shards is why the file is lost. A later write may have restored all of them.
 fn too_few_left(caption: &mut Caption, session: &Session, row: &LedgerRow) -> bool {
-    let (file, (_, reason)) = (row.file, session.ledger_reason(row.file));
+    let file = row.file;
+    let (_, reason) = session.ledger_reason(row.file);
     let mut counts =
         reason.claims().filter(|claim| matches!(claim, check::Claim::Shards { .. } | check::Claim::ShardsNeeded(_)));
     let (Some(left), Some(needed)) = (counts.next(), counts.next()) else { return false };
@@ -102,7 +105,9 @@ fn intact(
     (description, row): (&FileDescription, &LedgerRow),
     (needed, all): (usize, usize),
 ) {
-    let (file, name, count) = (row.file, short_name(&row.name), shards_online(description, view));
+    let file = row.file;
+    let name = short_name(&row.name);
+    let count = shards_online(description, view);
     let corrupt = description.holders.iter().filter(|holder| holder.health == CopyHealth::Corrupt).count();
     let online = caption.claim(Claim::RunningCount { file, count, is_exact: true });
     let total = caption.claim(Claim::Members(all));

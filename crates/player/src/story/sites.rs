@@ -21,7 +21,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             caption.say(&format!("{server} acknowledges {} {version} without waiting for another site.", name(file)));
         }
         Beat::Read { request, .. } if session.siblings(request.operation).len() > 1 => {
-            let (read, client) = (request.operation, client_subject(request.client, view));
+            let read = request.operation;
+            let client = client_subject(request.client, view);
             let count = caption.claim(Claim::Siblings { read, count: session.siblings(read).len() });
             caption.say(&format!("{client} reads {} and gets", name(request.file)));
             caption.sentence(Tone::Strong, &format!("{count} siblings.")).say("The client must merge them.");
@@ -36,8 +37,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             let Some((row, difference)) = rows.find_map(|row| Some((row, session.site_difference(row.file)?))) else {
                 return agreement(caption, session, view).is_some();
             };
-            let (sites, name) =
-                (caption.claim(Claim::Ledger(row.file, check::Claim::Differ(difference))), name(row.file));
+            let sites = caption.claim(Claim::Ledger(row.file, check::Claim::Differ(difference)));
+            let name = name(row.file);
             if difference.has_same_updates {
                 caption.sentence(Tone::Bad, &format!("{sites} have diverged:"));
                 caption.say(&format!("they have the same updates of {name}, but different contents."));

@@ -57,7 +57,8 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
 
 /// Tells of the files that only data in transit can still save, and returns the others.
 fn in_doubt<'a>(caption: &mut Caption, session: &Session, rows: &[&'a LedgerRow]) -> Vec<&'a LedgerRow> {
-    let (mut doubtful, mut kept) = (Vec::new(), Vec::new());
+    let mut doubtful = Vec::new();
+    let mut kept = Vec::new();
     for row in rows {
         let (_, reason) = session.ledger_reason(row.file);
         if let Some(claim) = reason.claims().find(|claim| matches!(claim, check::Claim::InTransit(_))) {
@@ -228,7 +229,8 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
 
 fn single_copies(caption: &mut Caption, rows: &[&LedgerRow], view: &View) {
     let Some(first) = rows.first() else { return };
-    let ((files, verb), servers) = (subject(rows, "has", "each have"), live_copies(first, view));
+    let (files, verb) = subject(rows, "has", "each have");
+    let servers = live_copies(first, view);
     let place = if rows.iter().all(|row| live_copies(row, view) == servers) {
         format!(", on {}", claim_each(caption, rows, &|file| Claim::RunningCopies { file, servers: servers.clone() }))
     } else {
@@ -270,7 +272,8 @@ fn services(caption: &mut Caption, view: &View) {
     let on_duty = |duty: Duty| -> Vec<ServerId> {
         service.instances.iter().filter(|instance| instance.duty == duty).map(|instance| instance.server).collect()
     };
-    let (active, standby) = (on_duty(Duty::Serves), on_duty(Duty::StandsBy));
+    let active = on_duty(Duty::Serves);
+    let standby = on_duty(Duty::StandsBy);
     if active.is_empty() {
         caption.sentence(Tone::Bad, "The service is down.");
     } else {

@@ -67,7 +67,8 @@ pub(crate) fn in_plain_words(text: &str, view: &View) -> String {
 pub(super) fn with_names(text: &str, names: &Names, view: &View) -> String {
     let only = if let [only] = &view.clients[..] { names.get(only.id) } else { None };
     let Some(name) = only else { return names.apply(text.to_owned()) };
-    let (mut result, mut copied) = (String::new(), 0);
+    let mut result = String::new();
+    let mut copied = 0;
     for (at, found) in text.match_indices("he client") {
         let end = at + found.len();
         if text[..at].ends_with(['T', 't']) && !text[end..].starts_with(char::is_alphanumeric) {

@@ -142,7 +142,8 @@ fn a_variation_has_its_own_opening_and_answer_and_names_writes_by_their_values()
         [("sites-counter", 2, "+3"), ("sites-lost-update", 1, "“Friday”"), ("split-brain", 1, "“12A: Bob”")]
     {
         let scenario = Arc::new(Scenario::by_slug(slug).unwrap().varied(Some(number)).unwrap());
-        let (tried, mut visit) = (scenario.tried().unwrap(), Visit::of(&scenario));
+        let tried = scenario.tried().unwrap();
+        let mut visit = Visit::of(&scenario);
         assert!(visit.run.caption().text().contains(&tried.title));
         while !visit.run.is_over() {
             visit.frame();

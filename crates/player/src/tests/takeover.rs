@@ -35,7 +35,8 @@ impl Visit {
 
     /// Whether a card shows the visitor's last write, or its client has an answer.
     fn has_last_write_arrived(&self, text: &str) -> bool {
-        let (session, scene) = (self.run.session(), self.run.scene());
+        let session = self.run.session();
+        let scene = self.run.scene();
         let at = session.commands().last().expect("there is a command").at;
         let view = session.view();
         let write = view.operations.iter().rfind(|one| one.started == at);
@@ -62,7 +63,8 @@ impl Visit {
 
 /// The same run in a scenario that never had the rest of its script.
 fn without_later_script(session: &Session) -> Session {
-    let (scenario, start) = (session.scenario(), session.start());
+    let scenario = session.scenario();
+    let start = session.start();
     let end = takeover_time(session).expect("the visitor has taken over");
     let plan = scenario.plan.iter().filter(|timed| timed.at.as_micros() <= end.since(start).as_micros());
     let scenario = Arc::new(Scenario { plan: plan.cloned().collect(), ..Scenario::clone(scenario) });
@@ -124,7 +126,8 @@ fn no_scripted_command_follows_the_first_action_and_each_action_is_answered_in_t
                 }
             }
             visit.watch([0.05, 0.5, 3.0][below(3)]);
-            let (caption, scene) = (visit.run.caption().text(), visit.run.scene());
+            let caption = visit.run.caption().text();
+            let scene = visit.run.scene();
             assert!(!caption.contains("mine.txt v") || scene.protocol.has_peers(), "{what}: {caption}");
             let is_id = |word: &&str| word.strip_prefix('S').is_some_and(|rest| rest.parse::<u8>().is_ok());
             for server in caption.split([' ', ',', '.', '\'']).filter(is_id) {
@@ -163,7 +166,8 @@ fn the_script_neither_overwrites_the_visitors_edits_nor_reconnects_the_sites() {
     visit.take_over(Action::Disconnect(ServerId(1)));
     assert!(visit.has_seen("S1 goes offline"), "{}", visit.transcript());
     for (site, text) in [(1, "MINE-A"), (2, "MINE-B")] {
-        let (file, content) = ("meeting.txt".to_owned(), Content::new(text.as_bytes()));
+        let file = "meeting.txt".to_owned();
+        let content = Content::new(text.as_bytes());
         let request = FileRequest::Write { file, content, placement: Placement::EveryServer };
         visit.take_over(Action::AtSite(ServerId(site), request));
         visit.watch(2.0);
@@ -181,7 +185,8 @@ fn the_caption_and_why_are_about_the_visitors_lost_write_and_not_the_scripts() {
     visit.watch_to_the_end();
     visit.take_over(Action::Disconnect(ServerId(1)));
     for (site, text) in [(1, "AAA"), (2, "BBB")] {
-        let (file, content) = ("meeting.txt".to_owned(), Content::new(text.as_bytes()));
+        let file = "meeting.txt".to_owned();
+        let content = Content::new(text.as_bytes());
         visit.take_over(Action::AtSite(
             ServerId(site),
             FileRequest::Write { file, content, placement: Placement::EveryServer },
@@ -191,7 +196,8 @@ fn the_caption_and_why_are_about_the_visitors_lost_write_and_not_the_scripts() {
     visit.take_over(Action::Heal);
     visit.watch_to_the_end();
     assert!(visit.run.caption().text().contains("“AAA” is lost"), "{}", visit.transcript());
-    let (session, why) = (visit.run.session(), visit.run.session().why("meeting.txt").unwrap());
+    let session = visit.run.session();
+    let why = visit.run.session().why("meeting.txt").unwrap();
     let summary = visit.run.narrator().text_with_texts(&why.summary, session);
     assert!(summary.starts_with("“AAA” was lost") && summary.contains("“BBB”"), "{summary}");
 }

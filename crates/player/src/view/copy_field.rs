@@ -14,12 +14,16 @@ pub(super) struct Props {
 /// A text with a button that copies it.
 #[function_component]
 pub(super) fn Field(Props { id, label, text }: &Props) -> Html {
-    let (field, outcome) = (use_node_ref(), use_state(|| ""));
+    let field = use_node_ref();
+    let outcome = use_state(|| "");
     let onclick = {
-        let (field, text, outcome) = (field.clone(), text.clone(), outcome.clone());
+        let field = field.clone();
+        let text = text.clone();
+        let outcome = outcome.clone();
         Callback::from(move |_| {
             field.cast::<HtmlTextAreaElement>().into_iter().for_each(|field| field.select());
-            let (text, outcome) = (text.clone(), outcome.clone());
+            let text = text.clone();
+            let outcome = outcome.clone();
             wasm_bindgen_futures::spawn_local(async move {
                 outcome.set(if copy(&text).await { "Copied." } else { "It is selected. Copy it from the field." });
             });

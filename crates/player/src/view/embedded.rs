@@ -23,7 +23,8 @@ impl EmbeddedStage {
     pub fn new(class: &str) -> Self {
         let elements = || {
             let document = web_sys::window()?.document()?;
-            let (host, root) = (document.create_element("div").ok()?, document.create_element("div").ok()?);
+            let host = document.create_element("div").ok()?;
+            let root = document.create_element("div").ok()?;
             host.set_class_name(class);
             root.set_class_name("player inherited");
             host.attach_shadow(&ShadowRootInit::new(ShadowRootMode::Open)).ok()?.append_child(&root).ok()?;

@@ -155,7 +155,9 @@ fn preview(content: &Content) -> Option<&str> {
 /// The form. It belongs in a dialog, which each of its actions closes.
 #[function_component]
 pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
-    let (name, text, submit) = (use_node_ref(), use_node_ref(), use_node_ref());
+    let name = use_node_ref();
+    let text = use_node_ref();
+    let submit = use_node_ref();
     let existing = &opened.existing;
     let opened = use_memo((), |()| opened.clone());
     let is_new = opened.state.is_none();
@@ -177,7 +179,10 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
         },
     );
     let onsubmit = {
-        let (name, text, file, site) = (name.clone(), text.clone(), opened.name.clone(), opened.site);
+        let name = name.clone();
+        let text = text.clone();
+        let file = opened.name.clone();
+        let site = opened.site;
         act.reform(move |_: SubmitEvent| {
             let name =
                 name.cast::<HtmlInputElement>().map_or_else(|| file.clone(), |field| field.value().trim().to_owned());
@@ -207,7 +212,9 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
         None => Action::ReadFile(file.clone()),
     });
     let edits = site.and_then(|(site, data_type)| {
-        let (data_type, file, value) = (data_type?, opened.name.clone(), known.clone().unwrap_or_default());
+        let data_type = data_type?;
+        let file = opened.name.clone();
+        let value = known.clone().unwrap_or_default();
         let edit = act.reform(move |edit| Action::AtSite(site, FileRequest::Edit { file: file.clone(), edit }));
         (data_type != DataType::Text).then(|| html! { <super::edits::Edits {data_type} {value} {edit} /> })
     });

@@ -20,10 +20,13 @@ pub(super) struct Props {
 /// Its address is written when it is about to be used, since the run changes with every frame.
 #[function_component]
 pub(super) fn LabLink(Props { run, site, warn, children }: &Props) -> Html {
-    let (anchor, has_warned) = (use_node_ref(), use_mut_ref(|| false));
+    let anchor = use_node_ref();
+    let has_warned = use_mut_ref(|| false);
     let lab = format!("{}?lab", site.as_deref().unwrap_or_default());
     let refresh = {
-        let (run, anchor, lab) = (run.clone(), anchor.clone(), lab.clone());
+        let run = run.clone();
+        let anchor = anchor.clone();
+        let lab = lab.clone();
         move || {
             let link = run.read(|run| run.session().to_link())?;
             anchor.cast::<HtmlAnchorElement>()?.set_href(&format!("{lab}#{link}"));
@@ -34,7 +37,9 @@ pub(super) fn LabLink(Props { run, site, warn, children }: &Props) -> Html {
         let refresh = refresh.clone();
         Callback::from(move |_| drop(refresh()))
     };
-    let (run, warn, is_same_tab) = (run.clone(), warn.clone(), site.is_none());
+    let run = run.clone();
+    let warn = warn.clone();
+    let is_same_tab = site.is_none();
     let onclick = Callback::from(move |event: MouseEvent| {
         let Some(link) = refresh() else { return };
         let is_whole = run.read(|run| {

@@ -56,7 +56,8 @@ impl Component for Modal {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { label, class, closed, has_closing_backdrop, children, .. } = ctx.props();
-        let (node, close) = (self.node.clone(), closed.clone());
+        let node = self.node.clone();
+        let close = closed.clone();
         let onclick = has_closing_backdrop.then_some(move |event: MouseEvent| {
             if event.target().is_some_and(|target| node.get().is_some_and(|dialog| *dialog == target)) {
                 close.emit(());

@@ -20,10 +20,13 @@ pub(crate) async fn file(run: &SharedRun, format: &str) -> Result<Blob, &'static
 /// A button for each format. `done` gets the message to show.
 fn buttons(run: &SharedRun, done: &Callback<String>) -> Html {
     let button = |(format, label): (&'static str, &'static str)| {
-        let (run, done) = (run.clone(), done.clone());
+        let run = run.clone();
+        let done = done.clone();
         let onclick = Callback::from(move |_| {
             let slug = run.read(|run| run.session().scenario().slug.clone()).unwrap_or_default();
-            let (name, run, done) = (format!("{slug}.{format}"), run.clone(), done.clone());
+            let name = format!("{slug}.{format}");
+            let run = run.clone();
+            let done = done.clone();
             done.emit(format!("Preparing {name}…"));
             wasm_bindgen_futures::spawn_local(async move {
                 done.emit(match file(&run, format).await.map(|blob| download(&name, blob.into())) {
@@ -48,7 +51,9 @@ pub(super) struct Props {
 
 #[function_component]
 pub(super) fn Save(Props { run, notify }: &Props) -> Html {
-    let (toggle, is_open, outcome) = (use_node_ref(), use_state(|| false), use_state(String::new));
+    let toggle = use_node_ref();
+    let is_open = use_state(|| false);
+    let outcome = use_state(String::new);
     let Some(notify) = notify.clone() else {
         let status = (*outcome).clone();
         return html! {
@@ -60,7 +65,8 @@ pub(super) fn Save(Props { run, notify }: &Props) -> Html {
         };
     };
     let close = {
-        let (toggle, is_open) = (toggle.clone(), is_open.clone());
+        let toggle = toggle.clone();
+        let is_open = is_open.clone();
         Callback::from(move |()| {
             is_open.set(false);
             toggle.cast::<HtmlElement>().and_then(|toggle| toggle.focus().ok());

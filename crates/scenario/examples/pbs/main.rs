@@ -147,7 +147,8 @@ mod tests {
         for profile in &PROFILES {
             let scenario = profile.scenario((1, 1));
             let fresh = trials(&scenario, Span::ZERO, SEED).take(COUNT).filter(|trial| trial.is_fresh).count();
-            let (fresh, paper) = (share(fresh, COUNT), profile.fresh_at_once);
+            let fresh = share(fresh, COUNT);
+            let paper = profile.fresh_at_once;
             // The paper rounds some of these to a whole percent.
             let tolerance = 0.005 + 3.0 * standard_error(paper, COUNT);
             assert!((fresh - paper).abs() < tolerance, "{}: {fresh}, but the paper has {paper}", profile.name);

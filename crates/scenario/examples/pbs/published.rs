@@ -34,7 +34,8 @@ pub struct Row {
 
 impl Profile {
     pub fn scenario(&self, (read, write): (u8, u8)) -> Scenario {
-        let (read, write) = (read.to_string(), write.to_string());
+        let read = read.to_string();
+        let write = write.to_string();
         let quorums = [("protocol.read_quorum", read.as_str()), ("protocol.write_quorum", write.as_str())];
         let scenario = Scenario::parse(self.name, self.source);
         let changes = self.change.into_iter().chain(quorums);

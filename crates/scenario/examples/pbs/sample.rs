@@ -43,7 +43,8 @@ impl Sample {
     /// 99.9 % fresh. That is random, so this gives the median and the range of 95 % of such searches.
     pub fn first_crossing(&self, search: Search) -> Estimate {
         let reached_with = |probability: f64| {
-            let (mut wait, mut still_searching) = (Span::ZERO, 1.0);
+            let mut wait = Span::ZERO;
+            let mut still_searching = 1.0;
             loop {
                 still_searching *= 1.0 - chance_to_stop(search.samples, self.share_above(wait));
                 if 1.0 - still_searching >= probability {

@@ -63,14 +63,17 @@ impl Cluster {
 
     fn trial(&mut self, wait: Span) -> Trial {
         self.events.clear();
-        let ([writer, _], [_, reader]) = (self.draw_zone(), self.draw_zone());
+        let [writer, _] = self.draw_zone();
+        let [_, reader] = self.draw_zone();
         let write_latency = self.write(Some(writer));
         self.world.advance(self.world.now() + wait);
         let read_latency =
             self.request(Some(reader), FileRequest::Read { file: self.file.0.clone(), from: ReadFrom::Primary });
         self.drain_network();
 
-        let (mut written, mut found, mut responders) = (None, None, [].as_slice());
+        let mut written = None;
+        let mut found = None;
+        let mut responders = [].as_slice();
         for event in &self.events {
             match &event.kind {
                 EventKind::OperationDone { version, .. } => written = Some(*version),

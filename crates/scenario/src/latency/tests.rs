@@ -46,8 +46,8 @@ fn a_pareto_distribution_needs_no_other_field_and_suits_a_disk() {
 
 #[test]
 fn every_latency_is_read_back_from_its_text() {
-    let (uniform, exponential) =
-        (r#"{ least = "1 us", most = "2 s" }"#, r#"{ least = "0 ms", mean_above = "1.5 ms" }"#);
+    let uniform = r#"{ least = "1 us", most = "2 s" }"#;
+    let exponential = r#"{ least = "0 ms", mean_above = "1.5 ms" }"#;
     let by_message = format!("{{ updates = {PARETO}, others = {uniform} }}");
     for value in ["\"20 ms\"", uniform, exponential, MIXTURE, PARETO, &by_message] {
         assert_eq!(latency(&latency_text(latency(value))), latency(value), "{value}");

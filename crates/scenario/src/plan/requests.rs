@@ -204,7 +204,8 @@ impl MergeForm {
 
 impl EditForm {
     pub fn command(&self, field: &str) -> Result<Command, Problem> {
-        let (field, at) = (format!("{field}.edit"), self.at.map(|at| at.0));
+        let field = format!("{field}.edit");
+        let at = self.at.map(|at| at.0);
         let edits = [
             self.increment.map(|by| Edit::Increment(by.0)),
             self.add.clone().map(Edit::Add),

@@ -85,7 +85,8 @@ impl Shorthand for PartitionForm {
 
     #[cfg(feature = "schema")]
     fn short_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        let (node, nodes) = (generator.subschema_for::<NodeName>(), generator.subschema_for::<OneOrMore<NodeName>>());
+        let node = generator.subschema_for::<NodeName>();
+        let nodes = generator.subschema_for::<OneOrMore<NodeName>>();
         schemars::json_schema!({ "anyOf": [node, { "type": "array", "items": nodes }] })
     }
 }

@@ -47,7 +47,8 @@ impl Session {
     /// Whether a higher version was read before this read began, and no write has reused the lower one since.
     fn follows_newer_read(&self, read: &OperationView, returned: Version) -> bool {
         let events = self.events().within(self.start(), read.ended.unwrap_or(read.started));
-        let (mut has_begun, mut newer) = (true, false);
+        let mut has_begun = true;
+        let mut newer = false;
         for event in events.iter().rev().take(RECENT_EVENTS) {
             match event.kind {
                 EventKind::OperationStarted { operation, .. } if operation == read.id => has_begun = false,

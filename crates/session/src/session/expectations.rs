@@ -62,7 +62,8 @@ impl Session {
             let at = self.start() + expectation.at;
             let (fulfilment, sentence) = match at.cmp(&self.now()) {
                 Ordering::Greater => {
-                    let (moment, expected) = (shown(expectation.at), describe(&expectation.condition));
+                    let moment = shown(expectation.at);
+                    let expected = describe(&expectation.condition);
                     (Fulfilment::Open, format!("The run has not reached {moment}, when it checks that {expected}."))
                 }
                 Ordering::Equal => loaded_judge()(self, expectation),
@@ -79,7 +80,8 @@ impl Session {
             } else {
                 sentence
             };
-            let (sentence, because) = (self.named(sentence), expectation.because.clone());
+            let sentence = self.named(sentence);
+            let because = expectation.because.clone();
             results.insert(index, ExpectationResult { at, fulfilment, sentence, because });
         }
         results.into_values().collect()
@@ -353,7 +355,8 @@ fn measured_events(session: &Session) -> EventList<'_> {
 /// Counts the operations that start in these events. Returns how many succeeded and how many ended.
 fn ended_operations(events: EventList<'_>) -> (u64, u64) {
     let mut started: BTreeSet<OperationId> = BTreeSet::new();
-    let (mut ok, mut ended) = (0, 0);
+    let mut ok = 0;
+    let mut ended = 0;
     for event in events {
         let (operation, is_ok) = match &event.kind {
             EventKind::OperationStarted { operation, .. } => {

@@ -43,7 +43,9 @@ impl Session {
         steps: usize,
         mut is_awaited: impl FnMut(&EventKind) -> bool,
     ) -> bool {
-        let (mut until, mut has_come, mut done) = (limit, false, 0);
+        let mut until = limit;
+        let mut has_come = false;
+        let mut done = 0;
         while let Some(next) = self.world.next_at().filter(|at| *at <= until) {
             if done >= steps && next > self.now() {
                 until = self.now();

@@ -192,7 +192,8 @@ impl HistoryRecorder {
         let mut history = History::new(TimeUnit::Microseconds);
         let mut values = Values::new(&session.world);
         for (index, (started, fate)) in self.operations.iter().zip(self.fates(&session.world)).enumerate() {
-            let (file, key) = (started.file, session.file_name(started.file));
+            let file = started.file;
+            let key = session.file_name(started.file);
             let call = match (started.kind, fate) {
                 (OperationKind::Write, _) => values.edit(started.id).unwrap_or_else(|| {
                     let unlogged = || Value::new(format!("write {}", started.id.0)).with_label("v?");

@@ -64,7 +64,8 @@ impl Session {
 
     /// The first circumstance that the contract doesn't cover.
     fn exception(&self, file: &str, group: GroupId, contract: &Contract) -> Option<&'static str> {
-        let (consistency, promises) = (contract.consistency(), contract.promises);
+        let consistency = contract.consistency();
+        let promises = contract.promises;
         if self.world.description(group).has(Property::Opaque) {
             return Some("for a protocol that you have written");
         }

@@ -130,7 +130,9 @@ mod tests {
     fn seeking_reproduces_the_original_events() {
         let mut session = session();
         session.advance(session.start() + Span::from_millis(8_000));
-        let (end, hash, count) = (session.end(), session.trace_hash(), session.events().len());
+        let end = session.end();
+        let hash = session.trace_hash();
+        let count = session.events().len();
         assert!(count > 2 * INITIAL_DISTANCE.events, "{count}");
         assert!(session.saved.worlds.len() > 4, "worlds are saved by event count as well as by time");
         for milliseconds in [3_990, 1_234, 20, 3_000, 7] {

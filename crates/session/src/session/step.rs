@@ -153,7 +153,8 @@ mod tests {
     fn an_unsuccessful_search_stops_at_its_limit() {
         let mut session = begin();
         let limit = session.now() + Span::from_millis(2_000);
-        let (end, hash) = (session.end(), session.trace_hash());
+        let end = session.end();
+        let hash = session.trace_hash();
         assert!(!session.step_to(Stop::Fault, limit));
         assert_eq!(session.now(), limit);
         session.forget_after(end);

@@ -53,7 +53,8 @@ impl Session {
         for steps in self.steps().chunk_by(|one, next| one.variation == next.variation) {
             let mut run = self.run_of_step(&steps[0]).map_err(|error| error.to_string());
             run.iter_mut().for_each(Self::stop_saving_worlds);
-            let (mut known, mut is_lost) = (None, false);
+            let mut known = None;
+            let mut is_lost = false;
             for step in steps {
                 let (at, fulfilment, problems) = match &mut run {
                     _ if is_lost => (None, Fulfilment::Open, Vec::new()),
@@ -75,7 +76,8 @@ impl Session {
 
     /// Advances to a step's moment. The first `known` events belong to earlier steps.
     fn reach(&mut self, moment: StepMoment, known: usize) -> Result<(), String> {
-        let (previous, end) = (shown(self.now().since(self.start)), self.start + self.scenario.until);
+        let previous = shown(self.now().since(self.start));
+        let end = self.start + self.scenario.until;
         let at = match moment {
             StepMoment::Time(time) => self.start + time,
             StepMoment::Event { kind, node, after } => {

@@ -66,7 +66,8 @@ impl Session {
 impl Visit {
     /// Advances by one stride, and returns whether the target time has been reached.
     pub fn step(&mut self) -> bool {
-        let (now, events) = (self.copy.now(), self.copy.events().len());
+        let now = self.copy.now();
+        let events = self.copy.events().len();
         if now < self.to {
             self.copy.advance_without_saving(self.stride.next_stop(now, self.to));
             self.stride.adapt(self.copy.events().len() - events);
@@ -108,7 +109,8 @@ mod tests {
         session.advance(session.start() + after(700));
         session.apply(Command::Kill { server: ServerId(1) }).expect("the server is running");
         session.advance(session.now() + after(1_800));
-        let (now, hash) = (session.now(), session.trace_hash());
+        let now = session.now();
+        let hash = session.trace_hash();
         for milliseconds in [0, 320, 700, 701, 1_900, 2_500, 9_000] {
             let at = session.start() + after(milliseconds);
             let mut visit = session.visit(at);

@@ -52,7 +52,8 @@ impl Writer<'_> {
     }
 
     fn element(&mut self, element: &Element, layer: usize, opacity: f64) -> Option<()> {
-        let (style, rect) = (style_of(element)?, element.get_bounding_client_rect());
+        let style = style_of(element)?;
+        let rect = element.get_bounding_client_rect();
         let value = |name: &str| computed(&style, name);
         if rect.width() == 0.0 && element.child_element_count() == 0
             || value("display") == "none"
@@ -68,7 +69,8 @@ impl Writer<'_> {
         let place = self.place(&rect) + &faded;
         if !element.is_instance_of::<HtmlElement>() {
             let whole = format!("0 0 {:.1} {:.1}", rect.width() / self.scale, rect.height() / self.scale);
-            let (view_box, mut content) = (element.get_attribute("viewBox").unwrap_or(whole), String::new());
+            let view_box = element.get_attribute("viewBox").unwrap_or(whole);
+            let mut content = String::new();
             svg::write_children(&mut content, element)?;
             return write!(
                 self.layers[layer],
@@ -81,11 +83,12 @@ impl Writer<'_> {
         }
         let length =
             |name: &str| value(name).trim_end_matches("px").parse::<f64>().ok().map(|length| length * self.scale);
-        let (fill, border) = (value("background-color"), length("border-top-width").unwrap_or(0.0));
+        let fill = value("background-color");
+        let border = length("border-top-width").unwrap_or(0.0);
         if fill != "rgba(0, 0, 0, 0)" || border > 0.0 {
             let radius = length("border-top-left-radius").unwrap_or(f64::MAX).min(rect.height() / 2.0);
-            let (stroke, dashes) =
-                (value("border-top-color"), if value("border-top-style") == "solid" { "none" } else { "4 3" });
+            let stroke = value("border-top-color");
+            let dashes = if value("border-top-style") == "solid" { "none" } else { "4 3" };
             let looks =
                 format!(r#"fill="{fill}" stroke="{stroke}" stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
             write!(self.layers[layer], r#"<rect {place} rx="{radius:.1}" {looks}/>"#).ok()?;
@@ -109,7 +112,8 @@ impl Writer<'_> {
     /// Writes a text node line by line, with an ellipsis for the characters that are outside `clip`.
     fn text(&mut self, node: &Node, clip: Option<&DomRect>, font: &str, layer: usize) -> Option<()> {
         let range = node.owner_document()?.create_range().ok()?;
-        let (mut lines, mut offset) = (Vec::<(DomRect, String)>::new(), 0);
+        let mut lines = Vec::<(DomRect, String)>::new();
+        let mut offset = 0;
         let mut is_cut = false;
         for letter in node.text_content()?.chars() {
             range.set_start(node, offset).ok()?;

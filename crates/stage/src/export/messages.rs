@@ -15,7 +15,8 @@ use crate::words::text_width;
 /// The messages of a view as elements of an SVG file.
 pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Palette) -> Option<String> {
     let size = Painter::size(traffic.messages.len()) * surface.symbol_size();
-    let (mut text, mut labels) = (String::new(), Vec::new());
+    let mut text = String::new();
+    let mut labels = Vec::new();
     for message in traffic.messages {
         let Some(way) = surface.way(message.from, message.to) else { continue };
         let flight = Flight::of(message, &way, traffic.now, false);

@@ -54,7 +54,8 @@ impl Drawing {
 
     /// The PNG file, or `None` if the browser can't create it.
     pub async fn to_png(&self) -> Option<web_sys::Blob> {
-        let (image, url) = (HtmlImageElement::new().ok()?, ObjectUrl::from(self.to_svg()));
+        let image = HtmlImageElement::new().ok()?;
+        let url = ObjectUrl::from(self.to_svg());
         image.set_src(&url);
         JsFuture::from(image.decode()).await.ok()?;
         let ratio = PIXEL_RATIO.min(LONGEST_SIDE / self.width.max(self.height).max(1.0));
@@ -71,7 +72,8 @@ impl Drawing {
 /// Downloads a blob under this file name.
 #[must_use]
 pub fn download(name: &str, blob: Blob) -> Option<()> {
-    let (url, anchor) = (ObjectUrl::from(blob), create::<HtmlAnchorElement>("a")?);
+    let url = ObjectUrl::from(blob);
+    let anchor = create::<HtmlAnchorElement>("a")?;
     anchor.set_href(&url);
     anchor.set_download(name);
     web_sys::window()?.document()?.body()?.append_child(&anchor).ok()?;
@@ -89,7 +91,8 @@ fn create<T: JsCast>(tag: &str) -> Option<T> {
 fn paint(image: &HtmlImageElement, width: f64, height: f64) -> Option<HtmlCanvasElement> {
     let canvas: HtmlCanvasElement = create("canvas")?;
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "an image has some thousand pixels")]
-    let (wide, high) = (width as u32, height as u32);
+    let wide = width as u32;
+    let high = height as u32;
     canvas.set_width(wide);
     canvas.set_height(high);
     let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;

@@ -78,7 +78,8 @@ pub(super) fn write_children(text: &mut String, parent: &Element) -> Option<()> 
 }
 
 fn write_element(text: &mut String, element: &Element) -> Option<()> {
-    let (style, tag) = (style_of(element)?, element.tag_name());
+    let style = style_of(element)?;
+    let tag = element.tag_name();
     if computed(&style, "display") == "none" || computed(&style, "visibility") == "hidden" {
         return Some(());
     }

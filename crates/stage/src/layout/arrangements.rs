@@ -117,7 +117,8 @@ impl<'a> Builder<'a> {
 
     /// Puts the clients around a point, one above the other or side by side.
     fn put_clients(&mut self, Point { x, y }: Point, is_column: bool) {
-        let (count, (width, height)) = (self.input.clients.len(), self.metrics.client);
+        let count = self.input.clients.len();
+        let (width, height) = self.metrics.client;
         for index in 0..count {
             let offset = number(index) - number(count - 1) / 2.0;
             let centre = if is_column {
@@ -183,7 +184,8 @@ fn others(builder: &Builder<'_>, hub: usize) -> Vec<usize> {
 
 /// Puts the hub, which keeps a card among lines, and links it.
 fn put_hub(builder: &mut Builder<'_>, hub: usize, centre: Point, width: f64) {
-    let (style, copies) = (builder.metrics.style, builder.input.servers[hub].copies);
+    let style = builder.metrics.style;
+    let copies = builder.input.servers[hub].copies;
     let style =
         if style == Style::Line { Style::Tight(if builder.area.height > 300.0 { 3 } else { 1 }) } else { style };
     let metrics = Metrics::of(style);
@@ -197,7 +199,8 @@ fn put_hub(builder: &mut Builder<'_>, hub: usize, centre: Point, width: f64) {
 /// Puts servers in a column at the right edge, and returns the y of its last slot. A lone one takes the upper of two.
 fn column(builder: &mut Builder<'_>, servers: &[usize], width: f64) -> f64 {
     let count = servers.len().max(2);
-    let (height, x) = (builder.tallest(servers, count), builder.area.right() - width / 2.0);
+    let height = builder.tallest(servers, count);
+    let x = builder.area.right() - width / 2.0;
     for (index, server) in servers.iter().enumerate() {
         builder.put_server(*server, Point { x, y: slot(index, count, height, builder.down()) }, width, count);
     }
@@ -206,7 +209,9 @@ fn column(builder: &mut Builder<'_>, servers: &[usize], width: f64) -> f64 {
 
 /// Client, primary and replicas from left to right.
 fn fan_right(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
-    let (area, replicas, client) = (builder.area, others(&builder, hub), builder.metrics.client.0);
+    let area = builder.area;
+    let replicas = others(&builder, hub);
+    let client = builder.metrics.client.0;
     // A line grows with its copies, so that they keep their names.
     let copies = builder.input.servers.iter().map(|server| server.copies).max().unwrap_or(0);
     let line = if area.width > 900.0 { (170.0 + 85.0 * number(copies)).max(320.0) } else { area.width * 0.3 };
@@ -224,7 +229,9 @@ fn fan_right(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
 
 /// The same from top to bottom.
 fn fan_down(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
-    let (area, replicas, client) = (builder.area, others(&builder, hub), builder.metrics.client.1);
+    let area = builder.area;
+    let replicas = others(&builder, hub);
+    let client = builder.metrics.client.1;
     let count = replicas.len().max(2);
     let gap = if count == 2 { area.width * 0.22 } else { 6.0 * number(count - 1) };
     let (width, height) = (builder.metrics.width((area.width - gap) / number(count)), builder.tallest(&replicas, 4));
@@ -242,7 +249,9 @@ fn fan_down(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
 
 /// The client above the primary, and the replicas to the right.
 fn fan_narrow(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
-    let (area, replicas, (client_width, client_height)) = (builder.area, others(&builder, hub), builder.metrics.client);
+    let area = builder.area;
+    let replicas = others(&builder, hub);
+    let (client_width, client_height) = builder.metrics.client;
     let width = builder.metrics.width(area.width * 0.38);
     column(&mut builder, &replicas, width);
     let hub_width = builder.metrics.width(area.width * 0.3).max(Metrics::of(Style::Tight(1)).widths.0);
@@ -255,10 +264,13 @@ fn fan_narrow(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
 
 /// A chain in rows of so many columns, which run left and right in turn.
 fn snake(mut builder: Builder<'_>, columns: usize, has_clients_above: bool) -> Arrangement {
-    let (count, area, (client_width, client_height)) =
-        (builder.input.servers.len(), builder.area, builder.metrics.client);
-    let (rows, all) = (count.div_ceil(columns), (0..count).collect::<Vec<usize>>());
-    let (mut across, mut down) = (builder.across(), builder.down());
+    let count = builder.input.servers.len();
+    let area = builder.area;
+    let (client_width, client_height) = builder.metrics.client;
+    let rows = count.div_ceil(columns);
+    let all = (0..count).collect::<Vec<usize>>();
+    let mut across = builder.across();
+    let mut down = builder.down();
     let height = builder.tallest(&all, 2 * rows + 1);
     if has_clients_above {
         let gap = ((area.height - client_height - height * number(rows)) / number(rows)).min(130.0);
@@ -272,7 +284,8 @@ fn snake(mut builder: Builder<'_>, columns: usize, has_clients_above: bool) -> A
     }
     let width = builder.metrics.width((across.1 - across.0) * 0.58 / number(columns));
     for server in 0..count {
-        let (row, place) = (server / columns, server % columns);
+        let row = server / columns;
+        let place = server % columns;
         let place = if row % 2 == 0 { place } else { columns - 1 - place };
         let centre = Point { x: slot(place, columns, width, across), y: slot(row, rows, height, down) };
         builder.put_server(server, centre, width, 2 * rows + 1);
@@ -285,10 +298,12 @@ fn snake(mut builder: Builder<'_>, columns: usize, has_clients_above: bool) -> A
 
 /// The servers in a column, with the clients to their left.
 fn beside_client(mut builder: Builder<'_>) -> Arrangement {
-    let (count, client) = (builder.input.servers.len(), builder.metrics.client.0);
+    let count = builder.input.servers.len();
+    let client = builder.metrics.client.0;
     let span = builder.area.width.min(640.0);
     builder.area = Rect { x: builder.area.centre().x - span / 2.0, width: span, ..builder.area };
-    let (area, all) = (builder.area, (0..count).collect::<Vec<usize>>());
+    let area = builder.area;
+    let all = (0..count).collect::<Vec<usize>>();
     let (width, height) = (builder.metrics.width(span * 0.45), builder.tallest(&all, count));
     for server in all {
         let centre = Point { x: area.right() - width / 2.0, y: slot(server, count, height, builder.down()) };
@@ -301,7 +316,8 @@ fn beside_client(mut builder: Builder<'_>) -> Arrangement {
 
 /// The servers in a row, with the clients above them.
 fn below_client(mut builder: Builder<'_>) -> Arrangement {
-    let (count, area) = (builder.input.servers.len(), builder.area);
+    let count = builder.input.servers.len();
+    let area = builder.area;
     let all: Vec<usize> = (0..count).collect();
     let (width, height) = (builder.metrics.width(area.width / number(count) - 12.0), builder.tallest(&all, 3));
     let span = area.height.min(height + 280.0);
@@ -319,9 +335,11 @@ fn below_client(mut builder: Builder<'_>) -> Arrangement {
 /// Half of the servers on each side, and the clients between them.
 pub(super) fn two_columns(input: &Input, bounds: Rect, metrics: Metrics) -> Arrangement {
     let mut builder = Builder::new(input, bounds, metrics);
-    let (count, area) = (input.servers.len(), builder.area);
+    let count = input.servers.len();
+    let area = builder.area;
     // Two servers keep their places when a third joins.
-    let (rows, all) = (count.div_ceil(2).max(count.min(2)), (0..count).collect::<Vec<usize>>());
+    let rows = count.div_ceil(2).max(count.min(2));
+    let all = (0..count).collect::<Vec<usize>>();
     let (width, height) = (metrics.width(area.width * 0.3), builder.tallest(&all, rows));
     for server in all {
         let x = if server < rows { area.x + width / 2.0 } else { area.right() - width / 2.0 };

@@ -21,12 +21,15 @@ pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64,
     // Negative on one side, and positive on the other.
     let signed_distance = |at: (u16, u16)| nearest(behind, place(at)) - nearest(in_front, place(at));
     let crossing = |(column, row, is_vertical): Edge| {
-        let (from, to) = ((column, row), if is_vertical { (column, row + 1) } else { (column + 1, row) });
-        let (one, other) = (signed_distance(from), signed_distance(to));
+        let from = (column, row);
+        let to = if is_vertical { (column, row + 1) } else { (column + 1, row) };
+        let one = signed_distance(from);
+        let other = signed_distance(to);
         ((one < 0.0) != (other < 0.0)).then(|| place(from).towards(place(to), one / (one - other)))
     };
     let all = behind.iter().chain(in_front).copied().reduce(|all, rect| all.union(&rect));
-    let (mut points, mut next) = (BTreeMap::new(), BTreeMap::<Edge, Vec<Edge>>::new());
+    let mut points = BTreeMap::new();
+    let mut next = BTreeMap::<Edge, Vec<Edge>>::new();
     let steps = |length: f64| (0..u16::MAX).take_while(move |step| f64::from(*step) * STEP < length);
     for (column, row) in steps(width).flat_map(|column| steps(height).map(move |row| (column, row))) {
         let middle = Point { x: place((column, row)).x + STEP / 2.0, y: place((column, row)).y + STEP / 2.0 };
@@ -59,7 +62,8 @@ fn chains(mut next: BTreeMap<Edge, Vec<Edge>>) -> Vec<Vec<Edge>> {
     while let Some(start) =
         next.iter().find(|(_, to)| to.len() == 1).or_else(|| next.iter().next()).map(|(edge, _)| *edge)
     {
-        let (mut chain, mut at) = (vec![start], start);
+        let mut chain = vec![start];
+        let mut at = start;
         while let Some(to) = next.get_mut(&at).and_then(Vec::pop) {
             if let Some(back) = next.get_mut(&to) {
                 back.retain(|edge| *edge != at);

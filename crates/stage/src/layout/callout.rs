@@ -120,9 +120,14 @@ fn marked_width(text: &str) -> f64 {
 
 /// The places around a box, the preferred one first.
 pub(super) fn around(of: Rect, (width, height): (f64, f64)) -> [Rect; 12] {
-    let (left, middle, right) = (of.x, of.centre().x - width / 2.0, of.right() - width);
-    let (below, above, level) = (of.bottom() + GAP, of.y - GAP - height, of.centre().y - height / 2.0);
-    let (before, after) = (of.x - GAP - width, of.right() + GAP);
+    let left = of.x;
+    let middle = of.centre().x - width / 2.0;
+    let right = of.right() - width;
+    let below = of.bottom() + GAP;
+    let above = of.y - GAP - height;
+    let level = of.centre().y - height / 2.0;
+    let before = of.x - GAP - width;
+    let after = of.right() + GAP;
     let under = [(middle, below), (middle, above), (after, level), (before, level)];
     let shifted = [(left, below), (right, below), (left, above), (right, above)];
     let corners = [(after, below - GAP), (before, below - GAP), (after, above + GAP), (before, above + GAP)];

@@ -75,7 +75,8 @@ fn shortest_link(arrangement: &Arrangement, headroom: f64, bounds: Rect) -> Opti
     for ((from, to), is_spare) in
         links.iter().map(|link| (link, false)).chain(spare_link.iter().map(|link| (link, true)))
     {
-        let (from, to) = (&nodes[*from], &nodes[*to]);
+        let from = &nodes[*from];
+        let to = &nodes[*to];
         let way = route::clear(from, to, nodes, bounds)?;
         let length = way.length();
         // A client's link carries less, so it may be shorter; so may one that is only needed after a failover.

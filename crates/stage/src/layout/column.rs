@@ -51,7 +51,8 @@ pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
         x: if is_server(node) { node.rect.x } else { node.rect.right() },
         y: node.rect.centre().y,
     };
-    let (start, end) = (port(from), port(to));
+    let start = port(from);
+    let end = port(to);
     if !is_server(from) || !is_server(to) {
         return Way::straight(start, end);
     }

@@ -23,7 +23,8 @@ pub(super) fn place(
     let width =
         if count < 2.0 { (input.server_name_width + 70.0).clamp(116.0, 150.0) } else { (pitch - 6.0).min(100.0) };
     let whole = pitch * (count - 1.0) + width;
-    let (middle, right) = ((bounds.width - whole) / 2.0, bounds.width - whole - 4.0);
+    let middle = (bounds.width - whole) / 2.0;
+    let right = bounds.width - whole - 4.0;
     // Without a strip the replicas are on the right, and heartbeats would pass behind them.
     let across = if has_strip { [middle, right, right] } else { [middle, bounds.width * 0.3 - whole / 2.0, 4.0] };
     let places = [3.0, bounds.height - HEIGHT - 3.0].into_iter().flat_map(|y| across.map(|x| (x, y)));

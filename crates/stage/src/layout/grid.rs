@@ -47,7 +47,8 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     let copies = input.servers.iter().map(|server| server.copies).max()?.clamp(1, MOST_ROWS);
     let Sizes { smallest, wanted, gap, between_zones, heading } = Sizes::of(input, copies);
     let members = |zone| input.servers.iter().filter(move |server| server.zone == zone);
-    let (zones, most) = (input.zones.len(), input.zones.iter().map(|zone| members(*zone).count()).max()?);
+    let zones = input.zones.len();
+    let most = input.zones.iter().map(|zone| members(*zone).count()).max()?;
     let area_size = |across: usize| {
         let height = share(bounds.height - STRIP - 4.0, zones.div_ceil(across), between_zones.1);
         (share(bounds.width - 8.0, across, between_zones.0), height)
@@ -65,7 +66,8 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     };
     let shapes = (1..=zones).flat_map(|across| (1..=most).map(move |columns| (across, columns)));
     let (across, columns) = shapes.filter(fits).max_by(|one, other| score(one).total_cmp(&score(other)))?;
-    let (area, cell) = (area_size(across), cell_size((across, columns)));
+    let area = area_size(across);
+    let cell = cell_size((across, columns));
     let rows = (1..=copies).rev().find(|rows| 38.0 + 28.0 * number(*rows) <= cell.1 && cell.0 >= 100.0);
     let (style, height) = match (input.topology, rows) {
         (Topology::Crowd, _) if input.is_heat_map => (Style::Cell, cell.1.min(cell.0).min(wanted.1)),
@@ -76,7 +78,8 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     let width = if style == Style::Cell { height } else { cell.0.min(wanted.0 * 1.15) };
     let pitch = if input.topology == Topology::Crowd { (width, height) } else { (cell.0, cell.1.min(height + 40.0)) };
     let area_height = heading + PADDING + number(most.div_ceil(columns) - 1) * (pitch.1 + gap) + height;
-    let (mut nodes, mut areas) = (Vec::new(), Vec::new());
+    let mut nodes = Vec::new();
+    let mut areas = Vec::new();
     for (index, zone) in input.zones.iter().enumerate() {
         let x = 4.0 + number(index % across) * (area.0 + between_zones.0);
         let y = STRIP + number(index / across) * (area.1.min(area_height + 40.0) + between_zones.1);

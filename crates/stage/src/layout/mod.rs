@@ -270,8 +270,10 @@ impl Layout {
     /// The way of a link; none if an end isn't drawn, or in a crowd.
     #[must_use]
     pub fn way(&self, from: NodeId, to: NodeId) -> Option<Way> {
-        let (from, to) = (self.index(from)?, self.index(to)?);
-        let (first, second) = (from.min(to), from.max(to));
+        let from = self.index(from)?;
+        let to = self.index(to)?;
+        let first = from.min(to);
+        let second = from.max(to);
         let cell = self.ways.get(first * self.nodes.len() + second).filter(|_| from != to)?;
         let way = **cell.get_or_init(|| Box::new(self.route(&self.nodes[first], &self.nodes[second])));
         Some(if from < to { way } else { way.reversed() })

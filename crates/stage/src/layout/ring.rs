@@ -92,8 +92,8 @@ pub(super) fn buttons(layout: &Layout) -> Vec<(NodeId, Side, Rect)> {
     let servers = || layout.nodes.iter().filter(|node| matches!(node.id, NodeId::Server(_)));
     let middle = servers().map(|node| node.rect.y).sum::<f64>() / number(servers().count());
     let place = |node: &Node, side| {
-        let (rect, (width, height, overlap)) =
-            (node.rect, if node.style.is_roomy() { (66.0, 28.0, 14.0) } else { (52.0, 24.0, 9.0) });
+        let rect = node.rect;
+        let (width, height, overlap) = if node.style.is_roomy() { (66.0, 28.0, 14.0) } else { (52.0, 24.0, 9.0) };
         let (x, y) = match side {
             Side::Below => (rect.centre().x - width / 2.0, rect.bottom() - overlap),
             Side::Above => (rect.centre().x - width / 2.0, rect.y + overlap - height),

@@ -18,7 +18,8 @@ pub(super) fn direct(from: &Node, to: &Node) -> Way {
 
 /// The simplest way that stays on the stage and crosses no node.
 pub(super) fn clear(from: &Node, to: &Node, nodes: &[Node], bounds: Rect) -> Option<Way> {
-    let (a, b) = (from.rect, to.rect);
+    let a = from.rect;
+    let b = to.rect;
     let is_clear = |points: &Vec<Point>| {
         let crosses = |node: &Node| {
             let body = node.rect.grown(if node.id == from.id || node.id == to.id { -1.0 } else { 3.0 });
@@ -77,7 +78,8 @@ fn facing(a: Rect, b: Rect) -> Option<Vec<Point>> {
 
 /// Ways that leave `a` at its top or bottom: with one corner into a side of `b`, or with two into its top or bottom.
 fn detours(a: Rect, b: Rect, all: &[Rect]) -> Vec<Vec<Point>> {
-    let (from, to) = (a.centre(), b.centre());
+    let from = a.centre();
+    let to = b.centre();
     let edge = |of: Rect, y: f64| if y < of.centre().y { of.y } else { of.bottom() };
     let side = if from.x < to.x { b.x } else { b.right() };
     let mut ways = Vec::new();

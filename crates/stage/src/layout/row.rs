@@ -30,15 +30,18 @@ pub(super) fn largest_scale(input: &Input) -> f64 {
 
 /// The nodes, and the place of the text beside the file.
 pub(super) fn arrange(input: &Input, bounds: Rect) -> (Vec<Node>, Rect) {
-    let (count, columns) = (input.servers.len(), columns(input));
+    let count = input.servers.len();
+    let columns = columns(input);
     let pitch = ((bounds.width - 2.0) / number(columns)).min(150.0);
     let is_roomy = pitch >= 116.0 && bounds.height >= 380.0;
     let (width, height) = (pitch - (pitch * 0.07).floor(), if is_roomy { 124.0 } else { 90.0 });
     let rows = if columns < count { 2.0 } else { 1.0 };
     let whole = bounds.height.min(520.0) - 14.0;
-    let (top, free) = ((bounds.height - whole) / 2.0 - 5.0, whole - rows * height);
+    let top = (bounds.height - whole) / 2.0 - 5.0;
+    let free = whole - rows * height;
     // Above the row is room for the arcs between its servers.
-    let (arcs, file_height) = (free * 0.2 / rows, (free * 0.56).min(bounds.width * 0.36).clamp(96.0, 190.0));
+    let arcs = free * 0.2 / rows;
+    let file_height = (free * 0.56).min(bounds.width * 0.36).clamp(96.0, 190.0);
     // On a phone the slices need the whole width, so the text goes below them.
     let below = if bounds.width < 500.0 && columns == count && free > 300.0 { TEXT_HEIGHT } else { 0.0 };
     let gap = (free - rows * arcs - file_height - below) / rows;
@@ -67,11 +70,13 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> (Vec<Node>, Rect) {
 
 /// A straight line to the file or to the other row, or an arc on the outer side of a row.
 pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
-    let (a, b) = (from.rect, to.rect);
+    let a = from.rect;
+    let b = to.rect;
     if (a.y - b.y).abs() < 1.0 {
         let is_upper = (a.y - nodes[0].rect.y).abs() < 1.0;
         let (y, outwards) = if is_upper { (a.y, -1.0) } else { (a.bottom(), 1.0) };
-        let (start, end) = (Point { x: a.centre().x, y }, Point { x: b.centre().x, y });
+        let start = Point { x: a.centre().x, y };
+        let end = Point { x: b.centre().x, y };
         let depth = (12.0 + start.distance(end) * 0.09).min((nodes[0].rect.y - MESSAGE_REACH).max(4.0));
         return Way::bow(start, end, Point { x: f64::midpoint(start.x, end.x), y: y + outwards * 2.0 * depth });
     }

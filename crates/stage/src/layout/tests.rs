@@ -57,7 +57,8 @@ fn a_primary_has_a_long_clear_link_to_each_of_up_to_seven_replicas() {
     for (stage, servers, copies) in cases(8) {
         for hub in [1, servers] {
             let input = input(Topology::Fan, servers, hub, copies, stage);
-            let (layout, hub) = (Layout::new(&input), NodeId::Server(ServerId(hub)));
+            let layout = Layout::new(&input);
+            let hub = NodeId::Server(ServerId(hub));
             let least = if stage.0 > 1_000.0 { 110.0 } else { 45.0 };
             for other in layout.nodes.iter().filter(|node| node.id != hub) {
                 let way = layout.way(hub, other.id).unwrap();

@@ -71,7 +71,8 @@ impl Layout {
         let points: Vec<Point> = ways.flat_map(|way| way.samples().map(|(_, at)| at).collect::<Vec<_>>()).collect();
         let is_clear = |area: &Rect| self.is_free(area) && !points.iter().any(|point| area.contains(*point));
         let (width, height) = (width / 2.4, 52.0);
-        let (right, bottom) = (self.room.width - width - 4.0, self.room.height - height - 4.0);
+        let right = self.room.width - width - 4.0;
+        let bottom = self.room.height - height - 4.0;
         let left = self.nodes.iter().map(|node| node.rect.x).fold(right, f64::min).min(self.bounds.width / 8.0);
         let corners = [(left, 4.0), (left, bottom), (right, 4.0), (right, bottom)];
         let lines = [at(card.bottom() + 12.0), at(card.y - 30.0)];

@@ -23,7 +23,8 @@ impl Layout {
             let is_own = |name: &Rect| self.server_beside(name).is_some_and(|server| nodes.contains(&server));
             own.chain(self.areas.iter().map(|area| area.name).filter(is_own)).collect()
         };
-        let (behind, before) = (rects(&partition.side), rects(&partition.others));
+        let behind = rects(&partition.side);
+        let before = rects(&partition.others);
         if behind.is_empty() || before.is_empty() || matches!(self.nodes[0].style, Style::Box | Style::Cell) {
             return Vec::new();
         }
@@ -54,7 +55,8 @@ fn centre(rects: &[Rect]) -> Point {
 
 /// A straight line in the widest gap between two sides, if there is one.
 fn straight(behind: &[Rect], before: &[Rect], layout: &Layout) -> Option<Vec<Point>> {
-    let (from, to) = (centre(behind), centre(before));
+    let from = centre(behind);
+    let to = centre(before);
     let length = from.distance(to).max(1e-6);
     let axes = [
         Point { x: (to.x - from.x) / length, y: (to.y - from.y) / length },
@@ -92,8 +94,10 @@ fn across(axis: Point, offset: f64, (behind, before): (&[Rect], &[Rect]), layout
         let end = rects.iter().map(|rect| project(rect, 1.0)).fold(f64::MIN, f64::max);
         (start, end)
     };
-    let ((a, b), (c, d)) = (extent(behind), extent(before));
-    let (start, end) = (a.min(c) - 26.0, b.max(d) + 26.0);
+    let (a, b) = extent(behind);
+    let (c, d) = extent(before);
+    let start = a.min(c) - 26.0;
+    let end = b.max(d) + 26.0;
     let at = |share: f64| Point {
         x: (axis.x * offset + along.x * share).clamp(6.0, (layout.bounds.width - 6.0).max(6.0)),
         y: (axis.y * offset + along.y * share).clamp(6.0, (layout.bounds.height - 6.0).max(6.0)),

@@ -46,7 +46,8 @@ pub(super) fn around(input: &Input, nodes: &[Node], taken: &[Rect], bounds: Rect
     let padded = |rect: Rect, by: f64| Rect { y: rect.y, height: rect.height + by, ..rect.grown(by) };
     let is_clear = |by: &f64| {
         areas.iter().enumerate().all(|(index, (_, rect))| {
-            let (rect, before) = (padded(*rect, *by), areas[..index].iter().map(|(_, other)| padded(*other, by + 1.0)));
+            let rect = padded(*rect, *by);
+            let before = areas[..index].iter().map(|(_, other)| padded(*other, by + 1.0));
             rect.kept_in(&bounds) == rect && !before.chain(others.iter().copied()).any(|other| other.overlaps(&rect))
         })
     };
@@ -58,7 +59,8 @@ pub(super) fn around(input: &Input, nodes: &[Node], taken: &[Rect], bounds: Rect
 fn mergeable(areas: &[(ZoneId, Rect)], others: &[Rect]) -> Option<(usize, usize)> {
     let mut pairs = (0..areas.len()).flat_map(|second| (0..second).map(move |first| (first, second)));
     pairs.find(|(first, second)| {
-        let (zone, union) = (areas[*first].0, areas[*first].1.union(&areas[*second].1));
+        let zone = areas[*first].0;
+        let union = areas[*first].1.union(&areas[*second].1);
         let foreign = areas.iter().filter(|(other, _)| *other != zone).map(|(_, rect)| rect);
         zone == areas[*second].0 && !foreign.chain(others).any(|other| other.overlaps(&union))
     })
@@ -68,8 +70,10 @@ fn mergeable(areas: &[(ZoneId, Rect)], others: &[Rect]) -> Option<(usize, usize)
 fn around_circle(zone: ZoneId, circle: Rect, width: f64, taken: &mut Vec<Rect>, bounds: Rect) -> Area {
     let at = |(x, y): (f64, f64)| Rect { x, y, width, height: ZONE_NAME_HEIGHT };
     let (x, y) = (circle.centre().x - width / 2.0, circle.centre().y - ZONE_NAME_HEIGHT / 2.0);
-    let (above, below) = ((x, circle.y - ZONE_NAME_HEIGHT - 3.0), (x, circle.bottom() + 3.0));
-    let (left, right) = ((circle.x - width - 3.0, y), (circle.right() + 3.0, y));
+    let above = (x, circle.y - ZONE_NAME_HEIGHT - 3.0);
+    let below = (x, circle.bottom() + 3.0);
+    let left = (circle.x - width - 3.0, y);
+    let right = (circle.right() + 3.0, y);
     let sides = [above, left, right, below].map(at);
     let is_free = |name: &Rect| name.kept_in(&bounds) == *name && !taken.iter().any(|other| other.overlaps(name));
     let name = sides.into_iter().find(is_free).unwrap_or(sides[0]);

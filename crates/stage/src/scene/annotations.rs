@@ -118,7 +118,8 @@ fn uncommitted(leader: &ConsensusServerView, servers: &[ConsensusServerView]) ->
     let last = leader.log.last()?;
     let holders =
         || servers.iter().filter(|server| server.log.iter().rfind(|entry| entry.index == last.index) == Some(last));
-    let (index, count) = (last.index, holders().filter(|server| leader.voters.contains(&server.id)).count());
+    let index = last.index;
+    let count = holders().filter(|server| leader.voters.contains(&server.id)).count();
     let is_older = |voter: &ConsensusServerView| {
         leader.votes.contains(&voter.id)
             && voter.log.last().is_some_and(|own| own.index >= index && own.term < last.term)
@@ -205,7 +206,8 @@ fn at_server(
         EventKind::MessageLost { to: NodeId::Server(server), cargo, reason: LossReason::BadLink, .. }
             if cargo.kind == MessageKind::Update =>
         {
-            let (file, version) = (cargo.file?, cargo.version?);
+            let file = cargo.file?;
+            let version = cargo.version?;
             let copies = &view.servers.iter().find(|one| one.id == server)?.copies;
             let has_it = copies.iter().any(|copy| copy.file == file && copy.version >= version);
             let order = if scene.protocol.has_leader() { ", and it may not skip an update" } else { "" };

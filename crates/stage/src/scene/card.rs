@@ -134,7 +134,8 @@ impl<'a> Cards<'a> {
             }
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
             None if self.view.policy.description().has(Property::CanDiverge) => {
-                let (rows, more) = (&self.view.ledger.rows, server.copies.len().saturating_sub(MOST_CHIPS));
+                let rows = &self.view.ledger.rows;
+                let more = server.copies.len().saturating_sub(MOST_CHIPS);
                 let files = rows[rows.len().saturating_sub(MOST_CHIPS)..]
                     .iter()
                     .filter_map(|row| self.session.describe(row.file));

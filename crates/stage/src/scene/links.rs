@@ -112,7 +112,9 @@ impl Links<'_> {
 
     /// Adds a link unless it is there. It has the `healthy` state if nothing is wrong with it or its ends.
     fn add(&mut self, one: NodeId, other: NodeId, healthy: &'static str) {
-        let (from, to, view) = (one.min(other), one.max(other), self.view);
+        let from = one.min(other);
+        let to = one.max(other);
+        let view = self.view;
         if from == to || self.all.iter().any(|link| (link.from, link.to) == (from, to)) {
             return;
         }
@@ -148,7 +150,8 @@ impl Links<'_> {
 
     /// Where there is a choice, a client is linked only to the server that it uses.
     fn add_clients(&mut self, scene: &Scene, leaders: &[NodeId]) {
-        let (view, has_choice) = (self.view, scene.clients.len() > 1 || leaders.len() > 1);
+        let view = self.view;
+        let has_choice = scene.clients.len() > 1 || leaders.len() > 1;
         let is_up = |id: &ServerId| view.servers.iter().any(|one| one.id == *id && one.status == ServerStatus::Up);
         for client in &scene.clients {
             let used = client.uses.filter(is_up).filter(|_| has_choice).map(NodeId::Server);
@@ -244,7 +247,8 @@ impl Links<'_> {
 
     /// Links each client to the server that it asked last, and the most recent of those to the file's members.
     fn add_requests(&mut self, scene: &Scene, session: &Session, file: Option<&FileDescription>) {
-        let (view, mut newest) = (self.view, None);
+        let view = self.view;
+        let mut newest = None;
         for client in scene.clients.iter().map(|client| client.id) {
             let contact = last_contact(client, session, view);
             newest = newest.max(contact);

@@ -28,7 +28,8 @@ fn pending_word(session: &Session, lost: &LostWrite) -> &'static str {
 
 /// Marks a copy that is a doomed write, or else names the last write of its file that is gone.
 pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
-    let (file, all) = (chip.file, session.lost_writes(chip.file));
+    let file = chip.file;
+    let all = session.lost_writes(chip.file);
     let latest = &all[all.len().saturating_sub(MOST_LOSSES)..];
     if let Some(held) = latest.iter().find(|lost| session.holds_write(server, file, lost.operation)) {
         (chip.anomaly, chip.is_doomed) = (Some(pending_word(session, held).to_owned()), true);

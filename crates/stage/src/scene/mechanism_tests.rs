@@ -26,7 +26,8 @@ fn marks(scene: &Scene) -> Vec<&str> {
 #[test]
 fn a_crdt_sends_its_edits_and_any_other_site_its_values() {
     for (variation, expected) in [(None, vec!["+2", "+3"]), (Some(1), vec!["+2", "+3", "“12”", "“13”"])] {
-        let (mut session, mut labels) = (varied("sites-counter", variation, 0), std::collections::BTreeSet::new());
+        let mut session = varied("sites-counter", variation, 0);
+        let mut labels = std::collections::BTreeSet::new();
         for _ in 0..450 {
             session.advance(session.now() + Span::from_millis(2));
             labels.extend(story(&session).payloads.into_iter().map(|(_, label)| label));

@@ -59,7 +59,8 @@ impl Outcome {
         let is_awaited =
             |one: &&OperationView| one.kind == OperationKind::Write && one.ended.is_none() && is_given(one);
         let last = own().find(is_awaited).or_else(latest)?;
-        let (anomaly, lost) = (session.anomaly(last), lost_files(view));
+        let anomaly = session.anomaly(last);
+        let lost = lost_files(view);
         let mut writes =
             own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(MOST_WRITES);
         let earlier = writes.find(|one| session.anomaly(one) == Some(Anomaly::Lost)).filter(|one| one.id != last.id);

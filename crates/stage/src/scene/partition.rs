@@ -75,7 +75,8 @@ pub fn components(view: &View, links: &mut dyn Iterator<Item = &LinkView>) -> Ve
     };
     let mut labels: Vec<usize> = (0..nodes.len()).collect();
     for (one, other) in links.filter_map(|link| place(link.first).zip(place(link.second))) {
-        let (kept, merged) = (labels[one], labels[other]);
+        let kept = labels[one];
+        let merged = labels[other];
         if kept != merged {
             labels.iter_mut().filter(|label| **label == merged).for_each(|label| *label = kept);
         }

@@ -199,7 +199,8 @@ fn read(session: &Session, view: &View, name: &str, via: ServerId) -> Option<Rea
         world.step();
     }
     let Outcome::Found(Some(copy)) = world.outcome_of(read)? else { return None };
-    let (mut sources, mut is_corrupt) = (Vec::new(), false);
+    let mut sources = Vec::new();
+    let mut is_corrupt = false;
     for event in world.fresh_events() {
         match &event.kind {
             EventKind::QuorumReached { operation, servers, .. } if *operation == read => sources.clone_from(servers),

@@ -125,7 +125,8 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
 fn drawn_as_good(session: &Session, scene: &Scene) -> Option<String> {
     let view = session.view();
     for row in view.ledger.rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged) {
-        let (lost, holders) = (session.lost_writes(row.file), session.describe(row.file).unwrap().holders);
+        let lost = session.lost_writes(row.file);
+        let holders = session.describe(row.file).unwrap().holders;
         let last = session.events().about(Subject::Acknowledged(row.file)).next_back().unwrap().kind;
         let has = |server: &ServerView, lost: &LostWrite| {
             let is_last = matches!(last, EventKind::OperationDone { operation, .. } if operation == lost.operation);

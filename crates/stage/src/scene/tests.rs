@@ -44,7 +44,8 @@ fn raft_has_a_ring_with_terms_timers_and_logs() {
 
 #[test]
 fn quorums_and_shards_have_no_roles_epochs_or_coordinator() {
-    let (quorums, shards) = (full(&at("quorum-overlap", 5_000)), full(&at("erasure-any-two", 0)));
+    let quorums = full(&at("quorum-overlap", 5_000));
+    let shards = full(&at("erasure-any-two", 0));
     for scene in [&quorums, &shards] {
         assert!(scene.cards.iter().all(|card| card.role.is_empty() && card.epoch.is_none()));
         assert!(scene.coordinators.is_empty());

@@ -96,7 +96,8 @@ pub(super) fn ServerCard(props: &Props) -> Html {
         None if node.style == Style::Box => summary(card),
         None => copies(props, is_narrow),
     };
-    let (slug, is_cell) = (format!("server-{id}"), node.style == Style::Cell);
+    let slug = format!("server-{id}");
+    let is_cell = node.style == Style::Cell;
     let title = is_cell.then(|| format!("{}, {}", card.name, state(card)));
     html! {
         <div {class} role={if menu.is_some() { "button" } else { "group" }} {title}
@@ -145,7 +146,8 @@ fn button(Props { card: Card { id, name, .. }, button, .. }: &Props) -> Option<H
 }
 
 fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html {
-    let (id, label) = (props.card.id, format!("Force a timeout on {}", props.card.name));
+    let id = props.card.id;
+    let label = format!("Force a timeout on {}", props.card.name);
     let held = if votes.is_none() { props.card.featured_chip() } else { None };
     html! {
         <>
@@ -239,7 +241,8 @@ fn copies(props: &Props, is_narrow: bool) -> Html {
 
 /// As many of the last changes as fit, and five at most.
 fn changes(all: &[AppliedChange], room: f64, style: Style) -> Html {
-    let (mut left, type_size) = (room - 12.0, if style.is_roomy() { 1.5 } else { 1.25 });
+    let mut left = room - 12.0;
+    let type_size = if style.is_roomy() { 1.5 } else { 1.25 };
     let fitting = all.iter().rev().take(5).take_while(|change| {
         left -= (text_width(&change.label) * type_size).max(text_width(change.fate) * 0.85) + 11.0 * type_size;
         left >= 0.0
@@ -275,7 +278,8 @@ fn stem(name: &str) -> &str {
 
 /// A chip with its name has a `width`. On a circle it has only its text.
 fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64>) -> Html {
-    let (server, file) = (card.id, chip.file);
+    let server = card.id;
+    let file = chip.file;
     let version = chip.versions.iter().map(|version| format!("v{version}")).collect::<Vec<_>>().join(", ");
     let state = if ["fresh", "behind"].contains(&chip.state) { "" } else { chip.state };
     let remark = chip.remark.as_deref().unwrap_or_default();

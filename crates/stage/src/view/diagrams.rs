@@ -42,10 +42,12 @@ fn is_ring_of_sites(scene: &Scene) -> bool {
 /// An arrowhead on each link of a ring of sites, because updates travel only one way.
 fn directions(scene: &Scene, layout: &Layout) -> Html {
     let arrow = |(from, to): (&Card, &Card)| {
-        let (from, to) = (NodeId::Server(from.id), NodeId::Server(to.id));
+        let from = NodeId::Server(from.id);
+        let to = NodeId::Server(to.id);
         scene.links.iter().find(|link| (link.from, link.to) == (from.min(to), from.max(to)) && !link.is_cut())?;
         let way = layout.way(from, to)?;
-        let (tip, behind) = (way.at(0.75), way.at(0.7));
+        let tip = way.at(0.75);
+        let behind = way.at(0.7);
         let length = tip.distance(behind).max(0.1);
         let (x, y) = (6.0 * (behind.x - tip.x) / length, 6.0 * (behind.y - tip.y) / length);
         let wing = |side: f64| format!("{} {}", px(tip.x + 1.6 * x + side * y), px(tip.y + 1.6 * y - side * x));

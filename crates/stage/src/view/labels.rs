@@ -99,7 +99,8 @@ impl Surface for Labelled<'_> {
             None => "",
         };
         let is_between_servers = matches!((message.from, message.to), (NodeId::Server(_), NodeId::Server(_)));
-        let (topology, has_data) = (self.scene.topology, !version.is_empty());
+        let topology = self.scene.topology;
+        let has_data = !version.is_empty();
         let payload = self.scene.payloads.iter().find(|(id, _)| *id == message.id).map(|(_, text)| text);
         // An edit has no quotes, and is short enough for any link.
         if let Some(text) = payload.filter(|text| !is_short || !text.starts_with('“')) {

@@ -220,7 +220,8 @@ impl Stage {
 }
 
 fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> Option<Html> {
-    let (id, node) = (card.id, *layout.node(card.id.into())?);
+    let id = card.id;
+    let node = *layout.node(card.id.into())?;
     let member = layout.logs.map(|_| {
         let row = scene.logs.iter().flat_map(|logs| &logs.rows).find(|row| row.server == id);
         Member {
@@ -231,7 +232,8 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
             button_side: layout.button_side(node.id, scene),
         }
     });
-    let (button, menu) = (controls.button.and_then(|button| button(id)), controls.menu(Part::Node(id.into())));
+    let button = controls.button.and_then(|button| button(id));
+    let menu = controls.menu(Part::Node(id.into()));
     Some(
         html! { <ServerCard key={id.0} card={card.clone()} {node} {member} {button} is_next={controls.next == Some(id)}
         emphasis={scene.emphasis(id.into())} {menu} open={controls.open_copy.clone()} /> },

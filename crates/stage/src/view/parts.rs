@@ -101,7 +101,8 @@ pub(super) fn zones(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
 
 pub(super) fn links(scene: &Scene, layout: &Layout, marks: &[LinkMark<'_>], controls: &Controls<'_>) -> Html {
     let link = |link: &Link| {
-        let (way, part) = (layout.way(link.from, link.to)?, Part::Link(link.from, link.to));
+        let way = layout.way(link.from, link.to)?;
+        let part = Part::Link(link.from, link.to);
         let mark = marks.iter().find(|mark| mark.link == link).map(|LinkMark { at, word, .. }| {
             html! {
                 if link.is_cut() {

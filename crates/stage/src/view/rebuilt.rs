@@ -36,7 +36,8 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
     let is_joined = class != "sliced";
     let has_failed = matches!(reading, Reading::Unavailable | Reading::Lost) || class == "failed";
     let slices = (0_u8..).zip(&rebuilt.shards).filter(|_| *reading != Reading::Absent).map(|(index, shard)| {
-        let (is_data, is_used) = (usize::from(index) < rebuilt.code.0, shard.server.is_some_and(|one| rebuilt.uses(one)));
+        let is_data = usize::from(index) < rebuilt.code.0;
+        let is_used = shard.server.is_some_and(|one| rebuilt.uses(one));
         let state = match (is_joined, is_data, is_used) {
             (true, true, false) => "rebuilt",
             (true, false, true) => "used",
@@ -101,7 +102,8 @@ fn Preview(Props { name, content }: &Props) -> Html {
             let src = src.clone();
             move |_| drop(web_sys::Url::revoke_object_url(&src))
         };
-        let (broken, content) = (broken.clone(), content.clone());
+        let broken = broken.clone();
+        let content = content.clone();
         let onerror = move |_| broken.set(Some(content.clone()));
         return html! { <img {src} alt={short_name(name)} draggable="false" {onload} {onerror} /> };
     }

@@ -18,7 +18,8 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         for pair in &pairs {
             // Before version 4.1, the unit was part of the name.
             let (key, unit) = pair.key.strip_suffix("_in_ms").map_or((pair.key.as_str(), ""), |key| (key, "ms"));
-            let (place, text) = (pair.place, pair.text().unwrap_or_default());
+            let place = pair.place;
+            let text = pair.text().unwrap_or_default();
             match collector.setting(key) {
                 Some(setting) if !pair.section.is_empty() => {
                     collector.no_effect(place, setting.name, "It must not be indented.");

@@ -116,7 +116,8 @@ impl<'a> Collector<'a> {
     }
 
     fn list(&mut self, place: Place, key: &'static str, value: Option<String>, support: Support, reason: &str) {
-        let (file, reason) = (place.source.name.clone(), reason.to_owned());
+        let file = place.source.name.clone();
+        let reason = reason.to_owned();
         self.keys.push((place.source.origin, Key { file, line: place.line, key, value, support, reason }));
     }
 
@@ -246,12 +247,13 @@ impl<'a> Collector<'a> {
         }
         for index in 0..self.entries.len() {
             let entry = &self.entries[index];
-            let (place, name) = (entry.place, entry.name);
+            let place = entry.place;
+            let name = entry.name;
             match (self.get(name).filter(|winner| !std::ptr::eq(*winner, entry)), self.setting(name)) {
                 (_, None) => self.ignore(place, name, ignored::find(self.system(), name).unwrap_or_default().1),
                 (Some(winner), _) => {
-                    let (reason, is_invalid) =
-                        (format!("Overridden by {}.", winner.place), self.validate(place, name, &entry.value).is_err());
+                    let reason = format!("Overridden by {}.", winner.place);
+                    let is_invalid = self.validate(place, name, &entry.value).is_err();
                     self.ignore(place, name, &reason);
                     if is_invalid {
                         self.gap(
@@ -312,7 +314,8 @@ impl<'a> Collector<'a> {
         let mut keys = self.keys;
         keys.sort_by_key(|(file, key)| (*file, key.line));
         let keys = keys.into_iter().map(|(_, key)| key).collect();
-        let (notes, gaps) = (self.notes, self.gaps);
+        let notes = self.notes;
+        let gaps = self.gaps;
         let mut reading =
             Reading { keys, notes, assumed, gaps, origins, lacks_binary_log, ..self.configuration.into() };
         reading.check_binary_log();

@@ -19,7 +19,8 @@ pub(super) fn system(files: &mut [File], wanted: Option<System>) -> Result<Syste
                 file.format
             }
             (Some(system), Some(format)) if system != format => {
-                let (found, expected) = (format.title(), system.title());
+                let found = format.title();
+                let expected = system.title();
                 return Err(
                     file.error(format!("this configures {found}, not {expected}; give the files of one system"))
                 );

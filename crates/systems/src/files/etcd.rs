@@ -10,7 +10,9 @@ use crate::value;
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
     for file in files {
         for pair in yaml::pairs(file)? {
-            let (place, key, text) = (pair.place, pair.key.to_ascii_lowercase(), pair.text().unwrap_or_default());
+            let place = pair.place;
+            let key = pair.key.to_ascii_lowercase();
+            let text = pair.text().unwrap_or_default();
             match collector.setting(&key) {
                 Some(setting) if !pair.section.is_empty() => {
                     collector.no_effect(place, setting.name, "It must not be indented.");

@@ -53,7 +53,8 @@ fn parse<'a>(
         return Err(file.at(1).error("the server rejects a byte order mark; save the file as UTF-8 without BOM"));
     }
     file.refuse_lone_returns()?;
-    let (mut directives, mut includes) = (Vec::new(), 0);
+    let mut directives = Vec::new();
+    let mut includes = 0;
     for (index, line) in file.text.lines().enumerate() {
         let place = file.at(index + 1);
         let words = lexer(line).map_err(|message| place.error(message))?;
@@ -111,7 +112,8 @@ fn parts(path: &str) -> impl Iterator<Item = &str> {
 
 /// The given files that a path names, in the order of their names. They are copies, so only the end of a path counts.
 pub(super) fn resolve(place: Place, path: &str, files: &[&File]) -> Result<Vec<usize>, FileError> {
-    let (wanted, folder) = (parts(path).next().unwrap_or_default(), parts(path).nth(1));
+    let wanted = parts(path).next().unwrap_or_default();
+    let folder = parts(path).nth(1);
     let name = |index: usize| parts(&files[index].name).next().unwrap_or_default();
     let parent = |index: usize| parts(&files[index].name).nth(1);
     let others = (0..files.len()).filter(|index| files[*index].index != place.file.index);

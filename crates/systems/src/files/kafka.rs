@@ -128,7 +128,8 @@ fn role(file: &File, properties: &[Property]) -> Role {
 
 fn add<'a>(property: &Property<'a>, role: Role, collector: &mut Collector<'a>) -> Result<(), FileError> {
     let Property { place, key: written, value } = property;
-    let (place, key) = (*place, without_prefix(written));
+    let place = *place;
+    let key = without_prefix(written);
     let Some(&Setting { name, source, .. }) = collector.setting(key) else {
         return collector.add(place, Layer::of(place.file, 0), key, value);
     };

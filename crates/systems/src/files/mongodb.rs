@@ -8,7 +8,8 @@ use super::syntax::yaml;
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
     for file in files {
         for pair in yaml::pairs(file)? {
-            let (place, text) = (pair.place, pair.text().unwrap_or_default());
+            let place = pair.place;
+            let text = pair.text().unwrap_or_default();
             // `storage.journal.enabled: false` is the same as the nested keys.
             match (format!("{}{}", pair.section, pair.key).replace('/', ".").as_str(), text) {
                 ("storage.journal.commitIntervalMs", _) => {

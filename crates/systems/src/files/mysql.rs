@@ -109,7 +109,8 @@ impl<'a> Reader<'_, 'a> {
         // Pasted lines may have no group.
         let mut group = if depth == 0 { Group::Server } else { Group::Unknown };
         for (index, line) in file.text.lines().enumerate() {
-            let (place, line) = (file.at(index + 1), line.trim_ascii());
+            let place = file.at(index + 1);
+            let line = line.trim_ascii();
             if let Some(name) = line.strip_prefix('[') {
                 let name =
                     name.split_once(']').ok_or_else(|| place.error("the name of this group has no closing ]"))?.0;
@@ -153,7 +154,8 @@ impl<'a> Reader<'_, 'a> {
         let key = written.strip_prefix("loose_").unwrap_or(&written);
         let is_loose = key != written;
         let modified = ["skip_", "disable_", "enable_"].iter().find_map(|prefix| key.strip_prefix(prefix));
-        let (name, collector) = (modified.unwrap_or(key), &mut *self.collector);
+        let name = modified.unwrap_or(key);
+        let collector = &mut *self.collector;
         let is_misspelled = name.starts_with("maximum_")
             || line.split('=').next().is_some_and(|key| key.contains(|letter: char| letter.is_ascii_uppercase()));
         if is_misspelled && group != Group::Client && collector.setting(name.trim_start_matches("maximum_")).is_some() {

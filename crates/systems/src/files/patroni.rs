@@ -85,7 +85,8 @@ fn is_local(pairs: &[Pair]) -> bool {
 }
 
 fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collector<'a>) -> Result<(), FileError> {
-    let (place, key) = (pair.place, pair.key.as_str());
+    let place = pair.place;
+    let key = pair.key.as_str();
     let layer = Layer::of(place.file, if scope == Scope::Local { 2 } else { 1 });
     let Some(setting) = collector.setting(key) else {
         let text = pair.text().unwrap_or_default();
@@ -164,7 +165,8 @@ fn replacement(name: &str, text: &str) -> Option<&'static str> {
 fn fit_timeouts(collector: &mut Collector) -> Result<(), FileError> {
     let [ttl, wait, retry] = ["ttl", "loop_wait", "retry_timeout"].map(|name| collector.configuration.number(name));
     if wait + 2 * retry > ttl {
-        let (wait, retry) = ((ttl - 2 * retry).max(1), retry.min((ttl - 1) / 2));
+        let wait = (ttl - 2 * retry).max(1);
+        let retry = retry.min((ttl - 1) / 2);
         collector.derive("loop_wait", &wait.to_string(), "ttl")?;
         collector.derive("retry_timeout", &retry.to_string(), "ttl")?;
         collector

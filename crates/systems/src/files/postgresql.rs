@@ -51,7 +51,8 @@ pub(super) fn conclude(collector: &mut Collector, least_standbys: i64) -> Result
     }
 
     let command = |key| collector.get(key).map(|entry| entry.value.as_str()).filter(|command| !does_nothing(command));
-    let (archive, library) = (command("archive_command"), command("archive_library"));
+    let archive = command("archive_command");
+    let library = command("archive_library");
     let problem = match archive {
         None if library.is_none() => Some("The files set no archive_command or archive_library that stores WAL."),
         Some(command) if copies_locally(command) => Some(

@@ -131,7 +131,8 @@ impl Reading {
     /// The assumptions that an answer rests on most, each in a few words.
     #[must_use]
     pub fn assumptions(&self) -> Vec<String> {
-        let (configuration, system) = (&self.configuration, self.configuration.system());
+        let configuration = &self.configuration;
+        let system = self.configuration.system();
         let is_versioned = system.setting("version").is_some_and(|version| !self.assumed.contains(&version.name));
         let version = (!is_versioned && self.observed_version.is_none())
             .then(|| format!("{} {}", system.title(), configuration.version()));

@@ -34,8 +34,8 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         collector.note("CONFIG SET and command-line options override these files.".into());
     }
     collector.apply()?;
-    let (quorum, is_watched) =
-        (collector.configuration.number("quorum"), collector.has_any("quorum down-after-milliseconds"));
+    let quorum = collector.configuration.number("quorum");
+    let is_watched = collector.has_any("quorum down-after-milliseconds");
     let follows = is_watched || collector.has_any("replicaof slaveof");
     collector.estimate("replicas", collector.configuration.number("min-replicas-to-write").clamp(follows.into(), 8))?;
     // The fewest of which the quorum is a majority.
@@ -51,7 +51,8 @@ fn read_server<'a>(
     let mut saves: Vec<(Place, String)> = Vec::new();
     let mut has_included = false;
     for Directive { place, key, arguments, .. } in lines {
-        let (place, value) = (*place, arguments.join(" "));
+        let place = *place;
+        let value = arguments.join(" ");
         has_included |= key == "include";
         match collector.setting(key) {
             None => collector.add(place, layer, key, &value)?,
@@ -107,9 +108,11 @@ fn read_sentinel<'a>(lines: &[Directive<'a>], layer: Layer, collector: &mut Coll
         }
         masters.push(master);
     }
-    let (mut replicas, mut sentinels) = (Vec::new(), Vec::new());
+    let mut replicas = Vec::new();
+    let mut sentinels = Vec::new();
     for line in lines {
-        let (place, key) = (line.place, option(line));
+        let place = line.place;
+        let key = option(line);
         let is_first = masters.is_empty() || line.arguments.get(1) == masters.first().copied();
         match (key.as_str(), collector.setting(&key), &*line.arguments) {
             ("known-replica" | "known-slave", ..) => replicas.extend(is_first.then_some(place)),

@@ -36,7 +36,8 @@ pub(super) fn report(file: &File, used: Option<&[usize]>, collector: &mut Collec
             let ends_with =
                 |name: &str| whole.ends_with(name) && (0..words.len()).any(|first| words[first..].concat() == name);
             let Some((_, setting)) = names.iter().find(|(name, _)| ends_with(name)) else { continue };
-            let (place, value) = (file.at(index + 1), collector.configuration.text(setting.name));
+            let place = file.at(index + 1);
+            let value = collector.configuration.text(setting.name);
             let (listed, has_gap) = collector.reported_at(place);
             let is_known = listed.iter().any(|key| *key == setting.name || ends_with(&self::words(key).concat()));
             let agrees = code
@@ -64,7 +65,8 @@ pub(super) fn report(file: &File, used: Option<&[usize]>, collector: &mut Collec
 
 /// The words of `a.b`, `a_b`, `a-b` or `aB`, in lower case.
 fn words(name: &str) -> Vec<String> {
-    let (mut spaced, mut follows_small) = (String::new(), false);
+    let mut spaced = String::new();
+    let mut follows_small = false;
     for letter in name.chars() {
         spaced.extend((follows_small && letter.is_ascii_uppercase()).then_some('.'));
         spaced.push(letter.to_ascii_lowercase());

@@ -14,7 +14,8 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     let replicas = configuration.count("default.replication.factor");
     let mut preset = Preset::new(configuration, WORDS, "broker", replicas);
     preset.stream_log(configuration.micros("replica.lag.time.max.ms"));
-    let (heartbeat, session) = ("broker.heartbeat.interval.ms", "broker.session.timeout.ms");
+    let heartbeat = "broker.heartbeat.interval.ms";
+    let session = "broker.session.timeout.ms";
     if configuration.micros(heartbeat) >= configuration.micros(session) {
         return Err(SettingError::new(
             session,

@@ -11,7 +11,8 @@ const HEARTBEAT: u64 = 2 * SECOND;
 impl Configuration {
     /// MongoDB's `w`, with the implicit default for these members in place of `default`.
     pub(crate) fn write_concern(&self) -> &str {
-        let (members, arbiters) = (self.count("members"), self.count("arbiters"));
+        let members = self.count("members");
+        let arbiters = self.count("arbiters");
         let needs_every_member = members <= majority(members + arbiters) && (arbiters > 0 || members == 1);
         match self.text("w") {
             "default" if needs_every_member || self.text("version") == "4" => "1",
@@ -26,15 +27,18 @@ fn majority(voters: usize) -> usize {
 }
 
 pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingError> {
-    let (members, arbiters) = (configuration.count("members"), configuration.count("arbiters"));
-    let (majority, concern) = (majority(members + arbiters), configuration.write_concern());
+    let members = configuration.count("members");
+    let arbiters = configuration.count("arbiters");
+    let majority = majority(members + arbiters);
+    let concern = configuration.write_concern();
     let copies = concern.parse().unwrap_or(majority.min(members));
     check_enough("w", copies, members, "members")?;
     let is_journalled = match configuration.text("j") {
         "default" => concern == "majority" && configuration.flag("writeConcernMajorityJournalDefault"),
         given => given == "true",
     };
-    let (timeout, interval) = (configuration.micros("electionTimeoutMillis"), configuration.micros("commitIntervalMs"));
+    let timeout = configuration.micros("electionTimeoutMillis");
+    let interval = configuration.micros("commitIntervalMs");
     let mut preset = Preset::new(configuration, WORDS, "mongo", members);
     preset.stream_log(timeout);
     // A write with w: majority is acknowledged at the moment at which it is majority committed.

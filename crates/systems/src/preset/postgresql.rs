@@ -105,7 +105,8 @@ fn add_backups(configuration: &Configuration, preset: &mut Preset) {
     if let Some(backup) = preset.backups.first_mut().filter(|_| configuration.flag("archive_mode") && timeout > 0) {
         backup.time("log_archive", timeout);
     }
-    let (delay, standbys) = (configuration.micros("recovery_min_apply_delay"), configuration.count("standbys"));
+    let delay = configuration.micros("recovery_min_apply_delay");
+    let standbys = configuration.count("standbys");
     if delay > 0 && standbys > 0 {
         let mut delayed = Table::default();
         delayed.word("name", "delayed").word("server", &format!("S{}", standbys + 1)).time("delay", delay);

@@ -48,7 +48,8 @@ fn persist(configuration: &Configuration, preset: &mut Preset) {
 }
 
 fn watch(configuration: &Configuration, preset: &mut Preset) {
-    let (sentinels, quorum) = (configuration.count("sentinels"), configuration.count("quorum"));
+    let sentinels = configuration.count("sentinels");
+    let quorum = configuration.count("quorum");
     if quorum > sentinels {
         preset.fail_over_manually();
         return;

@@ -75,7 +75,8 @@ fn postgresql(text: &str, unit: Option<i64>) -> Option<i64> {
         i64::from_str_radix(digits, radix).ok()? as f64
     };
     if !suffix.is_empty() {
-        let (unit, index) = (unit? as f64, POSTGRESQL.iter().position(|(name, _)| *name == suffix.trim_ascii())?);
+        let unit = unit? as f64;
+        let index = POSTGRESQL.iter().position(|(name, _)| *name == suffix.trim_ascii())?;
         number *= POSTGRESQL[index].1 as f64 / unit;
         if let Some((_, smaller)) = POSTGRESQL.get(index + 1) {
             let step = *smaller as f64 / unit;

@@ -25,7 +25,8 @@ enum Token {
 
 fn tokens(text: &str) -> Option<Vec<Token>> {
     let is_letter = |letter: &char| letter.is_ascii_alphabetic() || *letter == '_' || !letter.is_ascii();
-    let (mut letters, mut tokens) = (text.chars().peekable(), Vec::new());
+    let mut letters = text.chars().peekable();
+    let mut tokens = Vec::new();
     while let Some(first) = letters.next() {
         let mut word = String::from(first);
         tokens.push(match first {

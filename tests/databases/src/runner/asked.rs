@@ -23,7 +23,8 @@ const LATER: [&str; 6] = [
 
 /// Runs a script in which the system's client connects to this node. `$1` is the argument.
 fn shell(system: System, cluster: &Cluster, node: Node, script: &str, argument: &str) -> Result<Reply> {
-    let (port, folder) = (cluster.port(node).direct, cluster.folder(node));
+    let port = cluster.port(node).direct;
+    let folder = cluster.folder(node);
     let connection = match system {
         System::Postgresql | System::Patroni => {
             format!("export PGHOST=127.0.0.1 PGPORT={port} PGUSER=postgres PATRONICTL_CONFIG_FILE=patroni.yml")
@@ -109,7 +110,8 @@ pub fn setup(asked: &Asked) -> Setup {
 }
 
 pub fn run(system: System, driver: &dyn Driver, cluster: &mut Cluster, asked: &Asked) -> Result<Status> {
-    let (mut before, mut output) = (String::new(), String::new());
+    let mut before = String::new();
+    let mut output = String::new();
     let replicas: Vec<Node> = cluster.case.data_nodes().skip(1).collect();
     let mut prepare = |cluster: &mut Cluster| {
         let stopped = replicas.last().copied().filter(|_| asked.is_degraded);

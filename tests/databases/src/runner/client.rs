@@ -83,7 +83,8 @@ impl Client {
             && let Some(status) = child.try_wait()?
             && let (Some(mut stdout), Some(mut stderr)) = (child.stdout.take(), child.stderr.take())
         {
-            let (mut output, mut errors) = (String::new(), String::new());
+            let mut output = String::new();
+            let mut errors = String::new();
             stdout.read_to_string(&mut output)?;
             stderr.read_to_string(&mut errors)?;
             self.reply = Some(Reply { is_success: status.success(), output: output.trim().to_owned(), errors });

@@ -32,7 +32,8 @@ impl<'a> Cluster<'a> {
         let folder = TempDir::new_in(shared)?;
         let folders = case.all_nodes().map(|node| (node, folder.path().join(node.to_string())));
         let network = Network::new(folders.collect());
-        let (ports, running) = (BTreeMap::new(), BTreeMap::new());
+        let ports = BTreeMap::new();
+        let running = BTreeMap::new();
         let mut cluster = Self { case, programs, shared, network, ports, running, folder };
         for node in case.all_nodes() {
             fs::create_dir(cluster.folder(node))?;

@@ -15,7 +15,8 @@ fn url(port: u16) -> String {
 }
 
 pub fn spawn(cluster: &mut Cluster, node: Node, members: &[Node], flags: &[String]) -> Result<()> {
-    let (port, peer) = (cluster.port(node), cluster.peer_port(node));
+    let port = cluster.port(node);
+    let peer = cluster.peer_port(node);
     let members: Vec<String> =
         members.iter().map(|&member| format!("{member}={}", url(cluster.peer_port(member).proxied))).collect();
     let mut etcd = cluster.programs.command("etcd");

@@ -36,7 +36,9 @@ fn script(program: Program) -> String {
 
 /// Compares all, and returns those to record.
 pub fn run(program: Program, cluster: &Cluster) -> Result<Vec<Comparison>> {
-    let (mut comparisons, mut wrong, mut read) = (Vec::new(), Vec::new(), 0);
+    let mut comparisons = Vec::new();
+    let mut wrong = Vec::new();
+    let mut read = 0;
     for seed in 0..SEEDS {
         let folder = tempfile::tempdir_in(cluster.folder(Node::FIRST))?;
         let files = program.draw(seed);

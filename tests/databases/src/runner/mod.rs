@@ -65,12 +65,14 @@ fn jobs_of(system: System) -> Result<Vec<Job>> {
     }
     for (name, setup) in Setup::load(system)? {
         for course in setup.failures.iter().flat_map(|failure| Setup::courses(failure)) {
-            let (name, case) = (format!("rows/{name}/{course}"), row::case(system, &setup)?);
+            let name = format!("rows/{name}/{course}");
+            let case = row::case(system, &setup)?;
             jobs.push(Job { system, name, case, kind: Kind::Row(setup.clone(), course) });
         }
     }
     for (name, asked) in Asked::load(system)? {
-        let (name, case) = (format!("{ASKED}{name}"), row::case(system, &asked::setup(&asked))?);
+        let name = format!("{ASKED}{name}");
+        let case = row::case(system, &asked::setup(&asked))?;
         jobs.push(Job { system, name, case, kind: Kind::Asked(asked) });
     }
     for program in Program::ALL.into_iter().filter(|program| program.system() == system) {

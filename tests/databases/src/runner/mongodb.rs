@@ -21,7 +21,8 @@ pub struct Mongodb;
 
 /// Sends one command. Any kind of error in the reply is an error.
 fn command(port: u16, command: &Document) -> Result<Document> {
-    let (mut stream, body) = (TcpStream::connect((Ipv4Addr::LOCALHOST, port))?, command.to_vec()?);
+    let mut stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
+    let body = command.to_vec()?;
     let head = [u32::try_from(HEAD_BYTES + body.len())?, 1, 0, OP_MSG, 0].map(u32::to_le_bytes).concat();
     stream.write_all(&[&head[..], &[0], &body].concat())?;
     stream.read_exact(&mut [0; HEAD_BYTES])?;

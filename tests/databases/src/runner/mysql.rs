@@ -44,7 +44,8 @@ impl Mysql {
     }
 
     pub fn create_template(&self, programs: &Programs, shared: &Path) -> Result<()> {
-        let (data, script) = (shared.join(self.template()), shared.join("create.sql"));
+        let data = shared.join(self.template());
+        let script = shared.join("create.sql");
         fs::write(&script, "CREATE DATABASE d;\nCREATE TABLE d.t (k VARCHAR(20) PRIMARY KEY);\n")?;
         let mut initialize = self.server(programs, self.either("mysqld", "/usr/bin/mariadb-install-db"), &data);
         initialize.args(self.either(
@@ -109,14 +110,17 @@ impl Driver for Mysql {
                 self.follow(cluster, node, Node::FIRST)?;
             }
         }
-        let (streams, all) = ("SHOW PROCESSLIST", usize::from(cluster.case.nodes) - 1);
+        let streams = "SHOW PROCESSLIST";
+        let all = usize::from(cluster.case.nodes) - 1;
         wait::until("the replicas", || {
             Ok(self.ask(cluster, Node::FIRST, streams)?.output.matches("Binlog Dump").count() == all)
         })
     }
 
     fn start(&self, cluster: &mut Cluster, node: Node, _: Option<&str>) -> Result<()> {
-        let (folder, port, settings) = (cluster.folder(node), cluster.port(node).direct, &cluster.case.settings);
+        let folder = cluster.folder(node);
+        let port = cluster.port(node).direct;
+        let settings = &cluster.case.settings;
         let mut server = self.server(cluster.programs, self.either("mysqld", MARIADBD), &folder.join("data"));
         server.args(["--bind-address=127.0.0.1", "--socket=socket", "--performance-schema=OFF", "--relay-log=relay"]);
         server.args(self.either::<&[_]>(

@@ -19,7 +19,9 @@ pub const TWO_LOOPS: Duration = Duration::from_secs(21);
 pub struct Patroni;
 
 fn configuration(cluster: &Cluster, node: Node) -> String {
-    let (sql, rest, dcs) = (cluster.port(node), cluster.peer_port(node), cluster.port(DCS).proxied);
+    let sql = cluster.port(node);
+    let rest = cluster.peer_port(node);
+    let dcs = cluster.port(DCS).proxied;
     let mut settings = cluster.case.settings_of(node);
     let rewinds = settings.remove("use_pg_rewind").unwrap_or_else(|| "false".to_owned());
     let dynamic: Vec<String> = settings.iter().map(|(name, value)| format!("{name}: {value}, ")).collect();

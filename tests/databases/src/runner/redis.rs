@@ -24,7 +24,8 @@ fn ask(cluster: &Cluster, node: Node, command: &str) -> Result<String> {
 }
 
 fn configuration(cluster: &Cluster, node: Node) -> String {
-    let (port, primary) = (cluster.port(node), cluster.port(Node::FIRST).proxied);
+    let port = cluster.port(node);
+    let primary = cluster.port(Node::FIRST).proxied;
     let mut lines = vec!["bind 127.0.0.1".to_owned(), format!("port {}", port.direct)];
     if let Node::Sentinel(_) = node {
         let mut settings = cluster.case.sentinel.clone();
@@ -44,7 +45,8 @@ fn configuration(cluster: &Cluster, node: Node) -> String {
 
 /// Whether a Sentinel knows all its peers and all replicas.
 fn has_discovered_all(cluster: &Cluster, sentinel: Node) -> Result<bool> {
-    let (replicas, sentinels) = (cluster.case.nodes - 1, cluster.case.sentinels);
+    let replicas = cluster.case.nodes - 1;
+    let sentinels = cluster.case.sentinels;
     let summary = ask(cluster, sentinel, "INFO sentinel")?;
     let linked = ask(cluster, sentinel, "SENTINEL REPLICAS case")?.matches("master-link-status\nok").count();
     Ok(summary.contains(&format!("slaves={replicas},sentinels={sentinels}")) && linked == usize::from(replicas))

@@ -90,7 +90,8 @@ impl Run<'_, '_> {
     fn fail(&mut self, course: &str) -> Result<()> {
         let all: Vec<Node> = self.cluster.case.data_nodes().collect();
         let voters: Vec<Node> = self.cluster.case.all_nodes().skip(all.len()).collect();
-        let (replicas, (others, last)) = (&all[1..], all.split_at(all.len() - 1));
+        let replicas = &all[1..];
+        let (others, last) = all.split_at(all.len() - 1);
         match course {
             "process-crash" | "process-crash/quick" => {
                 self.lag(replicas)?;
@@ -258,7 +259,8 @@ impl Run<'_, '_> {
     /// Writes until one of the nodes acknowledges. If none does in time, the outage is at least `otherwise`.
     fn serve(&mut self, nodes: &[Node], otherwise: Writes) -> Result<()> {
         self.collect_answers()?;
-        let (start, before) = (Instant::now(), self.acknowledged.len());
+        let start = Instant::now();
+        let before = self.acknowledged.len();
         while !self.acknowledged[before..].iter().any(|(_, node)| nodes.contains(node)) {
             if start.elapsed() > self.hold {
                 self.writes = self.writes.max(otherwise);

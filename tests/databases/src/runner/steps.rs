@@ -41,7 +41,8 @@ pub fn run(driver: &dyn Driver, cluster: &mut Cluster) -> Result<Outcome> {
 
 impl Run<'_, '_> {
     fn step(&mut self, step: &Step) -> Result<Option<Answer>> {
-        let (driver, option) = (self.driver, step.option.as_deref());
+        let driver = self.driver;
+        let option = step.option.as_deref();
         if let Action::Write(key, node) | Action::Send(key, node) = &step.action {
             self.writes.insert(key.clone(), (*node, driver.write(self.cluster, *node, key, option)?));
         }
@@ -56,7 +57,8 @@ impl Run<'_, '_> {
     }
 
     fn act(&mut self, action: &Action, option: Option<&str>) -> Result<()> {
-        let (driver, cluster) = (self.driver, &mut *self.cluster);
+        let driver = self.driver;
+        let cluster = &mut *self.cluster;
         match action {
             Action::Cancel(key) => driver.cancel(cluster, self.writes.get(key).context("no such write")?.0, key)?,
             Action::Cut(one, other) => {

@@ -60,7 +60,8 @@ fn servers() -> Vec<Command> {
 
 fn network() -> Vec<Command> {
     let server = |number| NodeId::Server(ServerId(number));
-    let (client, coordinator) = (NodeId::Client(ClientId(1)), NodeId::Coordinator(CoordinatorId(2)));
+    let client = NodeId::Client(ClientId(1));
+    let coordinator = NodeId::Coordinator(CoordinatorId(2));
     let quality = LinkQuality { loss_per_mille: 10, duplicate_per_mille: 20, reorder_per_mille: 30, slow_factor: 4 };
     vec![
         Command::CutLink { first: server(2), second: coordinator },

@@ -15,7 +15,8 @@ use super::lab::{Lab, S2};
 /// Three servers with constant latencies, and the settings adjusted by `change`.
 fn deterministic_lab(change: impl FnOnce(&mut WorldSettings)) -> Lab {
     Lab::new(|settings| {
-        let (network, disk) = (&mut settings.network, &mut settings.disk);
+        let network = &mut settings.network;
+        let disk = &mut settings.disk;
         let latency = Latency::Constant(Span::from_millis(1));
         (network.within_zone, network.between_zones, network.outside_zones) = (latency, latency, latency);
         network.bandwidth_bytes_per_second = 1_000_000_000_000;

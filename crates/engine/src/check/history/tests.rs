@@ -145,7 +145,8 @@ fn lineage_visits_each_revision_of_a_diamond_chain_once() {
     logged(&mut history, 1, 1, None);
     let mut last = revision(1, 1);
     for round in 1..=60 {
-        let (version, operation) = (2 * round, 10 * round);
+        let version = 2 * round;
+        let operation = 10 * round;
         let both = [revision(version, operation), revision(version, operation + 1)];
         for one in both {
             let operation = one.write.operation.0;

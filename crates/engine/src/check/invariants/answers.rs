@@ -47,7 +47,8 @@ impl DataLosses {
     /// Without a leader, an acknowledged write is on the disks of a whole write quorum.
     fn quorum_violation(&self, world: &impl Oracle, state: &GroupChecks, ack: ClientAck) -> Option<String> {
         let ClientAck { group, file, version, logged, by, .. } = ack;
-        let (promises, (server, acks)) = (state.contract.promises, by?);
+        let promises = state.contract.promises;
+        let (server, acks) = by?;
         let has_it = |server: &ServerId| {
             world.held_on_disk(*server, group, file).all().iter().any(|copy| copy.version >= version)
         };
@@ -58,7 +59,8 @@ impl DataLosses {
         let copies = if promises.keeps == Keeps::Nothing { acks + 1 } else { on_disks };
         let own =
             ack.options.write_quorum.zip(world.description(group).servers()).map(|(size, copies)| size.of(copies));
-        let (name, needed) = (world.file_name(file), own.unwrap_or(promises.acks.in_sync_min));
+        let name = world.file_name(file);
+        let needed = own.unwrap_or(promises.acks.in_sync_min);
         (copies < needed).then(|| {
             format!("{server} acknowledged {name} {version} while it was on only {copies} of the {needed} disks that the policy requires")
         })

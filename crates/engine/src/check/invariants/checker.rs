@@ -73,7 +73,8 @@ impl Checker {
                     world.have_together(running, *group, file, revision)
                 };
                 if !is_there {
-                    let (version, name) = (revision.version, world.file_name(file));
+                    let version = revision.version;
+                    let name = world.file_name(file);
                     let sentence = format!(
                         "the write of {name} {version} was acknowledged, but can't be read at the end of the run"
                     );
@@ -364,7 +365,8 @@ impl Checker {
             let copy = world.copy_in_memory(server, group, file);
             if !copy.is_some_and(|copy| is_corrupt(copy) || world.descends_from(file, copy.revision(), revision)) {
                 self.group(world, group).durability.give_up(file, revision);
-                let (version, name) = (revision.version, world.file_name(file));
+                let version = revision.version;
+                let name = world.file_name(file);
                 let sentence = format!("{server} became primary without the acknowledged write {name} {version}");
                 self.report(world, group, Invariant::AcknowledgedIsKept, event, sentence);
             }
@@ -462,7 +464,8 @@ impl Checker {
     fn report_lost(&mut self, world: &impl Oracle, event: &Event, group: GroupId, lost: Vec<(FileId, Revision)>) {
         for (file, revision) in lost {
             self.group(world, group).durability.give_up(file, revision);
-            let (version, name) = (revision.version, world.file_name(file));
+            let version = revision.version;
+            let name = world.file_name(file);
             let sentence = format!("the write of {name} {version} was acknowledged, but is no longer on any disk");
             self.report(world, group, Invariant::AcknowledgedIsKept, event, sentence);
         }

@@ -73,7 +73,8 @@ fn difference(world: &impl Oracle, group: GroupId) -> Option<String> {
     for server in &members {
         let own = world.copies_in_memory(*server, group);
         if own.len() != expected.len() {
-            let (own, expected) = (own.len(), expected.len());
+            let own = own.len();
+            let expected = expected.len();
             return Some(format!("{server} has {own} files of {group}, but {reference_name} has {expected}"));
         }
         for ((file, copy), (other_file, expected)) in own.iter().zip(&expected) {

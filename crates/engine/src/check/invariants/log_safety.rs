@@ -210,7 +210,9 @@ mod tests {
     fn broken(steps: &[(u16, u64, &[u64], Action)]) -> Vec<Invariant> {
         let mut safety = LogSafety::default();
         let step = |&(server, term, terms, action): &(u16, u64, &[u64], Action)| {
-            let (server, term, log) = (ServerId(server), Epoch(term), Terms(terms));
+            let server = ServerId(server);
+            let term = Epoch(term);
+            let log = Terms(terms);
             let Position { epoch, index } = log.last();
             let kind = match action {
                 Action::Stores | Action::StoresAsLeader => {

@@ -230,7 +230,9 @@ fn a_replaced_primary_that_still_answers_reads_is_noticed_where_it_needs_a_lease
 
 #[test]
 fn a_refused_write_that_is_logged_earlier_or_later_is_detected() {
-    let (operation, kind, refusal) = (OperationId(1), OperationKind::Write, Refusal::SteppedDown);
+    let operation = OperationId(1);
+    let kind = OperationKind::Write;
+    let refusal = Refusal::SteppedDown;
     let refused = EventKind::OperationRefused { operation, client: CLIENT, kind, file: FILE, refusal };
     let mut world = with_acks(Acks::All);
     world.logged(1, &[]);
@@ -242,20 +244,24 @@ fn a_refused_write_that_is_logged_earlier_or_later_is_detected() {
     world.refused.insert(operation);
     world.emit(refused);
     world.assert_found(&[]);
-    let (version, epoch) = (Version(1), Epoch(1));
+    let version = Version(1);
+    let epoch = Epoch(1);
     world.emit(EventKind::UpdateLogged { server: S1, group: GROUP, file: FILE, version, operation, epoch, index: 1 });
     world.assert_found(&[Invariant::RefusedMeansNotDone]);
 }
 
 #[test]
 fn a_duplicated_request_may_be_both_refused_and_applied() {
-    let (operation, kind, refusal) = (OperationId(1), OperationKind::Write, Refusal::DiskFull);
+    let operation = OperationId(1);
+    let kind = OperationKind::Write;
+    let refusal = Refusal::DiskFull;
     for (duplicated, expected) in
         [(MessageKind::Request, &[][..]), (MessageKind::Answer, &[Invariant::RefusedMeansNotDone])]
     {
         let mut world = with_acks(Acks::All);
         let cargo = Cargo { kind: duplicated, group: None, file: Some(FILE), version: None, count: 0, epoch: None };
-        let (from, to) = (CLIENT, NodeId::Server(S1));
+        let from = CLIENT;
+        let to = NodeId::Server(S1);
         world.emit(EventKind::MessageDuplicated { message: MessageId(1), from, to, cargo });
         world.logged(1, &[]);
         world.emit(EventKind::OperationRefused { operation, client: CLIENT, kind, file: FILE, refusal });

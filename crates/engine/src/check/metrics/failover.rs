@@ -207,7 +207,8 @@ mod tests {
             Some(at(10))
         );
         assert_eq!(fault(|all| all.on_stopped(at(10), S2)), None, "another server failed");
-        let (client, first) = (NodeId::Client(ClientId(1)), NodeId::Server(S1));
+        let client = NodeId::Client(ClientId(1));
+        let first = NodeId::Server(S1);
         assert_eq!(after(|all| all.on_cut(at(10), &[client, first])).fault, Some(at(10)));
         assert_eq!(
             fault(|all| {

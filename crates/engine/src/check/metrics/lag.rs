@@ -90,7 +90,9 @@ mod tests {
 
     #[test]
     fn a_lag_is_counted_in_updates_and_in_the_time_since_the_same_update_was_logged() {
-        let (primary, replica, at) = (ServerId(1), ServerId(2), Time::from_millis);
+        let primary = ServerId(1);
+        let replica = ServerId(2);
+        let at = Time::from_millis;
         let mut lag = GroupLag::default();
         for index in 1..=REMEMBERED as u64 + 1 {
             lag.on_logged(at(index), primary, Epoch(1), index);

@@ -234,7 +234,8 @@ impl Consensus {
         }
         self.accepted_term = self.term;
         self.try_commit();
-        let (term, decided) = (self.term, self.decided.number);
+        let term = self.term;
+        let decided = self.decided.number;
         for node in (1..=self.node_count).map(CoordinatorId).filter(|node| *node != self.id) {
             let decisions = Arc::clone(&self.accepted);
             send(node, ConsensusMessage::Decide { term, decisions, decided }, out);
@@ -251,7 +252,8 @@ impl Consensus {
             return true;
         }
         self.role = NodeRole::Candidate { votes: BTreeSet::from([self.id]) };
-        let (term, accepted) = (self.term, (self.accepted_term, self.accepted.number));
+        let term = self.term;
+        let accepted = (self.accepted_term, self.accepted.number);
         for node in (1..=self.node_count).map(CoordinatorId).filter(|node| *node != self.id) {
             send(node, ConsensusMessage::RequestVote { term, accepted }, out);
         }

@@ -142,7 +142,8 @@ mod tests {
 
     #[test]
     fn a_silent_server_is_suspected_once_until_its_next_heartbeat() {
-        let (mut detection, at) = (detection(), Time::from_millis);
+        let mut detection = detection();
+        let at = Time::from_millis;
         let detector = Detector::TimeOut { after: Span::from_millis(160) };
         detection.on_heartbeat(at(100), S2, Incarnation::FIRST);
         assert_eq!(detection.suspect_silent_servers(at(200), detector), [S1]);

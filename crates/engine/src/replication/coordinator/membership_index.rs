@@ -35,7 +35,8 @@ impl MembershipIndex {
     pub fn follow(&mut self, later: &Arc<Decisions>, changed: impl IntoIterator<Item = GroupId>) {
         let earlier = core::mem::replace(&mut self.decisions, Arc::clone(later));
         for group in changed {
-            let (before, after) = (earlier.memberships.get(&group), later.memberships.get(&group));
+            let before = earlier.memberships.get(&group);
+            let after = later.memberships.get(&group);
             if let (Some(before), Some(after)) = (before, after)
                 && Arc::ptr_eq(before, after)
             {

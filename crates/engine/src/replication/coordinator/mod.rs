@@ -351,7 +351,8 @@ impl Coordinator {
         let leads = |decisions: &Decisions, group: &GroupId| {
             decisions.memberships.get(group).is_some_and(|membership| membership.primary == Some(server))
         };
-        let (decided, accepted) = (self.consensus.decided(), self.consensus.accepted());
+        let decided = self.consensus.decided();
+        let accepted = self.consensus.accepted();
         self.unpublished.keys().any(|group| leads(decided, group) && !leads(accepted, group))
     }
 

@@ -41,7 +41,8 @@ fn phi_never_falls_and_stays_finite() {
     assert!(values.windows(2).all(|pair| pair[0] <= pair[1]));
     assert!(history.phi(Span::ZERO, Span::ZERO, Time::from_micros(u64::MAX)).is_finite());
     // Where the series takes over from the function itself.
-    let (below, above) = (minus_log_of_tail(EXACT_DEVIATIONS - 1e-9), minus_log_of_tail(EXACT_DEVIATIONS));
+    let below = minus_log_of_tail(EXACT_DEVIATIONS - 1e-9);
+    let above = minus_log_of_tail(EXACT_DEVIATIONS);
     assert!(is_near(below, above, 2e-6), "{below} and {above}");
 }
 
@@ -90,7 +91,8 @@ fn the_minimum_deviation_and_the_accepted_pause_delay_suspicion() {
 
 #[test]
 fn an_irregular_peer_is_given_more_time_than_a_regular_one() {
-    let (regular, irregular) = (history(&[1_000], 100), history(&[500, 1_500], 100));
+    let regular = history(&[1_000], 100);
+    let irregular = history(&[500, 1_500], 100);
     assert_eq!(regular.mean(), irregular.mean());
     assert!(phi_after(&regular, 1_700) > 11.0);
     assert!(phi_after(&irregular, 1_700) < 1.2);

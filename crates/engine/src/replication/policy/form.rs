@@ -33,7 +33,8 @@ impl From<Detector> for Value {
             Detector::TimeOut { after } => Self::Table { text: timed("time_out", after), label: exact(after) },
             Detector::PhiAccrual { threshold_tenths, deviation_min, pause_accepted } => {
                 let threshold = format!("{}.{}", threshold_tenths / 10, threshold_tenths % 10);
-                let (deviation, pause) = (exact(deviation_min), exact(pause_accepted));
+                let deviation = exact(deviation_min);
+                let pause = exact(pause_accepted);
                 let text = format!(
                     "{{ phi = {{ threshold = {threshold}, deviation_min = \"{deviation}\", pause_accepted = \"{pause}\" }} }}"
                 );

@@ -52,7 +52,8 @@ impl<'de> Deserialize<'de> for PolicyForm {
             }
 
             fn visit_map<A: MapAccess<'de>>(self, mut table: A) -> Result<PolicyForm, A::Error> {
-                let (mut form, names) = (PolicyForm::default(), names());
+                let mut form = PolicyForm::default();
+                let names = names();
                 while let Some(name) = table.next_key_seed(OneOf(&names))? {
                     if !form.control.read(name, &mut table)? {
                         form.own.read_own(name, &mut table)?;

@@ -167,7 +167,9 @@ fn a_change_has_its_scenario_key() {
 /// The order of the two policies does not matter.
 #[test]
 fn weaker_takes_the_weaker_value_of_each_setting() {
-    let (own, control, of_chain) = (PolicyChange::PrimaryReplica, PolicyChange::Control, PolicyChange::Chain);
+    let own = PolicyChange::PrimaryReplica;
+    let control = PolicyChange::Control;
+    let of_chain = PolicyChange::Chain;
     let after = Span::from_millis(250);
     let scrubs = Some(Span::from_millis(100));
     for (weak, strong) in [
@@ -337,7 +339,8 @@ fn a_change_has_the_encoding_that_it_has_always_had() {
 
 #[test]
 fn durations_are_at_most_a_day_and_timeouts_are_not_zero() {
-    let (day, least) = (Span::from_millis(86_400_000), Span::from_millis(1));
+    let day = Span::from_millis(86_400_000);
+    let least = Span::from_millis(1);
     let longer = day + Span::from_micros(1);
     let accrual = |threshold_tenths, deviation_min, pause_accepted| {
         ControlChange::Detector(Detector::PhiAccrual { threshold_tenths, deviation_min, pause_accepted })

@@ -95,9 +95,11 @@ fn a_zone_with_too_few_servers_does_not_stop_the_others() {
 
 #[test]
 fn a_new_server_changes_lists_only_by_joining_them() {
-    let (before, after) = (ring(9, 1), ring(10, 1));
+    let before = ring(9, 1);
+    let after = ring(10, 1);
     for shard in 0..64 {
-        let (old, mut new) = (before.members(shard, 3), after.members(shard, 3));
+        let old = before.members(shard, 3);
+        let mut new = after.members(shard, 3);
         new.retain(|server| *server != ServerId(10));
         assert_eq!(new, old[..new.len()], "without zones even the order is kept");
     }

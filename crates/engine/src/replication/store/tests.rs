@@ -133,9 +133,11 @@ fn a_corrupt_copy_is_repaired_only_from_a_copy_of_the_same_write() {
 
 #[test]
 fn a_corrupt_copy_repairs_nothing() {
-    let (mut own, mut other) = (store(&[(1, 1)], 64), store(&[(1, 1)], 64));
+    let mut own = store(&[(1, 1)], 64);
+    let mut other = store(&[(1, 1)], 64);
     assert!(own.rot(FileId(0), 5) && other.rot(FileId(0), 6));
-    let (before, mut shown) = (own.clone(), own.file_map().clone());
+    let before = own.clone();
+    let mut shown = own.file_map().clone();
     assert!(!mend(&mut own, &mut shown, FileId(0), &other.files()[&FileId(0)]));
     assert_eq!((&own, &shown), (&before, before.file_map()));
 }

@@ -56,7 +56,8 @@ impl World {
             trail.wait.as_deref().map(|(server, wait)| Claim::Waited { server: *server, wait: wait.clone() });
         if let Some((server, reply)) = trail.reply {
             let role = self.description(group).roles().map_or("file's server", |roles| roles.leader);
-            let (by, is) = (Claim::Answered(server), (" is", " was"));
+            let by = Claim::Answered(server);
+            let is = (" is", " was");
             match (outcome, reply, &reported) {
                 (Outcome::Refused(Refusal::DiskFull), ..) => return say!["the disk of ", by, is, " full"],
                 (Outcome::Refused(Refusal::Corrupt), _, None) => {
@@ -144,7 +145,8 @@ impl World {
 
     /// Describes what happened to the client's last request.
     fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
-        let (client, trail) = (NodeId::Client(operation.client), &operation.trail);
+        let client = NodeId::Client(operation.client);
+        let trail = &operation.trail;
         let asked_leader = trail
             .asked
             .is_some_and(|asked| self.answering(group, false).contains(&asked) || self.reader(group) == Some(asked));
@@ -161,7 +163,8 @@ impl World {
             let stopped = stopped.or_else(|| Some(say![self.cut(client, server.into())?]));
             return stopped.unwrap_or_else(|| say![Claim::NotDelivered { client, server }, " in time"]);
         }
-        let (gets, does) = ((" gets", " got"), ("does", "did"));
+        let gets = (" gets", " got");
+        let does = ("does", "did");
         match trail.reply {
             Some((by, Reply::NotLeader { .. })) if by == server => {
                 let refuses = say![Claim::Answered(server), (" turns", " turned"), " the request away"];
@@ -206,7 +209,8 @@ impl World {
         let stopped = status.leader.and_then(|leader| self.stopped(leader));
         let is_suspected =
             |leader| self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == leader));
-        let (has, role) = ((" has", " had"), roles.leader);
+        let has = (" has", " had");
+        let role = roles.leader;
         let manual = |claim: Claim| match self.servers.ids().nth(1) {
             Some(_) => say![claim, "failover is manual and no operator", has, " promoted a server"],
             None => say!["there", (" is", " was"), " no other server"],

@@ -48,7 +48,8 @@ impl Holding {
 
 /// Whether these servers together have all of the `writes` acknowledged writes.
 pub(crate) fn is_whole<'a>(holdings: impl Iterator<Item = &'a Holding>, writes: usize) -> bool {
-    let (mut siblings, mut shards) = (BTreeSet::new(), BTreeSet::new());
+    let mut siblings = BTreeSet::new();
+    let mut shards = BTreeSet::new();
     for holding in holdings {
         match &holding.share {
             Share::Nothing => {}

@@ -42,7 +42,8 @@ impl World {
         if !self.is_data_lost(file) {
             return Vec::new();
         }
-        let (frontier, overwritten) = (self.history.frontier(file), self.pending_lost_updates(file));
+        let frontier = self.history.frontier(file);
+        let overwritten = self.pending_lost_updates(file);
         if !overwritten.is_empty() {
             return overwritten;
         }
@@ -83,7 +84,8 @@ impl World {
     /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
     #[must_use]
     pub fn risk(&self, file: FileId) -> Option<Statement> {
-        let (group, name) = (self.catalogue.group(file)?, Statement::quote(self.file_name(file)));
+        let group = self.catalogue.group(file)?;
+        let name = Statement::quote(self.file_name(file));
         let (Verdict::AtRisk, reason) = self.ledger_reason(file) else { return None };
         let needs = |server| {
             let is_needed = |write: &Revision| {

@@ -157,7 +157,8 @@ impl QuorumEvidence {
     }
 
     fn assess_intact(&self, file: &FileEvidence) -> Judgement {
-        let (holders, shards) = (file.holders(), self.shards(file));
+        let holders = file.holders();
+        let shards = self.shards(file);
         // A server without the current shard is of no use to a read, but one with a stale copy counts towards its quorum.
         let usable =
             |asked: &Vec<ServerId>| asked.iter().filter(|one| shards.is_none() || holders.contains(one)).count();
@@ -168,7 +169,8 @@ impl QuorumEvidence {
             None => say![file.data_is(), "on ", Claim::Holders(holders.clone())],
         };
         let but = |verdict, why: Statement| (verdict, say![place.clone(), ", but ", why, "."]);
-        let (needs, reaches) = (Claim::ReadNeeds(self.needed()), Claim::ReadReaches(reached));
+        let needs = Claim::ReadNeeds(self.needed());
+        let reaches = Claim::ReadReaches(reached);
         let corrupt = file.servers(|holding| holding.health == CopyHealth::Corrupt);
         if self.reachable.is_empty() {
             but(Verdict::Unavailable, say!["no client can reach any of its servers"])

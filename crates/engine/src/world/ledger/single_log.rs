@@ -50,7 +50,8 @@ impl World {
         }
         let lacks = reason.claims().find(|claim| matches!(claim, Claim::Lacks(_))).cloned();
         if let Some(lacks) = lacks {
-            let (leader, holders) = (say!["The ", roles.leader, " ", lacks], evidence.holders());
+            let leader = say!["The ", roles.leader, " ", lacks];
+            let holders = evidence.holders();
             if self.policy().keep_diverged && self.membership(group).is_some() {
                 reason = say![leader, " lacks it, although ", evidence.intact(), "."];
             } else if holders.iter().all(|holder| self.cluster_of(*holder, group) < self.current_cluster(group)) {

@@ -54,7 +54,8 @@ impl World {
         let mut states: Vec<(ServerId, Option<u64>, Vec<&Content>)> = Vec::new();
         for &site in self.catalogue.members(group).iter().filter(|site| self.servers.is_up(**site)) {
             let instance = self.servers.instance(site, group)?;
-            let (updates, copies) = (instance.applied_updates(file), instance.held_on_disk(file).all());
+            let updates = instance.applied_updates(file);
+            let copies = instance.held_on_disk(file).all();
             let contents: Vec<&Content> = copies.iter().filter_map(|copy| copy.content.as_ref()).take(values).collect();
             if copies.iter().any(Copy::is_corrupt) {
                 continue;

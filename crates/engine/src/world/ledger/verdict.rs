@@ -173,7 +173,8 @@ impl FileEvidence {
     }
 
     pub(super) fn assess_leader(&self, roles: Roles, leader: Option<(ServerId, CopyHealth)>) -> Judgement {
-        let (running, role) = (self.running_holders(), roles.leader);
+        let running = self.running_holders();
+        let role = roles.leader;
         let Some((leader, health)) = leader else {
             if self.readers.is_empty() {
                 return (

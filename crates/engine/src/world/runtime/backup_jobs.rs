@@ -80,7 +80,8 @@ impl World {
             // The snapshot is valid even if the log before it is incomplete.
             let _ = self.ship_log(index);
         }
-        let (files, backup) = (self.backups.journal.files(present.length).count(), &mut self.backups.all[index]);
+        let files = self.backups.journal.files(present.length).count();
+        let backup = &mut self.backups.all[index];
         backup.add_snapshot(present);
         let backup = backup.settings.name.clone();
         self.emit(EventKind::BackupTaken { backup, files });
@@ -184,7 +185,8 @@ impl World {
         if self.backups.all.is_empty() {
             return;
         }
-        let (journal, frontier) = (&self.backups.journal, self.history.frontier(file));
+        let journal = &self.backups.journal;
+        let frontier = self.history.frontier(file);
         let is_value = frontier.iter().any(|write| write.write.operation == operation);
         let siblings = frontier.len().saturating_sub(1) as u64;
         // The history records no loss for a deleted file, but its versions start again.

@@ -29,7 +29,9 @@ impl World {
     /// An operation has ended with this event. If an edit waits for it, the edit goes on.
     pub(super) fn continue_edit(&mut self, read: OperationId, ended: EventId) -> Option<()> {
         let read = self.operations.get(read)?;
-        let ((write, target), client, file) = (read.edit?, read.client, read.file);
+        let (write, target) = read.edit?;
+        let client = read.client;
+        let file = read.file;
         self.log.set_cause(Some(ended));
         let refusal = match &read.ended.as_ref()?.1 {
             Outcome::Found(copy) => {

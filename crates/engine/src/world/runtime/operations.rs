@@ -155,7 +155,8 @@ impl World {
     ) -> OperationId {
         let kind = if request == Request::Call { OperationKind::Call } else { OperationKind::Read };
         let operation = self.begin_operation(by, kind, file, target);
-        let (latest, floors) = (self.history.latest(file), self.floors(file));
+        let latest = self.history.latest(file);
+        let floors = self.floors(file);
         if let Some(record) = self.operations.get_mut(operation) {
             record.asks_primary = matches!(request, Request::Read { any_server: false, .. });
             (record.latest, record.floors) = (latest, floors);
@@ -172,7 +173,8 @@ impl World {
         file: FileId,
         target: Target,
     ) -> OperationId {
-        let (client, options) = (by.client, self.options_for(by, kind, file));
+        let client = by.client;
+        let options = self.options_for(by, kind, file);
         let operation = self.operations.next_id();
         let node = NodeId::Client(client);
         let started_event = self.emit_as_cause(EventKind::OperationStarted { operation, client: node, kind, file });
@@ -347,7 +349,8 @@ impl World {
             self.queue.push(at, Due::Workload(id));
         }
         let Some(settings) = self.clients.get(id).map(Client::settings) else { return };
-        let (read_from, factor) = (settings.read_from, settings.replication_factor);
+        let read_from = settings.read_from;
+        let factor = settings.replication_factor;
         let named = self.workload_files.get(planned.file_index as usize).cloned();
         let name = named.unwrap_or_else(|| workload_file_name(planned.file_index));
         let placement = factor.map_or(Placement::EveryServer, |factor| Placement::Ring { factor });

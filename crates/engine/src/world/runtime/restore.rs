@@ -35,7 +35,8 @@ impl World {
     }
 
     pub(crate) fn plan_restore(&self, index: usize, to: Option<Time>) -> Result<RestorePlan, CommandError> {
-        let (backup, journal) = (&self.backups.all[index], &self.backups.journal);
+        let backup = &self.backups.all[index];
+        let journal = &self.backups.journal;
         let name = || backup.settings.name.clone();
         let oldest = *backup.segments.front().ok_or_else(|| CommandError::BackupEmpty(name()))?;
         if !self.is_place_readable(backup.settings.place) {
@@ -71,7 +72,8 @@ impl World {
         };
         let source = &self.backups.all[index];
         let read_at = self.now + source.read_time(&self.backups.journal, plan);
-        let (backup, point) = (source.settings.name.clone(), plan.point.at.since(start));
+        let backup = source.settings.name.clone();
+        let point = plan.point.at.since(start);
         let event = self.emit_as_cause(EventKind::RestoreStarted { backup: backup.clone(), point });
         let restore = Restore {
             backup: index,
@@ -190,7 +192,8 @@ impl World {
 
     /// Tells the history which write is back and which one is discarded. Returns the origin of the restored content.
     pub(super) fn on_file_restored(&mut self, file: FileId) -> Option<OperationId> {
-        let (restore, journal) = (self.backups.restore.as_ref()?, &self.backups.journal);
+        let restore = self.backups.restore.as_ref()?;
+        let journal = &self.backups.journal;
         let origin = journal.value(file, restore.point.length).and_then(|entry| entry.origin);
         let same = journal.values(file, journal.len()).filter(|entry| entry.origin == origin);
         self.history.on_restored(file, &same.map(|entry| entry.operation).collect::<Vec<_>>());
@@ -209,7 +212,8 @@ impl World {
         };
         recovery.count_losses(&self.backups.journal, &restore);
         recovery.failure = failure;
-        let (backup, lost_writes) = (recovery.backup.clone(), recovery.lost_writes);
+        let backup = recovery.backup.clone();
+        let lost_writes = recovery.lost_writes;
         if let Some(reason) = failure {
             self.emit(EventKind::RestoreFailed { backup, reason });
         } else {

@@ -52,7 +52,10 @@ impl World {
     fn effects_of_start(&mut self, id: ServerId, group: GroupId) -> Vec<InstanceEffect> {
         let Some(kind) = self.catalogue.protocol(group).filter(|_| self.servers.is_up(id)) else { return Vec::new() };
         let timing = self.settings.timing();
-        let (now, streams, policy, catalogue) = (self.now, self.streams, &self.settings.policy, &self.catalogue);
+        let now = self.now;
+        let streams = self.streams;
+        let policy = &self.settings.policy;
+        let catalogue = &self.catalogue;
         self.servers.step(id, |server, effects| {
             let incarnation = server.incarnation_in(group);
             let local = server.clock.reading(now);
@@ -143,7 +146,8 @@ impl World {
     }
 
     pub(crate) fn begin_sync(&mut self, id: ServerId) {
-        let (now, cause) = (self.now, self.log.cause());
+        let now = self.now;
+        let cause = self.log.cause();
         let Some(server) = self.servers.get_mut(id) else { return };
         if self.settings.policy.control.defers_syncs() {
             self.queue.push(now, Due::Written { server: id, incarnation: server.incarnation(), cause });
@@ -176,7 +180,8 @@ impl World {
         let mut started = if is_started { Vec::new() } else { self.effects_of_start(id, group) };
         self.servers.step(id, |server, effects| {
             effects.append(&mut started);
-            let (is_up, local) = (server.is_up(), server.clock.reading(now));
+            let is_up = server.is_up();
+            let local = server.clock.reading(now);
             if let Some(instance) = server.instance_mut(group).filter(|_| is_up) {
                 instance.handle(local, input, effects);
             }

@@ -115,7 +115,9 @@ impl World {
 
     pub(crate) fn on_arrival(&mut self, id: MessageId) {
         let Some(flight) = self.network.arrive(id) else { return };
-        let (from, to, lost) = (flight.from, flight.to, flight.lost);
+        let from = flight.from;
+        let to = flight.to;
+        let lost = flight.lost;
         let envelope = flight.message;
         let Envelope { group, cargo, sent_event, .. } = *envelope;
         self.log.set_cause(Some(sent_event));
@@ -158,7 +160,8 @@ impl World {
 
     /// Queues a message at a server, which handles it as soon as it is free.
     fn on_arrival_at_server(&mut self, id: ServerId, delivery: Delivery) {
-        let (now, service_time) = (self.now, self.settings.service_time);
+        let now = self.now;
+        let service_time = self.settings.service_time;
         let Some(server) = self.servers.get_mut(id) else { return };
         let incarnation = server.incarnation();
         if let Packet::Client(message) = &delivery.envelope.packet

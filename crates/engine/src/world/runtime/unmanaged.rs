@@ -18,7 +18,8 @@ impl World {
             GroupPlacement::Ring { shard, factor } => {
                 let staying = self.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
-                let (ring, factor) = (Ring::new(self.settings.ring, servers), *factor);
+                let ring = Ring::new(self.settings.ring, servers);
+                let factor = *factor;
                 if self.description(group).splits_files() {
                     self.shard_holders(group, &ring.members(*shard, usize::MAX), factor)
                 } else if spec.protocol.uses_fallbacks(&self.settings.policy) {
@@ -123,7 +124,8 @@ mod tests {
     fn unmanaged_files_are_written_and_read_without_a_coordinator() {
         let mut world = World::new(WorldSettings { coordinators: 0, ..WorldSettings::default() }, 61);
         assert_eq!(world.view().coordinator.nodes, []);
-        let (file, content) = ("notes.txt".to_owned(), Content::new(b"moss"));
+        let file = "notes.txt".to_owned();
+        let content = Content::new(b"moss");
         let placement = Placement::OneServer(ServerId(2));
         let written = world.apply(Command::Write { file: file.clone(), content: content.clone(), placement });
         world.advance(Time::from_millis(100));

@@ -67,7 +67,8 @@ impl World {
         if !self.values.is_edit(operation) || self.data_type(update.file).is_some() {
             return;
         }
-        let (read, content) = (self.values.entry(operation).read, update.copy().content);
+        let read = self.values.entry(operation).read;
+        let content = update.copy().content;
         if read.is_none() {
             self.operations.set_content(operation, content.clone());
         }
@@ -84,7 +85,8 @@ impl World {
 
     /// A request may wait in the network or at a paused server until long after its retry was acknowledged.
     pub(super) fn record_repetition(&mut self, update: &Update) {
-        let (operation, file) = (update.write.operation, update.file);
+        let operation = update.write.operation;
+        let file = update.file;
         if self.history.latest(file).is_some_and(|(latest, _)| operation < latest)
             && self.operations.get(operation).is_none_or(|one| matches!(one.ended, Some((_, Outcome::Done(_)))))
             && !self.values.is_edit(operation)

@@ -64,7 +64,8 @@ impl World {
     }
 
     fn backup_view(&self, index: usize, backup: &Backup) -> BackupView {
-        let (journal, start) = (&self.backups.journal, self.backups.start);
+        let journal = &self.backups.journal;
+        let start = self.backups.start;
         let restore = self.backups.restore.as_ref().filter(|restore| restore.backup == index);
         let planned = backup.plan(journal, self.now, None);
         let point = planned.map(|plan| restore.map_or(plan.point, |restore| restore.point));

@@ -87,7 +87,8 @@ impl World {
 
     fn consensus_server_view(&self, id: ServerId, server: &Server, group: GroupId) -> ConsensusServerView {
         let instance = server.instance(group);
-        let (state, log) = (instance.and_then(Instance::consensus_state), instance.and_then(Instance::consensus_log));
+        let state = instance.and_then(Instance::consensus_state);
+        let log = instance.and_then(Instance::consensus_log);
         let snapshot_index = log.map_or(0, |log| log.snapshot_end().index);
         let entries = (snapshot_index + 1..).map_while(|index| log?.entry(index));
         let local = server.clock.reading(self.now);

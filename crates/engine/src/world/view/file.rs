@@ -80,7 +80,8 @@ impl World {
     #[must_use]
     pub fn describe(&self, file: FileId) -> Option<FileDescription> {
         let group = self.catalogue.group(file)?;
-        let (protocol, members) = (self.description(group), self.catalogue.members(group));
+        let protocol = self.description(group);
+        let members = self.catalogue.members(group);
         let status = self.group_status(group);
         let has_shards = protocol.splits_files();
         let held = |server: ServerId| self.held_on_disk(server, group, file).all();

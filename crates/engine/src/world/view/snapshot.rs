@@ -207,7 +207,8 @@ impl World {
     }
 
     fn group_view(&self, id: GroupId) -> Option<GroupView> {
-        let (status, electing) = (self.group_status(id)?, self.is_electing(id));
+        let status = self.group_status(id)?;
+        let electing = self.is_electing(id);
         Some(GroupView {
             id,
             epoch: status.epoch,
@@ -271,7 +272,8 @@ impl World {
             (false, true) => Some(second),
             _ => None,
         };
-        let (there, back) = (self.network.quality(first, second), self.network.quality(second, first));
+        let there = self.network.quality(first, second);
+        let back = self.network.quality(second, first);
         let quality = LinkQuality {
             loss_per_mille: there.loss_per_mille.max(back.loss_per_mille),
             duplicate_per_mille: there.duplicate_per_mille.max(back.duplicate_per_mille),

@@ -85,7 +85,8 @@ fn a_joining_server_has_caught_up_once_the_tail_of_its_route_acks() {
 #[test]
 fn a_joining_server_stays_behind_the_in_sync_ones() {
     // The coordinator had admitted S5 earlier, and the head learns of it late.
-    let (mut head, with_both) = (head_with_entering(0), "S2: asked at 0 on S1 S2 S3 S5 S4");
+    let mut head = head_with_entering(0);
+    let with_both = "S2: asked at 0 on S1 S2 S3 S5 S4";
     head.receive_membership(membership(2, &[S1, S2, S3, S5], &[S4]), &[with_both]);
     assert_eq!(head.state.reader(), Some(S5));
 }
@@ -93,7 +94,8 @@ fn a_joining_server_stays_behind_the_in_sync_ones() {
 /// The server may have left the group in between, and dropped its copies.
 #[test]
 fn catch_up_is_reported_again_after_each_decision() {
-    let (mut head, news) = (head_with_entering(1), "coordinator: S4 has caught up");
+    let mut head = head_with_entering(1);
+    let news = "coordinator: S4 has caught up";
     head.receive_ack(2, 1, &[news]);
     head.receive_membership(membership(2, &[S1, S2, S3], &[S4]), &["S2: asked at 1 on S1 S2 S3 S4"]);
     head.receive_ack(2, 1, &[]);
@@ -103,7 +105,8 @@ fn catch_up_is_reported_again_after_each_decision() {
 
 #[test]
 fn a_late_report_of_an_older_disk_is_ignored() {
-    let (mut head, another) = (head(0, &[S4]), Incarnation { disk: 3, start: 3 });
+    let mut head = head(0, &[S4]);
+    let another = Incarnation { disk: 3, start: 3 };
     let asked = "S2: asked at 0 on S1 S2 S3 S4 with disk 3";
     head.receive(S4, Message::Learned { epoch: EPOCH, index: 0, incarnation: another }, &[asked]);
     let says = |disk| Message::OtherDisk { epoch: EPOCH, incarnation: Incarnation { disk, start: disk } };
@@ -171,7 +174,8 @@ fn unacknowledged_updates_are_probed_after_a_timeout() {
 #[test]
 fn a_leaving_server_is_released_unless_it_may_have_the_last_good_copy() {
     let all = [S1, S2, S3];
-    let (may_leave, is_forgotten) = ("coordinator: S3 may leave", "coordinator: S4 may leave");
+    let may_leave = "coordinator: S3 may leave";
+    let is_forgotten = "coordinator: S4 may leave";
     for (leaving, departed, expected) in [
         (&[][..], &[][..], &[][..]),
         (&[S3], &[], &[may_leave]),
@@ -194,7 +198,8 @@ fn a_leaving_server_is_released_unless_it_may_have_the_last_good_copy() {
 
 #[test]
 fn a_head_that_is_being_removed_finishes_its_updates_and_takes_no_new_ones_for_a_second() {
-    let (mut head, ready) = (head(1, &[]), "coordinator: S1 may leave");
+    let mut head = head(1, &[]);
+    let ready = "coordinator: S1 may leave";
     head.receive_membership(Membership { hands_over: true, ..membership(2, &[S1, S2, S3], &[]) }, &[]);
     head.request(2, write(2), &["client of 2: NotPrimary"]);
     head.receive_ack(1, 1, &[ready]);
@@ -247,7 +252,8 @@ fn a_head_that_is_no_longer_appointed_steps_down() {
 #[test]
 fn a_head_forwards_reads_while_its_lease_is_valid() {
     let read = || Request::Read { file: FILE, any_server: false };
-    let (no, yes) = ("client of 99: NotPrimary", "S3: answer client of 99");
+    let no = "client of 99: NotPrimary";
+    let yes = "S3: answer client of 99";
     head(0, &[]).request(99, read(), &[yes]);
     let lease = |identity: &mut Identity<Settings>| identity.control.read_lease = Some(Span::from_millis(100));
     let mut head = started(membership(1, &[S1, S2, S3], &[]), lease);
@@ -276,7 +282,9 @@ fn the_head_reports_its_waiting_updates() {
     for operation in 1..=3 {
         head.request(operation, write(operation), &[]);
     }
-    let (queued, missing, version) = (vec![FILE, FILE], vec![S3], Version(1));
+    let queued = vec![FILE, FILE];
+    let missing = vec![S3];
+    let version = Version(1);
     let expected = Waiting { queued, file: FILE, version, acks: 0, acks_needed: 1, missing, window: 1 };
     assert_eq!((head.state.waiting(), head.state.reader()), (Some(expected), Some(S3)));
     assert_eq!(head.state.held_bytes(), 30, "one in the log, and two that wait");

@@ -20,7 +20,8 @@ fn fresh(server: ServerId) -> Member {
 
 /// The member between head and tail, which has forwarded `count` unacknowledged updates.
 fn middle(count: u64) -> Member {
-    let (route, mut member) = (route(1, &[S1, S2, S3], None), fresh(S2));
+    let route = route(1, &[S1, S2, S3], None);
+    let mut member = fresh(S2);
     member.receive(S1, probe(&route, 2, place(0, 0)), &[]);
     member.syncs(&["S3: asked at 0 on S1 S2 S3"]);
     for index in 1..=count {
@@ -52,7 +53,8 @@ fn an_apportioned_read_is_answered_once_by_the_ack_if_that_comes_first() {
 
 #[test]
 fn only_the_tail_answers_a_read_and_only_until_it_knows_that_it_is_out() {
-    let (read, refused) = (|| Request::Read { file: FILE, any_server: false }, ["client of 99: NotPrimary"]);
+    let read = || Request::Read { file: FILE, any_server: false };
+    let refused = ["client of 99: NotPrimary"];
     middle(0).request(99, read(), &refused);
     let mut tail = fresh(S3);
     tail.request(99, read(), &refused);
@@ -147,7 +149,8 @@ fn a_read_waits_up_to_five_seconds_for_a_commit() {
 
 #[test]
 fn a_member_that_dropped_its_copies_answers_no_late_read() {
-    let (first, second) = (route(1, &[S1, S2, S3], None), route(2, &[S1, S2], Some(S3)));
+    let first = route(1, &[S1, S2, S3], None);
+    let second = route(2, &[S1, S2], Some(S3));
     let late = Message::Query { epoch: EPOCH, route: Arc::clone(&first), query: query(FILE) };
     let version = Message::AskVersion { epoch: EPOCH, route: Arc::clone(&first), query: query(FILE) };
     let mut member = fresh(S3);
@@ -166,7 +169,8 @@ fn a_member_that_dropped_its_copies_answers_no_late_read() {
 
 #[test]
 fn a_repeated_update_is_acknowledged_again_and_answered_once() {
-    let (route, mut tail) = (route(1, &[S1, S2, S3], None), fresh(S3));
+    let route = route(1, &[S1, S2, S3], None);
+    let mut tail = fresh(S3);
     tail.receive(S2, passes(&route, 2, place(0, 0), 1..=2), &[]);
     tail.syncs(&["client of 21: v1 is done", "client of 22: v2 is done", "S2: all have 2"]);
     tail.receive(S2, passes(&route, 2, place(0, 0), 1..=2), &["S2: all have 2"]);
@@ -174,7 +178,8 @@ fn a_repeated_update_is_acknowledged_again_and_answered_once() {
 
 #[test]
 fn a_learner_reports_progress_and_as_tail_answers_only_new_updates() {
-    let (first, second) = (route(1, &[S1, S2], Some(S3)), route(2, &[S1, S2, S3], None));
+    let first = route(1, &[S1, S2], Some(S3));
+    let second = route(2, &[S1, S2, S3], None);
     let mut learner = fresh(S3);
     learner.receive(S2, passes(&first, 2, place(0, 0), 1..=1), &[]);
     learner.syncs(&["S2: learned 1, from S3 for the head"]);
@@ -189,7 +194,8 @@ fn a_learner_reports_progress_and_as_tail_answers_only_new_updates() {
 
 /// Updates 1 to 3 of epoch 1 are in the log, and settled up to `settled`; the head of epoch 2 has only two of them.
 fn cut_off(settled: u64) -> Member {
-    let (first, second) = (route(1, &[S1, S2, S3], None), route(1, &[S3, S2], None));
+    let first = route(1, &[S1, S2, S3], None);
+    let second = route(1, &[S3, S2], None);
     let mut member = fresh(S2);
     member.receive(S1, passes(&first, 1, place(0, 0), 1..=3), &[]);
     member.syncs(&["S3: updates 1 2 3"]);
@@ -205,12 +211,14 @@ fn cut_off(settled: u64) -> Member {
 
 #[test]
 fn updates_that_a_new_head_lacks_are_truncated_without_an_answer() {
-    let (chain, mut member) = (route(1, &[S3, S2], None), cut_off(1));
+    let chain = route(1, &[S3, S2], None);
+    let mut member = cut_off(1);
     member.syncs(&["client of 12: v2 is done", "S3: all have 2"]);
     assert_eq!(member.shown(), Some(2));
     // The next update names no client.
     let updates = vec![Passed { update: update(place(2, 3)), client: None }];
-    let (epoch, membership) = (EPOCH, 1);
+    let epoch = EPOCH;
+    let membership = 1;
     let next = Message::Pass { epoch, route: chain, previous: place(1, 2), updates, end_index: 3, membership };
     member.receive(S3, next, &[]);
     member.syncs(&["S3: all have 3"]);
@@ -220,13 +228,16 @@ fn updates_that_a_new_head_lacks_are_truncated_without_an_answer() {
 /// The updates that they waited for will never be committed.
 #[test]
 fn reads_that_wait_for_truncated_updates_are_refused() {
-    let (first, second) = (route(1, &[S1, S2, S3], None), route(1, &[S2, S3], None));
+    let first = route(1, &[S1, S2, S3], None);
+    let second = route(1, &[S2, S3], None);
     for full_copy in [false, true] {
         let mut tail = fresh(S3);
         tail.receive(S2, passes(&first, 1, place(0, 0), 1..=2), &[]);
         let ask = Message::Query { epoch: Epoch(1), route: Arc::clone(&first), query: query(FILE) };
         tail.receive(S1, ask, &[]);
-        let (epoch, route, membership) = (EPOCH, Arc::clone(&second), 2);
+        let epoch = EPOCH;
+        let route = Arc::clone(&second);
+        let membership = 2;
         let news = if full_copy {
             Message::FullCopy { epoch, route, snapshot: snapshot(place(2, 5)), membership }
         } else {
@@ -249,7 +260,9 @@ fn an_intact_copy_survives_a_corrupt_full_copy() {
         let own = member.state.files().expect("it has files")[&FILE].clone();
         let mut snapshot = corrupt();
         Arc::make_mut(&mut snapshot.files).get_mut(&FILE).expect("it is there").write = own.write;
-        let (epoch, route, membership) = (EPOCH, route(1, &[S1, S2], None), 1);
+        let epoch = EPOCH;
+        let route = route(1, &[S1, S2], None);
+        let membership = 1;
         member.receive_and_sync(S1, Message::FullCopy { epoch, route, snapshot, membership });
         assert_eq!(member.state.files().expect("it has files")[&FILE].is_sound(), checksums);
     }
@@ -258,7 +271,8 @@ fn an_intact_copy_survives_a_corrupt_full_copy() {
 /// An operator has promoted a head that lacks committed updates.
 #[test]
 fn committed_updates_that_a_new_head_lacks_are_truncated_too() {
-    let (chain, mut member) = (route(1, &[S3, S2], None), cut_off(3));
+    let chain = route(1, &[S3, S2], None);
+    let mut member = cut_off(3);
     assert_eq!(member.shown(), Some(2));
     member.syncs(&["S3: all have 2"]);
     member.receive(S3, passes(&chain, 2, place(1, 2), 3..=3), &[]);
@@ -287,7 +301,8 @@ fn nothing_is_forwarded_before_it_is_synced() {
 
 #[test]
 fn readers_see_the_committed_version_or_initially_the_one_on_disk() {
-    let (chain, mut member) = (route(1, &[S1, S2, S3], None), Member::started(S2, &disk(place(1, 1)), |_| ()));
+    let chain = route(1, &[S1, S2, S3], None);
+    let mut member = Member::started(S2, &disk(place(1, 1)), |_| ());
     let all_have = |index| Message::Ack { epoch: EPOCH, route: 1, index };
     assert_eq!(member.shown(), Some(1));
     member.receive(S1, passes(&chain, 2, place(1, 1), 2..=4), &[]);
@@ -366,7 +381,9 @@ fn a_late_full_copy_rolls_nothing_back() {
         (place(1, 5), place(1, 6), true),
     ] {
         let mut member = Member::started(S2, &disk(log), |_| ());
-        let (epoch, route, snapshot) = (EPOCH, Arc::clone(&chain), snapshot(copy));
+        let epoch = EPOCH;
+        let route = Arc::clone(&chain);
+        let snapshot = snapshot(copy);
         let output = member.receive_and_sync(S1, Message::FullCopy { epoch, route, snapshot, membership: 1 });
         assert_eq!(output, [format!("S3: asked at {} on S1 S2 S3", copy.index)]);
         assert_eq!(member.state.log_end(), Some(if is_taken { copy } else { log }), "{log:?}, {copy:?}");
@@ -375,7 +392,8 @@ fn a_late_full_copy_rolls_nothing_back() {
 
 #[test]
 fn syncing_one_full_copy_does_not_confirm_the_next() {
-    let (first, second) = (route(1, &[S1, S2, S3], None), route(1, &[S1, S2, S3], None));
+    let first = route(1, &[S1, S2, S3], None);
+    let second = route(1, &[S1, S2, S3], None);
     let copy =
         |route, at| Message::FullCopy { epoch: Epoch(at), route, snapshot: snapshot(place(at, 6 - at)), membership: 1 };
     let mut member = fresh(S2);
@@ -450,6 +468,7 @@ fn a_member_reports_its_position_and_its_size() {
     assert_eq!(after(Some(&member), &passes(&chain, 2, place(2, 1), 2..=2)), Some(10), "the same file");
     assert_eq!(after(Some(&member), &passes(&chain, 2, place(2, 4), 5..=5)), None, "it does not take it");
     assert_eq!(after(None, &passes(&chain, 2, place(2, 1), 2..=2)), None);
-    let (epoch, snapshot) = (EPOCH, snapshot(place(2, 9)));
+    let epoch = EPOCH;
+    let snapshot = snapshot(place(2, 9));
     assert_eq!(after(None, &Message::FullCopy { epoch, route: chain, snapshot, membership: 1 }), Some(10));
 }

@@ -66,7 +66,9 @@ fn passes(route: &Arc<Route>, epoch: u64, previous: Position, indices: RangeIncl
 
 /// The head of an epoch probes whether the receiver has everything up to `at`, the end of the head's log.
 fn probe(route: &Arc<Route>, epoch: u64, at: Position) -> Message {
-    let (epoch, route, updates) = (Epoch(epoch), Arc::clone(route), Vec::new());
+    let epoch = Epoch(epoch);
+    let route = Arc::clone(route);
+    let updates = Vec::new();
     Message::Pass { epoch, route, previous: at, updates, end_index: at.index, membership: 1 }
 }
 

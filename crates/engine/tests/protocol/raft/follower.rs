@@ -138,7 +138,8 @@ fn a_corrupt_snapshot_does_not_replace_an_intact_copy() {
 fn only_an_intact_copy_of_the_same_write_repairs_rot() {
     let mut follower = follower(&[1, 1], plain());
     follower.rot();
-    let (older, same) = (update(place(1, 1)).copy(), update(place(1, 2)).copy());
+    let older = update(place(1, 1)).copy();
+    let same = update(place(1, 2)).copy();
     for (copy, repairs) in [(older, false), (corrupt_copy(place(1, 2)), false), (same, true)] {
         follower.receive(S2, message(1, Rpc::GoodCopy(FILE, copy)));
         assert_eq!(latest(&follower).is_some_and(Copy::is_sound), repairs);

@@ -64,7 +64,8 @@ fn for_each_target(line: &str, view: &View, parse: impl Fn(&str) -> Option<Comma
         "coordinator" => (vec![coordinators(view)], 2),
         _ => (vec![servers(view), zones(view), links(view)], 1),
     };
-    let (before, after) = (words[..at].join(" "), words[at + skipped..].join(" "));
+    let before = words[..at].join(" ");
+    let after = words[at + skipped..].join(" ");
     kinds.into_iter().filter(|targets| !targets.is_empty()).find_map(|targets| {
         targets.iter().map(|target| parse(format!("{before} {target} {after}").trim())).collect::<Option<Vec<_>>>()
     })

@@ -135,7 +135,8 @@ impl FiguresPane {
         }
         let open = self.open.as_ref() == Some(slug);
         let onclick = {
-            let (toggle, slug) = (toggle.clone(), slug.clone());
+            let toggle = toggle.clone();
+            let slug = slug.clone();
             Callback::from(move |_: MouseEvent| toggle.emit(slug.clone()))
         };
         html! {

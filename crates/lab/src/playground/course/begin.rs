@@ -59,7 +59,8 @@ impl Playground {
 
     fn show_exercise(&mut self, opened: Opened, session: Session, last: Option<Command>) {
         let Some(course) = &mut self.course else { return };
-        let (id, title) = (opened.exercise.id.clone(), opened.exercise.title.clone());
+        let id = opened.exercise.id.clone();
+        let title = opened.exercise.title.clone();
         let is_another =
             course.progress.last.replace(id.clone()).is_some_and(|last| last != id) && opened.submitted.is_none();
         if opened.exercise.kind == Kind::Lesson {

@@ -139,7 +139,8 @@ impl Playground {
         let mut grade = grading.finish();
         let Some(opened) = self.course.as_mut().and_then(|course| course.opened.as_mut()) else { return };
         let is_new = opened.count_grade(&submission, &mut grade);
-        let (is_lesson, is_regrade) = (!opened.exercise.is_challenge(), std::mem::take(&mut opened.is_regrade));
+        let is_lesson = !opened.exercise.is_challenge();
+        let is_regrade = std::mem::take(&mut opened.is_regrade);
         let counting = opened.counting.clone();
         let mut result = SubmissionResult {
             grade: GradeReport::from(&grade),

@@ -82,7 +82,8 @@ impl Playground {
         self.with_opened(|opened| is_locked = opened.lock(question));
         self.decide_further();
         let Some(opened) = self.opened().filter(|_| is_locked) else { return };
-        let (step, is_answered) = (opened.step, opened.is_answered());
+        let step = opened.step;
+        let is_answered = opened.is_answered();
         match step {
             Step::Predict => self.reach(Step::Observe),
             Step::Happened if is_answered => {

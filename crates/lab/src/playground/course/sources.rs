@@ -25,7 +25,8 @@ impl Playground {
     /// Fetches the map unless it is already loaded.
     pub(super) fn fetch_map(&self) {
         let Some(course) = self.course.as_ref().filter(|course| course.map.is_none()) else { return };
-        let (source, act) = (course.source.clone(), self.act.clone());
+        let source = course.source.clone();
+        let act = self.act.clone();
         wasm_bindgen_futures::spawn_local(async move {
             let result = source.map().await;
             act.emit(Act::Course(CourseAct::MapLoaded(Box::new((source, result)))));
@@ -35,7 +36,8 @@ impl Playground {
     /// Fetches an exercise's text; `name` is its ID, or the name of an earlier revision.
     pub(super) fn fetch_text(&self, id: String, name: String) {
         let Some(course) = &self.course else { return };
-        let (source, act) = (course.source.clone(), self.act.clone());
+        let source = course.source.clone();
+        let act = self.act.clone();
         wasm_bindgen_futures::spawn_local(async move {
             let result = source.text(&name).await;
             act.emit(Act::Course(CourseAct::TextLoaded(id, result)));

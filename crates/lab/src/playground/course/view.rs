@@ -84,7 +84,9 @@ impl Playground {
     pub(in crate::playground) fn view_simple(&self) -> Option<Html> {
         let course = self.course.as_ref()?;
         let (opened, attempt) = course.opened.as_ref().zip(course.simple.as_ref())?;
-        let (onward, measurements, act) = (course.onward().cloned(), course.measurements, self.act.clone());
+        let onward = course.onward().cloned();
+        let measurements = course.measurements;
+        let act = self.act.clone();
         let exercise = if opened.exercise.is_challenge() {
             names::set(attempt.names());
             html! {

@@ -12,7 +12,8 @@ const PRESET_CLIENT_FIELDS: [&str; 4] = ["].time_out", "].attempt_time_out", "].
 /// preset, so that the system's own setting had no effect any more.
 pub(super) fn adapt(sections: &mut Vec<Section>, scenario: &Scenario) {
     let Some(configuration) = scenario.system() else { return };
-    let (system, named) = (configuration.system(), scenario.named_settings());
+    let system = configuration.system();
+    let named = scenario.named_settings();
     let is_own = |key: &str| {
         let backup = key.split_once('.').map(|(table, _)| table).filter(|table| table.starts_with("backups["));
         named.iter().any(|(name, _)| name.starts_with(backup.unwrap_or(key)))

@@ -28,7 +28,8 @@ fn design(exercise: &Exercise, random: &mut Random) -> Vec<Override> {
 fn action(exercise: &Exercise, session: &Session, random: &mut Random) -> Command {
     let view = session.view();
     let servers: Vec<_> = view.servers.iter().map(|server| server.id).collect();
-    let (server, other) = (random.pick(&servers), random.pick(&servers));
+    let server = random.pick(&servers);
+    let other = random.pick(&servers);
     let file = session.scenario().files.first().map_or("notes.txt", |(name, ..)| name).to_owned();
     let content = Content::new(format!("Written at {}.", view.now).as_bytes());
     let client = NodeId::Client(view.clients[0].id);
@@ -62,7 +63,8 @@ fn every_claim_in_every_challenge_is_true() {
         for seed in (0..runs).map(|run| 1_000 * number + run) {
             let mut random = Random::new(seed);
             let session = Session::new(&exercise.varied(&design(&exercise, &mut random)).unwrap(), seed);
-            let (protocol, servers) = (session.description(), session.settings().servers.len());
+            let protocol = session.description();
+            let servers = session.settings().servers.len();
             let least = session.scenario().named_settings().into_iter().rfind(|(key, _)| key.ends_with("min_in_sync"));
             let design = Design {
                 servers: servers.try_into().unwrap(),

@@ -58,7 +58,8 @@ impl<'a> Log<'a> {
     pub(super) fn acknowledged(self, id: FileId) -> Vec<Acknowledged> {
         let done = |(ended, kind): (usize, &EventKind)| match *kind {
             EventKind::OperationDone { operation, client, kind, file, version } if file == id => {
-                let (began, deletes) = (self.start_of(operation)?.0, kind == OperationKind::Delete);
+                let began = self.start_of(operation)?.0;
+                let deletes = kind == OperationKind::Delete;
                 Some(Acknowledged { operation, client, version, deletes, began, ended })
             }
             _ => None,

@@ -62,21 +62,18 @@ impl Judge<'_> {
                 all == self.design.members && (certain.len()..=possible.len()).contains(&left)
             }
             check::Claim::InTransit(ref servers) => {
-                let (on_disks, is_split) = (
-                    self.up_to_date(file, false).0,
-                    disks(&self.world, file).iter().any(|(_, held)| held.shard().is_some()),
-                );
+                let on_disks = self.up_to_date(file, false).0;
+                let is_split = disks(&self.world, file).iter().any(|(_, held)| held.shard().is_some());
                 self.pieces(file, &on_disks) < if is_split { self.design.read } else { 1 }
                     && servers.iter().all(|server| self.log.status(*server) != ServerStatus::Killed)
             }
             check::Claim::Lacks(server) => !self.up_to_date(file, false).0.contains(&server),
             check::Claim::Holders(ref servers) => {
-                let (group, newest) = (self.world.group_of(file).expect("a group"), self.log.newest(file));
+                let group = self.world.group_of(file).expect("a group");
+                let newest = self.log.newest(file);
                 let has_it = |server: &ServerId| {
-                    let (held, in_memory) = (
-                        self.world.held_on_disk(*server, group, file),
-                        self.world.copy_in_memory(*server, group, file),
-                    );
+                    let held = self.world.held_on_disk(*server, group, file);
+                    let in_memory = self.world.copy_in_memory(*server, group, file);
                     held.all().iter().chain(in_memory).any(|copy| is_recent(copy, newest))
                 };
                 servers.iter().all(has_it)
@@ -103,7 +100,8 @@ impl Judge<'_> {
     ///
     /// They differ where the events don't say whether a later, unacknowledged write has replaced the acknowledged one.
     fn up_to_date(&self, file: FileId, only_running: bool) -> (Vec<ServerId>, Vec<ServerId>) {
-        let (all, newest) = (disks(&self.world, file), self.log.newest(file));
+        let all = disks(&self.world, file);
+        let newest = self.log.newest(file);
         let mut stored = all.iter().flat_map(|(_, held)| held.all());
         let has_later = stored.any(|copy| is_recent(copy, newest) && newest.is_none_or(|newest| !newest.made(copy)));
         // Only the shards of one version count.
@@ -138,7 +136,8 @@ impl Judge<'_> {
 
     /// Shards count only if there are enough of one write, and that write was acknowledged or is committed on a disk.
     fn is_kept(&self, file: FileId, without: Option<ServerId>) -> bool {
-        let (newest, mut copies) = (self.log.newest(file), self.copies(file, without));
+        let newest = self.log.newest(file);
+        let mut copies = self.copies(file, without);
         copies.retain(|(_, copy)| is_recent(copy, newest));
         let is_committed = |copy: &Copy| {
             let mut left = disks(&self.world, file).into_iter().filter(|(server, _)| Some(*server) != without);
@@ -173,7 +172,8 @@ impl Judge<'_> {
 
     /// Whether these copies certainly hold all that was acknowledged: the newest write, and any that may be its sibling.
     fn is_complete(&self, file: FileId, copies: &[Copy]) -> bool {
-        let (all, has) = (disks(&self.world, file), |write: &Acknowledged| copies.iter().any(|copy| write.made(copy)));
+        let all = disks(&self.world, file);
+        let has = |write: &Acknowledged| copies.iter().any(|copy| write.made(copy));
         let has_siblings = all.iter().any(|(_, held)| matches!(held, Held::Siblings(_)));
         let is_covered = |write: &Acknowledged| has(write) || self.is_replaced(file, write);
         self.log.newest(file).is_some_and(|newest| {
@@ -217,7 +217,8 @@ impl Judge<'_> {
 
     /// With `is_at_once`, a read that a rebuilt shard has made possible doesn't count.
     fn is_readable_without(&self, file: FileId, server: ServerId, is_at_once: bool) -> bool {
-        let (mut world, newest) = (experiment(&self.world), self.log.newest(file));
+        let mut world = experiment(&self.world);
+        let newest = self.log.newest(file);
         let intact = |world: &World| {
             disks(world, file).iter().filter(|(_, held)| held.all().iter().any(|copy| is_recent(copy, newest))).count()
         };

@@ -127,9 +127,11 @@ impl Judge<'_> {
     }
 
     fn holds_of_read(&self, read: OperationId, claim: &Claim) -> Option<bool> {
-        let ((began, client, file), ended) = (self.log.start_of(read)?, self.log.end_of(read)?);
+        let (began, client, file) = self.log.start_of(read)?;
+        let ended = self.log.end_of(read)?;
         let EventKind::OperationFound { version: found, .. } = self.log.0[ended].kind else { return None };
-        let (during, done) = (Log(&self.log.0[began..ended]), self.log.acknowledged(file));
+        let during = Log(&self.log.0[began..ended]);
+        let done = self.log.acknowledged(file);
         Some(match *claim {
             Claim::ReadQuorum { ref servers, .. } => {
                 let has_answered = |server: &ServerId| {
@@ -220,16 +222,19 @@ impl Judge<'_> {
 
     /// Whether a claim was true when an operation failed.
     fn explains(&self, operation: OperationId, claim: &check::Claim) -> Option<bool> {
-        let ((began, client, file), ended) = (self.log.start_of(operation)?, self.log.end_of(operation)?);
-        let (then, during, group) =
-            (Log(&self.log.0[..ended]), Log(&self.log.0[began..ended]), self.world.group_of(file)?);
+        let (began, client, file) = self.log.start_of(operation)?;
+        let ended = self.log.end_of(operation)?;
+        let then = Log(&self.log.0[..ended]);
+        let during = Log(&self.log.0[began..ended]);
+        let group = self.world.group_of(file)?;
         let requests = during.requests(client, file);
         let requests_to =
             |server: ServerId| requests.iter().filter(|(to, has_arrived)| *to == server.into() && *has_arrived).count();
         let sent_to = |server: ServerId| requests.iter().filter(|(to, _)| *to == server.into()).count();
         // A caption may tell of a failure after its cause has been repaired.
         let world = || {
-            let (mut past, at) = (self.session.clone(), self.log.0[ended].at);
+            let mut past = self.session.clone();
+            let at = self.log.0[ended].at;
             if at < past.now() {
                 past.seek(at);
             }

@@ -50,7 +50,8 @@ fn play_in(
     next: &mut dyn FnMut(&Session) -> (Command, u64),
     inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>,
 ) -> Result<(), String> {
-    let (scenario, seed) = (session.scenario().clone(), session.seed());
+    let scenario = session.scenario().clone();
+    let seed = session.seed();
     session.stop_saving_worlds();
     let mut narrator = Narrator::new(&session);
     let is_heartbeat = |event: &Event| {
@@ -58,8 +59,10 @@ fn play_in(
             if cargo.kind == MessageKind::Heartbeat)
     };
     let mut events: Vec<Event> = session.events().iter().filter(|event| !is_heartbeat(event)).collect();
-    let (opening, mut read) = (events.len(), session.events().len());
-    let (mut transcript, mut shown) = (format!("{}{:?}\n", scenario.source, scenario.overrides), 0);
+    let opening = events.len();
+    let mut read = session.events().len();
+    let mut transcript = format!("{}{:?}\n", scenario.source, scenario.overrides);
+    let mut shown = 0;
     let mut look = |session: &Session, caption: Caption, transcript: &mut String| {
         events.extend(session.events().skip(read).iter().filter(|event| !is_heartbeat(event)));
         read = session.events().len();
@@ -147,8 +150,10 @@ fn contradictions(claim: &Claim, judge: &Judge<'_>) -> Vec<Claim> {
     let mut changed = claim.clone();
     match &mut changed {
         Claim::RunningCopies { file, servers } => {
-            let (file, only) = (*file, servers.pop().expect("a server"));
-            let (server, version) = (next(only), None);
+            let file = *file;
+            let only = servers.pop().expect("a server");
+            let server = next(only);
+            let version = None;
             let mut all = vec![changed, Claim::OnlyCopy(file), Claim::NoCopyLeft(file), Claim::Unavailable(file)];
             all.extend([Claim::Lost { file, version }, Claim::HadOnlyCopy { file, server }, Claim::Undeleted(file)]);
             all.extend([Claim::UnderWay(file), Claim::Unacknowledged(file)]);
@@ -228,7 +233,8 @@ fn other_failures(claim: &check::Claim, server: ServerId, client: NodeId) -> Vec
 
 #[test]
 fn each_kind_of_claim_is_made_and_is_rejected_when_it_is_false() {
-    let (mut made, mut rejected) = (BTreeSet::new(), BTreeSet::new());
+    let mut made = BTreeSet::new();
+    let mut rejected = BTreeSet::new();
     let mut inspect = |judge: &Judge<'_>| {
         for claim in judge.claims {
             made.insert(kind(claim));

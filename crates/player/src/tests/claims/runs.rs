@@ -48,8 +48,8 @@ impl Random {
         let protocol = match family % 6 {
             0 => {
                 design.is_fenced = self.pick(&[true, false]);
-                let (acks, when) =
-                    (self.pick(&["'none'", "1", "'all'"]), self.pick(&["on disk", "on disk", "in memory"]));
+                let acks = self.pick(&["'none'", "1", "'all'"]);
+                let when = self.pick(&["on disk", "on disk", "in memory"]);
                 format!("name = 'primary-replica'\nacks = {acks}\nack_when = '{when}'\nfencing = {}", design.is_fenced)
             }
             1 => "name = 'chain'".to_owned(),
@@ -61,7 +61,8 @@ impl Random {
             3 | 4 => {
                 (design.read, design.write) = (self.pick(&[1, 2, 2]), self.pick(&[1, 2, 2, 3]));
                 let conflicts = if family % 6 == 3 { "version vectors" } else { "last writer wins" };
-                let (lifetime, sloppy) = (self.pick(&["never", "300 ms"]), self.pick(&[false, false, true]));
+                let lifetime = self.pick(&["never", "300 ms"]);
+                let sloppy = self.pick(&[false, false, true]);
                 format!(
                     "name = 'quorum'\nread_quorum = {}\nwrite_quorum = {}\nconflicts = '{conflicts}'\n\
                      tombstone_lifetime = '{lifetime}'\nsloppy = {sloppy}\nanti_entropy_every = '250 ms'",
@@ -74,7 +75,8 @@ impl Random {
             }
         };
         let failover = if family % 6 < 2 { self.pick(&["", "", "", "failover = 'manual'"]) } else { "" };
-        let (servers, checksums) = (design.servers, self.pick(&[true, true, false]));
+        let servers = design.servers;
+        let checksums = self.pick(&[true, true, false]);
         let _ = write!(
             text,
             "version = 2\ntitle = 'Random'\nteaches = 'Nothing.'\nstory = 'A random run.'\ninvitation = 'Watch.'\n\
@@ -88,7 +90,8 @@ impl Random {
 
     /// The first commands of some runs: a server misses a deletion, which chance alone seldom brings about.
     pub(super) fn prelude(&mut self) -> Vec<Command> {
-        let (server, file) = (ServerId(self.pick(&[1, 2, 3])), "a.txt".to_owned());
+        let server = ServerId(self.pick(&[1, 2, 3]));
+        let file = "a.txt".to_owned();
         let commands = vec![Command::Crash { server }, Command::Delete { file }, Command::Restart { server }];
         if self.below(6) == 0 { commands } else { Vec::new() }
     }
@@ -96,10 +99,12 @@ impl Random {
     /// A command, which the cluster may refuse.
     pub(in crate::tests) fn command(&mut self, view: &View) -> Command {
         let chosen = &view.servers[self.below(view.servers.len())];
-        let (server, other) = (chosen.id, view.servers[self.below(view.servers.len())].id);
+        let server = chosen.id;
+        let other = view.servers[self.below(view.servers.len())].id;
         let leader = view.coordinator.primary.unwrap_or(server);
         let stopped = view.servers.iter().find(|one| one.status != ServerStatus::Up);
-        let (victim, client) = (self.pick(&[server, leader]), ClientId(self.pick(&[1, 2])));
+        let victim = self.pick(&[server, leader]);
+        let client = ClientId(self.pick(&[1, 2]));
         let (file, placement) = match self.below(8) {
             0 => ("b.txt".to_owned(), Placement::OneServer(server)),
             1 => ("c.txt".to_owned(), Placement::EveryServer),

@@ -21,7 +21,8 @@ impl Before {
 
     /// What became of the remedy's own failure.
     pub(super) fn headline(&self, now: &DatabaseAnswer) -> Option<String> {
-        let (old, new) = (self.row(self.failure)?, now.rows.iter().find(|row| row.failure == self.failure)?);
+        let old = self.row(self.failure)?;
+        let new = now.rows.iter().find(|row| row.failure == self.failure)?;
         let outcome = match new.loss {
             _ if !new.has_loss() => "no loss is found now",
             loss if loss < old.loss => "less is lost now",
@@ -32,7 +33,11 @@ impl Before {
 
     /// Compares the failures that both setups have, and counts the others apart.
     pub(super) fn summary(&self, now: &DatabaseAnswer) -> String {
-        let (mut shared, mut lost_before, mut lost_now, mut added, mut lost_added) = (0, 0, 0, 0, 0);
+        let mut shared = 0;
+        let mut lost_before = 0;
+        let mut lost_now = 0;
+        let mut added = 0;
+        let mut lost_added = 0;
         for row in &now.rows {
             if let Some(old) = self.row(row.failure) {
                 shared += 1;
@@ -49,7 +54,8 @@ impl Before {
         if added == 0 {
             return same;
         }
-        let (added, lost) = (counted(added, "more failure"), losing(lost_added, "loses", "lose"));
+        let added = counted(added, "more failure");
+        let lost = losing(lost_added, "loses", "lose");
         format!("{same} The new setup can have {added}, of which {lost} data.")
     }
 }
@@ -74,7 +80,8 @@ mod tests {
         let configuration = Configuration::new(System::PostgreSql);
         let mut now = DatabaseSearch::new(&configuration).unwrap().with_remedies(false).finish().unwrap();
         let with_loss = |has_loss| now.rows.iter().filter(move |row| row.has_loss() == has_loss).cloned();
-        let (losing, safe): (Vec<_>, Vec<_>) = (with_loss(true).collect(), with_loss(false).collect());
+        let losing: Vec<_> = with_loss(true).collect();
+        let safe: Vec<_> = with_loss(false).collect();
         let mut fixed = losing[0].clone();
         fixed.loss = safe[0].loss;
         let rows = vec![losing[0].clone(), safe[0].clone()];

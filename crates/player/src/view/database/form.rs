@@ -66,11 +66,15 @@ struct Props {
 
 #[function_component]
 fn Field(Props { setting, configuration, changed, prefix, origin }: &Props) -> Html {
-    let (name, value) = (setting.name, configuration.text(setting.name).to_owned());
-    let (control, is_typed, error) = (use_node_ref(), use_state_eq(|| false), use_state_eq(String::new));
+    let name = setting.name;
+    let value = configuration.text(setting.name).to_owned();
+    let control = use_node_ref();
+    let is_typed = use_state_eq(|| false);
+    let error = use_state_eq(String::new);
     // Attributes don't change a control once it has been used.
     use_effect_with((value.clone(), *is_typed), {
-        let (control, error) = (control.clone(), error.clone());
+        let control = control.clone();
+        let error = error.clone();
         move |(value, _)| {
             control.get().map(|control| js_sys::Reflect::set(&control, &"value".into(), &value.into()));
             error.set(String::new());
@@ -80,8 +84,10 @@ fn Field(Props { setting, configuration, changed, prefix, origin }: &Props) -> H
         control.cast::<HtmlInputElement>().filter(|_| *is_typed).map(|input| input.focus());
     });
     let set = {
-        let (configuration, changed, is_typed, error) =
-            (configuration.clone(), changed.clone(), is_typed.clone(), error.clone());
+        let configuration = configuration.clone();
+        let changed = changed.clone();
+        let is_typed = is_typed.clone();
+        let error = error.clone();
         Callback::from(move |text: String| {
             let mut configuration = configuration.clone();
             if text == OTHER {

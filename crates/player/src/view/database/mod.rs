@@ -171,7 +171,8 @@ impl Component for Database {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (link, system) = (ctx.link(), self.reading.configuration.system());
+        let link = ctx.link();
+        let system = self.reading.configuration.system();
         let open = |sheet| link.callback(move |_| Message::Open(Some(sheet)));
         let settings = self.settings.clone();
         let to_settings = move |_| reveal(&settings);
@@ -185,7 +186,8 @@ impl Component for Database {
         let before = self.tried.last().map(|(before, _)| before);
         let (verdict, answer) = match &self.search {
             Ok(search) => {
-                let (show, tried) = (link.callback(Message::Show), link.callback(|_| Message::Try));
+                let show = link.callback(Message::Show);
+                let tried = link.callback(|_| Message::Try);
                 let answer = answer::draw(search, self.selected, before, self.reading.manager, &show, &tried);
                 (answer::verdict(search.answer(), before), answer)
             }
@@ -237,7 +239,8 @@ impl Component for Database {
 
 impl Database {
     fn try_remedy(&mut self, ctx: &Context<Self>) -> Option<()> {
-        let (row, answer) = (self.selected_row()?, self.search.as_ref().ok()?.answer());
+        let row = self.selected_row()?;
+        let answer = self.search.as_ref().ok()?.answer();
         let remedy = row.remedy.clone()?;
         let before = Before {
             reading: self.reading.clone(),
@@ -245,7 +248,8 @@ impl Database {
             failure: row.failure,
             lines: remedy.lines,
         };
-        let (new, old) = (&remedy.configuration, &before.reading.configuration);
+        let new = &remedy.configuration;
+        let old = &before.reading.configuration;
         let mut tried = core::mem::take(&mut self.tried);
         let index = tried.len();
         let back = on_back(ctx.link().callback(move |()| Message::Undo(index)));
@@ -286,8 +290,10 @@ impl Database {
         self.slice = None;
         let Ok(search) = &mut self.search else { return true };
         let progress = |search: &DatabaseSearch| (search.answer().rows.len(), search.finished_rows());
-        let (before, result) = (progress(search), search.go_on(time_slice()));
-        let (answer, has_progressed) = (search.answer(), progress(search) != before);
+        let before = progress(search);
+        let result = search.go_on(time_slice());
+        let answer = search.answer();
+        let has_progressed = progress(search) != before;
         let first = (answer.is_writable && !answer.sentence.is_empty()).then_some(0);
         let is_wanted = |row: &DatabaseRow| self.followed.map_or(row.has_loss(), |failure| row.failure == failure);
         self.selected = self.selected.or(answer.rows.iter().position(is_wanted)).or(first);
@@ -307,7 +313,8 @@ impl Database {
         let source = Source::Scenario(Arc::clone(scenario), scenario.seed);
         let options =
             Options { step: Some(0), plays_steps: self.showings > 0, ..Options::in_page(source, vec![Button::Steps]) };
-        let (run, is_covered) = (ctx.props().run.clone(), self.sheet.is_some());
+        let run = ctx.props().run.clone();
+        let is_covered = self.sheet.is_some();
         Some(
             html! { <Player key={self.showings} {options} {run} is_front=false {is_covered} notify={Callback::noop()} /> },
         )

@@ -19,7 +19,8 @@ type Files = Result<Vec<(String, String)>, String>;
 
 #[function_component]
 pub(super) fn Paste(Props { accepted }: &Props) -> Html {
-    let (pasted, system) = (use_state(String::new), use_state(|| None::<System>));
+    let pasted = use_state(String::new);
+    let system = use_state(|| None::<System>);
     let files = use_state(|| Files::Ok(Vec::new()));
     let oninput = {
         let pasted = pasted.clone();

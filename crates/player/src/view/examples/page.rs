@@ -49,7 +49,9 @@ impl Component for Page {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (mut count, mut index, mut sections) = (0, Vec::new(), Vec::new());
+        let mut count = 0;
+        let mut index = Vec::new();
+        let mut sections = Vec::new();
         for topic in &GALLERY.topics {
             let (found, button, section) = self.topic(topic);
             count += found;
@@ -87,7 +89,8 @@ impl Component for Page {
 impl Page {
     /// The number of matches, the topic's button, and its section. The rest is hidden, so it keeps its thumbnails.
     fn topic(&self, topic: &'static GalleryTopic) -> (u64, Html, Html) {
-        let (mut found, mut items) = (0, Vec::new());
+        let mut found = 0;
+        let mut items = Vec::new();
         for scenario in topic.scenarios.iter().filter_map(|slug| Scenario::by_slug(slug)) {
             let is_found = search::matches(&self.query, &topic.title, scenario);
             found += u64::from(is_found);

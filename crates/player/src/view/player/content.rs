@@ -62,7 +62,8 @@ impl Player {
             diagrams: STORIES.get().map(|stories| stories.diagrams).or_else(|| DIAGRAMS.get()),
             ..stage::Controls::default()
         };
-        let (send, story) = (ctx.link().callback(|message| message), self.story());
+        let send = ctx.link().callback(|message| message);
+        let story = self.story();
         let below = match story {
             Some(story) if buttons.contains(&Button::Steps) => StepControls {
                 is_failure: self.shows_failure(ctx),
@@ -145,7 +146,8 @@ impl Player {
     }
 
     fn caption(&self, ctx: &Context<Self>, run: &Run, suggestion: Option<&Suggestion>) -> Html {
-        let (props, next) = (ctx.props(), suggestion.map(|suggestion| &suggestion.step));
+        let props = ctx.props();
+        let next = suggestion.map(|suggestion| &suggestion.step);
         let text = match &props.options.captions {
             Captions::Fixed(text) => Html::from(text.clone()),
             Captions::Narrated | Captions::Hidden => {

@@ -37,7 +37,8 @@ pub(super) struct Controls<'a> {
 
 impl Controls<'_> {
     pub(super) fn draw(&self) -> Html {
-        let (view, has) = (self.run.view(), |button| self.buttons.contains(&button));
+        let view = self.run.view();
+        let has = |button| self.buttons.contains(&button);
         let act = |label, action: Action| {
             let is_next = self.next == Some(&NextPress::Act(action.clone()));
             let asks = self.props.is_front && action == Action::Write && !is_service(view);

@@ -502,7 +502,8 @@ impl Player {
         let suggestion =
             (story.is_none() && run.table().is_none()).then(|| suggest(run, &options.buttons_for(run))).flatten();
         let caption = story.map_or_else(|| Some(run.caption().clone()), Walkthrough::caption);
-        let (step, before) = (story.map(Walkthrough::index), self.drawn.as_ref());
+        let step = story.map(Walkthrough::index);
+        let before = self.drawn.as_ref();
         let is_same_caption = before.is_some_and(|before| before.caption == caption);
         let is_same_step = before.and_then(|before| before.step) == step;
         let is_same = |before: &Drawn| {
@@ -513,7 +514,8 @@ impl Player {
         }
         let mut notices = Vec::new();
         if let Some(story) = story.filter(|_| !is_same_step) {
-            let (index, steps) = (story.index(), story.steps());
+            let index = story.index();
+            let steps = story.steps();
             notices.push(Notice::Step {
                 index,
                 count: steps.len(),

@@ -42,7 +42,9 @@ pub(super) struct StepControls<'a> {
 
 impl StepControls<'_> {
     pub(super) fn draw(&self) -> Html {
-        let (index, count, is_playing) = (self.story.index(), self.story.steps().len(), self.is_playing);
+        let index = self.story.index();
+        let count = self.story.steps().len();
+        let is_playing = self.is_playing;
         let go = |to: Move| self.send.reform(move |_| Message::Story(to));
         let is_last = index + 1 == count;
         let dot = |dot| html! { <i class={(dot <= index).then_some("done")} /> };

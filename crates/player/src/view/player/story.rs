@@ -116,7 +116,8 @@ impl Player {
             self.first_step = Some(index);
             return;
         };
-        let (is_animated, was_left) = (self.is_visible && !prefers_reduced_motion(), !story.is_active());
+        let is_animated = self.is_visible && !prefers_reduced_motion();
+        let was_left = !story.is_active();
         ctx.props().run.change(|run| story.go_to(run, index, is_animated));
         (self.is_playing, self.is_announced) = (matches!(to, Move::PlayAll), true);
         if was_left {

@@ -152,7 +152,8 @@ impl Component for SearchPanel {
     }
 
     fn update(&mut self, ctx: &Context<Self>, Message(input): Message) -> bool {
-        let (mut game, link) = (self.game.borrow_mut(), ctx.link().clone());
+        let mut game = self.game.borrow_mut();
+        let link = ctx.link().clone();
         match input {
             Input::Change(change) => game.form.apply(change),
             Input::Toggle => game.toggle(),
@@ -172,7 +173,8 @@ impl Component for SearchPanel {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let (game, send) = (self.game.borrow(), ctx.link().callback(Message));
+        let game = self.game.borrow();
+        let send = ctx.link().callback(Message);
         let Progress { done, total } = game.progress;
         let (state, status) = match &game.work {
             Some(Work::Opening(_)) => ("searching", "Applying the fix…".to_owned()),

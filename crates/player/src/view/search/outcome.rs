@@ -52,7 +52,8 @@ pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -
 
 pub(super) fn details(game: &Game) -> Html {
     let Some(Ok(result)) = &game.result else { return Html::default() };
-    let (view, found) = (game.session.view(), result.counterexample.as_ref());
+    let view = game.session.view();
+    let found = result.counterexample.as_ref();
     html! {
         <>
             if let Some(found) = found {

@@ -38,7 +38,8 @@ fn captions(scenario: &Arc<Scenario>) -> Vec<String> {
     let mut story = Walkthrough::of(run.session()).unwrap().unwrap().of_search("It begins.");
     let caption = |index| {
         story.go_to(&mut run, index, false);
-        let (text, scene) = (story.caption().unwrap().text(), run.scene());
+        let text = story.caption().unwrap().text();
+        let scene = run.scene();
         let chips = || scene.cards.iter().flat_map(|card| &card.chips);
         assert_eq!(scene.topology, Topology::Fan, "{text}");
         assert!(chips().any(|chip| chip.name == "mine.txt"), "{text}");
@@ -68,7 +69,8 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     );
     let told = captions(game.rerun.as_ref().expect("the design survives what broke it"));
     assert!(told[1].starts_with("S1 is gone.") && told.last().unwrap().starts_with("No acknowledged write is lost"));
-    let (before, after) = (&game.rounds[0].cost, &game.rounds[1].cost);
+    let before = &game.rounds[0].cost;
+    let after = &game.rounds[1].cost;
     assert_eq!([&before.copies, &after.copies, &before.refusal], ["1–3", "3", "with 1 server down"]);
     assert_ne!(before.latency, after.latency);
 

@@ -46,7 +46,8 @@ pub(super) fn sentence(result: &SearchResult) -> String {
 /// The number of disks to destroy next, and its word, after a whole search has found nothing.
 pub(super) fn next_level(result: &SearchResult) -> Option<(usize, &'static str)> {
     let SearchResult { counterexample: None, is_complete: true, coverage, .. } = result else { return None };
-    let (now, next) = (lost_disks(coverage), lost_disks(coverage) + 1);
+    let now = lost_disks(coverage);
+    let next = lost_disks(coverage) + 1;
     let can_rise = now > 0 && next <= coverage.faults && coverage.goals.contains(&SearchGoal::LostWrite);
     LEVELS.get(next).filter(|_| can_rise).map(|word| (next, *word))
 }

@@ -73,7 +73,8 @@ impl Examination {
     /// Does one small unit of work. Returns the result once everything has been tried.
     pub(crate) fn step(&mut self, world: &mut World) -> Option<Aftermath> {
         if let Some((what, batch)) = &mut self.batch {
-            let (what, failed) = (*what, batch.step(world, &self.asker)?);
+            let what = *what;
+            let failed = batch.step(world, &self.asker)?;
             self.batch = None;
             self.take(world, what, failed);
             return None;
@@ -223,7 +224,8 @@ impl Batch {
 
 impl Round {
     fn begin(world: &mut World, requests: &[(String, Command)], asker: &ProbeClient) -> Self {
-        let (mut open, mut failed) = (BTreeMap::new(), Vec::new());
+        let mut open = BTreeMap::new();
+        let mut failed = Vec::new();
         for (name, command) in requests {
             match world.apply_as(asker.client, command.clone()) {
                 Ok(operation) => open.extend(operation.map(|operation| (operation, name.clone()))),

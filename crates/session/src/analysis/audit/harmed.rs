@@ -51,7 +51,10 @@ pub(super) fn by_reason(harms: &Harms) -> Vec<HarmDone> {
         if let Some(known) = done.iter_mut().find(is_like) {
             known.files.push(name.clone());
         } else {
-            let (harm, client, files, reason) = (*harm, *client, vec![name.clone()], reason.clone());
+            let harm = *harm;
+            let client = *client;
+            let files = vec![name.clone()];
+            let reason = reason.clone();
             done.push(HarmDone { harm, files, client, reason });
         }
     }

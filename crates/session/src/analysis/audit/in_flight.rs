@@ -84,7 +84,8 @@ pub(super) fn load(world: &World, subjects: &Subjects) -> Load {
 
 /// One file of each [path](super::probe::ProbedFile::write_path), or a new file if there is neither file nor service.
 pub(super) fn files(world: &World, subjects: &Subjects) -> Vec<String> {
-    let (mut paths, mut files) = (Vec::new(), Vec::new());
+    let mut paths = Vec::new();
+    let mut files = Vec::new();
     for subject in &subjects.files {
         let path = subject.write_path(world);
         if !paths.contains(&path) && world.ledger_reason(subject.file).0 != Verdict::LostAcknowledged {

@@ -148,7 +148,8 @@ impl Audit {
         waiting.reverse();
         let subjects = Subjects::of(&world, settings.files_limit);
         if subjects.left_out > 0 {
-            let (limit, left_out) = (settings.files_limit, subjects.left_out);
+            let limit = settings.files_limit;
+            let left_out = subjects.left_out;
             notes.push(format!(
                 "Clients try to access {limit} files. The audit checks the other {left_out} only for data loss."
             ));
@@ -368,7 +369,8 @@ impl Audit {
     }
 
     fn described(&self, case: Case, harms: &Harms) -> Finding {
-        let (faults, harms) = (self.faults_of(case), self.harms_done(harms));
+        let faults = self.faults_of(case);
+        let harms = self.harms_done(harms);
         let sentence = self.names.apply(sentence(&faults, &harms));
         Finding { faults, harms, sentence }
     }
@@ -453,7 +455,8 @@ fn shortcuts(world: &World) -> Vec<String> {
     }
     let longest = world.settings().clients.iter().map(|client| client_timeout(Some(client))).max();
     if let Some(longest) = longest.filter(|longest| *longest > client_timeout_limit(world)) {
-        let (limit, longest) = (seconds(client_timeout_limit(world)), seconds(longest));
+        let limit = seconds(client_timeout_limit(world));
+        let longest = seconds(longest);
         notes.push(format!("During the audit, clients time out after {limit} instead of the configured {longest}."));
     }
     let separate = world.clients().filter(|client| ProbeClient::new(world, *client).is_separate).count();

@@ -44,7 +44,8 @@ pub(super) fn shown_events(known: Known<'_>, leaders: &Leaders, chain: &[EventId
         let here = place(known, leaders, &events[index]);
         let visit = events[index..].iter().take_while(|event| place(known, leaders, event) == here).count().max(1);
         let stay = &events[index..index + visit];
-        let (first, last) = (stay[0].id, stay[visit - 1].id);
+        let first = stay[0].id;
+        let last = stay[visit - 1].id;
         let is_done_here = |event: &Event| {
             (stay.iter().any(|link| link.id == event.id)
                 || event.cause.is_some_and(|cause| stay.iter().any(|link| link.id == cause)))

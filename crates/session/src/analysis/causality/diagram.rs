@@ -160,7 +160,8 @@ impl Diagram {
     ) -> Self {
         let known = causality.known(session);
         let known_to = known.last().map_or(session.now(), |last| last.at).max(session.now()).max(causality.looked_to());
-        let (asked_from, asked_to) = (from, to.min(known_to).max(from));
+        let asked_from = from;
+        let asked_to = to.min(known_to).max(from);
         let (from, to) = narrowed(known, asked_from, asked_to, anchor, most);
         let landmarks = &causality.landmarks;
         let mut builder = Builder { known, causality, session, points: Vec::new(), arrows: BTreeMap::new() };
@@ -168,7 +169,8 @@ impl Diagram {
             builder.take(&event);
         }
         builder.follow(to);
-        let (points, waits) = (builder.points, Vec::new());
+        let points = builder.points;
+        let waits = Vec::new();
         let arrows: Vec<Arrow> = builder.arrows.into_values().collect();
         let group = landmarks.group();
         let learned = group.map_or(&[] as &[Learned], |group| landmarks.learned(group));
@@ -216,11 +218,13 @@ pub(super) fn lane_order(node: NodeId) -> (u8, NodeId) {
 
 /// Shrinks a window around the anchor until it has at most `most` events.
 fn narrowed(known: Known<'_>, from: Time, to: Time, anchor: Time, most: usize) -> (Time, Time) {
-    let (mut from, mut to) = (from, to);
+    let mut from = from;
+    let mut to = to;
     let anchor = anchor.max(from).min(to);
     while known.count_within(from, to) > most && from < to {
         let half = |span: Span| Span::from_micros(span.as_micros() / 2);
-        let (before, after) = (anchor.since(from), to.since(anchor));
+        let before = anchor.since(from);
+        let after = to.since(anchor);
         if before >= after {
             from = anchor - half(before);
         } else {

@@ -112,8 +112,11 @@ impl FindingSearch<'_> {
         version: Version,
     ) -> Option<String> {
         let cone = self.past(event, root, Heartbeats::Counted)?;
-        let (mut primary, mut has_replicas, mut unclear) = (None, true, false);
-        let (mut disks, mut memories) = (Vec::new(), Vec::new());
+        let mut primary = None;
+        let mut has_replicas = true;
+        let mut unclear = false;
+        let mut disks = Vec::new();
+        let mut memories = Vec::new();
         let mut file = None;
         for found in self.known.from(root).take_while(|found| found.id < event.id) {
             match &found.kind {

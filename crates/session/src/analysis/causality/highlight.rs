@@ -58,7 +58,8 @@ impl Causality {
 
     /// The ack of a lost write, if the loss became unavoidable soon after it.
     fn ack_of_loss(&self, session: &Session, loss: &Loss) -> Option<EventId> {
-        let (done, certain) = (self.event(session, loss.done?)?, self.event(session, loss.certain)?);
+        let done = self.event(session, loss.done?)?;
+        let certain = self.event(session, loss.certain)?;
         let is_soon = done.at >= session.start() && certain.at <= done.at + SOON;
         is_soon.then_some(done.event)
     }
@@ -74,7 +75,8 @@ impl Causality {
             known.back_from(event).take(WINDOW_LIMIT_EVENTS).take_while(near).filter(is_not_heartbeat).peekable();
         let mut after =
             known.from(event).skip(1).take(WINDOW_LIMIT_EVENTS).take_while(near).filter(is_not_heartbeat).peekable();
-        let (mut moments, mut messages) = (vec![at], BTreeSet::new());
+        let mut moments = vec![at];
+        let mut messages = BTreeSet::new();
         loop {
             let is_before = match (before.peek(), after.peek()) {
                 (Some(before), Some(after)) => distance(before.at) <= distance(after.at),

@@ -271,7 +271,8 @@ impl Timelines {
     pub fn is_shared(&self, side: Side, happening: &Happening) -> bool {
         let other = self.side(side.other());
         other.counterpart(happening).and_then(|index| other.told.get(index)).is_some_and(|counterpart| {
-            let (one, two) = (Time::ZERO + counterpart.at, Time::ZERO + happening.at);
+            let one = Time::ZERO + counterpart.at;
+            let two = Time::ZERO + happening.at;
             one.since(two).max(two.since(one)) < RESOLUTION
         })
     }

@@ -89,7 +89,8 @@ impl Measure {
     /// `other` minus `self`, in microseconds for durations; none if either has no value.
     #[must_use]
     pub fn delta(self, other: Self) -> Option<i64> {
-        let (one, two) = (self.size()?, other.size()?);
+        let one = self.size()?;
+        let two = other.size()?;
         let difference = i128::from(two) - i128::from(one);
         i64::try_from(difference).ok()
     }
@@ -120,7 +121,8 @@ impl Measure {
             && whole != other_whole
         {
             // If the totals differ, compare the ratios.
-            let (one, two) = (u128::from(part) * u128::from(other_whole), u128::from(other_part) * u128::from(whole));
+            let one = u128::from(part) * u128::from(other_whole);
+            let two = u128::from(other_part) * u128::from(whole);
             return two.cmp(&one);
         }
         let (Some(one), Some(two)) = (self.size(), other.size()) else { return Ordering::Equal };

@@ -56,10 +56,12 @@ impl RunOutcome {
     pub fn of(world: &Contender, timeline: &Timeline) -> Self {
         let session: &Session = world.session();
         let Ledger { rows } = session.ledger();
-        let (clock, recoveries) = (world.clock(), session.world.recoveries());
+        let clock = world.clock();
+        let recoveries = session.world.recoveries();
         let lost = rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).count();
         let kept = rows.iter().filter(|row| row.acknowledged.is_some() && row.verdict != Verdict::Deleted);
-        let (mut fresh, mut files) = ((0, 0), Vec::new());
+        let mut fresh = (0, 0);
+        let mut files = Vec::new();
         for row in kept {
             // If another write replaced a lost one, the file has copies, but not of the lost write.
             fresh.0 += row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();

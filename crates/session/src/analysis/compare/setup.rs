@@ -45,15 +45,18 @@ impl Setup {
         let mut setup = Self::default();
         setup.add("seed", a.seed().to_string(), b.seed().to_string(), |seed| (format!("seed {seed}"), String::new()));
         let settings = different_settings(a.scenario(), b.scenario());
-        let (plan_a, plan_b) = (&a.scenario().plan, &b.scenario().plan);
+        let plan_a = &a.scenario().plan;
+        let plan_b = &b.scenario().plan;
         if plan_a == plan_b {
             setup.add_steps("plan", true, [plan_a.len(), plan_b.len()], || plan(a));
         } else {
-            let (a, b) = (a.named(only_in(plan_a, plan_b)), b.named(only_in(plan_b, plan_a)));
+            let a = a.named(only_in(plan_a, plan_b));
+            let b = b.named(only_in(plan_b, plan_a));
             setup.different.push(Contrast { key: "plan".to_owned(), a, b });
         }
         if a.scenario().chaos.is_some() || b.scenario().chaos.is_some() {
-            let (one, two) = (&a.scenario().chaos, &b.scenario().chaos);
+            let one = &a.scenario().chaos;
+            let two = &b.scenario().chaos;
             let count = |is_there: bool| usize::from(is_there);
             setup.add_steps("random faults", one == two, [count(one.is_some()), count(two.is_some())], String::new);
         }
@@ -156,7 +159,8 @@ fn only_in(plan: &[TimedCommand], other: &[TimedCommand]) -> String {
 
 /// The settings whose effective values differ. Setting a key to its default in one scenario is not a difference.
 fn different_settings(a: &Scenario, b: &Scenario) -> Vec<Contrast> {
-    let (named_a, named_b) = (a.named_settings(), b.named_settings());
+    let named_a = a.named_settings();
+    let named_b = b.named_settings();
     let value = |named: &[(String, String)], key: &str| {
         named.iter().find(|(known, _)| known == key).map(|(_, value)| value.clone())
     };
@@ -164,7 +168,8 @@ fn different_settings(a: &Scenario, b: &Scenario) -> Vec<Contrast> {
     keys.extend(named_b.iter().map(|(key, _)| key.as_str()).filter(|key| value(&named_a, key).is_none()));
     let mut different = Vec::new();
     for key in keys {
-        let (of_a, of_b) = (value(&named_a, key), value(&named_b, key));
+        let of_a = value(&named_a, key);
+        let of_b = value(&named_b, key);
         let is_same = match (&of_a, &of_b) {
             (Some(one), Some(two)) => one == two,
             (Some(named), None) => changes_nothing(b, key, named),

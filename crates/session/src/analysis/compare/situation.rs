@@ -86,7 +86,8 @@ fn pending(session: &Session) -> Option<(String, String)> {
     let is_pending =
         |operation: &&OperationView| operation.outcome == OutcomeView::Pending && is_change(operation.kind);
     let mut writes = view.operations.iter().filter(is_pending);
-    let (count, file) = (writes.clone().count(), writes.next()?.file);
+    let count = writes.clone().count();
+    let file = writes.next()?.file;
     let stuck = view.servers.iter().find_map(|server| {
         let waiting = server.waiting.as_ref().filter(|waiting| waiting.acks < waiting.acks_needed)?;
         Some(Claim::Waited {

@@ -235,7 +235,8 @@ fn count_in(row: &OutcomeRow, noun: &str) -> Option<String> {
 /// don't count as a difference.
 fn answered(row: &OutcomeRow, what: &str) -> Option<String> {
     let (Measure::Of(a, all_a), Measure::Of(b, all_b)) = (row.a, row.b) else { return None };
-    let (open_a, open_b) = (all_a.saturating_sub(a), all_b.saturating_sub(b));
+    let open_a = all_a.saturating_sub(a);
+    let open_b = all_b.saturating_sub(b);
     let is_significant = open_a.abs_diff(open_b) * SIGNIFICANT_ONE_IN > all_a.max(all_b);
     is_significant.then(|| format!("In A, {a} of {all_a} {what}, compared with {b} of {all_b} in B."))
 }

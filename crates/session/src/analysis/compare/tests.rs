@@ -162,7 +162,8 @@ fn a_run_compared_with_itself_has_no_differences() {
 fn swapped_worlds_mirror_every_judgement() {
     let comparison = none_and_all();
     let swapped = compared(run(&[("protocol.acks", "all")], 61), run(&[], 61));
-    let (rows, mirrored) = (comparison.outcome_at_end(), swapped.outcome_at_end());
+    let rows = comparison.outcome_at_end();
+    let mirrored = swapped.outcome_at_end();
     assert_eq!(rows.len(), mirrored.len());
     assert!(rows.iter().any(|row| row.judgement == Judgement::Better));
     assert!(rows.iter().any(|row| row.judgement == Judgement::Worse));
@@ -170,7 +171,8 @@ fn swapped_worlds_mirror_every_judgement() {
         assert_eq!((row.key, row.a, row.b), (other.key, other.b, other.a));
         assert_eq!(row.judgement.mirrored(), other.judgement, "{row:?}");
     }
-    let (first, other) = (comparison.first_difference().unwrap(), swapped.first_difference().unwrap());
+    let first = comparison.first_difference().unwrap();
+    let other = swapped.first_difference().unwrap();
     assert_eq!((first.at, &first.a, &first.b), (other.at, &other.b, &other.a));
 }
 

@@ -39,7 +39,8 @@ impl Failure {
 
     /// The same for commands, each after a wait.
     pub(crate) fn of_commands(world: &World, commands: Vec<(Span, Command)>, onsets: Onsets) -> Self {
-        let (mut after, mut hit) = (world.clone(), Vec::new());
+        let mut after = world.clone();
+        let mut hit = Vec::new();
         for (_, command) in &commands {
             if after.apply(command.clone()).is_ok() {
                 let is_hit = |&server: &ServerId| {

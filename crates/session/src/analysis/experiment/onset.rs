@@ -25,7 +25,8 @@ pub(super) struct Onset {
 }
 
 pub(super) fn all(rehearsal: &Rehearsal, failure: &Failure, is_at_stake: impl Fn(&str) -> bool) -> Vec<Onset> {
-    let (load, first) = (&rehearsal.load, rehearsal.start.writes.len());
+    let load = &rehearsal.load;
+    let first = rehearsal.start.writes.len();
     let is_at_stake =
         |request: &Request| request.file.as_deref().is_none_or(|file| is_at_stake(file) && !rehearsal.loses(file));
     let at_stake: Vec<_> = rehearsal.writes().enumerate().filter(|(_, (request, ..))| is_at_stake(request)).collect();
@@ -75,7 +76,8 @@ fn lagging(
     write: &Write,
     holders: &[ServerId],
 ) -> Option<Vec<Onset>> {
-    let (world, is_steady) = (&rehearsal.run().world, rehearsal.load.is_steady);
+    let world = &rehearsal.run().world;
+    let is_steady = rehearsal.load.is_steady;
     let (at, acknowledger) = write.answered?;
     let description = world.description(world.group_of(write.sent?.1)?);
     let has_leader = description.has_leader();

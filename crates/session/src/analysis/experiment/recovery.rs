@@ -62,7 +62,8 @@ pub(crate) fn restoration(world: &World) -> Option<Trial> {
 
 /// What a finished [`restoration`] did for a lost file, as a clause; none if it took too long.
 pub(crate) fn restored(trial: &Trial, name: &str) -> Option<String> {
-    let (world, started) = (&trial.world, trial.time_of(|command| matches!(command, Command::Restore { .. })));
+    let world = &trial.world;
+    let started = trial.time_of(|command| matches!(command, Command::Restore { .. }));
     let Some(recovery) = started.and(world.recoveries().last()) else {
         return Some("no backup can be restored".to_owned());
     };

@@ -47,7 +47,8 @@ impl Load {
             CONTENTS.map(|content| Request { file: Some(file.clone()), placement, content, client, via: None })
         };
         let timeout = client_timeout(world.settings().clients.get(usize::from(client.0).wrapping_sub(1)));
-        let (writes, patience) = (files.iter().flat_map(of_file).collect(), timeout.min(client_timeout_limit(world)));
+        let writes = files.iter().flat_map(of_file).collect();
+        let patience = timeout.min(client_timeout_limit(world));
         Self { warm_up: Vec::new(), writes, patience, is_steady: false }
     }
 }

@@ -68,7 +68,8 @@ pub(crate) struct Settling {
 
 impl Settling {
     pub(crate) fn new(world: &World) -> Self {
-        let (needed, limit) = (settling_time(world), settling_limit(world));
+        let needed = settling_time(world);
+        let limit = settling_limit(world);
         let (extensions, failover_extensions) = if needed > limit { (0, 0) } else { (EXTENSIONS, FAILOVER_EXTENSIONS) };
         Self { until: world.now() + needed.min(limit), extensions, failover_extensions }
     }

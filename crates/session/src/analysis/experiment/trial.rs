@@ -186,7 +186,8 @@ impl Trial {
     }
 
     fn apply(&mut self) {
-        let (at, action) = (self.world.now(), self.next);
+        let at = self.world.now();
+        let action = self.next;
         let mut commands = self.commands_of(&self.actions[action]);
         let mut sent = None;
         commands.retain(|command| {
@@ -201,7 +202,9 @@ impl Trial {
             is_accepted
         });
         if let Action::Write(_) = self.actions[action] {
-            let (answered, acknowledged, has_ended) = (None, None, sent.is_none());
+            let answered = None;
+            let acknowledged = None;
+            let has_ended = sent.is_none();
             self.writes.push(Write {
                 action,
                 sent,
@@ -282,7 +285,8 @@ impl Trial {
     fn observe(&mut self, awaited: Option<Awaited>) -> bool {
         let last = if awaited.is_some() { self.writes.last().and_then(|write| write.sent) } else { None };
         let group = last.and_then(|(_, file)| self.world.group_of(file));
-        let (mut is_moment, mut is_failover) = (false, false);
+        let mut is_moment = false;
+        let mut is_failover = false;
         for event in self.world.fresh_events() {
             record(&mut self.writes, event);
             let moment = group.and_then(|group| Moment::of(&event.kind, group));

@@ -4,7 +4,8 @@ use replicarium_engine::replication::{Acks, OperationOptions, Policy, QuorumSize
 
 /// The level of an operation that asks for none. Where that is no acks, it is one, which helps together with a rule.
 pub(super) fn of_protocol(policy: &Policy) -> OperationOptions {
-    let (terms, quorums) = (policy.promises().acks, policy.description().quorums());
+    let terms = policy.promises().acks;
+    let quorums = policy.description().quorums();
     let mut options = OperationOptions::default();
     options.acks = Some(if terms.by == Acks::None { Acks::Count(1) } else { terms.by });
     options.ack_when = Some(terms.when);

@@ -24,7 +24,8 @@ pub(crate) fn helpful(
     copies: FileCopies,
     since: EventId,
 ) -> Vec<Vec<RemedyChange>> {
-    let (scenario, commands) = (session.scenario(), session.commands_since_entry());
+    let scenario = session.scenario();
+    let commands = session.commands_since_entry();
     let policy = weakest_since(session, file, since);
     let mut singles = RemedyChange::candidates(scenario, &policy, copies, edited_as(session));
     let lost =

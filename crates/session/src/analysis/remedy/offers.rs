@@ -100,8 +100,8 @@ fn changed(policy: &Policy, change: impl FnOnce(&mut Policy)) -> Policy {
 fn values_to_try(policy: &Policy, setting: &Offered) -> Vec<(&'static str, &'static str)> {
     let Choice::Ordered(values) = setting.choice else { return setting.choice.values().to_vec() };
     let is_current = |value: &(&str, &str)| with_setting(policy, policy.files, setting.name, value.0) == Some(*policy);
-    let (middle, last) =
-        (values.iter().position(is_current).unwrap_or(values.len() / 2), values.len().saturating_sub(1));
+    let middle = values.iter().position(is_current).unwrap_or(values.len() / 2);
+    let last = values.len().saturating_sub(1);
     let mut indices = Vec::new();
     for index in [middle, middle + 1, middle.saturating_sub(1), last, 0] {
         if !indices.contains(&index) {

@@ -48,9 +48,11 @@ pub struct Counterexample {
 
 impl Counterexample {
     pub(super) fn new(origin: &Origin, shrinker: &Shrinker, is_minimal: bool) -> Result<Option<Self>, SearchError> {
-        let (trial, schedule) = (&shrinker.best, shrinker.number);
+        let trial = &shrinker.best;
+        let schedule = shrinker.number;
         let Some(failure) = trial.failure else { return Ok(None) };
-        let (session, target) = (&trial.session, &trial.failed_target(origin));
+        let session = &trial.session;
+        let target = &trial.failed_target(origin);
         let violation = session.violations().get(origin.session.violations().len());
         let violation = violation.filter(|_| failure.goal == SearchGoal::Invariant);
         let invariant = violation.map(|violation| violation.invariant);
@@ -88,7 +90,9 @@ impl Counterexample {
         );
         let tail = expectation(failure.goal, &target.name) + &story::tables(session, &steps, session.now(), &why);
         let scenario = script::of_run(session, session.now().since(session.start()), &head, &tail)?;
-        let (goal, file, faults) = (failure.goal, target.name.clone(), trial.faults);
+        let goal = failure.goal;
+        let file = target.name.clone();
+        let faults = trial.faults;
         Ok(Some(Self { goal, invariant, file, schedule, faults, is_minimal, sentence, why, steps, scenario }))
     }
 

@@ -68,7 +68,8 @@ impl Origin {
 }
 
 fn begin(origin: &Origin, index: usize) -> LossSearch {
-    let (world, target) = (&origin.session.world, &origin.targets[index]);
+    let world = &origin.session.world;
+    let target = &origin.targets[index];
     let cluster = Cluster { world, roles: &target.roles, zones: &origin.zones, file: &target.name };
     let failure = |fault: InjectedFault| {
         let commands = fault.commands(&cluster)?.into_iter().map(|command| (Span::ZERO, command)).collect();

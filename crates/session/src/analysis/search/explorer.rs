@@ -39,7 +39,8 @@ impl Explorer {
     /// Tries every `stride`-th schedule from the number `first` on.
     pub(super) fn new(origin: Origin, schedules: u64, seed: u64, (first, stride): (u64, u64)) -> Self {
         let space = Space::new(&origin, schedules, seed);
-        let (number, experiments) = (first.min(schedules), Experiments::new(&origin));
+        let number = first.min(schedules);
+        let experiments = Experiments::new(&origin);
         Self {
             bound_trials: BoundTrials::new(&origin),
             is_opening: false,

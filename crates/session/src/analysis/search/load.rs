@@ -148,7 +148,8 @@ impl Swarm<'_> {
     fn failover(&mut self) {
         self.load.push(Decision::RepairAll);
         self.load.wait(ScheduledWait::NextFault, 1);
-        let (server, client) = (Role::Leader, ClientSide::Both);
+        let server = Role::Leader;
+        let client = ClientSide::Both;
         let isolation = InjectedFault::Partition { server, peers: 0, client };
         let faults = [isolation, isolation, InjectedFault::Crash(server), InjectedFault::Reboot(server)];
         let fault = self.random.pick(&faults);
@@ -206,7 +207,8 @@ impl Swarm<'_> {
     fn requests(&mut self) {
         for _ in 0..=self.random.below(self.most_requests) {
             self.load.choose_file(self.random.percent(self.other_file_percent));
-            let (client, via) = (self.random.below(2), self.random.pick(&self.routes).map(|role| self.drawn(role)));
+            let client = self.random.below(2);
+            let via = self.random.pick(&self.routes).map(|role| self.drawn(role));
             self.load.push(if self.random.percent(self.read_percent) {
                 Decision::Read(client, via)
             } else if self.random.percent(self.delete_percent) {
@@ -226,7 +228,8 @@ impl Swarm<'_> {
         let Some(kind) = self.random.pick(&self.kinds) else { return };
         let victim = self.random.pick(&self.victims);
         let ends = (self.drawn(victim), self.random.below(self.load.members));
-        let (number, factor) = (self.random.below(4), self.random.pick(&[1, 3, 8]));
+        let number = self.random.below(4);
+        let factor = self.random.pick(&[1, 3, 8]);
         let fault = match (kind, self.random.below(10)) {
             (SearchFault::Crash, 0 | 1) if self.origin.apart.is_none() => InjectedFault::RebootAll,
             (SearchFault::Partition, 0..=2) => InjectedFault::Message(number, Fate::Lost),

@@ -87,7 +87,8 @@ impl Origin {
         planned: &[(String, Placement)],
     ) -> Result<Self, SearchError> {
         session.become_trial();
-        let (first_event, mut notes) = (session.events().len(), Vec::new());
+        let first_event = session.events().len();
+        let mut notes = Vec::new();
         if stop_workloads(&mut session) {
             notes.push("The clients' workloads were stopped.".to_owned());
         }
@@ -290,7 +291,8 @@ fn choose_names(
     let files =
         files.filter(|row| row.verdict != Verdict::Deleted || wanted_copies(&session.world, row.file).is_none());
     let files = files.map(|row| &row.name);
-    let (mut names, mut groups) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut groups = Vec::new();
     for name in files.chain(session.settings().services.iter().map(|service| &service.name)) {
         let group = session.world.group_named(name);
         if !groups.contains(&group) {

@@ -102,7 +102,8 @@ impl RemedySearch {
         settings: &SearchSettings,
         past: Arc<Scenario>,
     ) -> Option<Self> {
-        let (origin, found) = (&explorer.origin, &shrinker.best);
+        let origin = &explorer.origin;
+        let found = &shrinker.best;
         let goal = found.failure?.goal;
         let target = &origin.targets[found.schedule.target];
         let file = &target.name;

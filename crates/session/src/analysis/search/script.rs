@@ -17,7 +17,8 @@ const SEARCH_COMMANDS: usize = 300;
 
 /// The scenario from which a search starts: the run up to now, and nothing after that.
 pub(super) fn of_past(session: &Session) -> Result<Arc<Scenario>, SearchError> {
-    let (count, limit) = (session.command_history().len(), PLAN_LIMIT - SEARCH_COMMANDS);
+    let count = session.command_history().len();
+    let limit = PLAN_LIMIT - SEARCH_COMMANDS;
     if count > limit {
         let reason = format!("it has {count} commands, and at most {limit} fit; search from an earlier moment");
         return Err(SearchError::NotAScenario(reason));

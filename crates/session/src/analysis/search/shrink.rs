@@ -73,7 +73,8 @@ impl Shrinker {
 
     fn next_candidate(&mut self, origin: &Origin) -> Option<Schedule> {
         loop {
-            let (chunk, position) = (CHUNKS[self.cursor.0] * self.width(), self.cursor.1 * self.width());
+            let chunk = CHUNKS[self.cursor.0] * self.width();
+            let position = self.cursor.1 * self.width();
             if position + chunk <= self.best.schedule.decisions.len() {
                 let mut schedule = self.best.schedule.clone();
                 schedule.decisions.drain(position..position + chunk);
@@ -97,7 +98,8 @@ impl Shrinker {
 
     /// An outage or a divergence keeps its ending, since it counts only once all faults have ended.
     fn concrete(&self, origin: &Origin) -> Schedule {
-        let (all, now) = (self.best.commands(origin), self.best.session.now());
+        let all = self.best.commands(origin);
+        let now = self.best.session.now();
         let (commands, ending) = match self.goal {
             Some(SearchGoal::Outage | SearchGoal::Divergence) => (&all[..self.best.decided], ScheduleEnd::Probe),
             _ => (all, ScheduleEnd::Watch(now)),

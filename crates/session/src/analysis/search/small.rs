@@ -53,7 +53,8 @@ pub(super) fn cases(origin: &Origin) -> Vec<Case> {
     if has_several {
         add(0, InjectedFault::StallAll);
     }
-    let (server, client) = (Role::Subject, ClientSide::Both);
+    let server = Role::Subject;
+    let client = ClientSide::Both;
     for step in 1..=steps {
         add(step, InjectedFault::Reboot(server));
         add(step, InjectedFault::Crash(server));
@@ -81,7 +82,9 @@ pub(super) fn measure_write(origin: &Origin) -> WriteSize {
     let ending = ScheduleEnd::Watch(origin.session.now());
     let mut trial = ScheduleRun::new(origin, Schedule { target: 0, decisions, ending }, None);
     while !trial.step(origin) {}
-    let (mut steps, mut messages, mut last) = (0, 0, None);
+    let mut steps = 0;
+    let mut messages = 0;
+    let mut last = None;
     for event in trial.session.events().skip(origin.session.events().len()) {
         let is_step = steps::server_of(&event.kind, origin.targets[0].group).is_some();
         steps += usize::from(is_step && last.replace(event.at) != Some(event.at));

@@ -54,7 +54,8 @@ impl Singles {
     }
 
     fn pair(&self, number: u64) -> Vec<Decision> {
-        let (first, second) = (number % self.count(), number / self.count());
+        let first = number % self.count();
+        let second = number / self.count();
         let trigger = TRIGGERS[usize::try_from(second / self.faults.len() as u64).unwrap_or(0)];
         let waits = trigger.iter().copied().map(Decision::Wait);
         self.first(first).into_iter().chain(waits).chain([Decision::Inject(self.fault(second))]).collect()
@@ -122,7 +123,8 @@ impl Space {
     }
 
     pub(super) fn schedule(&self, origin: &Origin, number: u64) -> Schedule {
-        let (before, with) = (self.before(number), self.before(number + 1));
+        let before = self.before(number);
+        let with = self.before(number + 1);
         if with.loads > 0 {
             return self.load(origin, before.loads);
         } else if with.cases > 0 {
@@ -204,7 +206,8 @@ fn count_moments(origin: &Origin, target: usize) -> u64 {
     decisions.extend((1..MOMENTS_LIMIT).map(|_| Decision::Wait(ScheduledWait::AnyMoment)));
     let ending = ScheduleEnd::Watch(origin.session.now());
     let mut trial = ScheduleRun::new(origin, Schedule { target, decisions, ending }, None);
-    let (mut moments, mut last) = (1, origin.session.now());
+    let mut moments = 1;
+    let mut last = origin.session.now();
     while !trial.step(origin) && (trial.was_on_time || trial.is_waiting()) {
         if trial.was_on_time && core::mem::replace(&mut last, trial.session.now()) < trial.session.now() {
             moments += 1;

@@ -170,7 +170,8 @@ impl Requests {
         for number in 0..count {
             let pause = if number == 0 { &[] } else { walk.random.pick(&self.pauses) };
             walk.wait(pause);
-            let (client, via) = (walk.random.below(2), walk.random.pick(&self.routes));
+            let client = walk.random.below(2);
+            let via = walk.random.pick(&self.routes);
             let is_write = walk.random.percent(self.write_percent);
             walk.decisions.push(if is_write { Decision::Write(client, via) } else { Decision::Read(client, via) });
         }

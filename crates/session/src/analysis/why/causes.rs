@@ -200,7 +200,8 @@ impl Reruns {
         if self.events_left == 0 {
             return Some(SearchEnd::AtLimit);
         }
-        let (command, before) = (rerun.next_index(), rerun.event_count());
+        let command = rerun.next_index();
+        let before = rerun.event_count();
         let records = is_baseline && rerun.due().is_some_and(|timed| is_fault(&timed.command));
         let seen = self.faults.len() + self.refused.len();
         if records && seen.is_multiple_of(self.fault_commands.div_ceil(CHECKPOINTS)) {

@@ -101,7 +101,8 @@ mod tests {
 
     /// The findings, and how many reruns they took.
     fn searched(count: usize, suspected: &[usize], produces: impl Fn(&Faults) -> bool) -> (Findings, usize) {
-        let (mut results, suspected) = (Results::new(), suspected.iter().copied().collect());
+        let mut results = Results::new();
+        let suspected = suspected.iter().copied().collect();
         loop {
             let findings = search(count, &suspected, &results);
             let Some(next) = findings.next else { return (findings, results.len()) };

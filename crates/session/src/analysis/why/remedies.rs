@@ -373,14 +373,15 @@ impl Remedies {
             }
             remedy
         };
-        let (remedy, alternative) = (remedy.cloned().map(named), alternative.map(named));
+        let remedy = remedy.cloned().map(named);
+        let alternative = alternative.map(named);
         RemediesFound { remedy, alternative, runs: self.runs, is_complete, sentence: self.names.apply(sentence) }
     }
 
     /// Restarts the original run with some changes.
     fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Work) {
-        let (tried, commands) =
-            (Arc::new(self.design.changed(&changes)), self.design.translate(&changes, &self.commands));
+        let tried = Arc::new(self.design.changed(&changes));
+        let commands = self.design.translate(&changes, &self.commands);
         let opening = Opening::like_until(&tried, self.seed, commands, self.until).for_experiment();
         (Box::new(Candidate { changes, tried, confirming: None }), Work::Run(ChangedRun::Running(Box::new(opening))))
     }

@@ -188,8 +188,8 @@ impl OriginalFailure {
         }
         if let Some((old, new)) = self.leader.zip(variation.leader) {
             let zones = zone_of(&self.zones, old).zip(zone_of(&self.zones, new));
-            let (servers, zones) =
-                (permutation([(old.into(), new.into())].into_iter()), permutation(zones.into_iter()));
+            let servers = permutation([(old.into(), new.into())].into_iter());
+            let zones = permutation(zones.into_iter());
             commands = moved(commands, &servers, &zones);
         }
         if !variation.has_change {
@@ -226,7 +226,8 @@ impl OriginalFailure {
             matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
         };
         faults.retain(|timed| !is_request(&timed.command.plain()));
-        let (first, last) = (faults.first()?.at, faults.last()?.at);
+        let first = faults.first()?.at;
+        let last = faults.last()?.at;
         let is_short =
             faults.len() <= EXPERIMENT_COMMANDS && last.since(first) <= self.timing.stretch(EXPERIMENT_LENGTH);
         let mut at = first;

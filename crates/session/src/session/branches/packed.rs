@@ -137,7 +137,8 @@ impl Packed {
     pub fn of(present: &Snapshot, next: u32, done: &[UndoStep], undone: &[UndoStep]) -> Self {
         let mut packer = Packer::default();
         let present = packer.snapshot(present);
-        let (done, undone) = (packer.steps(done), packer.steps(undone));
+        let done = packer.steps(done);
+        let undone = packer.steps(undone);
         let runs = packer.runs();
         let scenarios = packer.scenarios.iter().map(|scenario| PackedScenario::of(scenario)).collect();
         let engines = packer.runs.iter().map(|run| run.engine.name().map(str::to_owned)).collect();

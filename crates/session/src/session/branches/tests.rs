@@ -57,7 +57,8 @@ fn an_action_in_the_past_keeps_the_original_future() {
 fn apply_aside_leaves_the_original_run_unchanged() {
     let mut branches = begin();
     advance_by(&mut branches, 300);
-    let (hash, now) = (branches.session().trace_hash(), branches.session().now());
+    let hash = branches.session().trace_hash();
+    let now = branches.session().now();
     assert_eq!(branches.apply_aside(kill(1)).map(|begun| begun.branch), Ok(Some(BranchId(1))));
     advance_by(&mut branches, 300);
     branches.switch(BranchId(0)).expect("the branch exists");

@@ -94,7 +94,8 @@ impl PackedEvents {
     pub fn unpack(&self) -> Vec<Event> {
         let mut events = Vec::with_capacity(BLOCK);
         let mut bytes = postcard::Deserializer::from_bytes(&self.bytes);
-        let (mut id, mut at) = (self.first_id.0, self.first_at.as_micros());
+        let mut id = self.first_id.0;
+        let mut at = self.first_at.as_micros();
         while let Ok((delta, cause, kind)) = PackedEvent::<EventKind>::deserialize(&mut bytes) {
             at = at.wrapping_add(delta);
             let cause = cause.map(|before| EventId(id.wrapping_sub(before)));

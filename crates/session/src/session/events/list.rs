@@ -136,7 +136,8 @@ impl<'a> EventList<'a> {
     /// The number of acknowledged writes and deletions of this file.
     #[must_use]
     pub fn acknowledged(&self, file: FileId) -> usize {
-        let (first, end) = (self.from.div_ceil(BLOCK), self.until / BLOCK);
+        let first = self.from.div_ceil(BLOCK);
+        let end = self.until / BLOCK;
         let whole = self.events.summaries.get(first..end).unwrap_or_default();
         let ends = [self.until_position(first * BLOCK), self.since_position(first.max(end) * BLOCK)];
         whole.iter().map(|summary| summary.acknowledged(file)).sum::<usize>()

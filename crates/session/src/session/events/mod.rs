@@ -187,7 +187,8 @@ mod tests {
         let mut stream = Streams::new(5).stream(Purpose::Chaos, (0, 0));
         let mut below = |limit: usize| usize::try_from(stream.below(limit as u64)).expect("the index fits");
         for _ in 0..300 {
-            let (one, other) = (below(all.len()), below(all.len()));
+            let one = below(all.len());
+            let other = below(all.len());
             let event = &all[one];
             assert_eq!(list.get(one).as_ref(), Some(event));
             assert_eq!(list.find(event.id).as_ref(), Some(event));
@@ -216,9 +217,12 @@ mod tests {
         let mut stream = Streams::new(6).stream(Purpose::Chaos, (0, 0));
         let mut below = |limit: usize| usize::try_from(stream.below(limit as u64)).expect("the index fits");
         for _ in 0..200 {
-            let (one, other) = (below(all.len()), below(all.len()));
-            let (from, until) = (one.min(other), one.max(other));
-            let (list, plain) = (events.past().skip(from).first(until - from), &all[from..until]);
+            let one = below(all.len());
+            let other = below(all.len());
+            let from = one.min(other);
+            let until = one.max(other);
+            let list = events.past().skip(from).first(until - from);
+            let plain = &all[from..until];
             let names = Traits::of(&all[below(all.len())].kind);
             let copy = names.file.zip(names.version).map(|(file, version)| Subject::Version(file, version));
             let of_file = names.file.into_iter().flat_map(|file| [Subject::File(file), Subject::Acknowledged(file)]);

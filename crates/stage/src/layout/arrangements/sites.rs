@@ -13,8 +13,11 @@ const PAIR_WIDTH: f64 = 330.0;
 
 /// `inset` is the share of a client and its link that is kept free at the sides, and at the bottom.
 pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: bool) -> Arrangement {
-    let (input, area, metrics) = (builder.input, builder.area, builder.metrics);
-    let (count, (client_width, client_height)) = (input.servers.len(), metrics.client);
+    let input = builder.input;
+    let area = builder.area;
+    let metrics = builder.metrics;
+    let count = input.servers.len();
+    let (client_width, client_height) = metrics.client;
     let side = inset.0 * (client_width + 76.0);
     // Upright sites have their clients on the left, which leaves a phone room for wide cards.
     let (left, right) = if is_upright { (client_width + 40.0, 0.0) } else { (side, side) };
@@ -50,8 +53,8 @@ pub(super) fn arrange(mut builder: Builder<'_>, inset: (f64, f64), is_upright: b
             .find(|(one, _)| one == client)
             .and_then(|(_, server)| nodes.iter().position(|node| node.id == *server));
         let site = used.unwrap_or((index - count) * count.saturating_sub(1) % count.max(1));
-        let (card, outward) =
-            (nodes[site].rect, if nodes[site].rect.centre().x > inner.centre().x + 1.0 { 1.0 } else { -1.0 });
+        let card = nodes[site].rect;
+        let outward = if nodes[site].rect.centre().x > inner.centre().x + 1.0 { 1.0 } else { -1.0 };
         let spot = |length: f64, (x, y): (f64, f64)| {
             let by = Point {
                 x: x * (f64::midpoint(width, client_width) + length),

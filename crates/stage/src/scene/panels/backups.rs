@@ -29,7 +29,8 @@ pub struct Backup {
 
 impl Backup {
     pub(super) fn of(session: &Session, backup: &BackupView) -> Self {
-        let (settings, count) = (&backup.settings, backup.files.len());
+        let settings = &backup.settings;
+        let count = backup.files.len();
         let kind = match (settings.delay, settings.log_archive) {
             (Some(_), _) => "Delayed copy",
             (None, Some(_)) => "Snapshot and log",

@@ -26,7 +26,8 @@ fn the_ring_lists_the_servers_that_have_each_file() {
     for slug in ["hash-ring", "add-server", "ring-repair"] {
         for milliseconds in [0, 400, 4_000] {
             let session = at(slug, milliseconds);
-            let (view, ring) = (session.view(), ring(&session));
+            let view = session.view();
+            let ring = ring(&session);
             assert_eq!(ring.files.len(), view.ledger.rows.len());
             for (file, server) in ring.files.iter().flat_map(|file| view.servers.iter().map(move |one| (file, one))) {
                 let is_listed =
@@ -120,7 +121,8 @@ fn a_window_holds_its_size_and_queues_the_rest() {
     for protocol in ["window = 4", "name = \"chain\", in_flight = 4"] {
         let mut session = run(&format!("show = [\"updates in flight\"]\nprotocol = {{ {protocol} }}"));
         (0..6).for_each(|number| write(&mut session, format!("file-{number}"), Placement::EveryServer));
-        let (mut fullest, mut last) = ((0, 0), (0, 0));
+        let mut fullest = (0, 0);
+        let mut last = (0, 0);
         for _ in 0..1_000 {
             session.advance(session.now() + Span::from_millis(1));
             let Panel::Window(Some(window)) = panel(&session) else { panic!("no window") };

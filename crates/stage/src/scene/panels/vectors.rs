@@ -45,7 +45,8 @@ impl Vectors {
         let file = view.operations.last()?.file;
         let has_vectors = view.servers.iter().any(|server| !session.version_vectors(server.id, file).is_empty());
         let described = has_vectors.then(|| session.describe(file))??;
-        let (mut writers, mut rows) = (Vec::new(), Vec::new());
+        let mut writers = Vec::new();
+        let mut rows = Vec::new();
         let mut add = |writer: NodeId| {
             if let Err(place) = writers.binary_search(&writer) {
                 writers.insert(place, writer);

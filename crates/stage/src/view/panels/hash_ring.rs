@@ -43,7 +43,8 @@ pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
         let Point { x, y } = at(file.position, DOT_RADIUS);
         drawing.elements.push(html! { <circle class="dot" cx={px(x)} cy={px(y)} r={px(radius)} /> });
     }
-    let (kept, arrived) = (ring.count(Holding::Kept), ring.count(Holding::Arrived));
+    let kept = ring.count(Holding::Kept);
+    let arrived = ring.count(Holding::Arrived);
     let placed = kept + ring.count(Holding::Gone);
     let (count, what) = match arrived {
         0 if placed == kept => (kept.to_string(), "copies in all"),
@@ -58,18 +59,21 @@ pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
 /// A server owns the arc that ends at its position.
 fn arcs(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing, names: &Names) {
     let hue = |server: ServerId| usize::from(server.0 - 1) % HUES.len();
-    let (is_few, mut servers) = (ring.virtual_nodes().count() <= MOST_NAMED_ARCS, Vec::<(ServerId, String)>::new());
+    let is_few = ring.virtual_nodes().count() <= MOST_NAMED_ARCS;
+    let mut servers = Vec::<(ServerId, String)>::new();
     let mut start = ring.virtual_nodes().last().map_or(0, |(position, _)| position);
     for (end, server) in ring.virtual_nodes() {
         // The only position of a ring owns all of it.
         let length = end.wrapping_sub(start).wrapping_sub(1);
-        let (middle, gap) = (start.wrapping_add(length / 2), (length / 8).min(1 << 56));
+        let middle = start.wrapping_add(length / 2);
+        let gap = (length / 8).min(1 << 56);
         let place = servers.partition_point(|(known, _)| *known < server);
         if servers.get(place).is_none_or(|(known, _)| *known != server) {
             servers.insert(place, (server, String::new()));
         }
         for (index, position) in [start.wrapping_add(gap), middle, end].into_iter().enumerate() {
-            let (Point { x, y }, d) = (at(position, ARC_RADIUS), &mut servers[place].1);
+            let Point { x, y } = at(position, ARC_RADIUS);
+            let d = &mut servers[place].1;
             let _ = if index == 0 { write!(d, "M") } else { write!(d, "A{0} {0} 0 0 1 ", px(ARC_RADIUS)) };
             let _ = write!(d, "{} {}", px(x), px(y));
         }
@@ -102,10 +106,12 @@ fn labels(drawing: &mut Drawing, mut files: Vec<&RingFile>, side: f64, names: &N
     files.retain(|file| file.has_changed() || spare.checked_sub(1).map(|left| spare = left).is_some());
     files.truncate(MOST_LABELS);
     let pitch = (LABELS_HEIGHT / number(files.len())).min(46.0);
-    let (x, anchor) = (CENTRE.x + side * LABEL_OFFSET, if side > 0.0 { "start" } else { "end" });
+    let x = CENTRE.x + side * LABEL_OFFSET;
+    let anchor = if side > 0.0 { "start" } else { "end" };
     for (index, file) in files.iter().enumerate() {
         let y = CENTRE.y + pitch * (number(index) - number(files.len() - 1) / 2.0);
-        let (dot, end) = (at(file.position, DOT_RADIUS), Point { x: x - side * 3.0, y });
+        let dot = at(file.position, DOT_RADIUS);
+        let end = Point { x: x - side * 3.0, y };
         drawing.elements.push(html! { <path class="leader" d={line(dot, end)} /> });
         let class = match (file.has_changed(), side > 0.0) {
             (true, true) => "title",

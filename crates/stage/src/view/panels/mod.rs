@@ -139,10 +139,8 @@ fn latencies(drawing: &mut Drawing, all: &[Latency]) {
             OperationKind::Delete => "delete",
             OperationKind::Call => "call",
         };
-        let (x, height) = (
-            LEFT + pitch * number(index),
-            (46.0 * ratio(one.span.as_micros(), longest.max(SHORTEST_SCALE_US))).max(2.0),
-        );
+        let x = LEFT + pitch * number(index);
+        let height = (46.0 * ratio(one.span.as_micros(), longest.max(SHORTEST_SCALE_US))).max(2.0);
         drawing.rect(
             &format!("bar {kind} {}", one.state),
             Rect { x: x + 3.0, y: 82.0 - height, width: pitch - 6.0, height },
@@ -228,7 +226,8 @@ fn in_sync(drawing: &mut Drawing, InSync { file, inside, outside }: &InSync, nam
     let title = file.as_ref().map_or_else(|| "In-sync set".to_owned(), |file| format!("In sync: {file}"));
     drawing.title(title, String::new());
     let names = |servers: &[(ServerId, bool)]| servers.iter().map(|(id, _)| names.label(*id)).collect::<Vec<_>>();
-    let (inner, outer) = (names(inside), names(outside));
+    let inner = names(inside);
+    let outer = names(outside);
     drawing.description.push(if inner.is_empty() { "Empty".to_owned() } else { list(&inner, usize::MAX, "") });
     let places = inside.len().max(1);
     let pitch = ((WIDTH - 22.0) / number(places + outside.len())).min(84.0);

@@ -20,11 +20,9 @@ pub(super) fn draw(
     let aside = if vectors.has_conflict() { "≠ neither saw the other".to_owned() } else { fitted(file, 150.0) };
     drawing.title("Version vectors".to_owned(), aside);
     for (row, (server, values)) in rows.iter().enumerate() {
-        let (y, name, shown) = (
-            vectors.row_height() * number(row + 1) - 20.0,
-            names.label(*server),
-            &values[values.len().saturating_sub(2)..],
-        );
+        let y = vectors.row_height() * number(row + 1) - 20.0;
+        let name = names.label(*server);
+        let shown = &values[values.len().saturating_sub(2)..];
         drawing.text("title", LEFT - 4.0, y + 25.0, server.to_string());
         // A counter has room only for an ID.
         if *has_names {

@@ -10,7 +10,9 @@ pub(super) type Options = Vec<(usize, String, String)>;
 const UNREAD: &str = "This argument was not read, and may change any setting. If it is a variable, give the output of `docker compose config`.";
 
 pub(super) fn parse(words: &[(usize, String)], unit: &mut Unit) -> Options {
-    let (mut words, mut options, system) = (words.iter().peekable(), Options::new(), unit.system);
+    let mut words = words.iter().peekable();
+    let mut options = Options::new();
+    let system = unit.system;
     while let Some((line, word)) = words.next() {
         let is_value = |next: &str| !next.starts_with('-') || next[1..].parse::<u32>().is_ok();
         let mut next = || words.next_if(|(_, next)| is_value(next)).map(|(_, next)| next.as_str());
@@ -54,7 +56,8 @@ pub(super) fn parse(words: &[(usize, String)], unit: &mut Unit) -> Options {
 /// Makes the options those of the simulated servers. `number` tells the brokers apart.
 pub(super) fn apply(options: &Options, number: usize, unit: &mut Unit) {
     for (line, key, value) in options {
-        let (line, key) = (*line, key.as_str());
+        let line = *line;
+        let key = key.as_str();
         match unit.system {
             System::Kafka => unit.write(&format!("server{number}.properties"), line, key, value),
             System::MongoDb => mongodb(line, key, value, unit),

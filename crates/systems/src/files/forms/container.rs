@@ -208,7 +208,8 @@ impl<'n> Container<'n> {
         };
         let arguments = self.words[start..].split(|(_, word)| word == ";").next().unwrap_or_default();
         let is_wrapper = |word: &str| among("sh bash ash -c -ec exec docker-entrypoint.sh ;", program(word)).is_some();
-        let (before, after) = (&self.words[..start.saturating_sub(1)], &self.words[start + arguments.len()..]);
+        let before = &self.words[..start.saturating_sub(1)];
+        let after = &self.words[start + arguments.len()..];
         (arguments, before.iter().all(|(_, word)| is_wrapper(word)) && after.iter().all(|(_, word)| word == ";"))
     }
 }

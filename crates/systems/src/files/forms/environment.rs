@@ -16,14 +16,16 @@ const FROM_ELSEWHERE: &str = "This takes variables from elsewhere, which may cha
 
 /// The options that a container's variables stand for. `runs_setup` is false if it skips its image's start-up script.
 pub(super) fn parse(container: &Container, runs_setup: bool, unit: &mut Unit) -> Options {
-    let (system, image) = (unit.system, container.image);
+    let system = unit.system;
+    let image = container.image;
     let is_bitnami = image.is_bitnami();
     // No variable of these images changes a setting.
     let is_fixed = !is_bitnami && matches!(image.name(), "redis" | "mongo" | "mysql");
     if let Some(line) = container.more_variables.filter(|_| !is_fixed) {
         unit.gap(line, FROM_ELSEWHERE, None);
     }
-    let (mut options, mut extra) = (Options::new(), Options::new());
+    let mut options = Options::new();
+    let mut extra = Options::new();
     if is_bitnami && !runs_setup {
         unit.gap(
             container.words[0].0,

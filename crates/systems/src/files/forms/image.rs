@@ -95,7 +95,8 @@ impl<'n> Image<'n> {
 
     /// Takes the version from the tag, and reports an image or a tag that is not known.
     pub fn read(self, line: usize, unit: &mut Unit) {
-        let (system, line) = (unit.system, unit.locate(line, self.text));
+        let system = unit.system;
+        let line = unit.locate(line, self.text);
         let version = system.setting_name("version");
         if self.text.contains('$') {
             return unit.gap(

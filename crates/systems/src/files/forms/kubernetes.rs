@@ -31,7 +31,8 @@ pub(super) fn units<'a>(
         documents.iter().flat_map(|document| document.get("items").items().chain([*document])).collect();
     let of_kind =
         |kinds| resources.iter().copied().filter(move |resource| among(kinds, resource.get("kind").text()).is_some());
-    let (mut units, mut containers) = (Vec::new(), Vec::new());
+    let mut units = Vec::new();
+    let mut containers = Vec::new();
     let maps: Vec<Item> = of_kind("ConfigMap").collect();
     for workload in of_kind("StatefulSet Deployment DaemonSet ReplicaSet ReplicationController Pod") {
         let pod = workload.any("spec/template/spec").unwrap_or(workload.get("spec"));
@@ -97,8 +98,8 @@ fn container_of<'n>(workload: Item<'n>, pod: Item<'n>, item: Item<'n>, maps: &[I
             }
             _ => Volume::Unknown,
         };
-        let (source, target) =
-            (mount.any("subPath").map_or(name, Item::text), mount.get("mountPath").text().trim_end_matches('/'));
+        let source = mount.any("subPath").map_or(name, Item::text);
+        let target = mount.get("mountPath").text().trim_end_matches('/');
         container.mounts.push(Mount { line: mount.line, source, target, volume });
     }
     container

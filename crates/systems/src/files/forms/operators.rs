@@ -20,7 +20,8 @@ pub(super) fn read<'a>(file: &'a File<'a>, resources: &[Item], units: &mut Vec<U
     if !clusters.is_empty() || !topics.is_empty() {
         strimzi(&clusters, &pools, &topics, unit_of(units, file, System::Kafka, STRIMZI));
     }
-    let (native, zalando) = (of("postgresql.cnpg.io", "Cluster"), of("acid.zalan.do", "postgresql"));
+    let native = of("postgresql.cnpg.io", "Cluster");
+    let zalando = of("acid.zalan.do", "postgresql");
     if let Some(spec) = native.first() {
         let resource = resources.iter().find(|resource| resource.get("spec").line == spec.line).unwrap_or(spec);
         cloud_native(*spec, resource.get("metadata"), unit_of(units, file, System::Patroni, CLOUD_NATIVE));
@@ -163,7 +164,8 @@ fn cloud_native(spec: Item, metadata: Item, unit: &mut Unit) {
         "CloudNativePG's failover is simulated as Patroni's. The times differ, and it has no DCS but Kubernetes.",
     );
     unit.suggest(spec.line, "primary_start_timeout", 0);
-    let (synchronous, least) = (spec.get("postgresql/synchronous"), unit.number(spec.get("minSyncReplicas"), 0));
+    let synchronous = spec.get("postgresql/synchronous");
+    let least = unit.number(spec.get("minSyncReplicas"), 0);
     let count = synchronous.any("number").or(spec.any("maxSyncReplicas")).filter(|count| count.text() != "0");
     let mut named = None;
     if let Some(count) = count.filter(|_| standbys > 0) {

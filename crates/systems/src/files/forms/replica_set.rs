@@ -72,7 +72,10 @@ pub(in crate::files) fn number(item: Item<'_>) -> &str {
 
 /// The JavaScript object at the start of a text, with the spaces that YAML needs and without comments.
 fn as_yaml(text: &str) -> String {
-    let (mut yaml, mut depth, mut quote, mut letters) = (String::new(), 0, None, text.chars());
+    let mut yaml = String::new();
+    let mut depth = 0;
+    let mut quote = None;
+    let mut letters = text.chars();
     while let Some(letter) = letters.next() {
         yaml.push(if letter == '\t' { ' ' } else { letter });
         match (letter, quote) {

@@ -161,7 +161,8 @@ fn check_acks(all: &[(&Container, Role)], servers: &mut [(Options, Vec<String>)]
 pub(super) fn compare(line: usize, first: &Options, other: &Options, fails_over: bool, unit: &mut Unit) {
     let system = unit.system;
     let [first, (other, written)] = [first, other].map(|options| {
-        let (mut configuration, mut written) = (Configuration::new(system), Vec::new());
+        let mut configuration = Configuration::new(system);
+        let mut written = Vec::new();
         for (_, key, value) in options {
             let name = system.setting_name(key).or(system.setting_name(&key.replace('-', "_")));
             let value = if value.is_empty() && name != Some("save") { "on" } else { value };
@@ -204,7 +205,8 @@ fn count(all: &[(&Container, Role)], first: &Container, unit: &mut Unit) {
         [Role::Server, Role::Replica, Role::NamedReplica, Role::Voter].map(|wanted| sum(&|_, role| role == wanted));
     let members = sum(&|other, role| role == Role::Server && is_peer(system, first, other));
     let brokers = sum(&|other, _| other.variable("PROCESS_ROLES").is_none_or(|(_, roles)| roles.contains("broker")));
-    let (line, key) = (first.line, "the number of containers");
+    let line = first.line;
+    let key = "the number of containers";
     match system {
         System::Patroni => unit.give(line, key, "standbys", servers.saturating_sub(1)),
         System::Kafka if brokers > 0 => unit.give(line, key, "brokers", brokers.min(9)),

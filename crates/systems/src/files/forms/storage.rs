@@ -80,14 +80,16 @@ pub(super) fn read(
     keeps_data: bool,
     unit: &mut Unit,
 ) -> Vec<String> {
-    let (mounts, image) = (&container.mounts, container.image);
+    let mounts = &container.mounts;
+    let image = container.image;
     let mut loaded: Vec<(usize, &str)> = named(options, FILES).collect();
     if let Some((line, _)) = loaded.get(MAX_FILES) {
         unit.refuse(*line, &format!("this exceeds the limit of {MAX_FILES} files"));
         return Vec::new();
     }
     loaded.extend(mounts.iter().filter(|mount| image.loads(mount.target)).map(|mount| (mount.line, mount.target)));
-    let (mut sources, mut all) = (Vec::new(), Options::new());
+    let mut sources = Vec::new();
+    let mut all = Options::new();
     for &(line, path) in &loaded {
         let mount = mounts.iter().filter(|mount| is_inside(path, mount.target)).max_by_key(|mount| mount.target.len());
         let own = mount.filter(|mount| mount.target == path).map_or("", |mount| program(mount.source));

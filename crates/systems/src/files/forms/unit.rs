@@ -71,7 +71,10 @@ impl<'a> Unit<'a> {
     pub fn new(file: &'a File<'a>, system: System, manager: Option<&'static str>) -> Self {
         let (used_lines, parts, findings) = Default::default();
         let given_lines = file.text.lines().collect();
-        let (priority, observed_version, loads_no_file, refusal) = (Priority::Option, None, None, None);
+        let priority = Priority::Option;
+        let observed_version = None;
+        let loads_no_file = None;
+        let refusal = None;
         Self {
             file,
             system,

@@ -50,7 +50,8 @@ fn topics<'t>(lines: &Lines<'t>) -> Vec<Topic<'t>> {
 pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>> {
     let topics = topics(lines);
     let topic = topics.iter().min_by_key(|topic| (topic.in_sync, topic.least()))?;
-    let (mut unit, line) = (Unit::live(file, System::Kafka), topic.line);
+    let mut unit = Unit::live(file, System::Kafka);
+    let line = topic.line;
     let level = |feature: &str| {
         lines
             .iter()

@@ -23,7 +23,8 @@ pub(super) fn unit<'a>(file: &'a File<'a>, _: &Lines<'a>) -> Option<Unit<'a>> {
         return Some(unit);
     };
     let root = Item::root(&object);
-    let (line, version) = (root.line, root.get("mongodVersion").text());
+    let line = root.line;
+    let version = root.get("mongodVersion").text();
     observe_version(version, &mut unit);
     unit.give(line, "version", "version", version);
     if root.get("engine").text() != "wiredTiger" {
@@ -52,7 +53,8 @@ pub(super) fn unit<'a>(file: &'a File<'a>, _: &Lines<'a>) -> Option<Unit<'a>> {
     } else {
         report_stalled(line, "The replica set has no primary, so it takes no writes", &mut unit);
     }
-    let (write, read) = (root.get("defaults/defaultWriteConcern"), root.get("defaults/defaultReadConcern/level"));
+    let write = root.get("defaults/defaultWriteConcern");
+    let read = root.get("defaults/defaultReadConcern/level");
     // The implicit default of these members may differ from that of the ones that are up.
     let w = write.any("w").map_or("1", Item::text);
     unit.give(line, "w", "w", w);

@@ -184,9 +184,11 @@ fn standbys<'r>(rows: &'r [Row], own_address: &str, unit: &mut Unit) -> Vec<&'r 
 
 fn named_standbys(names: &Row, standbys: &[&Row], waits: bool, sees_all: bool, unit: &mut Unit) {
     let awaited: Vec<&str> = standbys.iter().filter(|row| row.is_awaited()).map(|row| row.detail).collect();
-    let (mut value, mut count) = (names.value.to_owned(), standbys.len());
+    let mut value = names.value.to_owned();
+    let mut count = standbys.len();
     if let Some(mut list) = StandbyNames::parse(names.value) {
-        let (wanted, listed) = (list.count, list.names.len());
+        let wanted = list.count;
+        let listed = list.names.len();
         if awaited.len() >= wanted {
             list.names.retain(|name| name == "*" || awaited.iter().any(|own| own.eq_ignore_ascii_case(name)));
             if list.names.len() < listed {

@@ -63,7 +63,8 @@ pub(crate) fn words(line: &str) -> Result<Vec<String>, &'static str> {
 
 /// The string up to the closing quote, and the text after it.
 fn quoted(text: &str) -> Option<(String, &str)> {
-    let (mut bytes, mut value) = (text.bytes().peekable(), Vec::new());
+    let mut bytes = text.bytes().peekable();
+    let mut value = Vec::new();
     while bytes.next_if_eq(&b'\'').is_none() || bytes.peek() == Some(&b'\'') {
         value.push(match bytes.next()? {
             b'\\' => match bytes.next()? {

@@ -20,7 +20,8 @@ pub(in crate::files) fn parse<'a>(file: &'a File<'a>) -> Result<Vec<Property<'a>
         if line.is_empty() || line.starts_with(['#', '!']) {
             continue;
         }
-        let (place, mut whole) = (file.at(index + 1), String::new());
+        let place = file.at(index + 1);
+        let mut whole = String::new();
         if properties.len() == MAX_KEYS {
             return Err(place.error(format!("the file has more than the limit of {MAX_KEYS} keys")));
         }
@@ -44,7 +45,8 @@ fn split(line: &str) -> Option<(String, String)> {
 
 /// The text up to the first of `ends` that is not escaped, and the rest.
 fn unescape<'a>(text: &'a str, ends: &[char]) -> Option<(String, &'a str)> {
-    let (mut letters, mut plain) = (text.chars(), String::new());
+    let mut letters = text.chars();
+    let mut plain = String::new();
     while !letters.as_str().is_empty() && !letters.as_str().starts_with(ends) {
         plain.push(match letters.next()? {
             '\\' => match letters.next()? {

@@ -2,7 +2,8 @@
 
 /// The directive and its arguments. Only a whole line can be a comment.
 pub(crate) fn words(line: &str) -> Result<Vec<String>, &'static str> {
-    let (mut rest, mut words) = (line.trim_ascii(), Vec::new());
+    let mut rest = line.trim_ascii();
+    let mut words = Vec::new();
     if rest.starts_with('#') {
         return Ok(words);
     }
@@ -26,7 +27,8 @@ pub(crate) fn words(line: &str) -> Result<Vec<String>, &'static str> {
 }
 
 fn quoted(text: &str, quote: char) -> Option<(String, &str)> {
-    let (mut letters, mut value) = (text.chars(), String::new());
+    let mut letters = text.chars();
+    let mut value = String::new();
     loop {
         value.push(match letters.next()? {
             '\\' if quote == '"' || letters.as_str().starts_with('\'') => {

@@ -2,7 +2,9 @@
 
 /// The words without their quotes. A line break, `;`, `&` and `|` each become the word `;`.
 pub(in crate::files) fn words(text: &str) -> Vec<String> {
-    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut words = Vec::new();
+    let mut word = None::<String>;
+    let mut quote = None;
     let mut letters = text.chars();
     while let Some(letter) = letters.next() {
         match (letter, quote) {

@@ -212,7 +212,8 @@ impl<'a> Loader<'a> {
 
     /// The next node, or nothing at the end of its parent.
     fn node(&mut self, depth: usize) -> Result<Option<Node>, FileError> {
-        let (keys, bytes) = (self.keys, self.bytes);
+        let keys = self.keys;
+        let bytes = self.bytes;
         if depth > MAX_DEPTH || keys > MAX_KEYS || bytes > MAX_EXPANDED_BYTES {
             return Err(self.error(TOO_LARGE));
         }
@@ -259,7 +260,8 @@ impl<'a> Loader<'a> {
                 return Err(self.error("this line has a non-breaking space; replace it with a plain one"));
             }
             self.keys += 1;
-            let (line, value) = (self.line, self.node(depth)?.unwrap_or(Node::Null));
+            let line = self.line;
+            let value = self.node(depth)?.unwrap_or(Node::Null);
             if &*key != "<<" {
                 members.retain(|member| member.key != key);
                 members.push(Member { key, line, value });

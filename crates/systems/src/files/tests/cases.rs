@@ -38,7 +38,8 @@ fn check(cases: &str) {
             assert_eq!(reading.configuration.text(name), value, "{case}");
         }
         for (change, words) in with("step: ").map(|claim| claim.split_once(" needs ").unwrap()) {
-            let (mut changed, (name, value)) = (reading.configuration.clone(), change.split_once('=').unwrap());
+            let mut changed = reading.configuration.clone();
+            let (name, value) = change.split_once('=').unwrap();
             changed.set(name, value).unwrap();
             let steps = changed.steps(&[name], reading.manager).join(" ");
             assert!(steps.contains(words), "{case}\n{steps}");

@@ -35,7 +35,8 @@ fn standby_names_follow_postgresqls_grammar() {
 #[test]
 fn includes_apply_in_place_and_alter_system_last() {
     let main = ("postgresql.conf", "fsync = off\ninclude_dir 'conf.d'\nwal_writer_delay = 1s");
-    let (first, second) = (("conf.d/1.conf", "fsync = off"), ("2.conf", "fsync = on\nwal_writer_delay = 2s"));
+    let first = ("conf.d/1.conf", "fsync = off");
+    let second = ("2.conf", "fsync = on\nwal_writer_delay = 2s");
     assert_eq!(read(&[second, main, first]).configuration.changed(), [("standbys", "0"), ("wal_writer_delay", "1s")]);
     assert_value(&[("postgresql.auto.conf", "wal_writer_delay = '3s'"), main], "wal_writer_delay", "3s");
     assert_note(&[main], "line 2: `include_dir` names files that were not given");

@@ -228,11 +228,15 @@ fn an_in_sync_server_may_lack_an_update_only_if_it_will_not_be_promoted() {
 
 #[test]
 fn an_ack_to_a_client_that_gave_up_is_not_checked() {
-    let (operation, kind, version) = (OperationId(1), OperationKind::Write, Version(1));
+    let operation = OperationId(1);
+    let kind = OperationKind::Write;
+    let version = Version(1);
     let mut world = with_acks(Acks::Count(1));
     world.logged(1, &[S1]);
     world.emit(EventKind::OperationUnknown { operation, client: CLIENT, kind, file: FILE });
-    let (server, group, file) = (S1, GROUP, FILE);
+    let server = S1;
+    let group = GROUP;
+    let file = FILE;
     world.emit(EventKind::UpdateAnswered { server, group, file, version, operation, acks: 1 });
     world.assert_found(NOTHING);
     // A timeout is not a refusal either, so the update may still be logged again.

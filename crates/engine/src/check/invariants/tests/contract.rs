@@ -57,7 +57,9 @@ fn break_one(world: &mut FakeWorld, invariant: Invariant) -> Option<()> {
         }
         Invariant::RefusedMeansNotDone => {
             world.logged(1, &[]);
-            let (operation, kind, refusal) = (OperationId(1), OperationKind::Write, Refusal::SteppedDown);
+            let operation = OperationId(1);
+            let kind = OperationKind::Write;
+            let refusal = Refusal::SteppedDown;
             world.emit(EventKind::OperationRefused { operation, client: CLIENT, kind, file: FILE, refusal });
         }
         Invariant::PromotedForACause => {
@@ -111,7 +113,8 @@ fn invariants_without_a_guarantee_are_listed() {
     };
     let with = |control| Policy { control, ..Policy::default() };
     let usual = ControlPolicy::default();
-    let (read_lease, checksums) = (Some(Span::from_millis(100)), false);
+    let read_lease = Some(Span::from_millis(100));
+    let checksums = false;
     assert_eq!(unpromised(with(ControlPolicy { read_lease, ..usual })), []);
     assert_eq!(unpromised(with(usual)), [Invariant::LeasesHold]);
     let neither = [Invariant::CorruptIsNotServed, Invariant::LeasesHold];

@@ -201,7 +201,8 @@ impl FakeWorld {
 
     pub fn on_disk(&mut self, server: ServerId, index: u64) {
         self.disks.insert(server, copy(index));
-        let (version, operation) = (Version(index), OperationId(index));
+        let version = Version(index);
+        let operation = OperationId(index);
         let kind =
             EventKind::UpdateOnDisk { server, group: GROUP, file: FILE, version, operation, epoch: Epoch(1), index };
         self.emit(kind);
@@ -209,7 +210,8 @@ impl FakeWorld {
 
     /// S1 logs version `index`, and it reaches these disks.
     pub fn logged(&mut self, index: u64, disks: &[ServerId]) {
-        let (version, operation) = (Version(index), OperationId(index));
+        let version = Version(index);
+        let operation = OperationId(index);
         let epoch = Epoch(1);
         let kind = OperationKind::Write;
         self.emit(EventKind::OperationStarted { operation, client: CLIENT, kind, file: FILE });
@@ -227,14 +229,17 @@ impl FakeWorld {
 
     /// Like `answered`, for a write that another one has already replaced.
     pub fn answered_late(&mut self, index: u64, acks: usize) {
-        let (version, operation) = (Version(index), OperationId(index));
+        let version = Version(index);
+        let operation = OperationId(index);
         self.emit(EventKind::UpdateAnswered { server: S1, group: GROUP, file: FILE, version, operation, acks });
         self.ack_received(index);
     }
 
     /// A client receives an ack.
     pub fn ack_received(&mut self, index: u64) {
-        let (version, operation, kind) = (Version(index), OperationId(index), OperationKind::Write);
+        let version = Version(index);
+        let operation = OperationId(index);
+        let kind = OperationKind::Write;
         self.emit(EventKind::OperationDone { operation, client: CLIENT, kind, file: FILE, version });
     }
 
@@ -258,7 +263,8 @@ impl FakeWorld {
 
     /// The answer to a read comes from this server.
     pub fn finds_at(&mut self, server: ServerId, operation: OperationId, version: u64) {
-        let (received, cargo) = (EventId(self.next_event), Cargo::plain(MessageKind::Answer));
+        let received = EventId(self.next_event);
+        let cargo = Cargo::plain(MessageKind::Answer);
         self.emit(EventKind::MessageReceived { message: MessageId(0), from: server.into(), to: CLIENT, cargo });
         self.found = Some(Version(version));
         let found =

@@ -62,7 +62,9 @@ mod tests {
 
     #[test]
     fn a_lease_from_an_earlier_leader_stays_valid() {
-        let (one, other, at) = (ServerId(1), ServerId(3), Time::from_millis);
+        let one = ServerId(1);
+        let other = ServerId(3);
+        let at = Time::from_millis;
         let mut leases = Leases::new([one].into_iter(), at(300));
         assert!(!leases.is_over(at(299), one) && !leases.are_inherited_over(at(299)));
         assert!(leases.is_over(at(300), one) && leases.are_inherited_over(at(300)));

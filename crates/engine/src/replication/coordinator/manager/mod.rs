@@ -295,7 +295,8 @@ impl Manager {
         let membership = &mut state.membership;
         membership.number = self.last_number;
         membership.hands_over &= membership.primary.is_some();
-        let (in_sync, joining) = (&membership.in_sync, &membership.joining);
+        let in_sync = &membership.in_sync;
+        let joining = &membership.joining;
         membership
             .absent
             .retain(|server, _| cluster.has(*server) && !in_sync.contains(server) && !joining.contains(server));

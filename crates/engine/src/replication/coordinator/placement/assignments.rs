@@ -22,7 +22,8 @@ pub(super) struct Assignments {
 impl Assignments {
     /// The assignments of all groups of the configuration.
     pub fn new(ring: Ring, configuration: &Configuration) -> Self {
-        let (of_groups, of_servers) = (BTreeMap::new(), BTreeMap::new());
+        let of_groups = BTreeMap::new();
+        let of_servers = BTreeMap::new();
         let mut assignments = Self { ring, of_groups, of_servers, elsewhere: BTreeSet::new() };
         for (group, spec) in &configuration.groups {
             assignments.add(*group, spec);

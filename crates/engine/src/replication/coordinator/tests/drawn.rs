@@ -29,7 +29,8 @@ fn lab(stream: &mut Stream) -> Lab {
 /// Applies a random change to the cluster, or sends a report that may be false.
 fn step(lab: &mut Lab, stream: &mut Stream, old_reports: &mut Vec<(ServerId, MemberReport)>) {
     let all: Vec<ServerId> = lab.servers.keys().copied().collect();
-    let (server, replica) = (pick(stream, &all), pick(stream, &all));
+    let server = pick(stream, &all);
+    let replica = pick(stream, &all);
     let membership = lab.membership();
     let epoch = membership.epoch;
     match stream.below(26) {
@@ -72,7 +73,8 @@ fn step(lab: &mut Lab, stream: &mut Stream, old_reports: &mut Vec<(ServerId, Mem
 /// Records reports to replay later as stale messages.
 fn remember_reports(lab: &Lab, old_reports: &mut Vec<(ServerId, MemberReport)>) {
     let membership = lab.membership();
-    let (epoch, number) = (membership.epoch, membership.number);
+    let epoch = membership.epoch;
+    let number = membership.number;
     let Some(primary) = membership.primary else { return };
     for (replica, server) in &lab.servers {
         let incarnation = server.incarnation;

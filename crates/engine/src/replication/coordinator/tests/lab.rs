@@ -89,7 +89,8 @@ pub fn rules(acks: Acks, failover: Failover) -> Policy {
 
 impl Server {
     pub fn new() -> Self {
-        let (incarnation, last) = (Incarnation::FIRST, Position::default());
+        let incarnation = Incarnation::FIRST;
+        let last = Position::default();
         Self { incarnation, last, is_heard: true, promises: true, follows: BTreeMap::new() }
     }
 
@@ -186,7 +187,8 @@ impl Lab {
                 *number = membership.number.max(*number);
             }
             (Some(group), ControlMessage::Directive(Directive::Prepare { epoch })) if server.promises => {
-                let (incarnation, last) = (server.incarnation, server.last);
+                let incarnation = server.incarnation;
+                let last = server.last;
                 self.reports(to, group, MemberReport::Promise { epoch, incarnation, last });
             }
             (_, ControlMessage::PartIn { groups, .. }) => server.follows.retain(|group, _| groups.contains(group)),
@@ -212,7 +214,8 @@ impl Lab {
     fn send_heartbeat(&mut self, from: ServerId) {
         let Some(server) = self.servers.get(&from).filter(|server| server.is_heard) else { return };
         let memberships = server.follows.values().fold(0_u64, |sum, number| sum.wrapping_add(share_of_sum(*number)));
-        let (incarnation, clock) = (server.incarnation, self.now);
+        let incarnation = server.incarnation;
+        let clock = self.now;
         let before = self.heard.insert(from, incarnation).unwrap_or(Incarnation::FIRST);
         if before.disk != incarnation.disk {
             self.forgot.insert(from);
@@ -308,7 +311,8 @@ impl Lab {
     pub fn primary_reports(&mut self, group: GroupId) {
         let membership = self.membership_of(group);
         let Some(primary) = membership.primary.filter(|primary| self.servers.contains_key(primary)) else { return };
-        let (epoch, number) = (membership.epoch, membership.number);
+        let epoch = membership.epoch;
+        let number = membership.number;
         for replica in membership.joining.iter().copied() {
             let Some(incarnation) = self.servers.get(&replica).map(|server| server.incarnation) else { continue };
             self.reports(primary, group, MemberReport::CaughtUp { epoch, membership: number, replica, incarnation });

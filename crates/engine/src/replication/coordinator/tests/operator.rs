@@ -23,8 +23,9 @@ fn primary_of(lab: &Lab, group: GroupId) -> Option<ServerId> {
 #[test]
 fn a_promotion_applies_to_the_waiting_groups_of_the_server() {
     let mut lab = Lab::new(manual_failover(), 3, everyone());
-    let (both, other, quiet) =
-        (add_group(&mut lab, 2, &[S1, S2]), add_group(&mut lab, 3, &[S1, S3]), add_group(&mut lab, 4, &[S3, S2]));
+    let both = add_group(&mut lab, 2, &[S1, S2]);
+    let other = add_group(&mut lab, 3, &[S1, S3]);
+    let quiet = add_group(&mut lab, 4, &[S3, S2]);
     lab.run(100);
     assert_eq!(primary_of(&lab, quiet), Some(S3));
     lab.server(S1).is_heard = false;

@@ -124,7 +124,8 @@ impl Chain {
 
     /// Rebuilds the route from the in-sync set. Existing members keep their order, and new ones are appended.
     fn renew_route(&mut self, now: Time, out: &mut ChainOut) {
-        let (me, membership) = (self.identity.server, Arc::clone(&self.membership));
+        let me = self.identity.server;
+        let membership = Arc::clone(&self.membership);
         let Some(head) = &mut self.head else { return };
         head.entering = head.entering.filter(|entering| membership.joining.contains(&entering.server));
         let entering = head.entering.map(|entering| (entering.server, entering.incarnation.disk));
@@ -169,7 +170,9 @@ impl Chain {
 
     /// Handles a client write. It is logged at most once, as soon as the in-flight limit allows.
     pub(super) fn on_change(&mut self, now: Time, asked: AskedChange, out: &mut ChainOut) {
-        let (file, client, write) = (asked.file, asked.client, asked.write);
+        let file = asked.file;
+        let client = asked.client;
+        let write = asked.write;
         let operation = write.operation;
         let Some(head) = &mut self.head else { return };
         if head.queue.asks_again(client, write) {
@@ -238,7 +241,8 @@ impl Chain {
         out.note(Note::Logged((*update).clone()));
         self.clients.insert(end_index, client);
         self.log(now, &update, out);
-        let (epoch, updates) = (self.epoch, vec![Passed { update, client: Some(client) }]);
+        let epoch = self.epoch;
+        let updates = vec![Passed { update, client: Some(client) }];
         self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
         true
     }
@@ -264,7 +268,8 @@ impl Chain {
     }
 
     fn report_entering(&self, out: &mut ChainOut) {
-        let (epoch, membership) = (self.epoch, self.membership.number);
+        let epoch = self.epoch;
+        let membership = self.membership.number;
         let entering = self.head.as_ref().and_then(|head| head.entering).filter(|entering| entering.has_all);
         if let Some(Entering { server: replica, incarnation, .. }) = entering {
             out.report(MemberReport::CaughtUp { epoch, membership, replica, incarnation });
@@ -345,7 +350,8 @@ impl Chain {
         // Every member has all acknowledged updates, but a leaving one may hold the last good copy of a file that is
         // corrupt here.
         if has_leavers && self.mend_all(out).is_empty() {
-            let (epoch, membership) = (self.epoch, self.membership.number);
+            let epoch = self.epoch;
+            let membership = self.membership.number;
             for replica in self.membership.leaving.iter().chain(&self.membership.departed).copied() {
                 out.report(MemberReport::MayLeave { epoch, membership, replica });
             }
@@ -363,7 +369,8 @@ impl Chain {
     pub(super) fn forward_read(&mut self, now: Time, query: Query, out: &mut ChainOut) {
         match self.route.reader.filter(|reader| *reader != self.identity.server) {
             Some(reader) => {
-                let (epoch, route) = (self.epoch, Arc::clone(&self.route));
+                let epoch = self.epoch;
+                let route = Arc::clone(&self.route);
                 out.send(reader, Message::Query { epoch, route, query });
             }
             None => self.read(now, query, None, out),

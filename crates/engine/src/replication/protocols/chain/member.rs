@@ -161,8 +161,10 @@ impl Chain {
         end_index: u64,
         out: &mut ChainOut,
     ) {
-        let (me, epoch) = (self.identity.server, self.epoch);
-        let (route, membership) = (Arc::clone(&self.route), self.route_membership.max(self.membership.number));
+        let me = self.identity.server;
+        let epoch = self.epoch;
+        let route = Arc::clone(&self.route);
+        let membership = self.route_membership.max(self.membership.number);
         let index = updates.last().map_or(previous.index, |passed| passed.update.position.index);
         if let Some(next) = route.after(me) {
             out.send(
@@ -192,7 +194,8 @@ impl Chain {
         let later = self.clients.split_off(&(index + 1));
         for (index, client) in core::mem::replace(&mut self.clients, later) {
             let Some(update) = self.store.update(index).map(|update| (**update).clone()) else { continue };
-            let (operation, version) = (update.write.operation, update.version);
+            let operation = update.write.operation;
+            let version = update.version;
             out.note(Note::Answered { update, acks: others });
             out.answer(client, operation, Answer::Done { version });
         }
@@ -200,7 +203,8 @@ impl Chain {
 
     /// Marks updates up to `index` as held by every member, which makes them visible to reads.
     fn settle(&mut self, index: u64, out: &mut ChainOut) {
-        let (index, before) = (index.min(self.synced_index), self.settled_index);
+        let index = index.min(self.synced_index);
+        let before = self.settled_index;
         if index <= before && self.shows_settled {
             return;
         }
@@ -266,7 +270,8 @@ impl Chain {
             self.send_full_copy(now, from, out);
             return;
         };
-        let (after_index, end_index) = (Some(previous.index), self.synced_index);
+        let after_index = Some(previous.index);
+        let end_index = self.synced_index;
         self.caught_up = Some(CaughtUp { server: from, after_index, end_index, at: now });
         let passed = |index| {
             let update = Arc::clone(self.store.update(index)?);
@@ -274,7 +279,9 @@ impl Chain {
         };
         let updates: Vec<Passed> = (previous.index + 1..=self.synced_index).filter_map(passed).collect();
         out.fact(super::Fact::CatchesUp { server: from, from_index: previous.index + 1, count: updates.len() as u64 });
-        let (epoch, route, end_index) = (self.epoch, Arc::clone(&self.route), self.store.last().index);
+        let epoch = self.epoch;
+        let route = Arc::clone(&self.route);
+        let end_index = self.store.last().index;
         let membership = self.route_membership.max(self.membership.number);
         out.send(from, Message::Pass { epoch, route, previous, updates, end_index, membership });
     }
@@ -286,13 +293,16 @@ impl Chain {
         let Some(snapshot) = self.store.snapshot_at(self.synced_index) else { return };
         self.caught_up = Some(CaughtUp { server: to, after_index: None, end_index: self.synced_index, at: now });
         out.note(Note::FullCopySent { replica: to });
-        let (epoch, route) = (self.epoch, Arc::clone(&self.route));
+        let epoch = self.epoch;
+        let route = Arc::clone(&self.route);
         let membership = self.route_membership.max(self.membership.number);
         out.send(to, Message::FullCopy { epoch, route, snapshot, membership });
     }
 
     pub(super) fn on_full_copy(&mut self, now: Time, mut snapshot: Snapshot, out: &mut ChainOut) {
-        let (epoch, position, last) = (self.epoch, snapshot.position, self.store.last());
+        let epoch = self.epoch;
+        let position = snapshot.position;
+        let last = self.store.last();
         let is_old = (last.epoch == epoch && last.index >= position.index)
             || self.store.position(position.index) == Some(position);
         if !is_old {
@@ -310,7 +320,9 @@ impl Chain {
             self.write(LogRecord::Install(snapshot), out);
             self.after_sync(now, Deferred::Copied(position.index), out);
         }
-        let (previous, updates, end_index) = (position, Vec::new(), position.index);
+        let previous = position;
+        let updates = Vec::new();
+        let end_index = position.index;
         self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
     }
 
@@ -362,7 +374,8 @@ impl Chain {
     fn answer_settled(&mut self, query: Query, asked_by: Option<ServerId>, out: &mut ChainOut) {
         match asked_by {
             Some(member) => {
-                let (epoch, index) = (self.epoch, self.settled_index);
+                let epoch = self.epoch;
+                let index = self.settled_index;
                 out.send(member, Message::VersionIs { epoch, index, query });
             }
             None => self.answer_read(query, out),
@@ -388,7 +401,8 @@ impl Chain {
             self.answer_read(query, out);
         } else {
             out.fact(super::Fact::AsksVersion { file: query.file, reader });
-            let (epoch, route) = (self.epoch, Arc::clone(&self.route));
+            let epoch = self.epoch;
+            let route = Arc::clone(&self.route);
             out.send(reader, Message::AskVersion { epoch, route, query });
             // If the reader is unreachable, the ack that comes back along the chain gives the same information.
             self.read(now, query, None, out);
@@ -410,7 +424,8 @@ impl Chain {
         if self.route.after(me).is_none() {
             return;
         }
-        let (epoch, silence) = (self.epoch, now.since(self.next_heard));
+        let epoch = self.epoch;
+        let silence = now.since(self.next_heard);
         if silence >= self.timing.units(DROP_UNITS) {
             if self.route.head() == Some(me) {
                 self.on_silent(now, me, out);
@@ -439,8 +454,10 @@ impl Chain {
 
     /// Sends an empty `Pass` down the chain, to check that all logs match at the end of this one.
     pub(super) fn send_probe(&mut self, now: Time, out: &mut ChainOut) {
-        let (epoch, previous) = (self.epoch, self.store.last());
-        let (updates, end_index) = (Vec::new(), previous.index);
+        let epoch = self.epoch;
+        let previous = self.store.last();
+        let updates = Vec::new();
+        let end_index = previous.index;
         self.after_sync(now, Deferred::PassOn { epoch, previous, updates, end_index }, out);
     }
 }

@@ -186,7 +186,8 @@ impl Chain {
                 }
             }
             Deferred::Promise { to, epoch } => {
-                let (incarnation, last) = (self.identity.incarnation, self.store.last());
+                let incarnation = self.identity.incarnation;
+                let last = self.store.last();
                 out.report_to(to, MemberReport::Promise { epoch, incarnation, last });
             }
         }

@@ -28,7 +28,8 @@ impl Observed for Chain {
     }
 
     fn station(&self) -> Option<Station> {
-        let (me, route) = (self.identity.server, &self.route);
+        let me = self.identity.server;
+        let route = &self.route;
         let title = match route.link(me) {
             Some(_) if route.head() == Some(me) => "head",
             Some(_) if route.last() == Some(me) => "tail",
@@ -89,7 +90,8 @@ impl Observed for Chain {
     }
 
     fn lines(&self) -> Vec<(&'static str, String)> {
-        let (last_index, settled_index) = (self.store.last().index, self.settled_index);
+        let last_index = self.store.last().index;
+        let settled_index = self.settled_index;
         let links = &self.route.links;
         let place = match links.iter().position(|link| link.server == self.identity.server) {
             Some(place) => format!("{} of {}", place + 1, links.len()),

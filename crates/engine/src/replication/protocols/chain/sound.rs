@@ -5,7 +5,8 @@ use super::Chain;
 impl Chain {
     /// Panics if this server's state is inconsistent.
     pub(super) fn assert_invariants(&self) {
-        let (me, last_index) = (self.identity.server, self.store.last().index);
+        let me = self.identity.server;
+        let last_index = self.store.last().index;
         assert!(self.synced_index <= last_index, "the synced index is within the log");
         assert!(self.copied_index <= last_index, "a full copy is never truncated");
         assert!(self.settled_index <= self.synced_index, "settled updates are on this disk");

@@ -29,8 +29,11 @@ fn route() -> Arc<Route> {
 
 /// Whether a member accepts an update on a route that names its previous disk.
 fn accepts_route_with_old_disk() -> bool {
-    let (mut chain, route, head) = (tail(2), route(), HEAD_SERVER);
-    let (epoch, previous) = (Epoch(1), Position::default());
+    let mut chain = tail(2);
+    let route = route();
+    let head = HEAD_SERVER;
+    let epoch = Epoch(1);
+    let previous = Position::default();
     let update = Arc::new(Update {
         position: Position { epoch, index: 1 },
         file: FileId(0),
@@ -63,7 +66,9 @@ fn a_member_with_a_new_disk_rejects_the_old_route() {
 /// Otherwise the head would assume that the member has been probed, and a read would wait there until the next write.
 #[test]
 fn a_member_does_not_adopt_a_route_from_a_read() {
-    let (mut chain, route, epoch) = (tail(1), route(), Epoch(1));
+    let mut chain = tail(1);
+    let route = route();
+    let epoch = Epoch(1);
     let query = Query { client: NodeId::Client(ClientId(1)), operation: OperationId(1), file: FileId(0) };
     chain.on_message(Time::ZERO, HEAD_SERVER, Message::Query { epoch, route, query }, &mut Out::new());
     let mut out = Out::new();

@@ -55,8 +55,8 @@ mod tests {
     #[test]
     fn any_k_shards_decode_the_file_and_fewer_do_not() {
         for (data, parity, size) in [(4, 2, 1_001), (1, 2, 7), (3, 3, 0), (2, 1, 1), (6, 3, 640)] {
-            let (code, bytes) =
-                (Code { data, parity }, (0..=u8::MAX).cycle().step_by(7).take(size).collect::<Vec<u8>>());
+            let code = Code { data, parity };
+            let bytes = (0..=u8::MAX).cycle().step_by(7).take(size).collect::<Vec<u8>>();
             let shards: Vec<Content> = code.encode(&bytes).unwrap().into_iter().map(Content::from).collect();
             for chosen in 0_u32..1 << (data + parity) {
                 let left: BTreeMap<_, _> =

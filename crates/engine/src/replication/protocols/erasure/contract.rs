@@ -54,8 +54,8 @@ impl crate::replication::Settings for Settings {
     const KEY_SETTINGS: &'static [&'static str] = &["data_shards", "parity_shards"];
 
     fn conflict(&self, copies: Option<usize>, servers: usize) -> Option<(&'static str, String)> {
-        let (Self { data_shards: data, parity_shards: parity, extra_shards: extra, .. }, shards) =
-            (*self, self.shards());
+        let Self { data_shards: data, parity_shards: parity, extra_shards: extra, .. } = *self;
+        let shards = self.shards();
         if extra > parity {
             return Some((
                 "extra_shards",

@@ -33,9 +33,12 @@ impl Erasure {
             }
             // A quorum has promised this round, so another ballot of the same round can't matter any more.
             Ask::Store { ballot, shard, stripe } if may_store(&shards, ballot.round) => {
-                let (version, round, update) = (shard.version, stripe.round, shard.update(file));
+                let version = shard.version;
+                let round = stripe.round;
+                let update = shard.update(file);
                 if shards.get(round).is_none() {
-                    let (changed, size_bytes) = (Arc::make_mut(&mut shards), shard.size_bytes());
+                    let changed = Arc::make_mut(&mut shards);
+                    let size_bytes = shard.size_bytes();
                     changed.promised = changed.promised.filter(|promised| promised.round > round).or(Some(ballot));
                     changed.insert(shard, stripe);
                     if broken(Mutation::OverwriteInPlace) {

@@ -60,7 +60,8 @@ impl Erasure {
     /// Asks for those of these shards that it has not asked for yet.
     fn fetch(&mut self, request: RequestId, indices: impl Iterator<Item = u8>, out: &mut Out<Self>) {
         let Some(read) = self.reads.get_mut(&request).filter(|read| read.write_back.is_none()) else { return };
-        let (file, is_repair) = (read.file, read.reader == Reader::Repair);
+        let file = read.file;
+        let is_repair = read.reader == Reader::Repair;
         for index in indices.filter(|index| read.asked.insert(*index)).collect::<Vec<_>>() {
             self.ask(request, file, index, Ask::Fetch { is_repair }, out);
         }
@@ -133,7 +134,8 @@ impl Erasure {
 
     fn write_back(&mut self, request: RequestId, out: &mut Out<Self>) {
         let Some(Read { file, write_back: Some((decoded, committed)), .. }) = self.reads.get(&request) else { return };
-        let (file, round) = (*file, decoded.stripe.round);
+        let file = *file;
+        let round = decoded.stripe.round;
         for index in self.indices().filter(|index| !committed.contains(index)).collect::<Vec<_>>() {
             self.ask(request, file, index, Ask::Commit { round }, out);
         }
@@ -201,7 +203,8 @@ impl Erasure {
 
     pub(super) fn wait_of_read(&self, read: &Read) -> Wait {
         let newest = read.replies.values().map(|(_, shards)| shards.committed_round()).max().unwrap_or(0);
-        let (has, needed) = (self.usable(read, newest).count(), self.settings.data_shards);
+        let has = self.usable(read, newest).count();
+        let needed = self.settings.data_shards;
         if read.write_back.is_some() || has >= needed {
             return Wait::Rule("return a version before enough servers have committed it");
         }
@@ -215,7 +218,8 @@ impl Erasure {
         let Reader::Client(client, operation) = read.reader else { return self.finish_rebuild(read.file, None, out) };
         out.note(Note::GaveUp { operation, wait: self.wait_of_read(&read) });
         let newest = read.replies.values().map(|(_, shards)| shards.committed_round()).max().unwrap_or(0);
-        let (found, needed) = (self.usable(&read, newest).count(), self.settings.data_shards);
+        let found = self.usable(&read, newest).count();
+        let needed = self.settings.data_shards;
         if found < needed {
             out.fact(Fact::TooFewShards { file: read.file, found, needed });
         }

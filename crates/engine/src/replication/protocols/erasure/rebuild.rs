@@ -113,7 +113,9 @@ impl Erasure {
         Decoded { whole, stripe, sources }: Decoded,
         out: &mut Out<Self>,
     ) -> Option<()> {
-        let (mut shards, index, round) = (self.store.get(file), usize::from(self.index()?), stripe.round);
+        let mut shards = self.store.get(file);
+        let index = usize::from(self.index()?);
+        let round = stripe.round;
         let is_same_round = shards.committed_round() == round;
         if shards.committed_round() > round || (is_same_round && !self.has_rot(file)) {
             return None;
@@ -126,7 +128,8 @@ impl Erasure {
             None => None,
         };
         let shard = Copy { content, ..whole };
-        let (shard_bytes, update) = (shard.size_bytes(), shard.update(file));
+        let shard_bytes = shard.size_bytes();
+        let update = shard.update(file);
         let changed = Arc::make_mut(&mut shards);
         changed.insert(shard, stripe);
         changed.commit(round);

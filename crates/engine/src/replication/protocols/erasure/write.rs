@@ -71,7 +71,8 @@ impl Erasure {
     }
 
     pub(super) fn wait_of_write(&self, write: &Write) -> Wait {
-        let (has, needed) = (write.replies.len(), self.settings.write_quorum());
+        let has = write.replies.len();
+        let needed = self.settings.write_quorum();
         match write.phase {
             Phase::Queued | Phase::BackingOff => Wait::Rule("get ahead of another write of the same file"),
             _ if has < needed => Wait::replies(has, needed, self.silent(|index| write.replies.contains_key(&index))),
@@ -93,7 +94,8 @@ impl Erasure {
         }
         let request = self.last_request.advance();
         let ballot = Ballot { round: 0, coordinator: (self.server, request) };
-        let (phase, replies) = (Phase::Queued, BTreeMap::new());
+        let phase = Phase::Queued;
+        let replies = BTreeMap::new();
         self.writes.push(Write {
             client,
             file,
@@ -168,7 +170,8 @@ impl Erasure {
         out: &mut Out<Self>,
     ) {
         let Some(place) = self.place_of(request) else { return };
-        let (write, settings) = (&mut self.writes[place], self.settings);
+        let write = &mut self.writes[place];
+        let settings = self.settings;
         let had_quorum = settings.is_write_quorum(write.replies.len());
         match (&mut write.phase, reply) {
             (Phase::Storing { .. }, Reply::Preempted { .. }) if had_quorum => return self.begin_commit(place, out),
@@ -233,7 +236,8 @@ impl Erasure {
     }
 
     fn begin_commit(&mut self, place: usize, out: &mut Out<Self>) {
-        let (file, stored) = (self.writes[place].file, self.writes[place].replies.values().copied().collect());
+        let file = self.writes[place].file;
+        let stored = self.writes[place].replies.values().copied().collect();
         self.enter(place, Phase::Committing(stored), out);
         self.start_next(file, out);
     }
@@ -244,7 +248,8 @@ impl Erasure {
         else {
             return;
         };
-        let (version, acks) = (update.version, servers.len() - 1);
+        let version = update.version;
+        let acks = servers.len() - 1;
         servers.sort_unstable();
         out.note(Note::QuorumReached {
             file,
@@ -259,8 +264,8 @@ impl Erasure {
 
     /// Nobody else commits this attempt, so it has had no effect and the write can start over.
     fn back_off(&mut self, place: usize, round: u64, out: &mut Out<Self>) {
-        let (request, wait) =
-            (self.last_request.advance(), self.jitter(self.settings.straggler_wait) + self.settings.straggler_wait);
+        let request = self.last_request.advance();
+        let wait = self.jitter(self.settings.straggler_wait) + self.settings.straggler_wait;
         let write = &mut self.writes[place];
         (write.request, write.phase, write.ballot.round) = (request, Phase::BackingOff, round);
         out.fact(Fact::Preempted { file: write.file });

@@ -57,7 +57,8 @@ impl Log {
 
     /// How many segments a site has whole. Their vectors only grow, so this is a binary search.
     fn segments_in(&self, known: &Vector) -> usize {
-        let (mut low, mut high) = (0, self.full.len());
+        let mut low = 0;
+        let mut high = self.full.len();
         while low < high {
             let middle = low.midpoint(high);
             if known.includes(&self.full[middle].vector) { low = middle + 1 } else { high = middle }

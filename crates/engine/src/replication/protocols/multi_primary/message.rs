@@ -61,7 +61,8 @@ impl Payload for Message {
     }
 
     fn cargo(&self) -> Cargo {
-        let (last, count) = (self.updates().last(), self.updates().len() as u64);
+        let last = self.updates().last();
+        let count = self.updates().len() as u64;
         match self {
             Self::Update(_) | Self::Missing(_) => Cargo {
                 file: last.map(|update| update.file),

@@ -14,7 +14,9 @@ use crate::sim::{Content, FileId, NodeId, OperationId, ServerId, Time};
 impl MultiPrimary {
     /// Applies a client's write, and acknowledges it as soon as the local disk has it.
     pub(super) fn accept(&mut self, now: Time, write: ClientWrite, through: Option<ServerId>, out: &mut Out<Self>) {
-        let (client, file, operation) = (write.client, write.file, write.id.operation);
+        let client = write.client;
+        let file = write.file;
+        let operation = write.id.operation;
         if self.settings.duplicate_detection
             && let Some(known) = self.replica.writes.get(&write.id)
         {
@@ -37,7 +39,8 @@ impl MultiPrimary {
     }
 
     fn update_for(&self, now: Time, ClientWrite { client, file, change, id, context }: ClientWrite) -> SiteUpdate {
-        let (past, state) = (self.replica.log.vector().clone(), self.replica.files.get(&file));
+        let past = self.replica.log.vector().clone();
+        let state = self.replica.files.get(&file);
         let dot = past.next(self.origin);
         let heads = state.map_or(&[][..], |state| &state.heads);
 
@@ -84,13 +87,15 @@ impl MultiPrimary {
 
     /// Takes an update from a site, which may be this one.
     pub(super) fn receive(&mut self, from: ServerId, update: &Arc<SiteUpdate>, out: &mut Out<Self>) {
-        let (file, version) = (update.file, update.version);
+        let file = update.file;
+        let version = update.version;
         if self.settings.duplicate_detection && self.replica.has(update) {
             return out.fact(Fact::DuplicateIgnored { file, version });
         }
         out.write(Record::Update(Arc::clone(update), self.settings));
         self.after_sync.on_written();
-        let (after_sync, settings) = (&mut self.after_sync, self.settings);
+        let after_sync = &mut self.after_sync;
+        let settings = self.settings;
         self.replica.receive(update, settings, &mut |report| match report {
             Report::Duplicate => out.fact(Fact::AppliedTwice { file, version }),
             Report::Early if settings.causal_delivery => out.fact(Fact::HeldBack { file, version }),
@@ -111,7 +116,9 @@ impl MultiPrimary {
 
     /// Sends an update on. Where all sites are linked, only its origin does.
     fn push(&self, update: &Arc<SiteUpdate>, sender: ServerId, out: &mut Out<Self>) {
-        let (server, origin, topology) = (self.origin.server, update.dot.origin.server, self.settings.topology);
+        let server = self.origin.server;
+        let origin = update.dot.origin.server;
+        let topology = self.settings.topology;
         if topology == SiteTopology::AllToAll && sender != server {
             return;
         }

@@ -74,7 +74,8 @@ impl PrimaryReplica {
     fn acks_under(&self, leadership: &Leadership, index: u64, options: OperationOptions) -> (usize, usize) {
         let terms = self.ack_terms(options);
         // A single pass, because this runs for every ack.
-        let (mut acks, mut awaited) = (0, 0);
+        let mut acks = 0;
+        let mut awaited = 0;
         let standbys = self.standbys(leadership, terms.by);
         let is_named = |server: &ServerId| standbys.as_ref().is_none_or(|named| named.contains(server));
         for (server, peer) in self.awaited(leadership).filter(|(server, _)| is_named(server)) {
@@ -173,7 +174,8 @@ impl PrimaryReplica {
         index: u64,
         options: OperationOptions,
     ) -> Option<usize> {
-        let (terms, (acks, acks_needed)) = (self.ack_terms(options), self.acks_under(leadership, index, options));
+        let terms = self.ack_terms(options);
+        let (acks, acks_needed) = self.acks_under(leadership, index, options);
         let own_is_enough = terms.when < AckWhen::OnDisk || self.synced_index >= index;
         let is_enough = acks >= acks_needed || broken(Mutation::AnswerWithoutAcks);
         (is_enough && own_is_enough && self.has_in_sync(terms.in_sync_min)).then_some(acks)

@@ -14,8 +14,8 @@ impl Settings {
         if options.write_quorum.is_some() || options.read_quorum.is_some() {
             return Err("primary–replica has no quorums; use acks and ack_when".to_owned());
         }
-        let (needed, others) =
-            (Self { acks: options.acks.unwrap_or(Acks::None), ..self }.replicas_needed(), servers.saturating_sub(1));
+        let needed = Self { acks: options.acks.unwrap_or(Acks::None), ..self }.replicas_needed();
+        let others = servers.saturating_sub(1);
         if needed > others {
             return Err(format!(
                 "no write could ever get {needed} acks, because the number of other servers is {others}"

@@ -108,7 +108,9 @@ impl PrimaryReplica {
     /// Handles a client write. It is logged at most once, as soon as the window allows.
     pub(super) fn on_change(&mut self, now: Time, asked: AskedChange, options: OperationOptions, out: &mut RecordOut) {
         self.expect_options(options);
-        let (file, client, write) = (asked.file, asked.client, asked.write);
+        let file = asked.file;
+        let client = asked.client;
+        let write = asked.write;
         let operation = write.operation;
         let Some(leadership) = &mut self.leadership else { return };
         if leadership.queue.asks_again(client, write) {
@@ -168,7 +170,8 @@ impl PrimaryReplica {
         self.advance(now, out);
         let window = self.identity.settings.window;
         if let Some(waiting) = self.waiting().filter(|waiting| !waiting.queued.is_empty()) {
-            let (acks, acks_needed) = (waiting.acks, waiting.acks_needed);
+            let acks = waiting.acks;
+            let acks_needed = waiting.acks_needed;
             out.fact(Fact::UpdateWaits { file, acks, acks_needed, window });
         }
     }

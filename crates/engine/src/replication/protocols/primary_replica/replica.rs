@@ -67,7 +67,8 @@ impl PrimaryReplica {
 
     /// The ack that updates up to `index` have reached the stage `when`.
     pub(super) fn notice(&self, epoch: Epoch, index: u64, when: AckWhen) -> Message {
-        let (incarnation, membership) = (self.identity.incarnation, self.heard_membership());
+        let incarnation = self.identity.incarnation;
+        let membership = self.heard_membership();
         Message::Noticed { epoch, index, when, incarnation, membership }
     }
 

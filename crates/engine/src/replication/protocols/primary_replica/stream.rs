@@ -15,13 +15,15 @@ impl PrimaryReplica {
     pub(super) fn probe(&mut self, now: Time, server: ServerId, out: &mut RecordOut) {
         let end = self.store.last();
         let last = self.store.position(self.sendable_index()).unwrap_or(end);
-        let (epoch, membership) = (self.epoch, self.membership.number);
+        let epoch = self.epoch;
+        let membership = self.membership.number;
         if let Some(peer) = self.peer(server) {
             peer.flow = Flow::Probing;
             peer.next_index = last.index + 1;
             peer.waiting_since = Some(now);
             peer.silent_since.get_or_insert(now);
-            let (updates, end_index) = (Vec::new(), end.index);
+            let updates = Vec::new();
+            let end_index = end.index;
             self.send_append(server, Message::Append { epoch, previous: last, updates, end_index, membership }, out);
         }
     }
@@ -57,7 +59,9 @@ impl PrimaryReplica {
         let updates: Vec<_> =
             (previous_index + 1..=to_index).filter_map(|index| self.store.update(index).cloned()).collect();
         debug_assert_eq!(updates.len() as u64, to_index - previous_index, "the updates are contiguous");
-        let (epoch, end_index, membership) = (self.epoch, self.store.last().index, self.membership.number);
+        let epoch = self.epoch;
+        let end_index = self.store.last().index;
+        let membership = self.membership.number;
         if let Some(peer) = self.peer(server) {
             peer.flow = Flow::Streaming;
             peer.next_index = to_index + 1;
@@ -82,7 +86,8 @@ impl PrimaryReplica {
             }
         }
         let snapshot = self.store.snapshot();
-        let (epoch, membership) = (self.epoch, self.membership.number);
+        let epoch = self.epoch;
+        let membership = self.membership.number;
         if let Some(peer) = self.peer(server) {
             peer.flow = Flow::Copying;
             peer.next_index = snapshot.position.index + 1;
@@ -266,7 +271,9 @@ impl PrimaryReplica {
     /// caught up or may leave.
     pub(super) fn report_membership_progress(&mut self, out: &mut RecordOut) {
         let last_index = self.store.last().index;
-        let (epoch, settings, synced_index) = (self.epoch, self.identity.settings, self.synced_index);
+        let epoch = self.epoch;
+        let settings = self.identity.settings;
+        let synced_index = self.synced_index;
         let membership = self.membership.number;
         let Some(leadership) = &self.leadership else { return };
         let oldest = leadership.in_flight.front().map(|in_flight| in_flight.update.position.index);
@@ -280,7 +287,8 @@ impl PrimaryReplica {
         // A leaving server may hold the last good copy of a file that is corrupt here.
         let safe_without = has_leavers && have_all() && synced_index >= acknowledged_index && self.is_intact();
         let Some(leadership) = &mut self.leadership else { return };
-        let (limit, peers) = (self.identity.control.sync_replicas, &leadership.peers);
+        let limit = self.identity.control.sync_replicas;
+        let peers = &leadership.peers;
         let taken = if limit < peers.len() { peers.values().filter(|peer| peer.standing.counts()).count() } else { 0 };
         let mut places = limit.saturating_sub(taken);
         for (server, peer) in &mut leadership.peers {
@@ -310,9 +318,11 @@ impl PrimaryReplica {
 
     /// Retries unanswered messages, and reports in-sync servers that have been silent for too long.
     pub(super) fn watch_peers(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
-        let (is_heartbeat, has_rare_heartbeats) = (trigger == Trigger::Heartbeat, self.timeout_interval().is_some());
+        let is_heartbeat = trigger == Trigger::Heartbeat;
+        let has_rare_heartbeats = self.timeout_interval().is_some();
         let settings = self.identity.settings;
-        let (epoch, membership) = (self.epoch, self.membership.number);
+        let epoch = self.epoch;
+        let membership = self.membership.number;
         if self.leadership.is_some() && !self.membership.leaving.is_empty() {
             self.mend_all(out);
         }

@@ -49,8 +49,8 @@ impl Quorum {
 
     /// A digest doesn't say which side is newer, so each sends what it has.
     pub(super) fn on_digests(&self, other: ServerId, leaves: &[Node], theirs: Vec<(FileId, u64)>, out: &mut Out<Self>) {
-        let (own, theirs): (BTreeMap<_, _>, BTreeMap<_, _>) =
-            (self.digests_under(leaves).collect(), theirs.into_iter().collect());
+        let own: BTreeMap<_, _> = self.digests_under(leaves).collect();
+        let theirs: BTreeMap<_, _> = theirs.into_iter().collect();
         let differs = |file: &FileId| own.get(file) != theirs.get(file);
         let files: BTreeSet<FileId> = own.keys().chain(theirs.keys()).copied().filter(differs).collect();
         if !files.is_empty() {

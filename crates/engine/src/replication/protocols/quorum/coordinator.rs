@@ -88,7 +88,9 @@ impl Coordination {
 
     /// What it still needs, if it is this operation and has no quorum.
     pub(super) fn wait_for(&self, operation: OperationId, settings: &Settings) -> Option<Wait> {
-        let (has, needed, missing) = (self.replies.len(), self.needed(settings), self.silent.clone());
+        let has = self.replies.len();
+        let needed = self.needed(settings);
+        let missing = self.silent.clone();
         let wait = match self.update {
             Some(_) => Wait::acks(has, needed, missing),
             None if has < needed => Wait::replies(has, needed, missing),
@@ -124,7 +126,8 @@ impl Quorum {
         size: Option<QuorumSize>,
         out: &mut Out<Self>,
     ) {
-        let (file, has_timestamps) = (update.file, self.settings.conflicts == Conflicts::LastWriterWins);
+        let file = update.file;
+        let has_timestamps = self.settings.conflicts == Conflicts::LastWriterWins;
         // Without siblings, a write is meant to overwrite what its coordinator has, whether its client has read that or
         // not.
         let own = self.entries.get(file).siblings;

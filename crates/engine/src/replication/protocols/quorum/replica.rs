@@ -63,7 +63,9 @@ impl Quorum {
 
     /// What a replica keeps of its own values and of those that arrive intact.
     pub(super) fn reconciled(&self, own: &Siblings, incoming: &Siblings) -> (Siblings, Option<Dropped>) {
-        let (mut siblings, mut dropped, checksums) = (own.clone(), None, self.control.checksums);
+        let mut siblings = own.clone();
+        let mut dropped = None;
+        let checksums = self.control.checksums;
         for (copy, clock) in incoming.iter().filter(|(copy, _)| !(checksums && copy.is_corrupt())) {
             dropped = siblings.insert(copy, clock, self.settings.conflicts, checksums).or(dropped);
         }

@@ -102,7 +102,8 @@ impl Siblings {
         }
         let dropped = match conflicts {
             Conflicts::LastWriterWins => {
-                let (own, incoming) = (self.iter().next(), (copy, clock));
+                let own = self.iter().next();
+                let incoming = (copy, clock);
                 let order = |(copy, clock): (&Copy, &Clock)| (clock.timestamp, copy.version);
                 let dropped = |(winner, knew): (&Copy, &Clock), (loser, of_loser): (&Copy, &Clock)| {
                     (!knew.vector.has_seen(&of_loser.vector))

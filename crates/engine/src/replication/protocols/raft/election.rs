@@ -141,7 +141,8 @@ impl Raft {
         };
         if is_awaited && !self.votes.contains(&voter) {
             self.votes.push(voter);
-            let (votes, needed) = (self.vote_count(), self.quorum());
+            let votes = self.vote_count();
+            let needed = self.quorum();
             out.fact(Fact::VoteCounted { voter: voter.server, is_pre_vote, votes, needed });
             self.count_votes(now, out);
         }

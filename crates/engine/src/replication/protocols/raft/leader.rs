@@ -60,7 +60,9 @@ impl Raft {
     fn send_append(&self, peer: &Progress, entries: Vec<Entry>, out: &mut RaftOut) {
         let index = peer.next_index - 1;
         let (Some(leadership), Some(epoch)) = (self.leadership(), self.log.term_at(index)) else { return };
-        let (previous, commit_index, round) = (Position { epoch, index }, self.commit_index, leadership.round);
+        let previous = Position { epoch, index };
+        let commit_index = self.commit_index;
+        let round = leadership.round;
         out.send(peer.voter.server, self.message(Rpc::AppendEntries { previous, entries, commit_index, round }));
     }
 
@@ -199,7 +201,8 @@ impl Raft {
     }
 
     fn note_ack(&self, peer: Progress, out: &mut RaftOut) {
-        let (by, index) = (peer.voter.server, peer.match_index);
+        let by = peer.voter.server;
+        let index = peer.match_index;
         if index > self.commit_index && self.log.voters().contains(&peer.voter) {
             out.note(Note::Acknowledged { by, index, acks: self.acks(index), acks_needed: self.quorum() - 1 });
         }

@@ -93,7 +93,8 @@ impl Log {
 
     /// The snapshot as the disk returns it, with any bit rot.
     pub(super) fn read_snapshot(&self) -> Snapshot {
-        let (files, writes) = (Arc::new(self.read_snapshot_files().to_files()), Arc::clone(&self.snapshot.writes));
+        let files = Arc::new(self.read_snapshot_files().to_files());
+        let writes = Arc::clone(&self.snapshot.writes);
         let state = crate::replication::Snapshot { position: self.snapshot.position, files, writes };
         Snapshot { state, voters: Arc::clone(&self.snapshot_voters), forgotten: self.forgotten }
     }
@@ -209,7 +210,8 @@ impl Log {
     pub(super) fn install(&mut self, Snapshot { state, voters, forgotten }: Snapshot) {
         let newest = state.writes.iter().map(|(write, _)| *write).max().max(forgotten);
         let snapshot = Base::from(state);
-        let (files, cluster_id) = (snapshot.files.clone(), self.cluster_id);
+        let files = snapshot.files.clone();
+        let cluster_id = self.cluster_id;
         *self = Self { snapshot, snapshot_voters: voters, forgotten, files, newest, cluster_id, ..Self::default() };
     }
 

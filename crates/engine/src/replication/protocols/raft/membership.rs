@@ -18,7 +18,8 @@ impl Raft {
         let Some(mut peers) = self.leadership_mut().map(|leadership| core::mem::take(&mut leadership.peers)) else {
             return;
         };
-        let (voters, changed_at) = (self.log.voters(), self.log.configuration_index());
+        let voters = self.log.voters();
+        let changed_at = self.log.configuration_index();
         peers.retain(|peer| {
             let server = peer.voter.server;
             let is_informed = peer.match_index.min(self.commit_index) >= changed_at;

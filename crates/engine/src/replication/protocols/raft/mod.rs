@@ -380,7 +380,8 @@ impl Protocol for Raft {
     }
 
     fn assert_sound(&self) {
-        let (first, last) = (self.log.snapshot_end().index, self.log.last().index);
+        let first = self.log.snapshot_end().index;
+        let last = self.log.last().index;
         assert!((first..=last).contains(&self.commit_index), "the commit index is within the log");
         assert!(self.leadership().is_none() || self.timer.is_none(), "a leader has no election timer");
     }

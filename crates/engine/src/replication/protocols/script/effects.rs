@@ -24,7 +24,8 @@ impl Script {
         output: &str,
         out: &mut Out<Self>,
     ) -> Result<(), String> {
-        let (mut effects, mut done) = (Out::new(), Vec::new());
+        let mut effects = Out::new();
+        let mut done = Vec::new();
         let mut is_notable = matches!(handler, "onStart" | "onRequest") || self.is_handling_data;
         let mut after_sync = self.after_sync.clone();
         for line in output.lines() {

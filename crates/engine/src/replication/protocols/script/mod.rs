@@ -70,7 +70,10 @@ impl Script {
         }
         let servers: Vec<String> = self.members.iter().map(|member| format!("\"{member}\"")).collect();
         let seed = self.random.as_mut().map_or(0, |random| random.below(1 << 32));
-        let (id, servers, micros, state) = (self.server, servers.join(","), now.as_micros(), self.state.text());
+        let id = self.server;
+        let servers = servers.join(",");
+        let micros = now.as_micros();
+        let state = self.state.text();
         let call = format!("[\"{handler}\",\"{id}\",[{servers}],{micros},{seed},{state},[{arguments}]]");
         let output = interpret(self.source.text(), &call).ok_or("the interpreter has not been loaded".to_owned());
         let result = output.and_then(|output| {
@@ -97,7 +100,8 @@ impl Script {
 
     fn on_request(&mut self, now: Time, request: Reference, value: Option<&str>, out: &mut Out<Self>) {
         let Reference::Request { client, operation, file, write } = &request else { return };
-        let (kind, name) = (if write.is_some() { "write" } else { "read" }, self.name(*file));
+        let kind = if write.is_some() { "write" } else { "read" };
+        let name = self.name(*file);
         let id = literal(&format!("{client}#{}", operation.0));
         let value = value.map(|value| format!(",\"value\":{value}")).unwrap_or_default();
         let arguments = format!("{{\"id\":{id},\"type\":\"{kind}\",\"key\":{}{value}}}", literal(&name));

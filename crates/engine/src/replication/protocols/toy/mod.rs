@@ -148,7 +148,8 @@ mod tests {
         let mut world = World::new(WorldSettings { policy, services: vec![service], ..WorldSettings::default() }, 61);
         let form: PolicyForm = toml::from_str("toy_tells_every = \"30 ms\"").unwrap();
         let set = Command::SetPolicy { changes: form.changes().unwrap() };
-        let (mut checker, mut events) = (Checker::default(), Vec::new());
+        let mut checker = Checker::default();
+        let mut events = Vec::new();
         for command in [Command::Call { service: "tally".to_owned() }, set.clone()] {
             world.apply(command).unwrap();
             let until = world.now() + Span::from_millis(1_000);

@@ -62,7 +62,8 @@ fn a_verdict_predicts_the_effect_of_the_next_failure() {
 #[test]
 fn a_reason_names_the_servers_that_matter() {
     use CopyHealth::{Corrupt, Fresh, Missing, Stale};
-    let (up, down) = (|health| (true, health), |health| (false, health));
+    let up = |health| (true, health);
+    let down = |health| (false, health);
     let cases = [
         (vec![up(Fresh), up(Fresh), up(Fresh)], "v2 is on S1, S2 and S3."),
         (vec![up(Fresh), up(Fresh), down(Fresh)], "v2 is on S1 and S2, and on the disk of S3, which is down."),

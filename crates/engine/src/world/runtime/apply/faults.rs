@@ -11,7 +11,8 @@ impl World {
     pub(super) fn crash(&mut self, id: ServerId) -> Result<(), CommandError> {
         let server = self.server_mut(id)?;
         // After a crash of its process, a machine can still lose its page cache.
-        let (was_running, had_cache) = (server.receives(), server.empty_cache(false));
+        let was_running = server.receives();
+        let had_cache = server.empty_cache(false);
         if was_running {
             let unsynced = server.crash();
             self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: unsynced || had_cache });
@@ -112,7 +113,8 @@ impl World {
         let no_copy = || CommandError::NoCopyToRot { server: id, file: name.to_owned() };
         let instance = self.servers.instance(id, group).ok_or_else(no_copy)?;
         let copy = instance.copy_on_disk(file).ok_or_else(no_copy)?;
-        let (version, size_bytes) = (copy.version, copy.size_bytes());
+        let version = copy.version;
+        let size_bytes = copy.size_bytes();
         if size_bytes == 0 {
             return Err(no_copy());
         }

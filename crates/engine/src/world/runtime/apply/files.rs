@@ -100,7 +100,8 @@ impl World {
         }
         let description = self.description(self.catalogue.group(file).unwrap_or(MAIN_GROUP));
         if let Some(data_type) = description.data_type().filter(|data_type| *data_type != edit.data_type()) {
-            let (is, needed) = (data_type.noun(), edit.data_type().noun());
+            let is = data_type.noun();
+            let needed = edit.data_type().noun();
             return refuse(format!(
                 "{name} is a {is}, but this edit is for a {needed}; use another edit or another CRDT"
             ));

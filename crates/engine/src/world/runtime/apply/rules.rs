@@ -64,7 +64,8 @@ impl World {
 
     /// Rejects a policy that needs more acks than there are other servers, since writes would wait forever.
     fn check_acks(&self, policy: &Policy) -> Result<(), CommandError> {
-        let (acks, others) = (self.settings.replicas_needed(policy), self.servers.count().saturating_sub(1));
+        let acks = self.settings.replicas_needed(policy);
+        let others = self.servers.count().saturating_sub(1);
         if acks > others { Err(CommandError::TooManyAcks { acks, others }) } else { Ok(()) }
     }
 

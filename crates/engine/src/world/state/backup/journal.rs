@@ -90,7 +90,8 @@ impl Journal {
     }
 
     pub fn point_at(&self, at: Time) -> Point {
-        let (mut low, mut high) = (0, self.len());
+        let mut low = 0;
+        let mut high = self.len();
         while low < high {
             let middle = usize::midpoint(low, high);
             if self.entries[middle].at <= at { low = middle + 1 } else { high = middle }

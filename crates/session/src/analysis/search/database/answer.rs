@@ -114,7 +114,8 @@ impl DatabaseRow {
 
 impl DatabaseAnswer {
     pub(super) fn new(deployment: &Deployment) -> Self {
-        let (configuration, preset) = (&deployment.configuration, &deployment.preset);
+        let configuration = &deployment.configuration;
+        let preset = &deployment.preset;
         let changed = |support| -> Vec<String> {
             let changed =
                 configuration.changed().into_iter().filter_map(|(name, _)| configuration.system().setting(name));
@@ -182,10 +183,8 @@ impl DatabaseAnswer {
         let likely = losing().max_by_key(|row| (Reverse(row.failure.rarity()), row.loss));
         let worst = losing().max_by_key(|row| (row.loss, Reverse(row.failure.rarity())));
         let told = |row: &DatabaseRow| {
-            let (comma, verb) = (
-                if row.loss_text.contains(',') { "," } else { "" },
-                if row.loss == DataLoss::Everything { "is" } else { "can be" },
-            );
+            let comma = if row.loss_text.contains(',') { "," } else { "" };
+            let verb = if row.loss == DataLoss::Everything { "is" } else { "can be" };
             format!("{}{comma} {verb} lost if {}.", row.loss_text, row.failure.clause(preset))
         };
         let mut sentences = Vec::from_iter(

@@ -47,7 +47,8 @@ impl Deployment {
     }
 
     fn writes_for(&self, length: Span) -> Vec<Action> {
-        let (mut actions, mut elapsed) = (Vec::new(), 0);
+        let mut actions = Vec::new();
+        let mut elapsed = 0;
         while elapsed < length.as_micros() {
             let gap = SHORTEST_GAP_MICROS.max(elapsed / 10);
             actions.extend([Action::Write(self.request()), Action::Wait(Span::from_micros(gap))]);
@@ -121,7 +122,8 @@ impl Deployment {
 
     /// The servers are dealt out to the zones in turn. Each replica gets to share the primary's zone.
     fn zone_courses(&self, recover: &[Action]) -> Vec<Vec<Action>> {
-        let (preset, mut replicas) = (&self.preset, self.replicas.clone());
+        let preset = &self.preset;
+        let mut replicas = self.replicas.clone();
         let neighbours = replicas.len() / preset.zones;
         let turns = if (1..replicas.len()).contains(&neighbours) { replicas.len() } else { 1 };
         let takes_coordinator =
@@ -145,14 +147,16 @@ impl Deployment {
 
     /// The ways in which a failure can go, from the fault to its repair.
     fn courses(&self, kind: DatabaseFailure) -> Vec<Vec<Action>> {
-        let (primary, servers) = (self.primary, self.session.world.servers().collect::<Vec<_>>());
+        let primary = self.primary;
+        let servers = self.session.world.servers().collect::<Vec<_>>();
         let apply = |commands, text: &str| vec![Action::Apply(commands, text.to_owned())];
         let on =
             |servers: &[ServerId], command: fn(ServerId) -> Command| servers.iter().copied().map(command).collect();
         let destroy =
             |server| apply(vec![Command::Kill { server }], &format!("**{server} is destroyed,** with its disk."));
         let heal = apply(vec![Command::HealAll], "The network heals.");
-        let (hold, delay) = (self.writes_for(self.hold()), self.writes_for(OPERATOR_DELAY));
+        let hold = self.writes_for(self.hold());
+        let delay = self.writes_for(OPERATOR_DELAY);
         let is_manual = self.preset.is_failover_manual && !self.replicas.is_empty();
         let failover = self.failover(&self.replicas);
         let recover = vec![Action::Recover(Some(Span::from_micros(self.hold().as_micros() / 4 * 3)))];

@@ -116,8 +116,10 @@ impl DatabaseFailure {
 
     /// What happens, as a clause in the system's words.
     pub(super) fn clause(self, preset: &Preset) -> String {
-        let (words, servers) = (&preset.words, preset.servers.len());
-        let (follower, has_leader) = (words.follower, !words.leader.is_empty());
+        let words = &preset.words;
+        let servers = preset.servers.len();
+        let follower = words.follower;
+        let has_leader = !words.leader.is_empty();
         let is_shared = preset.is_on_one_machine && servers > 1;
         let victim = if has_leader { format!("the {}", words.leader) } else { format!("a {}", words.server) };
         match self {

@@ -67,7 +67,8 @@ impl RemedyTrials {
             self.selection.conclude(Verdict::Fails);
             return false;
         };
-        let (has_ended, loss) = (search.step(), severity(search.loss));
+        let has_ended = search.step();
+        let loss = severity(search.loss);
         let helps = self.selection.best.as_ref().map_or(loss < severity(self.loss), |best| loss <= severity(best.loss));
         if helps && !has_ended {
             self.search = Some(search);
@@ -82,7 +83,8 @@ impl RemedyTrials {
 
 impl DatabaseRemedy {
     fn new(original: &Configuration, search: &RowSearch) -> Self {
-        let (configuration, words) = (search.deployment.configuration.clone(), &search.deployment.preset.words);
+        let configuration = search.deployment.configuration.clone();
+        let words = &search.deployment.preset.words;
         let names = original.system().settings().iter().map(|setting| setting.name);
         let names: Vec<&str> = names.filter(|name| configuration.text(name) != original.text(name)).collect();
         let loss = match search.loss {

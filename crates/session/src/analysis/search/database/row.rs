@@ -26,7 +26,8 @@ impl RowSearch {
         let own = keeps_machines.then(|| deployment.while_machines_run()).flatten();
         let deployment = own.map_or_else(|| Rc::clone(deployment), Rc::new);
         let rehearsal = Rehearsal::new(&deployment.session.world, deployment.load());
-        let (loss, outage) = (DataLoss::NotFound, WriteOutage::NotFound);
+        let loss = DataLoss::NotFound;
+        let outage = WriteOutage::NotFound;
         Self { deployment, failure, loss, outage, rehearsal, experiment: None }
     }
 

@@ -38,7 +38,8 @@ pub(super) fn shrunk(deployment: &Deployment, failure: DatabaseFailure, trial: &
 /// The same run as a session, which keeps its events.
 pub(super) fn replay(deployment: &Deployment, trial: &Trial) -> Opening {
     let since_start = |timed: TimedCommand| TimedCommand { at: Time::ZERO + timed.at.since(trial.start), ..timed };
-    let (session, commands) = (&deployment.session, trial.commands(0..usize::MAX).map(since_start).collect());
+    let session = &deployment.session;
+    let commands = trial.commands(0..usize::MAX).map(since_start).collect();
     Opening::like_until(session.scenario(), session.seed(), commands, trial.world.now().since(trial.start))
         .for_experiment()
 }
@@ -114,7 +115,8 @@ pub(super) fn scenario(
         told.push((event.at, text, server));
     }
     told.sort_by_key(|(at, ..)| *at);
-    let (mut steps, mut before) = (Vec::new(), None);
+    let mut steps = Vec::new();
+    let mut before = None;
     for (at, text, server) in told.into_iter().take(STEPS_LIMIT - 1) {
         let gap = at.since(before.replace(at).unwrap_or(at));
         let text = if gap < Span::from_millis(1_000) { text } else { format!("{} later: {text}", duration(gap)) };

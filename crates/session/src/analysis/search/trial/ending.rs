@@ -59,7 +59,8 @@ impl ScheduleRun {
             Some(request) => return self.end(origin, target, Some(request)),
             None => {}
         }
-        let (now, world) = (self.session.now(), &self.session.world);
+        let now = self.session.now();
+        let world = &self.session.world;
         match probe.pending.map(|(operation, is_late)| (operation, is_late, world.outcome_of(operation))) {
             Some((.., None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
             Some((operation, is_late, Some(Outcome::Refused(_) | Outcome::Unknown))) => {

@@ -218,7 +218,8 @@ impl ScheduleRun {
             let left = limit.since(self.session.now()).as_micros().saturating_sub(1);
             until = limit - Span::from_micros(left - left % origin.unit.as_micros());
         }
-        let (roles, responder) = (&mut self.roles, &mut self.responder);
+        let roles = &mut self.roles;
+        let responder = &mut self.responder;
         let last_request = self.requests.last().map(|(operation, _)| *operation);
         let asked = self.requests.last().and_then(|(_, command)| requests::pinned_server(command));
         let is_awaited = |kind: &EventKind| {
@@ -318,7 +319,9 @@ impl ScheduleRun {
             self.writes += 1;
         }
         self.repairs.retain(|repair| *repair != command);
-        let (repair, is_fault, is_loss) = (repair_of(&command), is_counted(&command), destroys_data(&command));
+        let repair = repair_of(&command);
+        let is_fault = is_counted(&command);
+        let is_loss = destroys_data(&command);
         let operation = self.session.apply(command.clone()).ok()?;
         self.is_idle = false;
         match (operation, &mut self.apart) {

@@ -95,7 +95,8 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: &str) -> Option<State
         }
     }
     let promise = (!session.settings().needs_interpreter()).then(|| session.consistency_promise(file).sentence);
-    let (proof, promise) = (Statement::quote(&blame.sentence), promise.map(|text| say![" ", Statement::quote(text)]));
+    let proof = Statement::quote(&blame.sentence);
+    let promise = promise.map(|text| say![" ", Statement::quote(text)]);
     Some(say!["The history of ", Statement::quote(file), " is not linearizable. ", proof, promise])
 }
 

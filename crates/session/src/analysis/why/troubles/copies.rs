@@ -100,7 +100,8 @@ fn explain(
         steps.list_all(
             incidents().rfind(is_report).into_iter().chain(incidents().rfind(is_promotion)).map(|event| event.id),
         );
-        let (leader, name) = (description.roles()?.leader, Statement::quote(session.file_name(file)));
+        let leader = description.roles()?.leader;
+        let name = Statement::quote(session.file_name(file));
         let lacks = say![" has diverged: it has updates that the ", leader, " lacks, and no longer follows it. "];
         return Some(say![Claim::Diverged(vec![server]), lacks, "Its copy of ", name, " gets no new writes."]);
     }
@@ -126,8 +127,8 @@ fn explain(
 
 fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Option<Statement> {
     let EventKind::OperationFound { file, .. } = read.ended.kind else { return None };
-    let (name, piece) =
-        (Statement::quote(session.file_name(file)), session.world.description(session.world.group_of(file)?).piece());
+    let name = Statement::quote(session.file_name(file));
+    let piece = session.world.description(session.world.group_of(file)?).piece();
     steps.list(read.ended.id);
     let (answered, sources) = sources(session.events().up_to(read.ended.id), read)?;
     let events = session.events().up_to(answered);

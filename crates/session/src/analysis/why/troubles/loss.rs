@@ -113,7 +113,8 @@ fn ends_with_deletion(session: &Session, row: &LedgerRow) -> bool {
 
 /// How an acknowledged write was lost.
 fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: &Attribution) -> Option<Statement> {
-    let (lost, name) = (session.loss_to_explain(file)?, Statement::quote(session.file_name(file)));
+    let lost = session.loss_to_explain(file)?;
+    let name = Statement::quote(session.file_name(file));
     let trace = Trace::of(session, session.events(), file, lost.operation)?;
     let headline = if lost.deletes {
         say!["The deletion of ", name, " was undone. "]
@@ -140,7 +141,8 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
         steps.list_all(trace.discarded.iter().copied().take(LISTED));
         return Some(say![headline, Claim::Outranked { version: lost.version, winner }, "."]);
     }
-    let (end, reason) = (list_end(steps, session, &trace, attribution), session.ledger_reason(file).1);
+    let end = list_end(steps, session, &trace, attribution);
+    let reason = session.ledger_reason(file).1;
     let left = reason
         .claims()
         .find(|claim| matches!(claim, Claim::Shards { left, .. } if *left == trace.holders.len()))
@@ -203,7 +205,8 @@ fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace)
     list_isolation(steps, session, trace);
     steps.list_all(if trace.index == 0 { Some(trace.logged) } else { trace.answered });
     let Some(at) = trace.answered else { return say!["It was acknowledged when its client asked again."] };
-    let (disks, memory) = (trace.having(Medium::Disk), trace.having(Medium::Memory));
+    let disks = trace.having(Medium::Disk);
+    let memory = trace.having(Medium::Memory);
     let holding = match (disks.len(), memory.len()) {
         // No event says what the user's code keeps in memory.
         (0, _) if session.settings().needs_interpreter() => {
@@ -287,7 +290,8 @@ impl Cause {
     fn clause(self, trace: &Trace, mut losses: Vec<(ServerId, EventId)>) -> Statement {
         losses.sort_unstable();
         let number = |one, many| if losses.len() == 1 { one } else { many };
-        let (servers, write) = (Claim::LostAt(losses.clone()), trace.name());
+        let servers = Claim::LostAt(losses.clone());
+        let write = trace.name();
         match self {
             Self::Disk => say![number("the disk of ", "the disks of "), servers, number(" was lost", " were lost")],
             Self::Removal => say![servers, " left the cluster"],
@@ -369,7 +373,8 @@ fn list_survivors(steps: &mut Steps<'_>, session: &Session, deletion: &Trace, re
     let version =
         reason.claims().find_map(|claim| if let Claim::Has { version, .. } = claim { Some(*version) } else { None })?;
     let forgotten = deletion.taken.values().copied().min().filter(|_| deletion.promoted.is_none())?;
-    let (events, file) = (session.events(), deletion.file);
+    let events = session.events();
+    let file = deletion.file;
     let write = events.about(Subject::Version(file, version)).find_map(|event| match event.kind {
         EventKind::UpdateLogged { operation, .. } => Some(operation),
         _ => None,

@@ -53,10 +53,12 @@ impl Kind for Outage {
 }
 
 fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, kind: Outage) -> Statement {
-    let (events, name) = (session.events(), Statement::quote(session.file_name(file)));
+    let events = session.events();
+    let name = Statement::quote(session.file_name(file));
     steps.list_all(events.about(Subject::Acknowledged(file)).next_back().map(|done| done.id));
     let group = session.world.group_of(file);
-    let (reason, outage) = (session.ledger_reason(file).1, session.world.outage(file));
+    let reason = session.ledger_reason(file).1;
+    let outage = session.world.outage(file);
     if outage.is_some() && !reason.claims().any(|claim| matches!(claim, Claim::StoppedHolders { .. })) {
         let is_decision =
             |event: &&Event| leads(&event.kind) == group && !matches!(event.kind, EventKind::InSyncChanged { .. });

@@ -31,8 +31,10 @@ enum Harm {
 
 impl Probed {
     pub fn of(session: &Session, name: &str) -> Option<Self> {
-        let (mut run, read) = (probe::silenced(session), probe::read(name));
-        let (file, content) = (name.to_owned(), Content::new(b"0"));
+        let mut run = probe::silenced(session);
+        let read = probe::read(name);
+        let file = name.to_owned();
+        let content = Content::new(b"0");
         let write = FileRequest::Write { file, content, placement: Placement::EveryServer };
         let clients = probe::clients(&run);
         Self::joined(clients.iter().filter_map(|client| Self::of_request(&mut run, *client, &read)))
@@ -52,7 +54,8 @@ impl Probed {
 
     fn of_request(run: &mut Session, client: ClientId, request: &FileRequest) -> Option<(Harm, String)> {
         let result = probe::by_client(run, client, request)?;
-        let (name, world) = (request.file(), &run.world);
+        let name = request.file();
+        let world = &run.world;
         let file = row_of(world, name)?.file;
         match result {
             Ok(operation) => world.lost_writes(file).iter().any(|lost| lost.operation == operation).then(|| {

@@ -74,7 +74,8 @@ fn service_of<'n>(name: &'n str, service: Item<'n>, root: Item<'n>) -> Container
     container.more_variables = service.any("env_file").map(|item| item.line);
     container.mounts.extend(service.get("volumes").items().map(|item| mount(item, root.get("volumes"))));
     for item in service.get("configs").items() {
-        let (source, target) = (item.get("source").text(), item.any("target").map_or("/", Item::text));
+        let source = item.get("source").text();
+        let target = item.any("target").map_or("/", Item::text);
         let source = root.get("configs").get(source).get("file").text();
         container.mounts.extend((target != "/").then_some(Mount {
             line: item.line,

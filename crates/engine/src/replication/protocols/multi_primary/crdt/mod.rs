@@ -35,7 +35,8 @@ pub(super) enum Delta {
 impl Crdt {
     /// The delta for a change. A write of the whole file counts as its difference from this site's value.
     pub(super) fn prepare(&self, data_type: DataType, change: &Change, lamport: u64, dot: Dot) -> Delta {
-        let (id, before) = (Id { lamport, dot }, self.value());
+        let id = Id { lamport, dot };
+        let before = self.value();
         let after = match change {
             Change::Put(content) => content.bytes().to_vec(),
             Change::Edit(edit) => edit.apply(before.bytes()),

@@ -23,7 +23,8 @@ pub struct SetDelta {
 impl Set {
     /// The delta after which the set has these lines. The item `renewed` gets a new tag even if the set has it.
     pub(super) fn prepare(&self, id: Id, wanted: &[u8], renewed: Option<&[u8]>) -> SetDelta {
-        let (mut known, mut kept) = (BTreeSet::new(), BTreeSet::new());
+        let mut known = BTreeSet::new();
+        let mut kept = BTreeSet::new();
         known.extend(self.0.values().map(|item| &**item).filter(|item| Some(*item) != renewed));
         kept.extend(lines(wanted));
         let added = lines(wanted).filter(|line| known.insert(*line)).map(Arc::from).collect();
