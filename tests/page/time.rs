@@ -45,9 +45,9 @@ const LOG_STATE: &str = "const log = document.querySelector('[data-testid=log]')
     return [log.dataset.follows, away, clock - parseFloat(last.querySelector('time').textContent)];";
 
 /// How far the last line may be from the end of the log, in pixels.
-const MAX_OFFSET_PX: f64 = 2.0;
+const OFFSET_PX_LIMIT: f64 = 2.0;
 /// How far the log may lag behind the clock at 1×, in seconds. It updates within 0.2 s, but frames may be slow here.
-const MAX_LAG_SECONDS: f64 = 1.0;
+const LAG_SECONDS_LIMIT: f64 = 1.0;
 
 /// Measures the virtual microseconds per frame if each step takes a millisecond. It replaces `performance.now`, so this
 /// machine's speed doesn't matter. `cargo xtask bench --page` measures real frames.
@@ -81,10 +81,10 @@ async fn check_log_follows(page: &Page, when: &str) {
         let state = page.script(LOG_STATE, Vec::new()).await;
         assert_eq!(state[0], json!("true"), "{when} the log has stopped following: {state}");
         assert!(
-            state[1].as_f64().is_some_and(|away| away.abs() <= MAX_OFFSET_PX),
+            state[1].as_f64().is_some_and(|away| away.abs() <= OFFSET_PX_LIMIT),
             "{when} it is not at its end: {state}"
         );
-        assert!(state[2].as_f64().is_some_and(|behind| behind <= MAX_LAG_SECONDS), "{when} it has stopped: {state}");
+        assert!(state[2].as_f64().is_some_and(|behind| behind <= LAG_SECONDS_LIMIT), "{when} it has stopped: {state}");
     }
 }
 
@@ -135,7 +135,7 @@ fn the_log_follows_a_split_brain_in_real_time() {
         eventually(async || {
             let state = page.script(LOG_STATE, Vec::new()).await;
             assert_eq!(state[0], json!("true"), "the log has stopped following: {state}");
-            assert!(state[1].as_f64().is_some_and(|away| away <= MAX_OFFSET_PX), "it is not at its end: {state}");
+            assert!(state[1].as_f64().is_some_and(|away| away <= OFFSET_PX_LIMIT), "it is not at its end: {state}");
             let last = "return parseFloat(document.querySelector('[data-testid=log] li:last-child time').textContent);";
             let last_seconds = page.script(last, Vec::new()).await.as_f64().unwrap_or_default();
             (last_seconds >= 2.9).then_some(()).ok_or(format!("the log is stuck at {last_seconds} s"))

@@ -10,7 +10,7 @@ use super::options::{Family, Options};
 use super::run::generate;
 use super::verdicts;
 
-const MAX_SEEDS: u64 = 1_000;
+const SEEDS_LIMIT: u64 = 1_000;
 /// Mutations that only state machine tests detect: see `crates/engine/tests/protocol/`.
 pub const BY_THE_STATE_MACHINE: [Mutation; 2] = [Mutation::CountOldAcks, Mutation::KeepAcksOfLostDisk];
 /// A mutation that random runs rarely trigger. [`verdicts`] has a short run for it.
@@ -66,7 +66,7 @@ pub fn complaint(options: &Options, mutation: Mutation) -> Option<&'static str> 
 
 /// The family in which the check failed, and the number of seeds that it took.
 fn caught(families: [Family; 3], mutation: Mutation, by: &str) -> Option<(Family, u64)> {
-    for seed in 0..MAX_SEEDS {
+    for seed in 0..SEEDS_LIMIT {
         for family in families {
             let options = Options::draw(family, seed);
             // A run that also fails without the mutation proves nothing.

@@ -4,7 +4,7 @@ use replicarium::session::{RUN_LIMIT, exact_span};
 use replicarium::sim::{Purpose, Span, Streams};
 
 /// The longest scripted run at the default pace. The slowest pace stretches it to a scenario's limit of one hour.
-const LONGEST_RUN_MS: u64 = 18_000;
+const RUN_MS_LIMIT: u64 = 18_000;
 /// Links and disks slow down with the timers only this far, so slower runs also have timers far above their round trips.
 const SLOWEST_LINKS: Pace = Pace { percent: 2_000 };
 
@@ -25,7 +25,7 @@ impl Pace {
         }
         let mut stream = Streams::new(seed).stream(Purpose::Exercise, (1, 0));
         let least = 2 << stream.below(14);
-        Self { percent: (least + stream.below(least)).min(RUN_LIMIT.as_micros() / (10 * LONGEST_RUN_MS)) }
+        Self { percent: (least + stream.below(least)).min(RUN_LIMIT.as_micros() / (10 * RUN_MS_LIMIT)) }
     }
 
     pub fn stretch(self, span: Span) -> Span {

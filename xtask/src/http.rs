@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 
 /// The most bytes of a request that are read. Other servers on `localhost` may have left many cookies.
-const MAX_REQUEST_BYTES: u64 = 1 << 20;
-const MAX_HEADERS: usize = 100;
+const REQUEST_BYTES_LIMIT: u64 = 1 << 20;
+const HEADERS_LIMIT: usize = 100;
 
 /// The answer to a request.
 pub struct Response {
@@ -93,13 +93,13 @@ impl Drop for Server {
 }
 
 fn respond(mut stream: &TcpStream, answer: impl Fn(&str) -> Response) -> io::Result<()> {
-    let mut reader = BufReader::new(stream.take(MAX_REQUEST_BYTES));
+    let mut reader = BufReader::new(stream.take(REQUEST_BYTES_LIMIT));
     let mut head = Vec::new();
     while reader.read_until(b'\n', &mut head)? > "\r\n".len() {}
     if head.is_empty() {
         return Ok(());
     }
-    let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
+    let mut headers = [httparse::EMPTY_HEADER; HEADERS_LIMIT];
     let mut request = httparse::Request::new(&mut headers);
     let response = match (request.parse(&head), request.method, request.path) {
         (Ok(httparse::Status::Complete(_)), Some("GET" | "HEAD"), Some(target)) => answer(target),

@@ -16,7 +16,7 @@ const COMMAND_DEPTH: u32 = 3;
 /// The longest time that one call may ask for, in milliseconds: an hour of virtual time.
 const SPAN_LIMIT_MS: f64 = 3_600_000.0;
 /// The largest integer that a JavaScript number represents exactly.
-const SAFE_INTEGER_MAX: f64 = 9_007_199_254_740_991.0;
+const SAFE_INTEGER_LIMIT: f64 = 9_007_199_254_740_991.0;
 
 /// Converts a value to plain JavaScript objects, arrays, strings and numbers.
 pub fn to_js(value: &impl Serialize) -> Result<JsValue, Error> {
@@ -103,10 +103,10 @@ pub fn span(milliseconds: &JsValue, what: &str) -> Result<Span, Error> {
 #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is a whole number from 0 to 2^53")]
 pub fn whole(value: &JsValue, what: &str) -> Result<u64, Error> {
     let number = number(value, what)?;
-    if (0.0..=SAFE_INTEGER_MAX).contains(&number) && libm::trunc(number).total_cmp(&number).is_eq() {
+    if (0.0..=SAFE_INTEGER_LIMIT).contains(&number) && libm::trunc(number).total_cmp(&number).is_eq() {
         Ok(number as u64)
     } else {
-        Err(error(format!("{what} must be a whole number from 0 to {SAFE_INTEGER_MAX}, not {number}")))
+        Err(error(format!("{what} must be a whole number from 0 to {SAFE_INTEGER_LIMIT}, not {number}")))
     }
 }
 

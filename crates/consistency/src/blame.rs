@@ -7,7 +7,7 @@ use crate::report::{Blame, BlameKind};
 use crate::wording::{after, count, label, noun, past, shown};
 
 /// The most operations that a sentence lists.
-const NAMED_MAX: usize = 6;
+const NAMED_LIMIT: usize = 6;
 
 /// `core` holds ascending indices of actions, at least one.
 pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], minimal: bool) -> Blame {
@@ -37,7 +37,7 @@ pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], mini
         let named = operations
             .iter()
             .map(|&id| &history.operations()[id])
-            .filter(|_| core.len() > 1 && operations.len() <= NAMED_MAX);
+            .filter(|_| core.len() > 1 && operations.len() <= NAMED_LIMIT);
         let named: Vec<String> =
             named.map(|operation| format!("{} {}", shown(&operation.client), label(operation))).collect();
         let list = if named.is_empty() { String::new() } else { format!(" ({})", named.join("; ")) };

@@ -5,7 +5,7 @@ use crate::report::{Answer, KeyReport, Level, Report, Verdict};
 use crate::wording::{count, label, place, shown};
 
 /// The length of each list. The JSON shape has everything.
-const ITEMS_MAX: usize = 10;
+const ITEMS_LIMIT: usize = 10;
 
 impl Report {
     /// The report for a terminal. `history` must be the one that was judged.
@@ -28,7 +28,7 @@ impl Report {
         ];
         let notable = |key: &&KeyReport| !matches!(key.verdict, Verdict::Yes(_)) || !key.anomalies.is_empty();
         let keys: Vec<&KeyReport> = self.keys.iter().filter(notable).collect();
-        for key in keys.iter().take(ITEMS_MAX) {
+        for key in keys.iter().take(ITEMS_LIMIT) {
             describe_key(history, key, &mut lines);
         }
         lines.extend(remainder("\n", keys.len()));
@@ -39,12 +39,12 @@ impl Report {
 fn describe_key(history: &History, key: &KeyReport, lines: &mut Vec<String>) {
     lines.push(format!("\nKey {}: {}", shown(&key.key), key.sentence()));
     if let Verdict::No(blame) = &key.verdict {
-        let listed = if blame.operations.len() <= ITEMS_MAX { &blame.operations } else { &blame.core };
-        for &id in listed.iter().take(ITEMS_MAX) {
+        let listed = if blame.operations.len() <= ITEMS_LIMIT { &blame.operations } else { &blame.core };
+        for &id in listed.iter().take(ITEMS_LIMIT) {
             let operation = &history.operations()[id];
             lines.push(format!("  {}: {} ({})", shown(&operation.client), label(operation), place(history, operation)));
         }
-        lines.extend(remainder("  ", ITEMS_MAX + blame.operations.len() - listed.len().min(ITEMS_MAX)));
+        lines.extend(remainder("  ", ITEMS_LIMIT + blame.operations.len() - listed.len().min(ITEMS_LIMIT)));
         if !blame.minimal {
             lines.push("  The budget ran out, so some of these operations may be unnecessary.".to_owned());
         }
@@ -57,7 +57,7 @@ fn describe_key(history: &History, key: &KeyReport, lines: &mut Vec<String>) {
     if !key.anomalies.is_empty() {
         lines.push("  Anomalies:".to_owned());
     }
-    for anomaly in key.anomalies.iter().take(ITEMS_MAX) {
+    for anomaly in key.anomalies.iter().take(ITEMS_LIMIT) {
         let place = place(history, &history.operations()[anomaly.read]);
         lines.push(format!("    {} ({place}): {}", anomaly.kind.keyword(), anomaly.sentence));
     }
@@ -65,5 +65,5 @@ fn describe_key(history: &History, key: &KeyReport, lines: &mut Vec<String>) {
 }
 
 fn remainder(indent: &str, total: usize) -> Option<String> {
-    (total > ITEMS_MAX).then(|| format!("{indent}… and {} more.", total - ITEMS_MAX))
+    (total > ITEMS_LIMIT).then(|| format!("{indent}… and {} more.", total - ITEMS_LIMIT))
 }

@@ -2,7 +2,7 @@
 
 use crate::history::{Call, Edit, History, Operation, Outcome, TimeUnit, Value};
 
-const SHOWN_CHARACTERS_MAX: usize = 40;
+const SHOWN_CHARACTERS_LIMIT: usize = 40;
 
 /// Outside text on one short line. The middle is cut, since values that grow by appends differ at the end.
 pub(crate) fn shown(text: &str) -> String {
@@ -10,10 +10,10 @@ pub(crate) fn shown(text: &str) -> String {
         return "\"\"".to_owned();
     }
     let length = text.chars().count();
-    let half = SHOWN_CHARACTERS_MAX / 2;
+    let half = SHOWN_CHARACTERS_LIMIT / 2;
     let mut result = String::new();
     for (index, character) in text.chars().enumerate() {
-        if length <= SHOWN_CHARACTERS_MAX || index < half - 1 || index >= length - half {
+        if length <= SHOWN_CHARACTERS_LIMIT || index < half - 1 || index >= length - half {
             let invisible = matches!(character, '\0'..='\u{1f}' | '\u{7f}'..='\u{9f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{fffe}' | '\u{ffff}');
             result.push(if invisible { '\u{fffd}' } else { character });
         } else if index == half {

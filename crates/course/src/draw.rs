@@ -56,7 +56,7 @@ impl Value {
 }
 
 /// How deeply drawn values may refer to each other. The limit stops cycles.
-const MAX_DEPTH: usize = 8;
+const DEPTH_LIMIT: usize = 8;
 
 /// Replaces each `{{name}}` in an exercise's text with the variant's value.
 ///
@@ -97,7 +97,7 @@ const UNCLOSED: &str = "expected }} after {{ and a name";
 /// Evaluates the expression between `{{` and `}}`.
 fn evaluate(name: &str, values: &BTreeMap<String, String>, depth: usize) -> Result<String, String> {
     let name = name.trim();
-    if depth > MAX_DEPTH {
+    if depth > DEPTH_LIMIT {
         return Err(format!("{} leads back to itself", quoted(name)));
     }
     if let Some(value) = values.get(name) {

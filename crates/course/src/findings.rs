@@ -1,7 +1,7 @@
 //! The lint's findings, deduplicated, each with the variants that it affects.
 
 /// The maximum number of seeds listed in a message.
-const MAX_LISTED_SEEDS: usize = 3;
+const LISTED_SEEDS_LIMIT: usize = 3;
 
 /// One problem found by the lint.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,8 +53,8 @@ impl Findings {
 }
 
 fn variants_of(seeds: &[u64]) -> String {
-    let named: Vec<String> = seeds.iter().take(MAX_LISTED_SEEDS).map(u64::to_string).collect();
-    match seeds.len().saturating_sub(MAX_LISTED_SEEDS) {
+    let named: Vec<String> = seeds.iter().take(LISTED_SEEDS_LIMIT).map(u64::to_string).collect();
+    match seeds.len().saturating_sub(LISTED_SEEDS_LIMIT) {
         0 if seeds.len() == 1 => format!("in the variant of seed {}", named.join("")),
         0 => format!("in the variants of the seeds {}", named.join(", ")),
         more => format!("in the variants of the seeds {} and {more} more", named.join(", ")),

@@ -26,7 +26,7 @@ const MIN_VARIANTS: usize = 6;
 /// How many seeds are tried to cover every value that an exercise can draw.
 const SEEDS_TRIED: u64 = 2_000;
 /// The maximum number of further combinations of drawn values that are parsed.
-const MAX_COMBINATIONS: usize = 200;
+const COMBINATIONS_LIMIT: usize = 200;
 /// The minimum number of typical wrong attempts in a build or break challenge.
 const MIN_WRONG_ATTEMPTS: usize = 2;
 
@@ -295,7 +295,7 @@ fn combinations(exercise: &Exercise, others: &[u64]) -> Vec<u64> {
         return Vec::new();
     }
     let mut covered: BTreeSet<Vec<(&str, usize)>> = others.iter().map(|seed| drawn(*seed)).collect();
-    (0..SEEDS_TRIED).filter(|seed| covered.insert(drawn(*seed))).take(MAX_COMBINATIONS).collect()
+    (0..SEEDS_TRIED).filter(|seed| covered.insert(drawn(*seed))).take(COMBINATIONS_LIMIT).collect()
 }
 
 /// Finds criteria that hold without any work, or that are never missed. `empty_attempt` is the grade for doing nothing.

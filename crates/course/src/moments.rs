@@ -8,14 +8,14 @@ use replicarium_session::Session;
 use super::criterion::Criterion;
 
 const SHORTEST_CYCLE: Span = Span::from_millis(1_000);
-const LONGEST_CYCLE: Span = Span::from_millis(120_000);
+const CYCLE_LIMIT: Span = Span::from_millis(120_000);
 /// More critical moments than this are thinned out evenly.
 const CRITICAL_LIMIT: usize = 200;
 
 /// The time over which the moments are spread: one cycle of the design's slowest backup schedule.
 pub(super) fn cycle(scenario: &Scenario) -> Span {
     let intervals = scenario.backups().into_iter().flat_map(|backup| [backup.every, backup.log_archive]).flatten();
-    intervals.max().unwrap_or_default().clamp(SHORTEST_CYCLE, LONGEST_CYCLE)
+    intervals.max().unwrap_or_default().clamp(SHORTEST_CYCLE, CYCLE_LIMIT)
 }
 
 pub(super) fn even(cycle: Span, moments: u8) -> Vec<Span> {

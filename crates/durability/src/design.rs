@@ -17,8 +17,8 @@ pub struct Design {
 }
 
 impl Design {
-    pub(crate) const MAX_WIDTH: u32 = 100;
-    pub(crate) const MAX_PARITY: u32 = 16;
+    pub(crate) const WIDTH_LIMIT: u32 = 100;
+    pub(crate) const PARITY_LIMIT: u32 = 16;
 
     /// Whole copies.
     #[must_use]
@@ -47,10 +47,10 @@ impl Design {
     pub(crate) fn checked(self) -> Result<Self, String> {
         if self.data == 0 {
             Err("a file needs at least one copy or data shard".into())
-        } else if self.parity > Self::MAX_PARITY {
-            Err(format!("use at most {} copies or {} parity shards", Self::MAX_PARITY + 1, Self::MAX_PARITY))
-        } else if self.width() > Self::MAX_WIDTH {
-            Err(format!("use at most {} shards", Self::MAX_WIDTH))
+        } else if self.parity > Self::PARITY_LIMIT {
+            Err(format!("use at most {} copies or {} parity shards", Self::PARITY_LIMIT + 1, Self::PARITY_LIMIT))
+        } else if self.width() > Self::WIDTH_LIMIT {
+            Err(format!("use at most {} shards", Self::WIDTH_LIMIT))
         } else {
             Ok(self)
         }

@@ -120,7 +120,7 @@ impl Goal {
         let zones = format::counted(parameters.zones.into(), "zone");
         let width = parameters.max_width.min(parameters.disks);
         // No design is safer than the most copies.
-        let most = Design::MAX_PARITY + 1;
+        let most = Design::PARITY_LIMIT + 1;
         let safest = Parameters { data: 1, parity: most - 1, disks: parameters.disks.max(most), ..parameters.clone() };
         let limit = if parameters.disks < parameters.max_width { "more disks" } else { "a higher max_width" };
         let has_zone_failures =
@@ -219,7 +219,7 @@ impl Model {
         let parameters = self.parameters();
         let mut candidates: Vec<((f64, f64), Design)> = Vec::new();
         for width in 1..=parameters.max_width.min(parameters.disks) {
-            for parity in 0..width.min(Design::MAX_PARITY + 1) {
+            for parity in 0..width.min(Design::PARITY_LIMIT + 1) {
                 let candidate = Parameters { data: width - parity, parity, ..parameters.clone() };
                 let cost = Cost::new(&candidate);
                 let key = (cost.price_per_terabyte, cost.overhead);

@@ -11,9 +11,9 @@ use replicarium_stage::scene::featured::featured;
 pub(crate) use replicarium_stage::scene::is_service;
 
 /// *Add a server* is offered until the cluster has this many.
-pub(crate) const MOST_SERVERS: usize = 8;
+pub(crate) const SERVERS_LIMIT: usize = 8;
 /// *Write a file* creates files until there are this many, and then writes new versions.
-const MOST_FILES: usize = 3;
+const FILES_LIMIT: usize = 3;
 const NEW_FILES: [&str; 4] = ["todo.txt", "report.txt", "diary.txt", "letter.txt"];
 const TEXTS: [&str; 5] = ["Buy milk\n", "Call Bob\n", "Pay Ann $10\n", "Feed the cat\n", "Book a table\n"];
 
@@ -173,7 +173,7 @@ impl Action {
         match self {
             Self::Write | Self::Read if is_service(view) => Command::Call { service: view.services[0].name.clone() },
             Self::Write => {
-                let known = newest_text_file(view).filter(|_| view.ledger.rows.len() >= MOST_FILES);
+                let known = newest_text_file(view).filter(|_| view.ledger.rows.len() >= FILES_LIMIT);
                 let file = featured.or(known).or_else(|| unstored_file(view)).unwrap_or_else(|| new_file(view));
                 Command::Write {
                     file,

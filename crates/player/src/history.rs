@@ -9,7 +9,7 @@ use replicarium_session::{HistoryRecorder, JudgedHistory, Session};
 use crate::story::client_name;
 
 /// More bars than this leave no room for their labels on a phone.
-const MOST_BARS: usize = 7;
+const BARS_LIMIT: usize = 7;
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct HistoryPanel {
@@ -47,9 +47,9 @@ impl HistoryPanel {
         let failing = key.filter(|key| key.holds(Level::Linearizable) == Answer::No);
         let picture = key.map(|key| {
             let mut window = Window::default();
-            window.bars_max = MOST_BARS;
-            if failing.is_none() && key.operations.len() > MOST_BARS {
-                let first = &history.operations()[key.operations[key.operations.len() - MOST_BARS]];
+            window.bars_max = BARS_LIMIT;
+            if failing.is_none() && key.operations.len() > BARS_LIMIT {
+                let first = &history.operations()[key.operations[key.operations.len() - BARS_LIMIT]];
                 window.window = Some((first.invoked.time, whole.now().since(whole.start()).as_micros()));
             }
             Picture::new(&history, key, &window)

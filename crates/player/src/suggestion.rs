@@ -4,7 +4,7 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::world::{Command, ServerStatus, ServerView};
 
-use crate::action::{Action, Button, MOST_SERVERS, is_service};
+use crate::action::{Action, Button, SERVERS_LIMIT, is_service};
 use crate::run::Run;
 use crate::story::{Topic, has_siblings, live_copies};
 use replicarium_stage::scene::Topology;
@@ -248,7 +248,7 @@ impl Guide<'_> {
                 NextPress::Act(Action::AddServer),
                 "Add a server, so that the primary has a replica.",
             )
-            .filter(|_| self.run.view().servers.len() < MOST_SERVERS)
+            .filter(|_| self.run.view().servers.len() < SERVERS_LIMIT)
         }
     }
 
@@ -268,7 +268,7 @@ impl Guide<'_> {
             |timed| matches!(&timed.command, Command::Write { file, .. } if file.rsplit('.').next() != Some("txt")),
         );
         let is_first_fault = !given[..last_fault].iter().any(|timed| timed.command.is_fault());
-        let can_add = view.servers.len() < MOST_SERVERS && self.run.scene().topology != Topology::Pair;
+        let can_add = view.servers.len() < SERVERS_LIMIT && self.run.scene().topology != Topology::Pair;
         let is_short = self.running().count() < session.scenario().settings.servers.len();
         let write = self.write("Write a file: does the cluster still work?");
         let add =

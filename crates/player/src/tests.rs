@@ -23,7 +23,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use replicarium_stage::logs::Cell;
 
-use crate::action::{Action, Button, MOST_SERVERS};
+use crate::action::{Action, Button, SERVERS_LIMIT};
 use crate::run::Run;
 use crate::story::{Tone, Topic};
 use crate::suggestion::{NextPress, OPENING, suggest};
@@ -238,7 +238,7 @@ fn is_possible(step: &NextPress, view: &View) -> bool {
         NextPress::Act(Action::Restart(id) | Action::Resume(id)) => {
             status(id).is_some_and(|status| status != ServerStatus::Up)
         }
-        NextPress::Act(Action::AddServer) => view.servers.len() < MOST_SERVERS,
+        NextPress::Act(Action::AddServer) => view.servers.len() < SERVERS_LIMIT,
         NextPress::Act(_) | NextPress::WriteTwice => {
             view.servers.iter().any(|server| server.status == ServerStatus::Up)
         }
@@ -258,7 +258,7 @@ fn the_caption_and_its_suggestion_are_right_whatever_the_visitor_does() {
                 0..=3 if server.status == ServerStatus::Up => Some(Action::Kill(server.id)),
                 0..=3 => Some(Action::Restart(server.id)),
                 4 | 5 => Some(Action::Write),
-                6 if visit.run.view().servers.len() < MOST_SERVERS => Some(Action::AddServer),
+                6 if visit.run.view().servers.len() < SERVERS_LIMIT => Some(Action::AddServer),
                 7 => Some(Action::Store("me.png".to_owned(), Content::new(&[1; 900]))),
                 _ => None,
             };

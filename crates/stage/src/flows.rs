@@ -7,7 +7,7 @@ use replicarium_engine::world::{MessageKind, MessageView};
 /// The length of link that a symbol needs.
 const SYMBOL_LENGTH: f64 = 30.0;
 /// A link with more messages than this is busy, however long it is.
-const MOST_SYMBOLS: u32 = 5;
+const SYMBOLS_LIMIT: u32 = 5;
 
 /// The messages on one direction of a link, apart from heartbeats and lost ones.
 #[derive(Clone, Debug, PartialEq)]
@@ -57,7 +57,7 @@ pub(crate) fn busy(messages: &[MessageView], before: &[Flow], length: impl Fn(No
     flows.retain(|flow| {
         let was_busy = || before.iter().any(|earlier| (earlier.from, earlier.to) == (flow.from, flow.to));
         let is_crowded = || f64::from(flow.count) * SYMBOL_LENGTH > length(flow.from, flow.to);
-        flow.count > MOST_SYMBOLS || (flow.count > 2 && is_crowded()) || (flow.count > 1 && was_busy())
+        flow.count > SYMBOLS_LIMIT || (flow.count > 2 && is_crowded()) || (flow.count > 1 && was_busy())
     });
     flows
 }

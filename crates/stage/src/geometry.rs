@@ -5,7 +5,7 @@ mod way;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-pub use way::{MOST_CORNERS, Way};
+pub use way::{CORNERS_LIMIT, Way};
 use yew::AttrValue;
 
 /// A point of the stage.

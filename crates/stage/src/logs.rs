@@ -12,7 +12,7 @@ use crate::contents::change_label;
 /// The style sheet of [`Logs::table`].
 pub const STYLES: &str = include_str!("logs.css");
 /// The most entries of a log that are shown.
-pub const MOST_COLUMNS: usize = 14;
+pub const COLUMNS_LIMIT: usize = 14;
 
 /// What a log has at one index.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -104,13 +104,13 @@ fn state(server: &ConsensusServerView) -> String {
 }
 
 impl Logs {
-    /// The last [`MOST_COLUMNS`] indices of a group.
+    /// The last [`COLUMNS_LIMIT`] indices of a group.
     #[must_use]
     pub fn of(view: &ConsensusView, session: &Session) -> Self {
         let names = session.names();
         let last_of = |server: &ConsensusServerView| server.snapshot_index + server.log.len() as u64;
         let last = view.servers.iter().map(last_of).max().unwrap_or(0);
-        let first_index = last.saturating_sub(MOST_COLUMNS as u64) + 1;
+        let first_index = last.saturating_sub(COLUMNS_LIMIT as u64) + 1;
         let row = |server: &ConsensusServerView| {
             let is_up = server.status == ServerStatus::Up;
             let is_asking = matches!(server.role, Some(ConsensusRole::Candidate | ConsensusRole::PreCandidate));

@@ -15,7 +15,7 @@ use crate::shapes::{Palette, burst, shape};
 use crate::sprites::Sprites;
 
 /// With more messages than this their labels would cover each other.
-pub(crate) const MOST_LABELS: usize = 40;
+pub(crate) const LABELS_LIMIT: usize = 40;
 /// With more messages than this each is drawn smaller, by little at a time.
 const ROOMY: u32 = 48;
 /// The smallest size of a symbol, relative to its usual one.
@@ -126,7 +126,7 @@ impl Painter {
             if !is_copied {
                 target.symbol(message, &flight, size);
             }
-            if single.len() <= MOST_LABELS && flight.dying.is_none() {
+            if single.len() <= LABELS_LIMIT && flight.dying.is_none() {
                 labels.push((flight, surface.label(message)));
             }
         }

@@ -7,7 +7,7 @@ use super::quorum::{CARTS, LEVELS};
 use crate::model::Failure;
 use crate::trial::{Draw as _, Trial as _};
 
-const MAX_SEEDS: u64 = 1_000;
+const SEEDS_LIMIT: u64 = 1_000;
 
 type Family = fn(u64) -> Result<(), Failure>;
 
@@ -49,7 +49,7 @@ fn each_disabled_rule_fails_its_check() {
     for (rule, family, check) in RULES {
         break_on_purpose(Some(rule));
         let mut others = std::collections::BTreeSet::new();
-        let complaints = (0..MAX_SEEDS).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
+        let complaints = (0..SEEDS_LIMIT).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
         match complaints.inspect(|(_, found)| others.extend([*found])).find(|(_, found)| *found == check) {
             Some((seed, _)) => println!("{rule:?}: {check} with seed {seed}"),
             None => unnoticed.push(format!("{rule:?}: not {check}, but {others:?}")),

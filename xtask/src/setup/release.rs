@@ -13,10 +13,10 @@ use crate::process::{command, output, quietly};
 use crate::project;
 
 /// The seconds that a server may take to connect, or may stall. It is short, so that an offline machine fails quickly.
-const SILENCE_SECONDS_MAX: u32 = 4;
+const SILENCE_SECONDS_LIMIT: u32 = 4;
 
 /// The same for a download that has no other way.
-const PATIENT_SECONDS_MAX: u32 = 30;
+const PATIENT_SECONDS_LIMIT: u32 = 30;
 
 /// The time limit for one download.
 const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
@@ -61,7 +61,7 @@ impl Release {
         let bin = project::cargo_home().context("there is no folder for cargo's programs")?.join("bin");
         let name = self.file_name();
         let work = project::cache().join("download").join(format!("{}-{name}", std::process::id()));
-        let result = self.install_into(&bin, &work, SILENCE_SECONDS_MAX);
+        let result = self.install_into(&bin, &work, SILENCE_SECONDS_LIMIT);
         // Leftovers in the cache are harmless.
         let _ = fs::remove_dir_all(&work);
         result
@@ -97,7 +97,7 @@ impl Release {
 
 /// Downloads an archive and unpacks it into a new folder, if it has the `expected` SHA-256.
 pub fn unpack_archive(address: &str, expected: &str, folder: &Path) -> Result<()> {
-    unpack_verified(address, expected, folder, PATIENT_SECONDS_MAX)
+    unpack_verified(address, expected, folder, PATIENT_SECONDS_LIMIT)
 }
 
 fn unpack_verified(address: &str, expected: &str, folder: &Path, silence_seconds_max: u32) -> Result<()> {

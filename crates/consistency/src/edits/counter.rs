@@ -1,7 +1,7 @@
 //! Bounds each read of a counter by the increments that must have counted, and those that may have.
 
 use super::model::counted;
-use super::{CANDIDATES_MAX, Key, anomaly};
+use super::{CANDIDATES_LIMIT, Key, anomaly};
 use crate::history::{Edit, Moment};
 use crate::report::{Anomaly, AnomalyKind};
 use crate::wording::{after, count, noun, past};
@@ -59,7 +59,7 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
             continue;
         }
         let recent = |indices: &[usize], fits: &dyn Fn(i128) -> bool| {
-            indices.iter().rev().take(CANDIDATES_MAX).copied().find(|&index| fits(steps[index]))
+            indices.iter().rev().take(CANDIDATES_LIMIT).copied().find(|&index| fits(steps[index]))
         };
         let is_alike = |step: i128| step.signum() == excess.signum();
         let missing = recent(&by_end[..ended], &|step| step == -excess);

@@ -14,7 +14,7 @@ use crate::report::{Anomaly, AnomalyKind, Blame, BlameKind};
 use crate::wording::noun;
 
 /// How many edits before a read are tried as its explanation.
-const CANDIDATES_MAX: usize = 256;
+const CANDIDATES_LIMIT: usize = 256;
 
 /// One key's operations, each with its index in the history.
 struct Key<'a> {
@@ -70,7 +70,7 @@ impl Key<'_> {
     /// A read that shows a failed edit, if this one failed and had begun by the read's end.
     fn rolled_back(&self, read: usize, end: Moment, wanted: &Edit, fact: &str) -> Option<Anomaly> {
         let begun = &self.failed[..self.failed.partition_point(|(_, one, _)| one.invoked <= end)];
-        let (id, failed, _) = begun.iter().rev().take(CANDIDATES_MAX).find(|(.., edit)| *edit == wanted)?;
+        let (id, failed, _) = begun.iter().rev().take(CANDIDATES_LIMIT).find(|(.., edit)| *edit == wanted)?;
         let sentence = format!("{fact}, as if the {} had counted although it failed.", noun(failed));
         Some(anomaly(AnomalyKind::RolledBackRead, read, Some(*id), sentence))
     }

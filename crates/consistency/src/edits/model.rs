@@ -4,7 +4,7 @@ use super::table::Table;
 use crate::history::{Call, Edit, Operation};
 
 /// No budget allows more, and the values that clients saw are numbered before one applies.
-const BYTES_MAX: usize = 1 << 29;
+const BYTES_LIMIT: usize = 1 << 29;
 
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts about a key")]
 pub(crate) struct Model {
@@ -56,7 +56,7 @@ impl Model {
     }
 
     pub fn is_larger_than(&self, bytes: usize) -> bool {
-        self.values.bytes > bytes.min(BYTES_MAX)
+        self.values.bytes > bytes.min(BYTES_LIMIT)
     }
 
     pub fn add_edit(&mut self, edit: &Edit) -> usize {
@@ -75,7 +75,7 @@ impl Model {
     /// The number of a value; none if it is absent.
     pub fn number(&mut self, value: Option<&str>) -> Option<usize> {
         let text = value.or(self.absent_is_empty.then_some(if self.is_counter { "0" } else { "" }))?;
-        if self.is_larger_than(BYTES_MAX) {
+        if self.is_larger_than(BYTES_LIMIT) {
             return None;
         }
         let mut stored = if self.items.is_some() { Vec::new() } else { text.as_bytes().to_vec() };

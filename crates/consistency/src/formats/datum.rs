@@ -6,8 +6,8 @@ use super::edn::Form;
 use crate::wording::shown;
 
 /// A tuple around a compare-and-set has two levels. Deeper values are only compared.
-const PAIR_DEPTH_MAX: usize = 2;
-const DEPTH_MAX: usize = 32;
+const PAIR_DEPTH_LIMIT: usize = 2;
+const DEPTH_LIMIT: usize = 32;
 
 /// An EDN value, as far as its structure matters here.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Datum {
         Ok(match form {
             Form::Nil => Self::Nil,
             Form::Text(text) => Self::Text(text.to_string()),
-            Form::Sequence(items) if items.len() == 2 && depth < PAIR_DEPTH_MAX => {
+            Form::Sequence(items) if items.len() == 2 && depth < PAIR_DEPTH_LIMIT => {
                 Self::Pair(Box::new([Self::at_depth(&items[0], depth + 1)?, Self::at_depth(&items[1], depth + 1)?]))
             }
             _ => Self::Other(print(form, depth)?),
@@ -76,8 +76,8 @@ impl Datum {
 }
 
 fn print(form: &Form, depth: usize) -> Result<String, String> {
-    if depth > DEPTH_MAX {
-        return Err(format!("This value is nested more than {DEPTH_MAX} levels deep. Use simpler values."));
+    if depth > DEPTH_LIMIT {
+        return Err(format!("This value is nested more than {DEPTH_LIMIT} levels deep. Use simpler values."));
     }
     let print_all = |items: &[Form]| items.iter().map(|item| print(item, depth + 1)).collect::<Result<Vec<_>, _>>();
     let sorted = |mut items: Vec<String>, separator| {

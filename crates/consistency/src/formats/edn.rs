@@ -10,7 +10,7 @@ use super::error::ReadError;
 use super::input::{NOT_TEXT, too_long};
 
 /// Bounds the recursion. Exceptions in ignored fields nest deeper than values may.
-const DEPTH_MAX: usize = 128;
+const DEPTH_LIMIT: usize = 128;
 
 pub(super) enum Form<'a> {
     Nil,
@@ -56,7 +56,7 @@ impl SyntaxError {
             }
             Self::Incomplete => too_long(line).message + " Check also for a missing quote or bracket.",
             Self::Unmatched => "This entry has an unmatched bracket. Check its brackets and quotes.".into(),
-            Self::TooDeep => format!("This entry is nested more than {DEPTH_MAX} levels deep. Use simpler values."),
+            Self::TooDeep => format!("This entry is nested more than {DEPTH_LIMIT} levels deep. Use simpler values."),
         };
         ReadError::at(line, message)
     }
@@ -89,7 +89,7 @@ struct Parser<'a> {
 
 impl<'a> Parser<'a> {
     fn form(&mut self, depth: usize) -> Result<Form<'a>, SyntaxError> {
-        if depth > DEPTH_MAX {
+        if depth > DEPTH_LIMIT {
             return Err(SyntaxError::TooDeep);
         }
         self.skip_ignored(depth)?;

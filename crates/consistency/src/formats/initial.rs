@@ -10,7 +10,7 @@ use crate::report::{Answer, KeyReport, Level, Report};
 use crate::wording::shown;
 
 /// Each candidate costs a check of the whole history.
-const CANDIDATES_MAX: usize = 4;
+const CANDIDATES_LIMIT: usize = 4;
 /// How soon a check is abandoned after one of its keys has failed.
 const STEPS_AT_ONCE: u64 = 20_000;
 
@@ -100,7 +100,7 @@ fn candidates(history: &History, report: &Report) -> Vec<Value> {
     }
     let mut seen = BTreeSet::new();
     values.retain(|value| Some(*value) != history.default_initial.as_ref() && seen.insert(value.identity()));
-    values.into_iter().take(CANDIDATES_MAX).rev().cloned().collect()
+    values.into_iter().take(CANDIDATES_LIMIT).rev().cloned().collect()
 }
 
 /// The values that were observed by operations that could be first in an order, the certain observations first.

@@ -22,7 +22,7 @@ use crate::vary::set;
 
 /// How long a task's run continues after the last command of a move, unless the action says otherwise.
 const SETTLE_TIME: Span = Span::from_millis(1_000);
-const LONGEST_MOVE: Span = Span::from_millis(60_000);
+const MOVE_LIMIT: Span = Span::from_millis(60_000);
 
 impl LessonPlan {
     pub(crate) fn read(form: &ExerciseForm, exercise: &Exercise) -> Result<Self, ReadError> {
@@ -198,7 +198,7 @@ fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Resu
     let last = commands.last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
     let planned = design.as_ref().filter(|_| commands.is_empty()).map(|scenario| scenario.until);
     let runs = form.runs.map(|runs| runs.0).or(planned).unwrap_or(last + SETTLE_TIME);
-    if runs <= last || runs > LONGEST_MOVE {
+    if runs <= last || runs > MOVE_LIMIT {
         return Err(Problem::new(format!("{field}.runs"), "expected a time after its last command, up to 60 s").into());
     }
     Ok(PracticeAction {

@@ -13,7 +13,7 @@ pub use table::{INPUTS, Input};
 
 use crate::design::Design;
 
-const LONGEST_VALUE: usize = 1000;
+const VALUE_LIMIT: usize = 1000;
 const CONFLICTS: [(&str, &str); 7] = [
     ("copies", "redundancy"),
     ("data", "redundancy"),
@@ -100,14 +100,14 @@ impl Inputs {
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), InputError> {
         let text = text.trim();
         let invalid = |cure: String| InputError::invalid(name, text, &cure);
-        if text.len() > LONGEST_VALUE || text.contains(char::is_control) {
-            return Err(invalid(format!("use one line of at most {LONGEST_VALUE} bytes")));
+        if text.len() > VALUE_LIMIT || text.contains(char::is_control) {
+            return Err(invalid(format!("use one line of at most {VALUE_LIMIT} bytes")));
         }
         let current = self.design();
         let design = match name {
-            "copies" => parse::count(text, 1, Design::MAX_PARITY + 1).map(Design::copies),
-            "data" => parse::count(text, 1, Design::MAX_WIDTH).map(|data| Design { data, ..current }),
-            "parity" => parse::count(text, 0, Design::MAX_PARITY).map(|parity| Design { parity, ..current }),
+            "copies" => parse::count(text, 1, Design::PARITY_LIMIT + 1).map(Design::copies),
+            "data" => parse::count(text, 1, Design::WIDTH_LIMIT).map(|data| Design { data, ..current }),
+            "parity" => parse::count(text, 0, Design::PARITY_LIMIT).map(|parity| Design { parity, ..current }),
             "redundancy" => text.parse(),
             _ => {
                 let index = table::position(name).ok_or_else(|| InputError::unknown(name))?;

@@ -6,7 +6,7 @@ use crate::design::Design;
 use crate::format;
 use crate::math::{DAY, YEAR, power};
 
-const LONGEST_REPAIR: f64 = 90.0 * DAY;
+const REPAIR_LIMIT: f64 = 90.0 * DAY;
 /// Without scrubs, a latent error lasts until its disk is retired.
 const DISK_LIFE_YEARS: f64 = 5.0;
 
@@ -58,7 +58,7 @@ impl Parameters {
         match name {
             "redundancy" => Design { data: self.data, parity: self.parity } = text.parse()?,
             "failure_rate" => self.failure_rate = parse::failure_rate(text)?,
-            "repair" => self.repair = parse::years(text, 1e-3..=LONGEST_REPAIR)?,
+            "repair" => self.repair = parse::years(text, 1e-3..=REPAIR_LIMIT)?,
             "burst" => (self.burst_share, self.burst_rate) = parse::burst(text)?,
             "disks" => self.disks = parse::count(text, 1, 100_000)?,
             "zones" => self.zones = parse::count(text, 1, 1000)?,
@@ -69,15 +69,15 @@ impl Parameters {
             "file_size" => self.file_size = parse::size(text)?,
             "repair_bandwidth" if is_none => self.repair_bandwidth = None,
             "repair_bandwidth" => self.repair_bandwidth = Some(parse::bandwidth(text)? * YEAR),
-            "detection" => self.detection = parse::years(text, 0.0..=LONGEST_REPAIR)?,
+            "detection" => self.detection = parse::years(text, 0.0..=REPAIR_LIMIT)?,
             "latent_errors" => (self.latent_errors, self.errors_per_bit) = latent_errors(text)?,
             "scrub" if is_none => self.scrub = DISK_LIFE_YEARS,
             "scrub" => self.scrub = parse::years(text, 1e-3..=DISK_LIFE_YEARS * YEAR)?,
             "zone_losses" => self.zone_losses = parse::frequency(text)?,
             "zone_outages" => self.zone_outages = parse::frequency(text)?,
-            "zone_outage_time" => self.zone_outage_time = parse::years(text, 1e-3..=LONGEST_REPAIR)?,
+            "zone_outage_time" => self.zone_outage_time = parse::years(text, 1e-3..=REPAIR_LIMIT)?,
             "server_outages" => self.server_outages = parse::frequency(text)?,
-            "server_outage_time" => self.server_outage_time = parse::years(text, 1e-3..=LONGEST_REPAIR)?,
+            "server_outage_time" => self.server_outage_time = parse::years(text, 1e-3..=REPAIR_LIMIT)?,
             "failover" => self.failover = parse::years(text, 0.0..=DAY)?,
             "services" => self.services = services(text)?,
             "storage_price" => self.storage_price = parse::dollars(text)?,
@@ -176,7 +176,7 @@ impl Parameters {
             return refuse("file_size", "a copy or shard doesn't fit on a disk; use smaller files or larger disks");
         }
         let window = self.window();
-        if window > LONGEST_REPAIR / YEAR {
+        if window > REPAIR_LIMIT / YEAR {
             let input = if self.repair_bandwidth.is_some() { "repair_bandwidth" } else { "repair" };
             let time = format::duration(window * YEAR);
             return refuse(input, &format!("detection and repair would take {time}, and the limit is 90 days"));

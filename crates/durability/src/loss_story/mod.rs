@@ -6,9 +6,9 @@ const FILE: &str = "photo.png";
 /// The time between two events of the run.
 const PAUSE_MS: u32 = 100;
 /// The engine's limit on data shards.
-const MOST_SHARDS: u32 = 32;
+const SHARDS_LIMIT: u32 = 32;
 /// A caption counts more servers than this instead of naming them.
-const MOST_NAMED: usize = 5;
+const NAMED_LIMIT: usize = 5;
 
 impl Loss {
     /// The text of a scenario in which the file's servers suffer this loss, with a step for each event.
@@ -17,10 +17,10 @@ impl Loss {
     /// If the engine can't run the design.
     pub fn to_scenario(&self) -> Result<String, InputError> {
         let Design { data, parity, .. } = self.design;
-        if data > MOST_SHARDS || (data > 1 && parity == 0) {
+        if data > SHARDS_LIMIT || (data > 1 && parity == 0) {
             let design = self.design;
             let message = format!(
-                "{design} can't be played; the stage takes codes with at most {MOST_SHARDS} data shards and at least one parity shard"
+                "{design} can't be played; the stage takes codes with at most {SHARDS_LIMIT} data shards and at least one parity shard"
             );
             return Err(InputError::new("redundancy", &message));
         }
@@ -88,7 +88,7 @@ impl Loss {
         let names: Vec<String> = event.disks.iter().copied().map(server).collect();
         let disks = match names.as_slice() {
             [only] => format!("the disk of {only}"),
-            [others @ .., last] if names.len() <= MOST_NAMED => {
+            [others @ .., last] if names.len() <= NAMED_LIMIT => {
                 format!("the disks of {} and {last}", others.join(", "))
             }
             _ => format!("{} of the photo's disks", names.len()),

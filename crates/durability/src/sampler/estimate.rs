@@ -15,7 +15,7 @@ const UNIT: f64 = 70_368_744_177_664.0;
 /// The half-width of the interval, relative to the estimate, at which it has converged.
 const PRECISION: f64 = 0.05;
 /// With a smaller effective sample, the variance is too uncertain for a normal interval.
-const LEAST_EFFECTIVE_LOSSES: f64 = 30.0;
+const EFFECTIVE_LOSSES_MINIMUM: f64 = 30.0;
 
 /// Sums over sampled years. They are integers, so tallies merge to the same result in any order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,12 +69,12 @@ impl Tally {
         let mean = (sum > 0.0).then(|| (sum / trials * max_weight).min(1.0));
         let (probability, low, high) = match mean {
             // Close to certainty, the weights only add noise.
-            Some(_) if plain_losses >= LEAST_EFFECTIVE_LOSSES && plain_losses > 0.8 * plain_trials => {
+            Some(_) if plain_losses >= EFFECTIVE_LOSSES_MINIMUM && plain_losses > 0.8 * plain_trials => {
                 let share = (plain_losses / plain_trials).min(1.0);
                 let (low, high) = wilson(share, plain_trials);
                 (Some(share), low, high.max(share))
             }
-            Some(mean) if sum * sum >= LEAST_EFFECTIVE_LOSSES * squares => {
+            Some(mean) if sum * sum >= EFFECTIVE_LOSSES_MINIMUM * squares => {
                 // One imagined year without a loss keeps the interval open when all weights are equal.
                 let deviations = (squares - sum * sum / (trials + 1.0)).max(0.0);
                 let margin = Z * deviations.sqrt() / trials * max_weight;

@@ -25,7 +25,7 @@ use crate::transitions::latent_chance;
 /// The trials between two checks for convergence.
 const BATCH: u32 = 1000;
 /// The trials after which a sampler gives up on converging.
-const MOST_TRIALS: u32 = 100_000;
+const CONVERGENCE_TRIALS_LIMIT: u32 = 100_000;
 
 /// Estimates the yearly chance of losing any file, one small step at a time.
 #[derive(Clone, Debug)]
@@ -91,7 +91,9 @@ impl Sampler {
     #[must_use]
     pub fn is_done(&self) -> bool {
         let trials = self.tally.trials();
-        self.exact.is_some() || trials >= MOST_TRIALS || trials.is_multiple_of(BATCH) && self.estimate().is_converged
+        self.exact.is_some()
+            || trials >= CONVERGENCE_TRIALS_LIMIT
+            || trials.is_multiple_of(BATCH) && self.estimate().is_converged
     }
 
     /// Steps until it is done.

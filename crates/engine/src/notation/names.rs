@@ -17,7 +17,7 @@ pub const NAME_LIMIT_CHARACTERS: usize = 24;
 /// The words that can stand where a name can.
 const KEYWORDS: [&str; 9] = ["all", "any", "anywhere", "client", "nearest", "none", "primary", "server", "zone"];
 /// An error lists at most this many names.
-const MOST_LISTED: usize = 12;
+const LISTED_LIMIT: usize = 12;
 
 thread_local! {
     /// The names that the deserializers accept. Serde passes no context to them.
@@ -187,8 +187,8 @@ impl Names {
     pub fn hint(&self, is_wanted: fn(Named) -> bool) -> String {
         let wanted = self.iter().filter(|(id, _)| is_wanted(*id));
         let mut names: Vec<String> = wanted.map(|(_, name)| quoted(name)).collect();
-        if names.len() > MOST_LISTED {
-            let more = names.split_off(MOST_LISTED - 1).len();
+        if names.len() > LISTED_LIMIT {
+            let more = names.split_off(LISTED_LIMIT - 1).len();
             names.push(format!("{more} more"));
         }
         match names.as_slice() {

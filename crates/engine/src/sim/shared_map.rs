@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use triomphe::Arc;
 
 /// A leaf with more entries is split in two.
-const LEAF_ENTRIES_MAX: usize = 64;
+const LEAF_ENTRIES_LIMIT: usize = 64;
 
 /// Sorted by key, and never empty. The values are shared too, so a change copies one value and a leaf of pointers.
 type Leaf<K, V> = Arc<Vec<(K, Arc<V>)>>;
@@ -19,7 +19,7 @@ pub(crate) struct SharedMap<K, V> {
     /// Each leaf with its lower bound, which is above every key of the leaf before. The first leaf's is not used.
     leaves: Arc<Vec<(K, Leaf<K, V>)>>,
     len: usize,
-    /// Where the last search ended, as `leaf * LEAF_ENTRIES_MAX + place`. It changes no result, and spares most searches:
+    /// Where the last search ended, as `leaf * LEAF_ENTRIES_LIMIT + place`. It changes no result, and spares most searches:
     /// a view asks for the files in order, and for each several times.
     hint: AtomicUsize,
 }
@@ -35,8 +35,8 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         K: Borrow<Q>,
     {
         let hint = self.hint.load(Ordering::Relaxed);
-        let leaf = hint / LEAF_ENTRIES_MAX;
-        let place = hint % LEAF_ENTRIES_MAX;
+        let leaf = hint / LEAF_ENTRIES_LIMIT;
+        let place = hint % LEAF_ENTRIES_LIMIT;
         let Some((_, entries)) = self.leaves.get(leaf) else { return self.search(key) };
         let is_at = |place: usize| entries.get(place).is_some_and(|(known, _)| known.borrow() == key);
         if is_at(place) {
@@ -62,7 +62,7 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         }
         let leaf = later.partition_point(|(bound, _)| bound.borrow() <= key);
         let place = self.leaves[leaf].1.binary_search_by(|(known, _)| known.borrow().cmp(key));
-        self.hint.store(leaf * LEAF_ENTRIES_MAX + place.unwrap_or(0), Ordering::Relaxed);
+        self.hint.store(leaf * LEAF_ENTRIES_LIMIT + place.unwrap_or(0), Ordering::Relaxed);
         (leaf, place)
     }
 
@@ -117,9 +117,9 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
             },
             Err(place) => insert_sparingly(entries, place, (key, Arc::new(value))),
         }
-        if entries.len() > LEAF_ENTRIES_MAX {
+        if entries.len() > LEAF_ENTRIES_LIMIT {
             // Most keys arrive in ascending order, and then the leaves stay full.
-            let kept = if place == Err(LEAF_ENTRIES_MAX) { LEAF_ENTRIES_MAX } else { LEAF_ENTRIES_MAX / 2 };
+            let kept = if place == Err(LEAF_ENTRIES_LIMIT) { LEAF_ENTRIES_LIMIT } else { LEAF_ENTRIES_LIMIT / 2 };
             let upper = entries.split_off(kept);
             entries.shrink_to_fit();
             insert_sparingly(Arc::make_mut(&mut self.leaves), leaf + 1, (upper[0].0.clone(), Arc::new(upper)));

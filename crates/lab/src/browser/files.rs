@@ -9,7 +9,7 @@ use web_sys::{Event, HtmlInputElement};
 use yew::{Callback, TargetCast};
 
 /// The largest accepted file.
-pub(crate) const MAX_FILE_BYTES: u64 = 4 * 1024 * 1024;
+pub(crate) const FILE_BYTES_LIMIT: u64 = 4 * 1024 * 1024;
 
 /// How a file can be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,7 +92,8 @@ pub(crate) fn refusal(name: &str, bytes: f64) -> Option<String> {
     // Sizes of files are whole numbers far below 2^53.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
     let bytes = bytes as u64;
-    (bytes > MAX_FILE_BYTES).then(|| format!("{name} is {bytes} bytes. The limit is 4 MiB ({MAX_FILE_BYTES} bytes)."))
+    (bytes > FILE_BYTES_LIMIT)
+        .then(|| format!("{name} is {bytes} bytes. The limit is 4 MiB ({FILE_BYTES_LIMIT} bytes)."))
 }
 
 #[cfg(test)]

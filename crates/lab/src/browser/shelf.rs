@@ -17,7 +17,7 @@ const VERSION: u32 = 1;
 
 /// The most runs to keep; the least recently used is evicted first. Unreadable runs don't count, and only the user
 /// deletes them.
-const MAX_RUNS: usize = 30;
+const RUNS_LIMIT: usize = 30;
 
 /// One run as the list shows it.
 #[derive(Clone, Debug, PartialEq)]
@@ -79,7 +79,7 @@ async fn open() -> Result<Database, idb::Error> {
 /// Saves a run, replacing its previous version, and evicts old runs.
 pub(crate) async fn keep(entry: &Entry, bytes: &[u8]) -> Result<(), idb::Error> {
     put(entry, Some(bytes)).await?;
-    for old in list().await?.into_iter().filter(|entry| !entry.is_unreadable).skip(MAX_RUNS) {
+    for old in list().await?.into_iter().filter(|entry| !entry.is_unreadable).skip(RUNS_LIMIT) {
         if load(&old.id).await?.is_some_and(|bytes| StoredBranches::read(&bytes).is_ok()) {
             forget(&old.id).await?;
         } else {

@@ -6,7 +6,7 @@ use yew::Callback;
 use crate::browser::dom;
 
 /// The longest that a frame counts for, so that a suspended tab doesn't jump ahead.
-const LONGEST_FRAME_MS: f64 = 100.0;
+const FRAME_MS_LIMIT: f64 = 100.0;
 
 #[derive(Default)]
 pub(crate) struct Ticker {
@@ -32,6 +32,6 @@ impl Ticker {
     /// Takes a frame, and returns its length in milliseconds.
     pub(crate) fn frame(&mut self, at_ms: f64) -> f64 {
         self.frame = None;
-        (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS)
+        (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, FRAME_MS_LIMIT)
     }
 }

@@ -17,7 +17,7 @@ use crate::policy::rows::{Setting, ZONES};
 use crate::{labels, names};
 
 /// With more settings than this, all but the first few are folded away.
-const MOST_SETTINGS: usize = 6;
+const SETTINGS_LIMIT: usize = 6;
 const FIRST_SETTINGS: usize = 3;
 
 pub(super) struct Panel<'a> {
@@ -96,7 +96,7 @@ impl Panel<'_> {
             }
         };
         let count = design.settings.len();
-        let (first, rest) = design.settings.split_at(if count > MOST_SETTINGS { FIRST_SETTINGS } else { count });
+        let (first, rest) = design.settings.split_at(if count > SETTINGS_LIMIT { FIRST_SETTINGS } else { count });
         html! {
             <>
                 <div key="first">{ for first.iter().map(control) }</div>

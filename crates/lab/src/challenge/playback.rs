@@ -15,9 +15,9 @@ use crate::policy::rows;
 /// The narrator takes what happens in the first milliseconds for part of the set-up, and would not report it.
 const FIRST_COMMAND_AT: Span = Span::from_millis(5);
 /// While a student can act, a step lets no more than this time pass.
-const LONGEST_STEP: Span = Span::from_millis(500);
+const STEP_LIMIT: Span = Span::from_millis(500);
 /// The same for letting the cluster settle.
-const LONGEST_WAIT: Span = Span::from_millis(2_000);
+const WAIT_LIMIT: Span = Span::from_millis(2_000);
 
 /// Where the run goes next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,8 +73,8 @@ impl Playback {
         let now = self.session().now();
         let until = match stride {
             Stride::Back => now,
-            Stride::Next if can_act => (now + LONGEST_STEP).min(start + limit),
-            Stride::Settle => (now + LONGEST_WAIT).min(start + limit),
+            Stride::Next if can_act => (now + STEP_LIMIT).min(start + limit),
+            Stride::Settle => (now + WAIT_LIMIT).min(start + limit),
             Stride::Next => start + limit,
         };
         let mut all = moments(self.session(), until).into_iter();

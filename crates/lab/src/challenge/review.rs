@@ -10,7 +10,7 @@ use replicarium_session::Session;
 use super::playback::Playback;
 
 /// Only so many moments before the deciding one are told.
-const MOST_STEPS: usize = 11;
+const STEPS_LIMIT: usize = 11;
 
 pub(super) struct Review {
     pub(super) playback: Playback,
@@ -102,7 +102,7 @@ fn narrated(session: &Session, from: Span, to: Span) -> Vec<Step> {
     let on_clock = |at: Time| at.since(session.start());
     let mut all = moments(session, session.start() + to);
     all.retain(|moment| !moment.is_quiet && (from..to).contains(&on_clock(moment.at)));
-    all.drain(..all.len().saturating_sub(MOST_STEPS));
+    all.drain(..all.len().saturating_sub(STEPS_LIMIT));
     let steps = all.into_iter().map(|moment| Step::new(on_clock(moment.at), moment.sentence.as_deref()));
     steps.chain([last_step(session, to)]).collect()
 }

@@ -10,7 +10,7 @@ use crate::labels;
 use crate::policy::{protocol, rows};
 
 /// More differences than this are counted instead of named.
-const MOST_NAMES: usize = 3;
+const NAMES_LIMIT: usize = 3;
 
 /// How two runs are set up, with the differences in plain words.
 pub(crate) struct Summary {
@@ -43,8 +43,8 @@ impl Summary {
                 names.push(contrast.key.clone());
             }
         }
-        if names.len() > MOST_NAMES {
-            let more = names.drain(MOST_NAMES..).count();
+        if names.len() > NAMES_LIMIT {
+            let more = names.drain(NAMES_LIMIT..).count();
             names.push(format!("{more} more"));
         }
         Self { setup, difference: if names.is_empty() { "nothing".to_owned() } else { listed(&names) } }

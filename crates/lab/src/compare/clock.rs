@@ -14,7 +14,7 @@ use crate::time::track::Scale;
 use crate::time::transport::{back_and_play, icon, speeds};
 
 /// The limit on marks for successful operations per track. Beyond it, they are thinned out evenly.
-const MOST_MARKS: usize = 240;
+const MARKS_LIMIT: usize = 240;
 /// The minimum width of a band with an epoch label, in percent of the track.
 const LABELLED_PERCENT: f64 = 8.0;
 /// The same on a phone, where a label is also hidden if it would overlap a mark.
@@ -98,7 +98,7 @@ fn lane(comparison: &Comparison, side: Side) -> Lane {
     let is_marked = |landmark: Landmark| landmark != Landmark::ToldOk;
     let ordinary = events.iter().filter(|happening| happening.landmark == Some(Landmark::ToldOk)).count();
     // Keep one in `every` of the successful operations.
-    let every = ordinary / MOST_MARKS + 1;
+    let every = ordinary / MARKS_LIMIT + 1;
     let mut seen = 0;
     let mut marks = Vec::new();
     for (place, happening) in events.iter().enumerate() {

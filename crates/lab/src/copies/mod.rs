@@ -10,7 +10,7 @@ use replicarium_engine::world::{Command, FileRequest, Placement, View};
 use replicarium_stage::words::list;
 
 /// More servers than this are counted instead of named.
-const MOST_NAMES: usize = 6;
+const NAMES_LIMIT: usize = 6;
 
 /// The parts of a write that matter if it creates its file.
 pub(crate) struct NewFile<'a> {
@@ -38,6 +38,6 @@ pub(crate) fn placement_label(row: &LedgerRow, view: &View) -> String {
         [] => "On no server".to_owned(),
         [only] => format!("One copy, on {only} only"),
         _ if servers.len() == view.servers.len() => "On every server".to_owned(),
-        _ => format!("On {}", list(&servers, MOST_NAMES, "servers")),
+        _ => format!("On {}", list(&servers, NAMES_LIMIT, "servers")),
     }
 }

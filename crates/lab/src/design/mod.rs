@@ -19,9 +19,9 @@ const TITLE: &str = "My cluster";
 /// its own client.
 const CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
 /// A larger cluster would open as a heat map.
-const MOST_SERVERS: usize = 50;
+const SERVERS_LIMIT: usize = 50;
 /// One for each letter.
-pub(crate) const MOST_ZONES: usize = 26;
+pub(crate) const ZONES_LIMIT: usize = 26;
 
 /// What the servers run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,11 +69,11 @@ impl Software {
         match self {
             Self::Protocol(files) => {
                 let policy = Policy { files, ..Policy::default() };
-                policy.description().servers().unwrap_or(1)..=MOST_SERVERS
+                policy.description().servers().unwrap_or(1)..=SERVERS_LIMIT
             }
             Self::Database(system) => {
                 let is_possible = |count: &usize| Configuration::new(system).set_servers(*count).is_ok();
-                1..=(1..=MOST_SERVERS).take_while(is_possible).count()
+                1..=(1..=SERVERS_LIMIT).take_while(is_possible).count()
             }
         }
     }
@@ -119,7 +119,7 @@ impl Design {
             let title = self.software.title();
             return Err(format!("{title} can start with {} to {} servers here.", range.start(), range.end()));
         }
-        match self.servers.min(MOST_ZONES) {
+        match self.servers.min(ZONES_LIMIT) {
             most if (1..=most).contains(&self.zones) => Ok(()),
             1 => Err("A single server needs exactly one zone.".to_owned()),
             most => Err(format!("Choose 1 to {most} zones for {} servers.", self.servers)),

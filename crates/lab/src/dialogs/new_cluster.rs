@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::modal::Modal;
 use crate::act::Act;
-use crate::design::{Design, MOST_ZONES, Software};
+use crate::design::{Design, Software, ZONES_LIMIT};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
@@ -104,7 +104,7 @@ impl Component for NewClusterDialog {
                                 value={self.servers.clone()} oninput={typed(Message::Servers)} />
                         </label>
                         <label>{ "Zones" }
-                            <input type="number" min="1" max={design.servers.clamp(1, MOST_ZONES).to_string()} data-testid="cluster-zones"
+                            <input type="number" min="1" max={design.servers.clamp(1, ZONES_LIMIT).to_string()} data-testid="cluster-zones"
                                 value={self.zones.clone().unwrap_or_else(|| design.zones.to_string())} oninput={typed(Message::Zones)} />
                         </label>
                     </div>
@@ -128,8 +128,8 @@ impl Component for NewClusterDialog {
 /// Each zone with its servers.
 fn preview(scenario: &Scenario) -> Html {
     let zones = &scenario.settings.servers;
-    if zones.len() > table::MOST_SERVERS {
-        return html! { <p>{ format!("With more than {} servers, the lab counts each server's files instead of drawing them.", table::MOST_SERVERS) }</p> };
+    if zones.len() > table::SERVERS_LIMIT {
+        return html! { <p>{ format!("With more than {} servers, the lab counts each server's files instead of drawing them.", table::SERVERS_LIMIT) }</p> };
     }
     let names = scenario.names();
     let mut servers = (1..).map(|number| names.label(ServerId(number)));

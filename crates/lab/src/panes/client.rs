@@ -11,7 +11,7 @@ use crate::names;
 use crate::panes::ledger::open_and_download_buttons;
 
 /// The maximum number of operations listed.
-const MOST: usize = 60;
+const OPERATIONS_LIMIT: usize = 60;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -50,7 +50,7 @@ impl Component for ClientPane {
                     <p key="none" class="pane-note">{ none }</p>
                 }
                 <ol key="list" class="operations">
-                    { for view.operations.iter().rev().take(MOST).map(|operation| item(operation, failure(operation.id), view, *start, act)) }
+                    { for view.operations.iter().rev().take(OPERATIONS_LIMIT).map(|operation| item(operation, failure(operation.id), view, *start, act)) }
                 </ol>
             </>
         })

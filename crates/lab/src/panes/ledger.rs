@@ -137,7 +137,7 @@ fn headline_tone(verdict: Verdict) -> &'static str {
 }
 
 /// The maximum number of copies that are drawn individually.
-const MOST_PIPS: usize = 9;
+const PIPS_LIMIT: usize = 9;
 
 /// Counts the copies by health, as in `2 fresh, 1 stale, 1 missing`.
 fn tally(row: &LedgerRow) -> String {
@@ -173,9 +173,9 @@ fn row(row: &LedgerRow, view: &View, wanted: &WantedCopies, locks: &Locks, act: 
     let is_gone = row.copies.iter().all(|(_, health)| *health == CopyHealth::Missing);
     let has_stepper = locks.is_empty() && !row.is_deletion && !is_gone && !view.policy.description().splits_files();
     // With many copies, draw a bar instead of one pip each.
-    let is_many = row.copies.len() > MOST_PIPS;
+    let is_many = row.copies.len() > PIPS_LIMIT;
     let fresh = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
-    let pips = row.copies.iter().take(if is_many { 0 } else { MOST_PIPS }).map(|(server, health)| {
+    let pips = row.copies.iter().take(if is_many { 0 } else { PIPS_LIMIT }).map(|(server, health)| {
         let words = format!("{server}: {}", labels::health(*health));
         html! { <i key={server.to_string()} class={classes!("pip", labels::health(*health))} role="img" aria-label={words.clone()} title={words}></i> }
     });

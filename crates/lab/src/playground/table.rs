@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::world;
-use replicarium_player::table::{self, MOST_FILES, MOST_SERVERS, Overview};
+use replicarium_player::table::{self, FILES_LIMIT, Overview, SERVERS_LIMIT};
 use replicarium_player::view::table::move_messages;
 use replicarium_scenario::Scenario;
 use replicarium_session::Opening;
@@ -88,7 +88,7 @@ impl Playground {
             let was_shown = self.table.overview.take().is_some();
             if was_shown && self.table.is_preferred && !table::has_room(&self.scene.live) {
                 let text = format!(
-                    "The table has room for {MOST_SERVERS} servers and {MOST_FILES} files, so here is the stage."
+                    "The table has room for {SERVERS_LIMIT} servers and {FILES_LIMIT} files, so here is the stage."
                 );
                 self.notify(text, false);
             }

@@ -19,7 +19,7 @@ const COORDINATORS: &str = "cluster.coordinators";
 /// The planned commands that can conflict with a protocol: how an error's field names them, and their noun.
 const SKIPPABLE: [(&str, &str); 2] = [("].policy", "policy change"), ("].edit", "edit")];
 /// More files than this are counted instead of named.
-const MOST_NAMES: usize = 3;
+const NAMES_LIMIT: usize = 3;
 
 /// A scenario with the requested changes, and with whatever else they needed.
 pub(crate) struct Fitted {
@@ -146,7 +146,8 @@ impl Adjustments {
         }
         let owners: Vec<String> = self.settings.iter().filter_map(|(key, _)| owner_of_copies(old, key)).collect();
         if !owners.is_empty() {
-            let owners = if owners.len() > MOST_NAMES { counted(owners.len() as u64, "file") } else { listed(&owners) };
+            let owners =
+                if owners.len() > NAMES_LIMIT { counted(owners.len() as u64, "file") } else { listed(&owners) };
             notes.push(format!("The number of copies of {owners} doesn't fit, so it is left out."));
         }
         if self.settings.iter().any(|(key, _)| key == COORDINATORS) {

@@ -13,9 +13,9 @@ use super::labels::{Anchor, Box, Places, Spot};
 use super::options::{Filter, Options};
 
 /// The maximum numbers of messages, marks and labels drawn.
-const MOST_ARROWS: usize = 260;
-const MOST_MARKS: usize = 520;
-const MOST_LABELS: usize = 110;
+const ARROWS_LIMIT: usize = 260;
+const MARKS_LIMIT: usize = 520;
+const LABELS_LIMIT: usize = 110;
 
 /// An idle period is collapsed if it would otherwise be longer than this, in pixels.
 const MIN_FOLDED_PIXELS: f64 = 90.0;
@@ -175,7 +175,7 @@ fn arrows(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (
             && arrow.ended_at >= diagram.from
     };
     let wanted: Vec<&Arrow> = diagram.arrows.iter().filter(is_wanted).collect();
-    let (kept, left) = nearest(wanted, MOST_ARROWS, anchor, |arrow| arrow.sent_at);
+    let (kept, left) = nearest(wanted, ARROWS_LIMIT, anchor, |arrow| arrow.sent_at);
     (kept.into_iter().filter_map(|arrow| drawn(frame, arrow)).collect(), left)
 }
 
@@ -234,7 +234,7 @@ fn marks(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (V
             mark.label.clone_from(&point.label);
         }
     }
-    nearest(marks.into_values().collect(), MOST_MARKS, anchor, |mark| mark.at)
+    nearest(marks.into_values().collect(), MARKS_LIMIT, anchor, |mark| mark.at)
 }
 
 fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
@@ -260,7 +260,7 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
             let importance = mark.importance;
             labels.push(Label { text, spot, event, importance, is_message: false });
         }
-        if labels.len() >= MOST_LABELS {
+        if labels.len() >= LABELS_LIMIT {
             return labels;
         }
     }
@@ -277,7 +277,7 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
             let event = drawn.arrow.sent;
             labels.push(Label { text, spot, event, importance: Importance::Routine, is_message: true });
         }
-        if labels.len() >= MOST_LABELS {
+        if labels.len() >= LABELS_LIMIT {
             break;
         }
     }

@@ -12,7 +12,7 @@ use super::trace::Trace;
 use crate::labels::Shared;
 
 /// The maximum number of events in a window. The picture may draw fewer.
-const MOST_EVENTS: usize = 9_000;
+const EVENTS_LIMIT: usize = 9_000;
 
 /// The number of events indexed per batch.
 const INDEX_BATCH: usize = 4_096;
@@ -126,7 +126,7 @@ impl DiagramState {
         };
         if self.inputs.as_ref() != Some(&inputs) {
             let anchor = self.anchor(session);
-            let diagram = self.causality.diagram(session, from, from + span, anchor, MOST_EVENTS);
+            let diagram = self.causality.diagram(session, from, from + span, anchor, EVENTS_LIMIT);
             if diagram.is_cut {
                 self.window = Some((diagram.from, diagram.to.since(diagram.from).max(SHORTEST)));
             }

@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::{NodeId, ServerId, Time};
 use replicarium_stage::layout::{Adjustments, Layout};
-use replicarium_stage::logs::MOST_COLUMNS;
+use replicarium_stage::logs::COLUMNS_LIMIT;
 use replicarium_stage::scene::{Scene, Topology};
 use replicarium_stage::view::Controls;
 use replicarium_stage::view::placed::data_box;
@@ -165,7 +165,7 @@ impl Component for LabStage {
                     onpointerup={link.callback(Message::PointerUp)} onpointercancel={link.callback(|_| Message::PointerCancel)}>
                     { stage.draw(scene, &controls) }
                     if let Some(logs) = scene.logs.as_ref().filter(|_| scene.topology == Topology::Crowd) {
-                        <div class="crowd-logs" role="group" aria-label="Logs" tabindex="0">{ logs.table(MOST_COLUMNS, false) }</div>
+                        <div class="crowd-logs" role="group" aria-label="Logs" tabindex="0">{ logs.table(COLUMNS_LIMIT, false) }</div>
                     }
                 </div>
                 if let Some(target) = open {

@@ -13,13 +13,13 @@ use crate::names;
 use crate::time::speed::{DEFAULT_SPEED, label};
 
 /// With more pending updates than this, no single step is the current one.
-const MOST_UNDER_WAY: usize = 2;
+const IN_FLIGHT_LIMIT: usize = 2;
 /// More replicas than this are counted instead of named.
-const MOST_NAMES: usize = 3;
+const NAMES_LIMIT: usize = 3;
 /// A replica's last ack is looked for among so many events.
-const MOST_EVENTS: usize = 1_000;
+const EVENTS_LIMIT: usize = 1_000;
 /// An update that began more events ago than this is no longer marked.
-const MOST_HISTORY_EVENTS: usize = 10_000;
+const HISTORY_EVENTS_LIMIT: usize = 10_000;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -33,7 +33,7 @@ pub(crate) struct Props {
 /// What is shown of an update. If nobody can follow it, that is nothing that changes from frame to frame.
 pub(crate) fn followed(mut ripple: Ripple, view: &View, session: &Session, can_follow: bool) -> Ripple {
     let update =
-        shown_update(view, ripple.file.as_deref()).filter(|_| can_follow && ripple.under_way <= MOST_UNDER_WAY);
+        shown_update(view, ripple.file.as_deref()).filter(|_| can_follow && ripple.under_way <= IN_FLIGHT_LIMIT);
     let Some((update, history)) = update.and_then(|update| Some((update, history(update, session)?))) else {
         return unmarked(ripple);
     };
@@ -43,7 +43,7 @@ pub(crate) fn followed(mut ripple: Ripple, view: &View, session: &Session, can_f
     if ripple.step == Some(RippleStep::Done) && !is_acknowledged {
         return unmarked(ripple);
     }
-    for (replica, has_acked) in ripple.replicas.iter_mut().take(MOST_NAMES) {
+    for (replica, has_acked) in ripple.replicas.iter_mut().take(NAMES_LIMIT) {
         *has_acked = *has_acked && !is_last_ack_lost(*replica, session);
     }
     // The tail responds to the client itself, before its ack has travelled back to the head.
@@ -89,7 +89,7 @@ fn history(update: &OperationView, session: &Session) -> Option<History> {
     for (age, event) in events.iter().rev().take_while(|event| event.at >= update.started).enumerate() {
         let has_ended = update.ended.is_some_and(|ended| event.at >= ended);
         match event.kind {
-            _ if age >= MOST_HISTORY_EVENTS => return None,
+            _ if age >= HISTORY_EVENTS_LIMIT => return None,
             EventKind::BecamePrimary { group, .. } if group == own => return None,
             EventKind::InSyncChanged { group, .. } if group == own && has_ended => return None,
             EventKind::ServerAdded { .. }
@@ -119,7 +119,7 @@ fn is_last_ack_lost(replica: ServerId, session: &Session) -> bool {
         }
         _ => None,
     };
-    session.events().iter().rev().take(MOST_EVENTS).find_map(is_lost).unwrap_or(false)
+    session.events().iter().rev().take(EVENTS_LIMIT).find_map(is_lost).unwrap_or(false)
 }
 
 #[component]
@@ -168,7 +168,7 @@ fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool)
             html! {
                 <>
                     { who }
-                    if ripple.replicas.len() <= MOST_NAMES {
+                    if ripple.replicas.len() <= NAMES_LIMIT {
                         <span key="each" class="said-by">{ for each }</span>
                     }
                 </>
@@ -219,7 +219,7 @@ fn ack(server: ServerId, has_acked: bool) -> Html {
 fn names(replicas: &[String], followers: &str) -> String {
     match replicas {
         [one] => one.clone(),
-        [first @ .., last] if replicas.len() <= MOST_NAMES => format!("{} and {last}", first.join(", ")),
+        [first @ .., last] if replicas.len() <= NAMES_LIMIT => format!("{} and {last}", first.join(", ")),
         many => format!("its {} {followers}", many.len()),
     }
 }

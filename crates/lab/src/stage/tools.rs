@@ -2,7 +2,7 @@
 
 use replicarium_engine::replication::Description;
 use replicarium_engine::world::Command;
-use replicarium_stage::layout::{Adjustments, MOST_BOXES};
+use replicarium_stage::layout::{Adjustments, BOXES_LIMIT};
 use replicarium_stage::scene::{Scene, Topology};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -104,7 +104,7 @@ impl Component for Tools {
 
 /// The toggle between boxes and a heat map, or `None` if the layout offers no choice.
 pub(crate) fn heat_map_toggle(scene: &Scene, adjustments: &Adjustments, act: &Callback<Act>) -> Option<Html> {
-    if scene.topology != Topology::Crowd || scene.cards.len() > MOST_BOXES {
+    if scene.topology != Topology::Crowd || scene.cards.len() > BOXES_LIMIT {
         return None;
     }
     let buttons = [(false, "Counts", "counts"), (true, "Heat map", "heat-map")].map(|(is_heat_map, title, slug)| {

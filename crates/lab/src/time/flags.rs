@@ -13,7 +13,7 @@ use crate::time::track::Scale;
 /// Flags of the same kind are merged if they are closer than this, in percent of the track.
 const APART_PERCENT: f64 = 1.8;
 /// The maximum number of flags that a merged flag describes individually.
-const MOST_DESCRIBED: usize = 4;
+const DESCRIBED_LIMIT: usize = 4;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Kind {
@@ -82,9 +82,9 @@ pub(crate) fn draw(flags: &[Flag], scale: Scale, act: &Callback<Act>) -> Html {
         }
     }
     let flags = groups.into_iter().enumerate().map(|(place, (flag, texts))| {
-        let more = texts.len().saturating_sub(MOST_DESCRIBED);
+        let more = texts.len().saturating_sub(DESCRIBED_LIMIT);
         let more = if more == 0 { String::new() } else { format!(" And {more} more.") };
-        let texts = texts.into_iter().take(MOST_DESCRIBED).collect::<Vec<_>>().join(" ");
+        let texts = texts.into_iter().take(DESCRIBED_LIMIT).collect::<Vec<_>>().join(" ");
         let label = format!("{}: {texts}{more}", labels::clock(flag.at, scale.start));
         let onclick = {
             let act = act.clone();

@@ -42,7 +42,7 @@ pub(crate) const DEFAULT_SPEED: usize = 9;
 pub(crate) const REAL_TIME: usize = 5;
 
 /// The cap on a frame's duration, so that the clock doesn't jump when a suspended tab wakes up.
-const LONGEST_FRAME_MS: f64 = 100.0;
+const FRAME_MS_LIMIT: f64 = 100.0;
 
 /// The label of a speed, as in `1/25×` or `20×`.
 pub(crate) fn label(speed: usize) -> String {
@@ -109,7 +109,7 @@ impl Pacer {
 
     /// The virtual time to advance for a frame at `now_ms`.
     pub(crate) fn frame(&mut self, now_ms: f64, speed: usize) -> Span {
-        let passed_ms = self.last_ms.map_or(0.0, |last| (now_ms - last).clamp(0.0, LONGEST_FRAME_MS));
+        let passed_ms = self.last_ms.map_or(0.0, |last| (now_ms - last).clamp(0.0, FRAME_MS_LIMIT));
         self.last_ms = Some(now_ms);
         let Speed { times, divided_by } = SPEEDS.get(speed).copied().unwrap_or(times(1));
         let micros = self.rest_micros + passed_ms * 1_000.0 * f64::from(times) / f64::from(divided_by);

@@ -111,10 +111,10 @@ pub(crate) struct Timeline {
 const READ_AT_ONCE: usize = 12_288;
 
 /// The maximum number of lines in the log. The session keeps all events.
-const MOST_LINES: usize = 240;
+const LINES_LIMIT: usize = 240;
 
 /// The maximum number of marks. Beyond it, success marks are thinned out.
-const MOST_MARKS: usize = 160;
+const MARKS_LIMIT: usize = 160;
 /// The initial spacing when there are too many marks.
 const FIRST_SPACING: Span = Span::from_millis(1);
 /// The maximum spacing, which is enough for the longest run.
@@ -197,10 +197,10 @@ impl Timeline {
         };
         let is_shown = |event: &Event| self.all || is_logged(event);
         let unlogged = events.skip(self.logged);
-        let newest: Vec<Event> = unlogged.iter().rev().filter(is_shown).take(MOST_LINES).collect();
+        let newest: Vec<Event> = unlogged.iter().rev().filter(is_shown).take(LINES_LIMIT).collect();
         self.has_new_lines |= !newest.is_empty();
         self.recent.extend(newest.into_iter().rev().map(|event| Rc::new(Line::of(session, &event))));
-        let surplus = self.recent.len().saturating_sub(MOST_LINES);
+        let surplus = self.recent.len().saturating_sub(LINES_LIMIT);
         self.recent.drain(..surplus);
         self.logged = events.len();
     }
@@ -255,7 +255,7 @@ impl Timeline {
     /// Thins out success marks evenly until the marks fit. If that is not enough, drops the oldest marks.
     fn thin_marks(&mut self) {
         let marks = &mut self.next_track.marks;
-        while marks.len() > MOST_MARKS && self.spacing < WIDEST_SPACING {
+        while marks.len() > MARKS_LIMIT && self.spacing < WIDEST_SPACING {
             self.spacing = Span::from_micros(self.spacing.as_micros() * 2).max(FIRST_SPACING);
             let mut last_good: Option<Time> = None;
             marks.retain(|mark| {
@@ -267,7 +267,7 @@ impl Timeline {
                 stays
             });
         }
-        let surplus = marks.len().saturating_sub(MOST_MARKS);
+        let surplus = marks.len().saturating_sub(MARKS_LIMIT);
         marks.drain(..surplus);
     }
 
@@ -342,7 +342,7 @@ mod tests {
             session.advance(session.start() + Span::from_millis(20 * step));
             timeline.refresh(&session, Due::ALL);
             let marks = &timeline.track.marks;
-            assert!(marks.len() <= MOST_MARKS, "{}", marks.len());
+            assert!(marks.len() <= MARKS_LIMIT, "{}", marks.len());
             kept += usize::from(marks.starts_with(&before));
         }
         assert!(kept > 180, "marks moved in {} of 200 steps", 200 - kept);
@@ -351,7 +351,7 @@ mod tests {
         let shares: Vec<u64> = marks.iter().map(share).collect();
         assert!(shares[0] <= 5 && shares.last().is_some_and(|last| *last >= 95), "{shares:?}");
         assert!(shares.windows(2).all(|two| two[1] - two[0] <= 10), "{shares:?}");
-        assert!(marks.len() > MOST_MARKS / 4, "{}", marks.len());
+        assert!(marks.len() > MARKS_LIMIT / 4, "{}", marks.len());
     }
 
     #[test]
@@ -395,7 +395,7 @@ mod tests {
         let is_logged = |event: &Event| event.importance() != Importance::Routine && event.at >= session.start();
         let logged: Vec<EventId> = session.events().iter().filter(is_logged).map(|event| event.id).collect();
         assert!(logged.len() > 20, "{}", logged.len());
-        let last = &logged[logged.len().saturating_sub(MOST_LINES)..];
+        let last = &logged[logged.len().saturating_sub(LINES_LIMIT)..];
         assert_eq!(timeline.lines.iter().map(|line| line.id).collect::<Vec<_>>(), last);
         session.seek(session.start());
         timeline.refresh(&session, Due::ALL);

@@ -21,7 +21,7 @@ impl Topic {
 /// The minimum interval between updates of one part, in milliseconds.
 const MIN_INTERVAL_MS: f64 = 215.0;
 /// The maximum interval, which limits how long the parts can disagree with each other.
-const MAX_INTERVAL_MS: f64 = 250.0;
+const INTERVAL_MS_LIMIT: f64 = 250.0;
 /// The offset between the updates of different parts.
 const STAGGER_MS: f64 = 72.0;
 /// The factor on these intervals under heavy traffic, when numbers and lines change too fast to read.
@@ -64,7 +64,7 @@ impl UpdateThrottle {
         let min_interval_ms = MIN_INTERVAL_MS * slower;
         // Update now whatever would be overdue in the next frame, assuming that it takes as long as the last one.
         let frame_ms = now_ms - std::mem::replace(&mut self.frame_ms, now_ms);
-        let max_interval_ms = MAX_INTERVAL_MS * slower - frame_ms.clamp(0.0, min_interval_ms);
+        let max_interval_ms = INTERVAL_MS_LIMIT * slower - frame_ms.clamp(0.0, min_interval_ms);
         let due = self.last_ms.map_or(Due::ALL, |last_ms| {
             let ages = last_ms.map(|last| now_ms - last);
             let oldest = ages.iter().copied().fold(f64::MIN, f64::max);
@@ -109,7 +109,7 @@ mod tests {
         for moments in &all {
             assert!(moments.len() >= 4, "{moments:?}");
             let gaps = moments.windows(2).map(|two| two[1] - two[0]);
-            assert!(gaps.clone().all(|gap| gap <= MAX_INTERVAL_MS), "{moments:?}");
+            assert!(gaps.clone().all(|gap| gap <= INTERVAL_MS_LIMIT), "{moments:?}");
             // Skip the first gap, which staggering shortens.
             assert!(gaps.skip(1).all(|gap| gap >= MIN_INTERVAL_MS), "{moments:?}");
         }
@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn slow_frames_do_not_delay_updates() {
         for moments in second(120.0, false) {
-            assert!(moments.windows(2).all(|two| two[1] - two[0] <= MAX_INTERVAL_MS), "{moments:?}");
+            assert!(moments.windows(2).all(|two| two[1] - two[0] <= INTERVAL_MS_LIMIT), "{moments:?}");
         }
     }
 

@@ -13,10 +13,10 @@ use replicarium_session::Session;
 
 use super::column::{Column, ServerState};
 use super::row::{Row, Status};
-use crate::action::MOST_SERVERS;
+use crate::action::SERVERS_LIMIT;
 use crate::story::short_name;
 
-pub(crate) const MOST_FILES: usize = 20;
+pub(crate) const FILES_LIMIT: usize = 20;
 /// The table draws one client, which stands for all.
 pub(crate) const CLIENT: NodeId = NodeId::Client(ClientId(1));
 
@@ -153,12 +153,12 @@ impl Board {
     /// Why the table has no room for what a command would add.
     pub(crate) fn limit(&self, command: &Command) -> Option<String> {
         match command {
-            Command::AddServer { .. } if self.columns.len() >= MOST_SERVERS => Some(format!(
-                "This page has room for {MOST_SERVERS} servers, dead ones included. Remove one through its menu (⋯), or open the lab."
+            Command::AddServer { .. } if self.columns.len() >= SERVERS_LIMIT => Some(format!(
+                "This page has room for {SERVERS_LIMIT} servers, dead ones included. Remove one through its menu (⋯), or open the lab."
             )),
-            Command::Write { file, .. } if self.files().filter(|row| row.name != *file).count() >= MOST_FILES => {
+            Command::Write { file, .. } if self.files().filter(|row| row.name != *file).count() >= FILES_LIMIT => {
                 Some(format!(
-                    "This page has room for {MOST_FILES} files. Press a file's name to delete it, or open the lab."
+                    "This page has room for {FILES_LIMIT} files. Press a file's name to delete it, or open the lab."
                 ))
             }
             _ => None,

@@ -13,7 +13,7 @@ mod tests;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 
-use crate::action::MOST_SERVERS;
+use crate::action::SERVERS_LIMIT;
 
 /// The slug of the front page's scenario.
 pub(crate) const SLUG: &str = "free-play";
@@ -23,7 +23,7 @@ pub(crate) fn suits(session: &Session) -> bool {
     session.scenario().slug == SLUG
         && session.scenario().variation.is_none()
         && session.settings().policy.files == replicarium_engine::replication::Policy::default().files
-        && session.view().servers.len() <= MOST_SERVERS
+        && session.view().servers.len() <= SERVERS_LIMIT
 }
 
 /// The visitor's commands until now.

@@ -18,7 +18,7 @@ use crate::pace::PaceInput;
 /// The run is checked for changes at this interval, which is shorter than a message's flight.
 const STEP: Span = Span::from_micros(250);
 /// A caption holds up a visitor's action for at most this long.
-const LONGEST_READING_MS: f64 = 2_000.0;
+const READING_MS_LIMIT: f64 = 2_000.0;
 
 /// What free play shows at one moment.
 #[derive(Debug, PartialEq, Eq)]
@@ -137,7 +137,7 @@ impl Run {
             return;
         }
         if caption != self.caption {
-            let longest_ms = if self.session.given() == 0 { f64::MAX } else { LONGEST_READING_MS };
+            let longest_ms = if self.session.given() == 0 { f64::MAX } else { READING_MS_LIMIT };
             self.unread_ms = caption.reading_ms().min(longest_ms);
             self.caption = caption;
         }

@@ -12,7 +12,7 @@ const HURRIED_SPEED: f64 = 1.5;
 /// That speed doubles in this time, so that even a distant step is reached in a few seconds.
 const HURRY_DOUBLING_MS: f64 = 800.0;
 /// After this long, the rest of the way is skipped.
-const LONGEST_HURRY_MS: f64 = 4_000.0;
+const HURRY_MS_LIMIT: f64 = 4_000.0;
 
 impl Run {
     /// Lets so many milliseconds of the wall clock pass, at the usual speed.
@@ -80,7 +80,7 @@ impl Run {
                 // The run stops at each beat, so a fast one needs several ticks for a frame.
                 let ticks = speed.ceil();
                 let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);
-                if moved_ms >= LONGEST_HURRY_MS || parts.any(|_| self.tick_towards(frame_ms * speed / ticks, target)) {
+                if moved_ms >= HURRY_MS_LIMIT || parts.any(|_| self.tick_towards(frame_ms * speed / ticks, target)) {
                     self.arrive();
                 }
             }

@@ -11,7 +11,7 @@ use crate::story::takeover_time;
 /// While a write is on its way to a server, the speed doubles in this time.
 const DOUBLING_MS: f64 = 400.0;
 /// After this long, the rest of its way is skipped.
-const LONGEST_WAY_MS: f64 = 1_300.0;
+const TRAVEL_MS_LIMIT: f64 = 1_300.0;
 
 /// An update crosses any usual link between sites in this time.
 const BETWEEN_WRITES: Span = Span::from_millis(300);
@@ -42,7 +42,7 @@ impl Run {
     /// Lets a frame pass ever faster, until a server has the write or the client has given up.
     pub(super) fn hurry_write(&mut self, write: OperationId, moved_ms: f64, frame_ms: f64) {
         let is_awaited = |run: &Self| run.narrator.is_on_its_way(write) && run.session.check_room().is_ok();
-        if moved_ms < LONGEST_WAY_MS {
+        if moved_ms < TRAVEL_MS_LIMIT {
             let speed = (1.0 + moved_ms / DOUBLING_MS).exp2();
             // The run stops at each beat, so a fast one needs several ticks for a frame.
             let ticks = speed.ceil();

@@ -7,7 +7,7 @@ use replicarium_engine::world::{Event, EventKind, MessageKind};
 use super::beat::{Beat, Campaign, Trigger};
 
 /// A cluster that can't elect anybody would be narrated forever, so only this many beats follow each fault.
-const MOST_BEATS: usize = 14;
+const BEATS_LIMIT: usize = 14;
 
 /// What has been reported since the last fault.
 #[derive(Clone, Default)]
@@ -26,7 +26,7 @@ pub(super) struct Elections {
 
 impl Elections {
     pub(super) fn read(&mut self, event: &Event) -> Option<Beat> {
-        let beat = self.beat(event).filter(|_| self.beats < MOST_BEATS)?;
+        let beat = self.beat(event).filter(|_| self.beats < BEATS_LIMIT)?;
         self.beats += 1;
         Some(beat)
     }

@@ -20,7 +20,7 @@ use super::vocabulary::Vocabulary;
 /// doesn't interrupt a failover.
 pub(crate) const QUIET: Span = Span::from_millis(400);
 /// After a jump in time, only so many events are read again.
-const MOST_EVENTS: usize = 50_000;
+const EVENTS_LIMIT: usize = 50_000;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
@@ -95,7 +95,7 @@ impl Narrator {
     /// Reads a run up to now.
     pub(crate) fn new(session: &Session) -> Self {
         let mut narrator = Self {
-            read: session.events().len().saturating_sub(MOST_EVENTS),
+            read: session.events().len().saturating_sub(EVENTS_LIMIT),
             beat: Beat::Opening,
             at: session.start(),
             number: 0,

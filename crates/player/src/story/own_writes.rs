@@ -12,7 +12,7 @@ use super::words::short_name;
 
 const TEXT_CHARACTERS: usize = 24;
 /// So many of the latest logged versions are remembered.
-const MOST_VERSIONS: usize = 64;
+const VERSIONS_LIMIT: usize = 64;
 
 #[derive(Clone)]
 struct Logged {
@@ -30,7 +30,7 @@ impl OwnWrites {
         if self.0.iter().any(|one| (one.write, one.version) == (write, version)) {
             return;
         }
-        if self.0.len() == MOST_VERSIONS {
+        if self.0.len() == VERSIONS_LIMIT {
             self.0.remove(0);
         }
         self.0.push(Logged { file, version, write, is_own });

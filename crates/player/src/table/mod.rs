@@ -17,16 +17,16 @@ use crate::run::{AFTER_ACTION, Table};
 use crate::story::Caption;
 
 /// The table has room for so many servers.
-pub const MOST_SERVERS: usize = 12;
+pub const SERVERS_LIMIT: usize = 12;
 /// The table has room for so many files, deleted ones included.
-pub const MOST_FILES: usize = 50;
+pub const FILES_LIMIT: usize = 50;
 /// Further messages would only cover these.
-const MOST_MESSAGES: usize = 32;
+const MESSAGES_LIMIT: usize = 32;
 
 /// Whether the table can show a cluster. It has no place for services.
 #[must_use]
 pub fn has_room(view: &View) -> bool {
-    view.servers.len() <= MOST_SERVERS && view.ledger.rows.len() <= MOST_FILES && view.services.is_empty()
+    view.servers.len() <= SERVERS_LIMIT && view.ledger.rows.len() <= FILES_LIMIT && view.services.is_empty()
 }
 
 /// Whether a story can be told in the table. Only the lab puts an author's names on its servers.
@@ -82,7 +82,7 @@ fn drawn(messages: &[MessageView]) -> impl Iterator<Item = &MessageView> {
             _ => free_play::board::is_drawn(message),
         }
     };
-    messages.iter().filter(is_drawn).take(MOST_MESSAGES)
+    messages.iter().filter(is_drawn).take(MESSAGES_LIMIT)
 }
 
 /// The front page's words cover only what a visitor can do there.

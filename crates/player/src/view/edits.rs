@@ -5,7 +5,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// The most items of a set that get a button.
-const MOST_ITEMS: usize = 12;
+const ITEMS_LIMIT: usize = 12;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
@@ -42,7 +42,7 @@ pub(super) fn Edits(Props { data_type, value, edit }: &Props) -> Html {
                 <label>{ "New item" }<input ref={item} required=true maxlength="60" pattern=".*\\S.*" autofocus=true dir="auto" data-testid="edit-item" /></label>
                 <button class="next" data-testid="edit-add">{ "Add" }</button>
             </form>
-            <form method="dialog" class="actions">{ for value.lines().take(MOST_ITEMS).map(removal) }</form>
+            <form method="dialog" class="actions">{ for value.lines().take(ITEMS_LIMIT).map(removal) }</form>
         </>
     }
 }

@@ -10,8 +10,8 @@ use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenC
 use crate::story::short_name;
 
 /// A bigger picture is scaled down, and any other file of this size is refused.
-const MOST_BYTES: f64 = 1024.0 * 1024.0;
-const MOST_PICTURE_BYTES: f64 = 50.0 * MOST_BYTES;
+const BYTES_LIMIT: f64 = 1024.0 * 1024.0;
+const PICTURE_BYTES_LIMIT: f64 = 50.0 * BYTES_LIMIT;
 const SCALED_SIDE: f64 = 1_024.0;
 
 /// A file that is ready to be written, and what the visitor should know about it.
@@ -42,11 +42,11 @@ pub(super) async fn read_exact(file: File) -> Result<Upload, String> {
 pub(super) async fn read(file: File) -> Result<Upload, String> {
     let name = file.name();
     let shown = short_name(&name);
-    if file.size() <= MOST_BYTES {
+    if file.size() <= BYTES_LIMIT {
         return read_exact(file).await;
     }
     let too_big = || format!("{shown} is too big. Choose a picture of up to 50 MB, or any other file of up to 1 MB.");
-    if file.size() > MOST_PICTURE_BYTES {
+    if file.size() > PICTURE_BYTES_LIMIT {
         return Err(too_big());
     }
     let content = scaled(&file).await.map_err(|_| {

@@ -14,10 +14,10 @@ use super::observer::Observer;
 const INITIAL_DISTANCE: Distance = Distance { events: 8_000, span: Span::from_millis(1_000) };
 /// The maximum number of saved worlds. A world of a few busy servers has about half a megabyte of unshared data. With
 /// this many, a seek in the longest run replays at most twice as much as in a short one.
-const MAX_WORLDS: usize = 128;
+const WORLDS_LIMIT: usize = 128;
 /// The maximum number of servers across all saved worlds, which determines their memory use. A large cluster gets fewer
 /// saved worlds and slower seeks.
-const MAX_SAVED_SERVERS: usize = 6_400;
+const SAVED_SERVERS_LIMIT: usize = 6_400;
 /// The limit never falls below this, however large the cluster is.
 const MIN_WORLDS: usize = 4;
 
@@ -62,7 +62,7 @@ pub(super) struct SavedWorlds {
 
 impl SavedWorlds {
     pub fn for_cluster(servers: usize) -> Self {
-        let most = (MAX_SAVED_SERVERS / servers.max(1)).clamp(MIN_WORLDS, MAX_WORLDS);
+        let most = (SAVED_SERVERS_LIMIT / servers.max(1)).clamp(MIN_WORLDS, WORLDS_LIMIT);
         Self { worlds: BTreeMap::new(), distance: INITIAL_DISTANCE, most, only_at: None }
     }
 
@@ -208,11 +208,11 @@ mod tests {
                     worlds.add(at, of(events));
                     saved += 1;
                 }
-                assert!(worlds.worlds.len() <= MAX_WORLDS);
+                assert!(worlds.worlds.len() <= WORLDS_LIMIT);
             }
             saved
         };
-        assert!(replay(&mut worlds, 0) > MAX_WORLDS);
+        assert!(replay(&mut worlds, 0) > WORLDS_LIMIT);
         assert!(worlds.worlds.contains_key(&Time::ZERO), "the first one stays");
         let events: Vec<usize> = worlds.worlds.values().map(|saved| saved.events).chain([2_000_000]).collect();
         assert!(events.windows(2).all(|two| two[1] - two[0] <= 2 * INITIAL_DISTANCE.events), "{events:?}");

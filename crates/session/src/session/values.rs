@@ -6,7 +6,7 @@ use replicarium_engine::sim::{Content, FileId, OperationId};
 use replicarium_engine::world::World;
 
 /// The most bytes of a value that a label is made from.
-const LABEL_BYTES_MAX: usize = 200;
+const LABEL_BYTES_LIMIT: usize = 200;
 
 /// The recorded values of a world's files.
 pub(super) struct Values<'a> {
@@ -51,7 +51,7 @@ impl<'a> Values<'a> {
             }
             _ => {}
         }
-        let start = String::from_utf8_lossy(&text.as_bytes()[..text.len().min(LABEL_BYTES_MAX)]);
+        let start = String::from_utf8_lossy(&text.as_bytes()[..text.len().min(LABEL_BYTES_LIMIT)]);
         let label = start.trim_end_matches('\n').replace('\n', ", ");
         Some(self.known[index].insert((content, Value::new(text).with_label(label))).1.clone())
     }

@@ -8,7 +8,7 @@ use replicarium_engine::world::{MessageKind, Traffic};
 use super::{attribute, escaped};
 use crate::flight::Flight;
 use crate::hue::hue_index;
-use crate::painter::{MOST_LABELS, Painter, Surface, place_labels};
+use crate::painter::{LABELS_LIMIT, Painter, Surface, place_labels};
 use crate::shapes::{LOST_PATH, Palette, path};
 use crate::words::text_width;
 
@@ -34,7 +34,7 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
             attribute(stroke)
         )
         .ok()?;
-        if message.lost.is_none() && traffic.messages.len() <= MOST_LABELS {
+        if message.lost.is_none() && traffic.messages.len() <= LABELS_LIMIT {
             labels.push((flight, surface.label(message)));
         }
     }

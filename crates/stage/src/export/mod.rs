@@ -21,7 +21,7 @@ pub(crate) use self::messages::messages;
 /// Image pixels per CSS pixel, so that the image is sharp on a slide.
 const PIXEL_RATIO: f64 = 2.0;
 /// The longest side of an image in pixels. Browsers refuse much larger canvases.
-const LONGEST_SIDE: f64 = 8_000.0;
+const SIDE_LIMIT: f64 = 8_000.0;
 
 /// What a picture shows around the stage; by default nothing.
 #[derive(Default)]
@@ -58,7 +58,7 @@ impl Drawing {
         let url = ObjectUrl::from(self.to_svg());
         image.set_src(&url);
         JsFuture::from(image.decode()).await.ok()?;
-        let ratio = PIXEL_RATIO.min(LONGEST_SIDE / self.width.max(self.height).max(1.0));
+        let ratio = PIXEL_RATIO.min(SIDE_LIMIT / self.width.max(self.height).max(1.0));
         let canvas = paint(&image, (self.width * ratio).round(), (self.height * ratio).round())?;
         let encoded = js_sys::Promise::new(&mut |resolve, reject| {
             if let Err(error) = canvas.to_blob(&resolve) {

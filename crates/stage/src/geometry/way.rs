@@ -51,9 +51,9 @@ impl Curve {
 }
 
 /// The maximum number of corners in a path.
-pub const MOST_CORNERS: usize = 3;
+pub const CORNERS_LIMIT: usize = 3;
 /// Each corner takes a straight segment and an arc, and one more segment leads to the end.
-const MAX_CURVES: usize = 2 * MOST_CORNERS + 1;
+const CURVES_LIMIT: usize = 2 * CORNERS_LIMIT + 1;
 /// How far from a corner its rounding begins.
 const ROUNDING: f64 = 14.0;
 
@@ -61,7 +61,7 @@ const ROUNDING: f64 = 14.0;
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Way {
     /// Each curve starts where the previous one ends.
-    curves: [Curve; MAX_CURVES],
+    curves: [Curve; CURVES_LIMIT],
     count: usize,
 }
 
@@ -89,7 +89,7 @@ impl Way {
         Self::of(Curve::bow(from, to, bend))
     }
 
-    /// A polyline with up to [`MOST_CORNERS`] rounded corners.
+    /// A polyline with up to [`CORNERS_LIMIT`] rounded corners.
     #[must_use]
     pub fn round(from: Point, corners: &[Point], to: Point) -> Self {
         let mut way = Self::default();

@@ -9,7 +9,7 @@ use crate::words::{safe_width, wrapped_lines};
 /// The distances from its node that are tried.
 const DISTANCES: [f64; 7] = [4.0, 12.0, 24.0, 40.0, 56.0, 76.0, 100.0];
 /// An annotation with a longer line no longer looks as if it belongs to its node.
-const LONGEST_POINTER: f64 = 130.0;
+const POINTER_LIMIT: f64 = 130.0;
 /// As `quorums.css` draws them.
 const TYPE_SIZE: f64 = 12.0;
 const LINE_HEIGHT: f64 = 14.0;
@@ -63,7 +63,7 @@ impl Layout {
             for rect in self.places_near(node, &annotation.text) {
                 let candidate = PlacedAnnotation { annotation, rect, target: node.rect.centre() };
                 let length = candidate.anchor().distance(node.rect.edge_towards(candidate.anchor()));
-                let is_unusable = length > LONGEST_POINTER.min(least)
+                let is_unusable = length > POINTER_LIMIT.min(least)
                     || fixed.iter().chain(&labels).any(|other| other.overlaps(&rect.grown(2.0)))
                     || foreign.iter().chain(&labels).any(|other| candidate.points_through(other))
                     || placed.iter().any(|earlier| earlier.points_through(&rect));

@@ -11,7 +11,7 @@ const MARGIN: f64 = 7.0;
 /// The cluster is no wider than this.
 const WIDEST: f64 = 1_120.0;
 /// Neighbours in a row or column are no further apart than this.
-const LONGEST_GAP: f64 = 190.0;
+const GAP_LIMIT: f64 = 190.0;
 
 /// The sizes that go with a style. The style sheet has the same heights.
 #[derive(Clone, Copy)]
@@ -65,7 +65,7 @@ pub(super) struct Arrangement {
 
 /// The centre of the slot with this index, of `count` slots of this size between two coordinates.
 fn slot(index: usize, count: usize, size: f64, (from, to): (f64, f64)) -> f64 {
-    let pitch = ((to - from - size) / number(count.max(2) - 1)).min(size + LONGEST_GAP);
+    let pitch = ((to - from - size) / number(count.max(2) - 1)).min(size + GAP_LIMIT);
     f64::midpoint(from, to) + (number(index) - number(count.max(1) - 1) / 2.0) * pitch
 }
 

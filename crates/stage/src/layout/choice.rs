@@ -3,20 +3,20 @@
 use replicarium_engine::sim::NodeId;
 
 use super::arrangements::{self, Arrangement, Metrics};
-use super::node::{Input, MOST_ROWS, Node, Server, Style, number};
+use super::node::{Input, Node, ROWS_LIMIT, Server, Style, number};
 use super::route;
 use crate::geometry::Rect;
 use crate::scene::Topology;
 
 /// A stage of this width can name so many copies on a line, each in this width.
 const WIDE: f64 = 900.0;
-const MOST_NAMES: usize = 4;
+const NAMES_LIMIT: usize = 4;
 const NAME_WIDTH: f64 = 80.0;
 
 /// The most detailed style that leaves the links long, or else the arrangement with the longest links.
 /// One in which every copy has its name comes first.
 pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
-    let may_name = input.servers.iter().all(|server| server.copies <= MOST_NAMES) && bounds.width > WIDE;
+    let may_name = input.servers.iter().all(|server| server.copies <= NAMES_LIMIT) && bounds.width > WIDE;
     may_name.then(|| best_of(input, bounds, true)).flatten().or_else(|| best_of(input, bounds, false))
 }
 
@@ -38,7 +38,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
     let copies = input.servers.iter().map(|server| server.copies).max().unwrap_or(0).max(1);
     let full =
         Input { servers: input.servers.iter().map(|server| Server { copies, ..*server }).collect(), ..input.clone() };
-    let rows = copies.min(MOST_ROWS);
+    let rows = copies.min(ROWS_LIMIT);
     let styles = [Style::Roomy(rows)].into_iter().chain((1..=rows).rev().map(Style::Tight)).chain([Style::Line]);
     let mut best: Option<(f64, Style, usize)> = None;
     for style in styles {

@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::NodeId;
 
-use super::node::{Input, MOST_ROWS, Node, Style, ZONE_NAME_HEIGHT, number};
+use super::node::{Input, Node, ROWS_LIMIT, Style, ZONE_NAME_HEIGHT, number};
 use super::zones::Area;
 use crate::geometry::Rect;
 use crate::scene::Topology;
@@ -44,7 +44,7 @@ fn share(length: f64, parts: usize, gap: f64) -> f64 {
 
 /// The nodes and the zones' areas; none if the servers would be too small.
 pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Area>)> {
-    let copies = input.servers.iter().map(|server| server.copies).max()?.clamp(1, MOST_ROWS);
+    let copies = input.servers.iter().map(|server| server.copies).max()?.clamp(1, ROWS_LIMIT);
     let Sizes { smallest, wanted, gap, between_zones, heading } = Sizes::of(input, copies);
     let members = |zone| input.servers.iter().filter(move |server| server.zone == zone);
     let zones = input.zones.len();

@@ -9,13 +9,13 @@ use crate::scene::{Client, Scene, Topology};
 use crate::words::{BOLD, safe_width};
 
 /// A card lists at most this many copies by name.
-pub(super) const MOST_ROWS: usize = 4;
+pub(super) const ROWS_LIMIT: usize = 4;
 /// The height of a zone's name, above its first server.
 pub(super) const ZONE_NAME_HEIGHT: f64 = 24.0;
 /// A crowd of more servers is a heat map, unless the user chose boxes.
-const MOST_BOXES_BY_DEFAULT: usize = 50;
+const DEFAULT_BOXES_LIMIT: usize = 50;
 /// A crowd of more servers is always a heat map.
-pub const MOST_BOXES: usize = 200;
+pub const BOXES_LIMIT: usize = 200;
 
 /// How a server is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,7 +71,7 @@ impl Adjustments {
     /// Whether a crowd of so many servers is a heat map.
     #[must_use]
     pub fn is_heat_map(&self, servers: usize) -> bool {
-        servers > MOST_BOXES || self.heat_map.unwrap_or(servers > MOST_BOXES_BY_DEFAULT)
+        servers > BOXES_LIMIT || self.heat_map.unwrap_or(servers > DEFAULT_BOXES_LIMIT)
     }
 
     /// The zones of a scene in their order.

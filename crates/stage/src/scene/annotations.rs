@@ -14,11 +14,11 @@ use super::{Scene, Topology, successor};
 
 /// An event stays on the stage this long, if it is among so many of the latest.
 const LIFETIME: Span = Span::from_millis(500);
-const MOST_EVENTS: usize = 1_000;
+const EVENTS_LIMIT: usize = 1_000;
 /// A shorter queue of requests comes and goes.
 const LONG_QUEUE: Span = Span::from_millis(100);
 /// More would hide the cluster.
-const MOST_ANNOTATIONS: usize = 3;
+const ANNOTATIONS_LIMIT: usize = 3;
 
 /// A note beside a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
     let mut add = |node: NodeId, text: String| {
         let is_running = !matches!(node, NodeId::Server(_))
             || view.servers.iter().any(|server| node == server.id.into() && server.status == ServerStatus::Up);
-        if is_running && all.len() < MOST_ANNOTATIONS && all.iter().all(|known| known.node != node) {
+        if is_running && all.len() < ANNOTATIONS_LIMIT && all.iter().all(|known| known.node != node) {
             all.push(Annotation { node, text: scene.names.apply(text) });
         }
     };
@@ -47,7 +47,7 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
     }
     let roles = scene.protocol.roles().unwrap_or(Roles::PRIMARY);
     let recent = session.events().within(session.start(), view.now);
-    let recent = recent.iter().rev().take(MOST_EVENTS).take_while(|event| view.now.since(event.at) < LIFETIME);
+    let recent = recent.iter().rev().take(EVENTS_LIMIT).take_while(|event| view.now.since(event.at) < LIFETIME);
     let mut effects = Vec::new();
     let mut former_roles = Vec::new();
     for event in recent {

@@ -10,7 +10,7 @@ use replicarium_session::{Session, Subject};
 use super::Scene;
 
 /// A removal is looked for among so many acknowledged writes.
-const MOST_WRITES: usize = 200;
+const WRITES_LIMIT: usize = 200;
 
 pub(super) fn mark(scene: &mut Scene, session: &Session, view: &View) {
     // The first entry that matches wins.
@@ -72,7 +72,7 @@ fn removal(item: &str, test: &ValueTest, file: FileId, session: &Session, view: 
     }
     // A whole value without the item removes it only if an earlier one had it.
     let mut absent_since = None;
-    for event in session.events().about(Subject::Acknowledged(file)).rev().take(MOST_WRITES) {
+    for event in session.events().about(Subject::Acknowledged(file)).rev().take(WRITES_LIMIT) {
         let EventKind::OperationDone { operation, kind, .. } = event.kind else { continue };
         let has_it = session.written_by(operation).map(|content| test.matches(content.bytes()));
         match session.edit_of(operation) {

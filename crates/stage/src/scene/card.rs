@@ -22,9 +22,9 @@ use crate::media::media_type;
 use crate::words::{list, short_name};
 
 /// No card has room for more chips than this.
-const MOST_CHIPS: usize = 12;
+const CHIPS_LIMIT: usize = 12;
 /// With more files, a mark on each leader's copy would hide their names.
-const MOST_LEADERS: usize = 3;
+const LEADERS_LIMIT: usize = 3;
 /// How long a note on an event stays.
 const NOTE_TIME: Span = Span::from_millis(400);
 
@@ -135,8 +135,8 @@ impl<'a> Cards<'a> {
             None if server.status == ServerStatus::Killed => self.lost_copies(server.id),
             None if self.view.policy.description().has(Property::CanDiverge) => {
                 let rows = &self.view.ledger.rows;
-                let more = server.copies.len().saturating_sub(MOST_CHIPS);
-                let files = rows[rows.len().saturating_sub(MOST_CHIPS)..]
+                let more = server.copies.len().saturating_sub(CHIPS_LIMIT);
+                let files = rows[rows.len().saturating_sub(CHIPS_LIMIT)..]
                     .iter()
                     .filter_map(|row| self.session.describe(row.file));
                 (files.filter_map(|file| holders::chip(self.session, &file, server)).collect(), more)
@@ -159,7 +159,7 @@ impl<'a> Cards<'a> {
         }
         if self.topology == Topology::Mesh
             && server.status == ServerStatus::Up
-            && self.view.ledger.rows.len() <= MOST_LEADERS
+            && self.view.ledger.rows.len() <= LEADERS_LIMIT
         {
             self.mark_leaders(server, &mut chips);
         }
@@ -173,7 +173,7 @@ impl<'a> Cards<'a> {
                     && !loss::is_pending(self.session, row.file)
                     && chips.iter().all(|chip| chip.file != row.file)
             };
-            let gone = self.view.ledger.rows.iter().filter(is_gone).take(MOST_CHIPS.saturating_sub(chips.len()));
+            let gone = self.view.ledger.rows.iter().filter(is_gone).take(CHIPS_LIMIT.saturating_sub(chips.len()));
             let gone: Vec<Chip> = gone.map(|row| Chip::new(row.file, short_name(&row.name), "lost")).collect();
             chips.extend(gone);
         }
@@ -353,7 +353,7 @@ impl<'a> Cards<'a> {
     fn copies(&self, server: &ServerView) -> (Vec<Chip>, usize) {
         let is_corrupt = |copy: &&CopyView| copy.health == CopyHealth::Corrupt;
         let intact = server.copies.iter().filter(|copy| !is_corrupt(copy));
-        let more = server.copies.len().saturating_sub(MOST_CHIPS);
+        let more = server.copies.len().saturating_sub(CHIPS_LIMIT);
         let shown = intact.chain(server.copies.iter().filter(is_corrupt)).skip(more);
         (shown.map(|copy| Chip { on_disk: self.on_disk(server, copy), ..self.chip(server.id, copy) }).collect(), more)
     }
@@ -421,7 +421,7 @@ impl<'a> Cards<'a> {
         let chip =
             |row: &LedgerRow| Chip::new(row.file, short_name(&row.name), if is_left(row) { "gone" } else { "lost" });
         let rows = self.view.ledger.rows.iter().filter(was_here);
-        let more = rows.clone().count().saturating_sub(MOST_CHIPS);
+        let more = rows.clone().count().saturating_sub(CHIPS_LIMIT);
         let lost = rows.clone().filter(|row| !is_left(row));
         (rows.filter(|row| is_left(row)).chain(lost).skip(more).map(chip).collect(), more)
     }

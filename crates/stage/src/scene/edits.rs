@@ -10,14 +10,14 @@ use super::chip::AppliedChange;
 use super::outcome::APPLIED_AGAIN;
 use super::{DUPLICATE, Scene};
 use crate::contents::{LABEL_CHARACTERS, change_label, edit_label, short_text};
-use crate::painter::MOST_LABELS;
+use crate::painter::LABELS_LIMIT;
 use crate::words::shortened;
 
 /// A message with more edits is labelled with their number.
-const MOST_EDITS: usize = 3;
+const EDITS_LIMIT: usize = 3;
 /// A card keeps so many changes, from so many of the file's last events.
-const MOST_CHANGES: usize = 6;
-const MOST_EVENTS: usize = 300;
+const CHANGES_LIMIT: usize = 6;
+const EVENTS_LIMIT: usize = 300;
 
 /// What a server adds to a file for this write, unless that is a whole value.
 fn delta_label(session: &Session, file: FileId, write: OperationId) -> Option<String> {
@@ -36,7 +36,7 @@ pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String
             [write] if matches!(message.from, NodeId::Client(_)) => {
                 label(write, protocol.has(Property::AppliesEdits) || protocol.has(Property::ResolvesWrites))
             }
-            [_, ..] if protocol.data_type().is_some() && writes.len() <= MOST_EDITS => {
+            [_, ..] if protocol.data_type().is_some() && writes.len() <= EDITS_LIMIT => {
                 let mut edits = Vec::new();
                 for write in writes {
                     edits.push(delta_label(session, file, write)?);
@@ -50,7 +50,7 @@ pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String
     view.messages
         .iter()
         .filter(|message| message.file.is_some())
-        .take(MOST_LABELS)
+        .take(LABELS_LIMIT)
         .filter_map(|message| Some((message.id, payload(message)?)))
         .collect()
 }
@@ -60,7 +60,7 @@ pub(super) fn add_to_cards(Scene { cards, clients, .. }: &mut Scene, session: &S
     let file = view.operations.iter().rfind(|one| session.is_edited(one.file))?.file;
     let protocol = session.describe(file)?.protocol;
     let is_crdt = protocol.data_type().is_some();
-    let events: Vec<Event> = session.events().about(Subject::File(file)).rev().take(MOST_EVENTS).collect();
+    let events: Vec<Event> = session.events().about(Subject::File(file)).rev().take(EVENTS_LIMIT).collect();
     let since = session.events().from(events.last()?.id);
     for card in cards.iter_mut().filter(|card| is_crdt || card.is_leader && protocol.has(Property::AppliesEdits)) {
         let reset = since.incidents().iter().rfind(|event| resets(&event.kind) == Some(card.id)).map(|event| event.id);
@@ -85,7 +85,7 @@ pub(super) fn add_to_cards(Scene { cards, clients, .. }: &mut Scene, session: &S
         if is_crdt && is_harmful && card.changes.iter().any(|one| one.fate == "again") {
             card.chips.iter_mut().filter(|chip| chip.file == file).for_each(|chip| chip.mark_value(DUPLICATE));
         }
-        card.changes.drain(..card.changes.len().saturating_sub(MOST_CHANGES));
+        card.changes.drain(..card.changes.len().saturating_sub(CHANGES_LIMIT));
     }
     Some(())
 }

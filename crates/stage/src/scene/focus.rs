@@ -14,7 +14,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 /// The file is chosen among so many of the first.
-const MOST_CANDIDATES: usize = 8;
+const CANDIDATES_LIMIT: usize = 8;
 
 /// The file that stands for all of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +59,7 @@ impl Focus {
         };
         // Services are numbered before the files.
         let files = (0..).map(FileId).skip(scenario.settings.services.len());
-        let files = files.take(MOST_CANDIDATES).map_while(|file| session.describe(file));
+        let files = files.take(CANDIDATES_LIMIT).map_while(|file| session.describe(file));
         let chosen = files.filter(|file| file.protocol.has_leader()).max_by_key(rank)?;
         Some(Self { file: chosen.file, group: chosen.group })
     }

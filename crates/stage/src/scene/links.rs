@@ -13,11 +13,11 @@ use super::topology::{Topology, is_service};
 use super::{Scene, carries_data};
 
 /// With more links than this, those that carry nothing would hide the others.
-const MOST_SPARE_LINKS: usize = 12;
+const SPARE_LINKS_LIMIT: usize = 12;
 /// Up to so many servers are linked to the coordinator's leader in any case.
-const MOST_HEARTBEAT_LINKS: usize = 4;
+const HEARTBEAT_LINKS_LIMIT: usize = 4;
 /// A client's last request is looked for among so many events.
-const MOST_EVENTS: usize = 1_000;
+const EVENTS_LIMIT: usize = 1_000;
 
 /// A line between two nodes; `from` is the smaller.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,8 +79,8 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, file: Option<&F
             && view.links.iter().filter(|other| other.first == link.first).all(|other| other.cut);
         let is_leading =
             |end| view.coordinator.nodes.iter().any(|node| node.leads && NodeId::Coordinator(node.id) == end);
-        let has_room = view.links.len() <= MOST_SPARE_LINKS
-            || (view.servers.len() <= MOST_HEARTBEAT_LINKS && (is_leading(link.first) || is_leading(link.second)));
+        let has_room = view.links.len() <= SPARE_LINKS_LIMIT
+            || (view.servers.len() <= HEARTBEAT_LINKS_LIMIT && (is_leading(link.first) || is_leading(link.second)));
         if is_drawn && !is_repeated && (is_faulty || has_room) {
             links.add(link.first, link.second, "spare");
         }
@@ -311,7 +311,7 @@ fn last_contact(client: ClientId, session: &Session, view: &View) -> Option<(usi
 
 fn contact(operation: &OperationView, session: &Session, view: &View) -> Option<ServerId> {
     let events = session.events().within(operation.started, operation.ended.unwrap_or(view.now));
-    events.iter().rev().take(MOST_EVENTS).find_map(|event| match event.kind {
+    events.iter().rev().take(EVENTS_LIMIT).find_map(|event| match event.kind {
         EventKind::MessageSent { from, to: NodeId::Server(server), cargo, .. }
             if from == NodeId::Client(operation.client) && cargo.kind == MessageKind::Request =>
         {

@@ -7,7 +7,7 @@ use replicarium_session::Session;
 use super::chip::Chip;
 
 /// Only so many of a file's latest losses are looked for on the servers.
-const MOST_LOSSES: usize = 8;
+const LOSSES_LIMIT: usize = 8;
 
 /// Whether the last loss of a file is still to come.
 #[must_use]
@@ -30,7 +30,7 @@ fn pending_word(session: &Session, lost: &LostWrite) -> &'static str {
 pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
     let file = chip.file;
     let all = session.lost_writes(chip.file);
-    let latest = &all[all.len().saturating_sub(MOST_LOSSES)..];
+    let latest = &all[all.len().saturating_sub(LOSSES_LIMIT)..];
     if let Some(held) = latest.iter().find(|lost| session.holds_write(server, file, lost.operation)) {
         (chip.anomaly, chip.is_doomed) = (Some(pending_word(session, held).to_owned()), true);
     } else if let Some(lost) = latest.iter().rfind(|lost| !session.is_write_held(file, lost.operation)) {

@@ -58,7 +58,7 @@ use crate::logs::Logs;
 use crate::words::client_name;
 
 /// The last box of so many stands for all further clients too.
-const MOST_CLIENTS: usize = 3;
+const CLIENTS_LIMIT: usize = 3;
 
 /// A client's box.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -292,8 +292,8 @@ fn chain(view: &View, head: Option<ServerId>) -> Vec<ServerId> {
 fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, names: &Names) -> Vec<Client> {
     let most = match topology {
         Topology::Row => 1,
-        Topology::Ring => MOST_CLIENTS - 1,
-        _ => MOST_CLIENTS,
+        Topology::Ring => CLIENTS_LIMIT - 1,
+        _ => CLIENTS_LIMIT,
     };
     let client = |(index, id): (usize, ClientId)| {
         let others = if index + 1 == most { view.clients.len() - most } else { 0 };

@@ -14,7 +14,7 @@ use crate::words::{short_name, shortened};
 /// Under a workload, an operation counts as waiting only after this long. Otherwise no result would stay in sight.
 const NOTICEABLE_WAIT: Span = Span::from_millis(150);
 /// An earlier loss is looked for among so many writes to files that have lost one.
-const MOST_WRITES: usize = 20;
+const WRITES_LIMIT: usize = 20;
 const VALUE_CHARACTERS: usize = 26;
 
 /// A write can be repeated more than once.
@@ -62,7 +62,7 @@ impl Outcome {
         let anomaly = session.anomaly(last);
         let lost = lost_files(view);
         let mut writes =
-            own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(MOST_WRITES);
+            own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(WRITES_LIMIT);
         let earlier = writes.find(|one| session.anomaly(one) == Some(Anomaly::Lost)).filter(|one| one.id != last.id);
         let pending = |write: &OperationView| loss::pending(session, write.file, write.id);
         let as_told = status(last, None).0;

@@ -8,7 +8,7 @@ use crate::contents::{LABEL_CHARACTERS, change_label};
 use crate::words::{list, short_name};
 
 /// A longer queue moves too quickly for its texts to be read.
-const MOST_LABELLED: usize = 4;
+const LABELLED_LIMIT: usize = 4;
 
 /// A server that waits for acks.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,7 +65,7 @@ impl Queue {
 
 /// A queue lists only files. Its first write is known if it matches one client's requests that are delivered but not logged.
 fn first_write(queued: &[FileId], session: &Session, view: &View) -> Option<OperationId> {
-    if queued.len() > MOST_LABELLED {
+    if queued.len() > LABELLED_LIMIT {
         return None;
     }
     let requests = view.messages.iter().filter(|message| message.kind == MessageKind::Request);

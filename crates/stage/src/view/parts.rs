@@ -10,7 +10,7 @@ use crate::layout::{Area, Callout, Layout, LinkMark};
 use crate::scene::{Link, Scene, Topology};
 
 /// With more links than this they leave the tab order; a server's menu lists its own.
-const MOST_TAB_STOPS: usize = 12;
+const TAB_STOPS_LIMIT: usize = 12;
 
 /// The element of a part, which is a button if the part has a menu.
 fn element(part: Part, class: Classes, rect: Rect, controls: &Controls<'_>, content: Html) -> Html {
@@ -117,7 +117,7 @@ pub(super) fn links(scene: &Scene, layout: &Layout, marks: &[LinkMark<'_>], cont
         let has_client = [link.from, link.to].iter().any(|end| matches!(end, NodeId::Client(_)));
         let handle = controls.menu(part).filter(|_| !has_client).map(|is_open| {
             html! {
-                <path class="handle" d={way.path()} role="button" tabindex={if scene.links.len() > MOST_TAB_STOPS { "-1" } else { "0" }}
+                <path class="handle" d={way.path()} role="button" tabindex={if scene.links.len() > TAB_STOPS_LIMIT { "-1" } else { "0" }}
                     aria-label={scene.names.apply(description(link))} aria-haspopup="dialog" aria-expanded={is_open.to_string()}
                     data-target={part.slug()} data-testid={part.slug()} data-cut={link.is_cut().to_string()} />
             }

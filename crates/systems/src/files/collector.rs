@@ -7,7 +7,7 @@ use crate::configuration::Configuration;
 use crate::setting::{Setting, Source, Support};
 use crate::system::System;
 
-const MAX_KEYS: usize = 5_000;
+const KEYS_LIMIT: usize = 5_000;
 
 /// Decides between two lines that set the same key.
 #[derive(Clone, Copy, PartialEq)]
@@ -65,8 +65,8 @@ impl<'a> Collector<'a> {
     /// Takes any key of a file.
     pub fn add(&mut self, place: Place<'a>, layer: Layer, key: &str, value: &str) -> Result<(), FileError> {
         self.seen += 1;
-        if self.seen > MAX_KEYS {
-            return Err(place.error(format!("the files have more than the limit of {MAX_KEYS} keys")));
+        if self.seen > KEYS_LIMIT {
+            return Err(place.error(format!("the files have more than the limit of {KEYS_LIMIT} keys")));
         }
         let known =
             self.setting(key).map(|setting| setting.name).or_else(|| Some(ignored::find(self.system(), key)?.0));

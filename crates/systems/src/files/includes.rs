@@ -4,9 +4,9 @@ use super::collector::Collector;
 use super::file::{File, Place};
 use super::reading::FileError;
 
-pub(super) const MAX_DEPTH: usize = 10;
-const MAX_LINES: usize = 5_000;
-pub(super) const MAX_INCLUDES: usize = 100;
+pub(super) const DEPTH_LIMIT: usize = 10;
+const LINES_LIMIT: usize = 5_000;
+pub(super) const INCLUDES_LIMIT: usize = 100;
 
 /// A line that is not empty or a comment.
 #[derive(Clone)]
@@ -67,8 +67,8 @@ fn parse<'a>(
             _ => None,
         };
         includes += usize::from(included.is_some());
-        if includes > MAX_INCLUDES {
-            return Err(place.error(format!("the file has more than the limit of {MAX_INCLUDES} includes")));
+        if includes > INCLUDES_LIMIT {
+            return Err(place.error(format!("the file has more than the limit of {INCLUDES_LIMIT} includes")));
         }
         if included.as_ref().is_some_and(Vec::is_empty) {
             collector.gap(
@@ -89,14 +89,14 @@ fn append<'a>(
     lines: &mut Vec<Directive<'a>>,
 ) -> Result<(), FileError> {
     for directive in &parsed[index] {
-        if lines.len() >= MAX_LINES {
-            return Err(directive.place.error(format!("the files have more than the limit of {MAX_LINES} keys")));
+        if lines.len() >= LINES_LIMIT {
+            return Err(directive.place.error(format!("the files have more than the limit of {LINES_LIMIT} keys")));
         }
         for included in directive.included.iter().flatten() {
-            if depth == MAX_DEPTH {
+            if depth == DEPTH_LIMIT {
                 return Err(directive
                     .place
-                    .error(format!("includes form a cycle, or nest more than {MAX_DEPTH} deep")));
+                    .error(format!("includes form a cycle, or nest more than {DEPTH_LIMIT} deep")));
             }
             append(parsed, *included, depth + 1, lines)?;
         }

@@ -35,7 +35,7 @@ use forms::{Layers, Unit};
 /// The most bytes that [`read_files`] takes, in all files together.
 pub const MAX_FILE_BYTES: usize = 1 << 20;
 
-const MAX_FILES: usize = 64;
+const FILES_LIMIT: usize = 64;
 
 /// Reads the output of [`System::status_command`], or the files of one server and its client, as pairs of name and text.
 ///
@@ -45,8 +45,8 @@ const MAX_FILES: usize = 64;
 /// # Errors
 /// If the system is unclear, it would reject a file, the files contradict each other, or they are too large.
 pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Reading, FileError> {
-    if !(1..=MAX_FILES).contains(&files.len()) {
-        return Err(FileError::general(format!("give 1 to {MAX_FILES} configuration files")));
+    if !(1..=FILES_LIMIT).contains(&files.len()) {
+        return Err(FileError::general(format!("give 1 to {FILES_LIMIT} configuration files")));
     }
     if files.iter().map(|(_, text)| text.len()).sum::<usize>() > MAX_FILE_BYTES {
         return Err(FileError::general("the configuration is larger than the limit of 1 MiB"));

@@ -3,7 +3,7 @@
 use super::collector::{Collector, Layer};
 use super::file::{File, Place, Priority};
 use super::ignored::among;
-use super::includes::{self, MAX_DEPTH, MAX_INCLUDES};
+use super::includes::{self, DEPTH_LIMIT, INCLUDES_LIMIT};
 use super::reading::FileError;
 use crate::setting::{Kind, Source};
 use crate::system::System;
@@ -26,7 +26,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     let mut included = Vec::new();
     for file in files {
         for (index, line) in
-            file.text.lines().enumerate().filter(|(_, line)| line.contains("!include")).take(MAX_INCLUDES)
+            file.text.lines().enumerate().filter(|(_, line)| line.contains("!include")).take(INCLUDES_LIMIT)
         {
             included.extend(include(file.at(index + 1), line.trim_ascii(), files)?.unwrap_or_default());
         }
@@ -117,9 +117,9 @@ impl<'a> Reader<'_, 'a> {
                 group = self.group(&name.trim_ascii_end().to_ascii_lowercase());
             } else if let Some(included) = include(place, line, self.files)? {
                 self.includes += included.len().max(1);
-                if depth == MAX_DEPTH || self.includes > MAX_INCLUDES {
+                if depth == DEPTH_LIMIT || self.includes > INCLUDES_LIMIT {
                     return Err(place.error(format!(
-                        "includes form a cycle, or exceed the limit of {MAX_INCLUDES}, {MAX_DEPTH} deep"
+                        "includes form a cycle, or exceed the limit of {INCLUDES_LIMIT}, {DEPTH_LIMIT} deep"
                     )));
                 }
                 if included.is_empty() {

@@ -10,7 +10,7 @@ const TOO_COMMON: &str =
     "save ttl retries quorum request.timeout.ms delivery.timeout.ms log_bin wal_level max_wal_senders";
 /// With one of these words, a name is about Kafka's own topics or those of its tools.
 const INTERNAL: &str = "offsets offset transaction storage confluent metrics share schema ksql control kafkastore";
-const MAX_WARNINGS: usize = 20;
+const WARNINGS_LIMIT: usize = 20;
 
 /// `used` has the lines of a file for Compose or Kubernetes that were read. Of any other file, only the keys count.
 pub(super) fn report(file: &File, used: Option<&[usize]>, collector: &mut Collector) {
@@ -56,7 +56,7 @@ pub(super) fn report(file: &File, used: Option<&[usize]>, collector: &mut Collec
                 warnings += 1;
             }
         }
-        if warnings >= MAX_WARNINGS {
+        if warnings >= WARNINGS_LIMIT {
             collector.gap(&file.name, "More lines may be like these.", None);
             return;
         }

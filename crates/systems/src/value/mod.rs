@@ -8,7 +8,7 @@ pub use standby_names::StandbyNames;
 use crate::setting::{Kind, Setting, Source};
 
 /// A longer value is refused.
-const MAX_BYTES: usize = 1_000;
+const BYTES_LIMIT: usize = 1_000;
 
 /// A valid value in canonical form.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,8 +21,8 @@ pub(crate) struct Value {
 impl Value {
     /// The error completes the sentence "NAME must be …".
     pub fn parse(setting: &Setting, text: &str) -> Result<Self, String> {
-        if text.len() > MAX_BYTES {
-            return Err(format!("at most {MAX_BYTES} bytes long"));
+        if text.len() > BYTES_LIMIT {
+            return Err(format!("at most {BYTES_LIMIT} bytes long"));
         }
         let source = setting.source;
         let text = if matches!(source, Source::Broker | Source::Producer) { text.trim_ascii() } else { text };

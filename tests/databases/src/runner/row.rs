@@ -18,7 +18,7 @@ const FIRST: Node = Node::FIRST;
 /// The gap between two writes.
 const GAP: Duration = Duration::from_secs(2);
 /// Sentinel waits for its `failover-timeout` of 3 min before it corrects a replica that follows an old master.
-const LONGEST_RECOVERY: Duration = Duration::from_secs(240);
+const RECOVERY_LIMIT: Duration = Duration::from_secs(240);
 const OPERATOR_DELAY: Duration = Duration::from_secs(5);
 
 /// The cluster of a setup. The settings that describe the deployment become nodes.
@@ -277,7 +277,7 @@ impl Run<'_, '_> {
 
     fn conclude(mut self) -> Result<RowOutcome> {
         let all: Vec<Node> = self.cluster.case.data_nodes().filter(|node| self.cluster.is_running(*node)).collect();
-        self.hold = LONGEST_RECOVERY;
+        self.hold = RECOVERY_LIMIT;
         self.serve(&all, Writes::Never)?;
         wait::until("an old primary to step down", || Ok(self.primaries(&all)?.len() <= 1))?;
         self.collect_answers()?;

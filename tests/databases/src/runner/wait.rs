@@ -12,7 +12,7 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 const LIMIT: Duration = Duration::from_secs(120);
 
 /// Most conditions start a client program, so the interval between checks grows up to this.
-const LONGEST_INTERVAL: Duration = Duration::from_millis(400);
+const INTERVAL_LIMIT: Duration = Duration::from_millis(400);
 
 static INTERRUPTED: LazyLock<Arc<AtomicBool>> = LazyLock::new(Arc::default);
 
@@ -37,7 +37,7 @@ pub fn value<T>(what: &str, mut poll: impl FnMut() -> Result<Option<T>>) -> Resu
             return Ok(value);
         }
         ensure!(start.elapsed() < LIMIT, "waited {} s for {what}", LIMIT.as_secs());
-        thread::sleep((start.elapsed() / 4).clamp(Duration::from_millis(5), LONGEST_INTERVAL));
+        thread::sleep((start.elapsed() / 4).clamp(Duration::from_millis(5), INTERVAL_LIMIT));
     }
 }
 

@@ -15,7 +15,7 @@ use crate::world::status::ServerStatus;
 
 /// An operation is overdue after one attempt of its client, within these limits.
 const OVERDUE_MIN: Span = Span::from_millis(1_000);
-const OVERDUE_MAX: Span = Span::from_millis(5_000);
+const OVERDUE_LIMIT: Span = Span::from_millis(5_000);
 
 impl World {
     /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
@@ -30,7 +30,7 @@ impl World {
         let is_overdue = |operation: &Operation| {
             let client = self.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
             let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
-            operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_MAX)
+            operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_LIMIT)
         };
         let (id, operation) = self.operations.iter().find(|(_, found)| found.file == file && is_overdue(found))?;
         Some((id, self.diagnose(id, operation, &Outcome::Unknown)))

@@ -14,7 +14,7 @@ use crate::labels;
 const WIDTH: u64 = 1_000;
 const HEIGHT: u64 = 100;
 /// The minimum time span of a chart, so that the first few samples don't fill it.
-const LEAST_MICROS: u64 = 200_000;
+const MICROS_MINIMUM: u64 = 200_000;
 
 /// The number of copies of one file over time.
 #[derive(Debug, PartialEq, Eq)]
@@ -31,7 +31,7 @@ impl Curve {
 
     /// The chart's path. It stays level until the next sample instead of interpolating.
     fn path(&self, from: Time, until: Time, most: u16) -> String {
-        let whole = until.since(from).as_micros().max(LEAST_MICROS);
+        let whole = until.since(from).as_micros().max(MICROS_MINIMUM);
         let x = |at: Time| at.since(from).as_micros().min(whole) * WIDTH / whole;
         let y = |count: u16| HEIGHT - u64::from(count) * HEIGHT / u64::from(most.max(1));
         let mut path = String::new();

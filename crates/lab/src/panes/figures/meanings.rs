@@ -10,7 +10,7 @@ pub(super) const THROUGHPUT: &str = "Successful operations per second of simulat
 pub(super) const LATENCY_P50: &str = "The median latency of successful operations, from the client's request to the response, including waits and retries.";
 pub(super) const LATENCY_P90: &str = "The 90th percentile. Nine in ten successful operations were at least this fast.";
 pub(super) const LATENCY_P99: &str = "The 99th percentile, or tail latency. 99 in 100 successful operations were at least this fast. With few operations, this is the slowest one.";
-pub(super) const LATENCY_MAX: &str = "The exact latency of the slowest successful operation.";
+pub(super) const LATENCY_LIMIT: &str = "The exact latency of the slowest successful operation.";
 pub(super) const GAP: &str = "The longest time that a waiting client went without a successful response. This is the downtime that the client saw.";
 pub(super) const STALE: &str =
     "Reads that returned an older version than the latest one acknowledged before the read started.";
@@ -24,7 +24,7 @@ pub(super) const LAG_P50: &str =
     "The median time, in ms, from the primary logging an update to that update reaching this replica's disk.";
 pub(super) const LAG_P99: &str =
     "The 99th percentile of the lag. 99 in 100 updates reached this replica's disk within this time.";
-pub(super) const LAG_MAX: &str =
+pub(super) const LAG_LIMIT: &str =
     "The longest time, in ms, that an update took from the primary's log to this replica's disk.";
 
 pub(super) const UNTIL_PRIMARY: &str = "The failover time, from the fault until the new primary took over.";

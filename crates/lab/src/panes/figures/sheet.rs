@@ -170,7 +170,7 @@ fn clients(metrics: &Metrics, has_files: bool) -> Section {
         latency("latency-p50", "Latency p50", mean::LATENCY_P50, |operations| operations.latency.median),
         latency("latency-p90", "Latency p90", mean::LATENCY_P90, |operations| operations.latency.p90),
         latency("latency-p99", "Latency p99", mean::LATENCY_P99, |operations| operations.latency.p99),
-        latency("latency-max", "Latency max", mean::LATENCY_MAX, |operations| operations.latency.most),
+        latency("latency-max", "Latency max", mean::LATENCY_LIMIT, |operations| operations.latency.most),
         row(term("gap", "Longest gap", "ms", mean::GAP), &gap),
     ];
     Section {
@@ -226,7 +226,7 @@ fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
             term("lag-most", "peak", "", mean::LAG_MOST),
             term("lag-p50", "p50", "", mean::LAG_P50),
             term("lag-p99", "p99", "", mean::LAG_P99),
-            term("lag-max", "max", "", mean::LAG_MAX),
+            term("lag-max", "max", "", mean::LAG_LIMIT),
         ],
         rows: servers.iter().map(row).collect(),
     }

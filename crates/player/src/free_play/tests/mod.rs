@@ -10,7 +10,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 use super::advice::{Advice, Step};
-use super::board::{Board, MOST_FILES};
+use super::board::{Board, FILES_LIMIT};
 use super::row::{CellState, Flaw, Row, Status};
 use crate::action::{Action, new_file};
 use crate::run::Run;
@@ -219,7 +219,7 @@ fn limits_are_explained_and_a_dead_server_makes_room() {
     visitor.give(Command::RemoveServer { server: S3 });
     assert_eq!(visitor.board().limit(&add), None);
 
-    for _ in 2..MOST_FILES {
+    for _ in 2..FILES_LIMIT {
         visitor.write(&new_file(visitor.0.view()));
     }
     let limit = |name: &str| {

@@ -17,7 +17,7 @@ use crate::settings;
 
 const ACTIONS: usize = 30;
 const KINDS: usize = 17;
-const MOST_CURES: usize = 20;
+const REMEDIES_LIMIT: usize = 20;
 
 fn below(random: &mut Pcg64, count: usize) -> usize {
     random.next_u32() as usize % count
@@ -145,7 +145,7 @@ fn check_advice(session: &Session) -> Result<(), String> {
             visitor.0.tick(20.0 * FRAME_MS);
         }
         let advice = visitor.advice().clone();
-        if !visitor.0.is_over() || followed.len() > MOST_CURES {
+        if !visitor.0.is_over() || followed.len() > REMEDIES_LIMIT {
             return Err(format!("there is no end after {followed:?}: {}", advice.text));
         }
         check_page(&visitor).map_err(|error| format!("after {followed:?}, {error}"))?;

@@ -13,7 +13,7 @@ use crate::pace::milliseconds;
 use crate::run::Table;
 
 /// With more messages than this, their labels would cover each other.
-const MOST_LABELS: usize = 4;
+const LABELS_LIMIT: usize = 4;
 const CLIENT: Point = Point { x: 0.0, y: 22.0 };
 
 #[derive(Clone, Copy)]
@@ -82,7 +82,7 @@ pub(super) fn draw(Table { board, messages, .. }: &Table) -> Html {
     let mut links = board.lanes.clone().unwrap_or_else(|| board.lanes_of_rows());
     links.extend(messages.iter().map(|message| lane(message.from, message.to)));
     let d: String = links.iter().map(|[one, other]| Lane::between(board, *one, *other).path()).collect();
-    let has_labels = messages.len() <= MOST_LABELS;
+    let has_labels = messages.len() <= LABELS_LIMIT;
     html! {
         <div class="board-lanes" aria-hidden="true">
             <svg viewBox="0 0 100 100" preserveAspectRatio="none"><path {d} vector-effect="non-scaling-stroke" /></svg>

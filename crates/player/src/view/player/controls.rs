@@ -8,7 +8,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::{FileDialog, Message, Move, Props};
-use crate::action::{Action, Button, MOST_SERVERS, is_service, new_file};
+use crate::action::{Action, Button, SERVERS_LIMIT, is_service, new_file};
 use crate::run::Run;
 use crate::settings::Selector;
 use crate::suggestion::NextPress;
@@ -19,7 +19,7 @@ use crate::view::save::Save;
 /// The speeds, as factors of the usual one.
 pub(super) const SPEEDS: [(&str, f64); 3] = [("Slow", 0.5), ("Normal", 1.0), ("Fast", 4.0)];
 pub(super) const TIMELINE_STEPS: f64 = 200.0;
-const MOST_TALLIES: usize = 4;
+const TALLIES_LIMIT: usize = 4;
 
 pub(super) struct Controls<'a> {
     pub(super) props: &'a Props,
@@ -69,7 +69,7 @@ impl Controls<'_> {
                     if let Some((label, action)) = write { { act(label, action) } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }
                     if has(Button::Add) && self.run.table().is_none() && self.run.scene().topology != Topology::Pair {
-                        if view.servers.len() < MOST_SERVERS { { act("Add a server", Action::AddServer) } } else { { self.button("add", "Add a server", false, no_room) } }
+                        if view.servers.len() < SERVERS_LIMIT { { act("Add a server", Action::AddServer) } } else { { self.button("add", "Add a server", false, no_room) } }
                     }
                     if has(Button::Restore) { { act("Restore", Action::Restore) } }
                     if has(Button::Split) && view.servers.len() > 1 {
@@ -211,7 +211,7 @@ impl Controls<'_> {
 /// The newest files with their numbers of copies; lost ones are never left out.
 fn tallies(all: &[Tally]) -> Html {
     // The count of the others takes one place.
-    let most = if all.len() > MOST_TALLIES { MOST_TALLIES - 1 } else { MOST_TALLIES };
+    let most = if all.len() > TALLIES_LIMIT { TALLIES_LIMIT - 1 } else { TALLIES_LIMIT };
     let lost = all.iter().filter(|tally| tally.tone == "lost").take(most);
     let others = all.iter().rev().filter(|tally| tally.tone != "lost");
     let chosen: Vec<&Tally> = lost.chain(others).take(most).collect();
@@ -233,5 +233,5 @@ fn tallies(all: &[Tally]) -> Html {
 }
 
 fn no_room() -> Message {
-    Message::Notice(format!("This view has room for {MOST_SERVERS} servers. The lab has room for more."))
+    Message::Notice(format!("This view has room for {SERVERS_LIMIT} servers. The lab has room for more."))
 }

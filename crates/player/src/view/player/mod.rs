@@ -42,10 +42,10 @@ use crate::suggestion::{Suggestion, suggest};
 use crate::walkthrough::Walkthrough;
 
 /// A frame never counts for more than this, so that a tab that slept doesn't leap.
-const LONGEST_FRAME_MS: f64 = 100.0;
+const FRAME_MS_LIMIT: f64 = 100.0;
 const NOTICE_MS: u32 = 8_000;
 /// The most files of one drop.
-const MOST_FILES: usize = 8;
+const FILES_LIMIT: usize = 8;
 
 /// What a player reports to its owner.
 pub(crate) enum Notice {
@@ -324,7 +324,7 @@ fn is_erasure_coded(ctx: &Context<Player>) -> bool {
 impl Player {
     fn on_frame(&mut self, ctx: &Context<Self>, at_ms: f64) {
         self.frame = None;
-        let frame_ms = (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, LONGEST_FRAME_MS);
+        let frame_ms = (at_ms - self.last_frame_ms.replace(at_ms).unwrap_or(at_ms)).clamp(0.0, FRAME_MS_LIMIT);
         self.tick(ctx, frame_ms, SPEEDS[self.speed].1);
         if ctx.props().run.read(Run::is_over) == Some(true) {
             self.save(ctx);
@@ -436,7 +436,7 @@ impl Player {
 
     fn upload(&mut self, ctx: &Context<Self>, files: Vec<File>) {
         let is_exact = is_erasure_coded(ctx);
-        let most = if is_exact { 1 } else { MOST_FILES };
+        let most = if is_exact { 1 } else { FILES_LIMIT };
         if files.len() > most {
             self.show_notice(ctx, format!("That is {} files. Drop at most {most} at a time.", files.len()));
         } else if !is_exact && files.iter().any(|file| matches!(file.name().rsplit('.').next(), Some("edn" | "jsonl")))

@@ -12,7 +12,7 @@ use crate::view::search::{FIX, is_rerun};
 use crate::walkthrough::{Step, Walkthrough};
 
 /// With more steps than this, only their count is shown.
-const MOST_DOTS: usize = 8;
+const DOTS_LIMIT: usize = 8;
 
 /// The step's text, on top of unseen copies of all texts, so that the stage keeps its size from step to step.
 pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
@@ -71,7 +71,7 @@ impl StepControls<'_> {
                     <button type="button" data-testid="step-back" aria-disabled={(index == 0).to_string()} onclick={go(Move::Back)}>
                         <span aria-hidden="true">{ "← " }</span>{ "Back" }
                     </button>
-                    <span class="step-dots" aria-hidden="true">{ for (0..count).filter(|_| count <= MOST_DOTS).map(dot) }</span>
+                    <span class="step-dots" aria-hidden="true">{ for (0..count).filter(|_| count <= DOTS_LIMIT).map(dot) }</span>
                     <span class="step-count" data-testid="step-count">{ format!("Step {} of {count}", index + 1) }</span>
                     <button type="button" class={(!is_last).then_some("next")} data-testid="step-next"
                         aria-disabled={is_last.to_string()} onclick={go(Move::Next)}>

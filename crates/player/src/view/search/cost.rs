@@ -14,7 +14,7 @@ const SLICES: usize = 20;
 const SLICE: Span = Span::from_millis(250);
 
 /// At most so many servers are crashed, and the others then get this long to take over.
-const MOST_DOWN: usize = 3;
+const DOWN_LIMIT: usize = 3;
 const FAILOVER: Span = Span::from_millis(3_000);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,10 +36,10 @@ impl Cost {
         let unit = if session.description().splits_files() { " shards" } else { "" };
         let copies = range(rows.iter().map(|row| row.copies.len() as u64), unit);
         let measured = &rows[..rows.len().min(FILES)];
-        let refusal = match (0..=MOST_DOWN).find(|down| measured.iter().any(|row| refuses(&world, row, *down))) {
+        let refusal = match (0..=DOWN_LIMIT).find(|down| measured.iter().any(|row| refuses(&world, row, *down))) {
             _ if measured.is_empty() => "not measured".to_owned(),
             Some(down) => format!("with {} down", counted(down as u64, "server")),
-            None => format!("not with {MOST_DOWN} down"),
+            None => format!("not with {DOWN_LIMIT} down"),
         };
         let latencies = measured.iter().filter_map(|row| latency(&mut world, &row.name));
         Self { copies, latency: range(latencies, " ms"), refusal }

@@ -11,7 +11,7 @@ use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::{SearchFault, SearchGoal};
 use super::walk::fault_at;
 
-const MOST_ROUNDS: usize = 3;
+const ROUNDS_LIMIT: usize = 3;
 const FAILOVERS_PERCENT: usize = 30;
 /// The share of random loads that also check for an outage, which takes two more requests.
 const PROBED_PERCENT: usize = 40;
@@ -131,9 +131,9 @@ pub(super) fn schedule(origin: &Origin, seed: u64, number: u64) -> Schedule {
         kinds,
     };
     if swarm.load.members > 2 && swarm.random.percent(FAILOVERS_PERCENT) {
-        (0..=swarm.random.below(MOST_ROUNDS).max(1)).for_each(|_| swarm.failover());
+        (0..=swarm.random.below(ROUNDS_LIMIT).max(1)).for_each(|_| swarm.failover());
     } else {
-        (0..=swarm.random.below(MOST_ROUNDS)).for_each(|_| swarm.round());
+        (0..=swarm.random.below(ROUNDS_LIMIT)).for_each(|_| swarm.round());
     }
     swarm.load.finish(draw_ending(origin, &mut swarm.random))
 }

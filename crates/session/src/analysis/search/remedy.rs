@@ -25,8 +25,8 @@ use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdi
 use crate::session::{Opening, Session};
 
 /// The fewest and the most schedules that confirm a change, unless the search itself had fewer.
-const FEWEST_SCHEDULES: u64 = 2_000;
-const MOST_SCHEDULES: u64 = 15_000;
+const SCHEDULES_MINIMUM: u64 = 2_000;
+const SCHEDULES_LIMIT: u64 = 15_000;
 /// Between those, a change is confirmed with this many times the schedules that the failure took to find.
 const MARGIN: u64 = 3;
 /// The schedules of a [brief](RemedySearch::confirming_briefly) confirmation.
@@ -111,7 +111,7 @@ impl RemedySearch {
         let mut settings = settings.clone();
         (settings.goals, settings.kinds, settings.file) = (vec![goal], Some(origin.kinds.clone()), Some(file.clone()));
         settings.schedules =
-            settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(FEWEST_SCHEDULES, MOST_SCHEDULES));
+            settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(SCHEDULES_MINIMUM, SCHEDULES_LIMIT));
         let mut copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
         if let Some(wanted) = target.file.and_then(|file| wanted_copies(&origin.session.world, file)) {
             copies.set(wanted);

@@ -11,7 +11,7 @@ use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::SearchFault;
 use crate::analysis::experiment::moment::Moment;
 
-const FEWEST_ROUNDS: usize = 3;
+const ROUNDS_MINIMUM: usize = 3;
 
 const COMMIT: ScheduledWait = ScheduledWait::For(Moment::Commit);
 const NEW_LEADER: ScheduledWait = ScheduledWait::For(Moment::NewLeader);
@@ -81,7 +81,7 @@ impl Walk<'_> {
         let requests = Requests::draw(&mut self.random, self.target);
         let repair_percent = self.random.pick(&[0, 30, 70, 100]);
         let repair = self.random.pick(&[Decision::Heal, Decision::RepairOldest, Decision::RepairAll]);
-        for round in 0..FEWEST_ROUNDS + self.random.below(self.origin.faults.max(FEWEST_ROUNDS)) {
+        for round in 0..ROUNDS_MINIMUM + self.random.below(self.origin.faults.max(ROUNDS_MINIMUM)) {
             let Move { seed, kind, trigger } = self.random.pick(&moves);
             let trigger = trigger.unwrap_or_else(|| self.draw_trigger());
             // Nothing has happened yet that the first fault could wait for.

@@ -18,7 +18,7 @@ pub use self::vectors::{Tally, Vectors};
 use crate::words::short_name;
 
 /// So many of the last operations have their latency shown.
-pub(crate) const MOST_LATENCIES: usize = 10;
+pub(crate) const LATENCIES_LIMIT: usize = 10;
 
 /// A panel.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -156,9 +156,9 @@ fn latencies(session: &Session, view: &View) -> Vec<Latency> {
     let mut pending = 0;
     let shown = shown.filter(|operation| {
         pending += usize::from(operation.ended.is_none());
-        operation.ended.is_some() || pending <= MOST_LATENCIES / 3
+        operation.ended.is_some() || pending <= LATENCIES_LIMIT / 3
     });
-    let mut all: Vec<Latency> = shown.take(MOST_LATENCIES).map(latency).collect();
+    let mut all: Vec<Latency> = shown.take(LATENCIES_LIMIT).map(latency).collect();
     all.reverse();
     all
 }

@@ -8,7 +8,7 @@ use replicarium_session::Session;
 use crate::contents::short_text;
 use crate::words::short_name;
 
-const MOST_ROWS: usize = 5;
+const ROWS_LIMIT: usize = 5;
 
 /// The vectors on a file's first servers.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,7 +52,7 @@ impl Vectors {
                 writers.insert(place, writer);
             }
         };
-        for holder in described.holders.iter().take(MOST_ROWS) {
+        for holder in described.holders.iter().take(ROWS_LIMIT) {
             if described.protocol.has(Property::ResolvesWrites) && described.holders.len() <= 3 {
                 add(holder.server.into());
             }

@@ -22,10 +22,10 @@ const LABEL_OFFSET: f64 = 84.0;
 const LABEL_WIDTH: f64 = 87.0;
 /// The height that the labels of one side share, and how many fit.
 const LABELS_HEIGHT: f64 = 226.0;
-const MOST_LABELS: usize = 9;
-const MOST_DOTS: usize = 256;
+const LABELS_LIMIT: usize = 9;
+const DOTS_LIMIT: usize = 256;
 /// With no more arcs than this, each has its server's name.
-const MOST_NAMED_ARCS: usize = 24;
+const NAMED_ARCS_LIMIT: usize = 24;
 
 fn at(position: u64, radius: f64) -> Point {
     let (sin, cos) = (TAU * ratio(position >> 48, 1 << 16)).sin_cos();
@@ -38,7 +38,7 @@ pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
     let (right, left) = ring.files.split_at(ring.files.partition_point(|file| file.position < 1 << 63));
     labels(drawing, right.iter().collect(), 1.0, names);
     labels(drawing, left.iter().rev().collect(), -1.0, names);
-    for file in ring.files.iter().step_by(ring.files.len() / MOST_DOTS + 1) {
+    for file in ring.files.iter().step_by(ring.files.len() / DOTS_LIMIT + 1) {
         let radius = if file.has_changed() { 5.0 } else { 3.5 };
         let Point { x, y } = at(file.position, DOT_RADIUS);
         drawing.elements.push(html! { <circle class="dot" cx={px(x)} cy={px(y)} r={px(radius)} /> });
@@ -59,7 +59,7 @@ pub(super) fn draw(drawing: &mut Drawing, ring: &HashRing, names: &Names) {
 /// A server owns the arc that ends at its position.
 fn arcs(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing, names: &Names) {
     let hue = |server: ServerId| usize::from(server.0 - 1) % HUES.len();
-    let is_few = ring.virtual_nodes().count() <= MOST_NAMED_ARCS;
+    let is_few = ring.virtual_nodes().count() <= NAMED_ARCS_LIMIT;
     let mut servers = Vec::<(ServerId, String)>::new();
     let mut start = ring.virtual_nodes().last().map_or(0, |(position, _)| position);
     for (end, server) in ring.virtual_nodes() {
@@ -102,9 +102,9 @@ fn arcs(drawing: &mut Drawing, HashRing { ring, added, down, .. }: &HashRing, na
 
 /// The labels of one side, from the top. If not all fit, those of changed files are kept.
 fn labels(drawing: &mut Drawing, mut files: Vec<&RingFile>, side: f64, names: &Names) {
-    let mut spare = MOST_LABELS.saturating_sub(files.iter().filter(|file| file.has_changed()).count());
+    let mut spare = LABELS_LIMIT.saturating_sub(files.iter().filter(|file| file.has_changed()).count());
     files.retain(|file| file.has_changed() || spare.checked_sub(1).map(|left| spare = left).is_some());
-    files.truncate(MOST_LABELS);
+    files.truncate(LABELS_LIMIT);
     let pitch = (LABELS_HEIGHT / number(files.len())).min(46.0);
     let x = CENTRE.x + side * LABEL_OFFSET;
     let anchor = if side > 0.0 { "start" } else { "end" };

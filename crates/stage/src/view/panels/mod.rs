@@ -13,7 +13,7 @@ use crate::flight::ratio;
 use crate::geometry::{Point, Rect, px};
 use crate::hue::hue_index;
 use crate::layout::number;
-use crate::scene::panels::{Backup, InSync, Latency, Lease, MOST_LATENCIES, Panel, Update, Window};
+use crate::scene::panels::{Backup, InSync, LATENCIES_LIMIT, Latency, Lease, Panel, Update, Window};
 use crate::words::{list, seconds};
 
 const LEFT: f64 = 10.0;
@@ -128,7 +128,7 @@ fn latencies(drawing: &mut Drawing, all: &[Latency]) {
     if all.is_empty() {
         drawing.placeholder("No operations yet");
     }
-    let pitch = (WIDTH / number(all.len())).clamp(WIDTH / number(MOST_LATENCIES), 45.0);
+    let pitch = (WIDTH / number(all.len())).clamp(WIDTH / number(LATENCIES_LIMIT), 45.0);
     for (index, one) in all.iter().enumerate() {
         let tenths = (one.span.as_micros() * 10 + unit_us / 2) / unit_us;
         let value =

@@ -10,7 +10,7 @@ use crate::scene::panels::Vectors;
 
 const BOX_WIDTH: f64 = 118.0;
 /// So many counters fit a box.
-const MOST_COUNTERS: usize = 3;
+const COUNTERS_LIMIT: usize = 3;
 
 pub(super) fn draw(
     drawing: &mut Drawing,
@@ -33,7 +33,7 @@ pub(super) fn draw(
         }
         // If not all counters fit, those that differ explain the conflict.
         let mut writers = writers.clone();
-        if writers.len() > MOST_COUNTERS
+        if writers.len() > COUNTERS_LIMIT
             && let [one, other] = shown
         {
             writers.retain(|writer| one.count(*writer) != other.count(*writer));

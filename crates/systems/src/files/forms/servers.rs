@@ -10,7 +10,7 @@ use crate::manager::{COMPOSE, VARIABLES};
 use crate::setting::Support;
 use crate::system::System;
 
-const MAX_SERVERS: usize = 64;
+const SERVERS_LIMIT: usize = 64;
 const WITHOUT_MODEL: [(&str, &str); 4] = [
     ("postgresql-repmgr", "PostgreSQL with repmgr"),
     ("percona-xtradb-cluster", "Galera"),
@@ -50,10 +50,10 @@ pub(super) fn read<'a>(context: &Context<'a, '_>, containers: &[Container], unit
         let first = all[0].0;
         let unit =
             unit_of(units, context.file, system, if first.image.is_bitnami() { VARIABLES } else { context.manager });
-        if let Some((large, _)) = all.iter().find(|(one, _)| all.len().max(one.mounts.len()) > MAX_SERVERS) {
+        if let Some((large, _)) = all.iter().find(|(one, _)| all.len().max(one.mounts.len()) > SERVERS_LIMIT) {
             unit.refuse(
                 large.line,
-                &format!("this exceeds the limit of {MAX_SERVERS} servers, with as many mounts each"),
+                &format!("this exceeds the limit of {SERVERS_LIMIT} servers, with as many mounts each"),
             );
             continue;
         }

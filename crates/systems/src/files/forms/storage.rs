@@ -4,7 +4,7 @@ use super::command_line::Options;
 use super::container::{Container, program};
 use super::mount::{Mount, Volume, is_inside};
 use super::unit::Unit;
-use crate::files::MAX_FILES;
+use crate::files::FILES_LIMIT;
 use crate::files::file::File;
 use crate::files::ignored::among;
 use crate::system::System;
@@ -83,8 +83,8 @@ pub(super) fn read(
     let mounts = &container.mounts;
     let image = container.image;
     let mut loaded: Vec<(usize, &str)> = named(options, FILES).collect();
-    if let Some((line, _)) = loaded.get(MAX_FILES) {
-        unit.refuse(*line, &format!("this exceeds the limit of {MAX_FILES} files"));
+    if let Some((line, _)) = loaded.get(FILES_LIMIT) {
+        unit.refuse(*line, &format!("this exceeds the limit of {FILES_LIMIT} files"));
         return Vec::new();
     }
     loaded.extend(mounts.iter().filter(|mount| image.loads(mount.target)).map(|mount| (mount.line, mount.target)));

@@ -4,7 +4,7 @@ use crate::files::file::{File, Place};
 use crate::files::reading::FileError;
 
 const SPACE: [char; 3] = [' ', '\t', '\x0c'];
-const MAX_KEYS: usize = 5_000;
+const KEYS_LIMIT: usize = 5_000;
 
 pub(crate) struct Property<'a> {
     pub(in crate::files) place: Place<'a>,
@@ -22,8 +22,8 @@ pub(in crate::files) fn parse<'a>(file: &'a File<'a>) -> Result<Vec<Property<'a>
         }
         let place = file.at(index + 1);
         let mut whole = String::new();
-        if properties.len() == MAX_KEYS {
-            return Err(place.error(format!("the file has more than the limit of {MAX_KEYS} keys")));
+        if properties.len() == KEYS_LIMIT {
+            return Err(place.error(format!("the file has more than the limit of {KEYS_LIMIT} keys")));
         }
         while (line.len() - line.trim_end_matches('\\').len()) % 2 == 1 {
             whole.push_str(&line[..line.len() - 1]);

@@ -7,10 +7,10 @@ use saphyr_parser::{Event, Parser, ScalarStyle, StrInput, Tag};
 use crate::files::file::{File, Place};
 use crate::files::reading::FileError;
 
-const MAX_DEPTH: usize = 32;
-const MAX_KEYS: usize = 5_000;
-const MAX_KEY_BYTES: usize = 256;
-const MAX_EXPANDED_BYTES: usize = 4 << 20;
+const DEPTH_LIMIT: usize = 32;
+const KEYS_LIMIT: usize = 5_000;
+const KEY_BYTES_LIMIT: usize = 256;
+const EXPANDED_BYTES_LIMIT: usize = 4 << 20;
 const TOO_LARGE: &str = "the YAML exceeds the limit of 5000 keys, 32 levels or 4 MiB with its aliases expanded";
 
 #[derive(Clone)]
@@ -162,7 +162,7 @@ pub(in crate::files) fn pairs<'a>(file: &'a File<'a>) -> Result<Vec<Pair<'a>>, F
 }
 
 fn flatten<'a>(file: &'a File<'a>, node: &Node, section: &str, pairs: &mut Vec<Pair<'a>>) -> Result<(), FileError> {
-    if section.matches('/').count() > MAX_DEPTH {
+    if section.matches('/').count() > DEPTH_LIMIT {
         return Err(file.error(TOO_LARGE));
     }
     match node {
@@ -214,7 +214,7 @@ impl<'a> Loader<'a> {
     fn node(&mut self, depth: usize) -> Result<Option<Node>, FileError> {
         let keys = self.keys;
         let bytes = self.bytes;
-        if depth > MAX_DEPTH || keys > MAX_KEYS || bytes > MAX_EXPANDED_BYTES {
+        if depth > DEPTH_LIMIT || keys > KEYS_LIMIT || bytes > EXPANDED_BYTES_LIMIT {
             return Err(self.error(TOO_LARGE));
         }
         let (anchor, node) = match self.event()? {
@@ -253,7 +253,7 @@ impl<'a> Loader<'a> {
         let mut members: Vec<Member> = Vec::new();
         while let Some(key) = self.node(depth)? {
             let key = match key {
-                Node::Scalar { text, .. } if text.len() <= MAX_KEY_BYTES => text,
+                Node::Scalar { text, .. } if text.len() <= KEY_BYTES_LIMIT => text,
                 _ => return Err(self.error("a key must be a short text")),
             };
             if key.contains('\u{a0}') {

@@ -12,7 +12,7 @@ const NODES: [CoordinatorId; 3] = [CoordinatorId(1), CoordinatorId(2), Coordinat
 const SEEDS: u64 = 40;
 const TICK: Span = Span::from_millis(5);
 /// The maximum delay of a message, in ticks.
-const MAX_DELAY_TICKS: u64 = 6;
+const DELAY_TICKS_LIMIT: u64 = 6;
 
 struct InFlight {
     arrives: Time,
@@ -67,7 +67,7 @@ impl Nodes {
             let ControlMessage::Consensus(message) = message else { continue };
             let is_cut = [id, to].into_iter().any(|end| self.cut_off == Some(end));
             for _ in 0..=u64::from(self.stream.below(20) == 0) {
-                let delay = Span::from_micros(TICK.as_micros() * (1 + self.stream.below(MAX_DELAY_TICKS)));
+                let delay = Span::from_micros(TICK.as_micros() * (1 + self.stream.below(DELAY_TICKS_LIMIT)));
                 if !is_cut && self.stream.below(100) >= self.loss_percent {
                     let message = message.clone();
                     self.in_flight.push(InFlight { arrives: self.now + delay, from: id, to, message });

@@ -127,13 +127,13 @@ impl Observed for PrimaryReplica {
 }
 
 /// The maximum number of lagging replicas that are listed by name.
-const MAX_NAMED: usize = 3;
+const NAMED_LIMIT: usize = 3;
 
 /// Describes how far each lagging replica is behind.
 fn describe_lag(behind: &[(ServerId, u64)]) -> String {
-    let named = behind.iter().take(MAX_NAMED).map(|(server, count)| format!("{server} is {count} behind"));
+    let named = behind.iter().take(NAMED_LIMIT).map(|(server, count)| format!("{server} is {count} behind"));
     let mut parts: Vec<String> = named.collect();
-    match behind.len().saturating_sub(MAX_NAMED) {
+    match behind.len().saturating_sub(NAMED_LIMIT) {
         0 if parts.is_empty() => return "all up to date".to_owned(),
         0 => {}
         1 => parts.push("1 other is behind".to_owned()),

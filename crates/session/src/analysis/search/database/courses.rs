@@ -14,7 +14,7 @@ const QUICK_RESTART: Span = Span::from_millis(200);
 const OPERATOR_DELAY: Span = Span::from_millis(5_000);
 const WARM_UP_WRITES: u64 = 6;
 const SHORTEST_WARM_UP: Span = Span::from_millis(120);
-pub(super) const LONGEST_WARM_UP: Span = Span::from_millis(60_000);
+pub(super) const WARM_UP_LIMIT: Span = Span::from_millis(60_000);
 /// After each event the gaps between writes grow from this, and stay below a tenth of the time since the event.
 const SHORTEST_GAP_MICROS: u64 = 100_000;
 
@@ -36,7 +36,7 @@ impl Deployment {
     /// The writes before the fault fill most of the interval between two syncs.
     pub(super) fn load(&self) -> Load {
         let length =
-            (self.preset.unsynced_micros / 20 * 19).clamp(SHORTEST_WARM_UP.as_micros(), LONGEST_WARM_UP.as_micros());
+            (self.preset.unsynced_micros / 20 * 19).clamp(SHORTEST_WARM_UP.as_micros(), WARM_UP_LIMIT.as_micros());
         let round = [Action::Write(self.request()), Action::Wait(Span::from_micros(length / WARM_UP_WRITES))];
         // The old data must be older than the delay, or it would be lost with the latest writes.
         let ageing = Some(Span::from_micros(self.preset.write_delay_micros)).filter(|delay| *delay > Span::ZERO);

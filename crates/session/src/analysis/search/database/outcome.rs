@@ -3,7 +3,7 @@
 use replicarium_engine::sim::{FileId, Span, Time};
 use replicarium_engine::world::Command;
 
-use super::courses::LONGEST_WARM_UP;
+use super::courses::WARM_UP_LIMIT;
 use super::deployment::Deployment;
 use super::impact::{DataLoss, WriteOutage};
 use crate::analysis::experiment::files::{is_gone, is_old_data_gone};
@@ -41,7 +41,7 @@ pub(super) fn loss(deployment: &Deployment, trial: &Trial) -> (DataLoss, Vec<usi
     // The writes before the fault could not fill the interval between two syncs, and all of them are lost.
     let unsynced = Span::from_micros(deployment.preset.unsynced_micros);
     let is_since_sync =
-        first.action == trial.writes[0].action && unsynced > LONGEST_WARM_UP && unsynced.as_micros() < u64::MAX;
+        first.action == trial.writes[0].action && unsynced > WARM_UP_LIMIT && unsynced.as_micros() < u64::MAX;
     match deployment.backup_interval().filter(|_| has_restored(trial)) {
         Some(interval) => (DataLoss::SinceBackup(interval), vec![last.action]),
         None if is_since_sync && deployment.preset.has_unbounded_sync => {

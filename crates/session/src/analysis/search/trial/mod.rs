@@ -28,7 +28,7 @@ const SHORT_WAIT_UNITS: u64 = 4;
 /// The same for a step or a message, which may have to wait for an election timer.
 const STEP_WAIT_UNITS: u64 = 7;
 /// A schedule removes no server from a group that has only this many.
-const FEWEST_MEMBERS: usize = 2;
+const MEMBERS_MINIMUM: usize = 2;
 
 /// What a trial found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -272,7 +272,7 @@ impl ScheduleRun {
             && lost_disks <= origin.lost_disks
             && (lost_disks == 0 || !is_membership && self.membership_changes == 0)
             && (!matches!(fault, InjectedFault::Remove(_))
-                || target.roles.members.len() > FEWEST_MEMBERS + self.membership_changes);
+                || target.roles.members.len() > MEMBERS_MINIMUM + self.membership_changes);
         if !is_allowed {
             return;
         }

@@ -6,9 +6,9 @@ use crate::files::forms::merge::Merger;
 use crate::files::forms::unit::Unit;
 use crate::files::syntax::yaml::{Item, Member, Node};
 
-const MAX_DEPTH: usize = 10;
+const DEPTH_LIMIT: usize = 10;
 /// Each copies its base, which the limits on YAML don't count.
-const MAX_EXTENDING_SERVICES: usize = 100;
+const EXTENDING_SERVICES_LIMIT: usize = 100;
 const SERVER_WORDS: &[&str] =
     &["db", "database", "pg", "sql", "primary", "master", "arb", "sentinel", "broker", "node"];
 /// A service such as `db-migrate` is a client of the database.
@@ -23,7 +23,7 @@ pub(super) fn resolve(document: &Node, merger: &mut Merger) -> Node {
     {
         let mut resolved = services.to_vec();
         let extending = resolved.iter_mut().filter(|service| Item::root(&service.value).has("extends"));
-        for service in extending.take(MAX_EXTENDING_SERVICES) {
+        for service in extending.take(EXTENDING_SERVICES_LIMIT) {
             service.value = inherit(service, services, 0, merger);
         }
         section.value = Node::Mapping(resolved.into());
@@ -39,7 +39,7 @@ fn inherit(service: &Member, services: &[Member], depth: usize, merger: &mut Mer
     let extends = Item::root(&service.value).get("extends");
     if extends.exists()
         && !extends.has("file")
-        && depth < MAX_DEPTH
+        && depth < DEPTH_LIMIT
         && let Node::Mapping(members) = &service.value
         && let Some(base) = services.iter().find(|base| &*base.key == base_name(extends))
     {
