@@ -1,4 +1,4 @@
-// The figure as the package ships it. tests/embed/figure.test.mjs runs it in a browser.
+// The figure as the package ships it. tests/site/figure.test.mjs runs it in a browser.
 
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";

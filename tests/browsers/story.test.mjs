@@ -1,4 +1,4 @@
-// The front page in Firefox and WebKit. `tests/embed/front.test.mjs` tests it in full, in Chrome.
+// The front page in Firefox and WebKit. `tests/site/front.test.mjs` tests it in full, in Chrome.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -8,8 +8,8 @@ import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 
 import { LADDER } from "../../npm/tests/workshop/ladder.mjs";
-import { dist, folder, packages, require, serve, takeLesson, until, visit, within } from "../embed/browser.mjs";
-import { assertAccessible, says } from "../embed/simple.mjs";
+import { dist, folder, packages, require, serve, takeLesson, until, visit, within } from "../site/browser.mjs";
+import { assertAccessible, says } from "../site/simple.mjs";
 
 const MANUAL = readFileSync(new URL("../../docs/teaching/course.md", import.meta.url), "utf8");
 const ORDER = [/1\. The flood/, /2\. Keep the dose/, /3\. Survive a restart/, /4\. Waiting for all/];

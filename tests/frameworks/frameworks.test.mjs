@@ -9,10 +9,10 @@ import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 
-import { close, documentedPolicy, figure, linkOf } from "../embed/article.mjs";
-import { folder, serve, until, visit } from "../embed/browser.mjs";
-import { illegible } from "../embed/legibility.mjs";
-import { says } from "../embed/simple.mjs";
+import { close, documentedPolicy, figure, linkOf } from "../site/article.mjs";
+import { folder, serve, until, visit } from "../site/browser.mjs";
+import { illegible } from "../site/legibility.mjs";
+import { says } from "../site/simple.mjs";
 
 const app = mkdtempSync(join(tmpdir(), "replicarium-app-"));
 after(() => rmSync(app, { recursive: true }));

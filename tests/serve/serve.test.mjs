@@ -5,8 +5,8 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { after, test } from "node:test";
 
-import { visit, within } from "../embed/browser.mjs";
-import { hasSaid } from "../embed/simple.mjs";
+import { visit, within } from "../site/browser.mjs";
+import { hasSaid } from "../site/simple.mjs";
 
 test("serve prints an address whose front page plays, and its links work before the rest is built", async () => {
   const server = spawn(process.env.XTASK, ["serve", "--port", "0"], { stdio: ["ignore", "pipe", "inherit"] });

@@ -9,8 +9,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { dist, serve, until, visit } from "../embed/browser.mjs";
-import { hasSaid } from "../embed/simple.mjs";
+import { dist, serve, until, visit } from "../site/browser.mjs";
+import { hasSaid } from "../site/simple.mjs";
 
 const cwd = fileURLToPath(new URL("../..", import.meta.url));
 const built = mkdtempSync(join(tmpdir(), "replicarium-trunk-"));

@@ -28,8 +28,7 @@ pub fn bench(project: &Project) -> Result<bool> {
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::How::Small)?;
     let mut figures = Vec::new();
-    let mut cargo =
-        test::page_command(project, browser, &["speed_of", "--ignored", "--nocapture", "--test-threads=1"])?;
+    let mut cargo = test::lab_command(project, browser, &["speed_of", "--ignored", "--nocapture", "--test-threads=1"])?;
     let (status, _) = under("the page in a browser", || tee(&mut cargo.command, |line| figures.extend(figure(line))));
     let status = status?;
     let mut first_click = command("node");

@@ -54,7 +54,7 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
                 "clippy",
                 "--workspace",
                 "--all-targets",
-                "--test=page",
+                "--test=lab",
                 "--test=tikv",
                 "--all-features",
                 "--",

@@ -60,8 +60,8 @@ pub struct BrowserTests {
     pub layout_matrices: &'static [Test],
 }
 
-/// `tests/page/`.
-pub const PAGE: BrowserTests = BrowserTests {
+/// `tests/lab/`.
+pub const LAB: BrowserTests = BrowserTests {
     journeys: &[
         test("branches", "branches_can_be_undone_and_survive_a_reload"),
         test("challenge", "a_write_is_lost_on_a_phone_by_stopping_at_its_ack"),
@@ -92,8 +92,8 @@ pub const PAGE: BrowserTests = BrowserTests {
     ],
 };
 
-/// `tests/embed/`.
-pub const PLATFORMS: BrowserTests = BrowserTests {
+/// `tests/site/`.
+pub const SITE: BrowserTests = BrowserTests {
     journeys: &[
         DATABASE_PAGE,
         FRONT_PAGE,
@@ -135,7 +135,7 @@ const SEARCH: Test = test("search", "the game starts healthy");
 const SHARED_LINK: Test = test("front", "a shared link replays the run");
 const STORY: Test = test("steps", "an example is told in steps");
 
-/// The tests in `tests/embed/` that CI runs on the optimized front page. Together they use each of its parts.
+/// The tests in `tests/site/` that CI runs on the optimized front page. Together they use each of its parts.
 pub const SMOKE: &[Test] = &[
     DATABASE_PAGE,
     FRONT_PAGE,
@@ -177,11 +177,11 @@ mod tests {
     fn each_listed_test_is_in_its_file() {
         let project = Project::find().unwrap();
         let read = |path: String| files::read_text(&project.root().join(path)).unwrap();
-        for Test { file, name } in [PAGE.journeys, PAGE.layout_matrices].concat() {
-            assert!(read(format!("tests/page/{file}.rs")).contains(&format!("fn {name}")), "{file}: {name}");
+        for Test { file, name } in [LAB.journeys, LAB.layout_matrices].concat() {
+            assert!(read(format!("tests/lab/{file}.rs")).contains(&format!("fn {name}")), "{file}: {name}");
         }
-        let in_browser = [PLATFORMS.journeys, PLATFORMS.layout_matrices, SMOKE].concat();
-        for (folder, tests) in [(test_files::PLATFORMS, &in_browser[..]), (test_files::NPM, SLOW_NPM)] {
+        let in_browser = [SITE.journeys, SITE.layout_matrices, SMOKE].concat();
+        for (folder, tests) in [(test_files::SITE, &in_browser[..]), (test_files::NPM, SLOW_NPM)] {
             for Test { file, name } in tests {
                 assert!(!name.contains(|letter| r"\^$.|?*+()[]{}".contains(letter)), "{name} is no plain pattern");
                 let text = read(format!("{folder}/{file}.test.mjs"));

@@ -13,14 +13,14 @@ use crate::{build, test};
 
 /// Builds the page and saves screenshots of its views in `out`. Returns whether all succeeded.
 ///
-/// The page tests whose names contain `shots` define the views.
+/// The lab's tests whose names contain `shots` define the views.
 pub fn shots(project: &Project, out: &Path) -> Result<bool> {
     let ready = build::How::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::How::Small)?;
     let out = env::current_dir().context("the current folder can't be read")?.join(out);
     fs::create_dir_all(&out).with_context(|| format!("{} can't be created", out.display()))?;
-    let (tally, _) = under("pictures", || test::page(project, browser, &["shots", "--ignored"], Some(&out)));
+    let (tally, _) = under("pictures", || test::lab(project, browser, &["shots", "--ignored"], Some(&out)));
     let tally = tally?;
     println!("\nthe pictures are in {}", out.display());
     Ok(tally.failed == 0)

@@ -28,14 +28,16 @@ pub enum Suite {
     Components,
     /// Unit tests, the engine's suites, random runs and the command line.
     Native,
-    /// About 40 tests of `page` and `platforms`, through every view, in an ordinary browser.
+    /// About 40 tests of `lab` and `site`, through every view, in an ordinary browser.
     Journeys,
     /// Our Raft against that of TiKV (--ci).
     Tikv,
     /// The lab and the course, end to end (--ci).
-    Page,
+    #[value(alias = "page")]
+    Lab,
     /// The front page, figures in other pages, and the course inside learning platforms (--ci).
-    Platforms,
+    #[value(alias = "platforms")]
+    Site,
     /// `cargo xtask serve` as a newcomer uses it (--ci).
     Serve,
     /// `trunk build` and `trunk serve` (--ci).
@@ -73,9 +75,7 @@ impl Suite {
     fn level(self) -> Level {
         match self {
             Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Journeys => Level::Usual,
-            Self::Tikv | Self::Page | Self::Platforms | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => {
-                Level::Ci
-            }
+            Self::Tikv | Self::Lab | Self::Site | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => Level::Ci,
             Self::Downloads | Self::Frameworks | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
@@ -92,8 +92,8 @@ impl Suite {
             Self::Tikv => "Raft against TiKV",
             Self::Smoke => "the optimized front page",
             Self::WasmPack => "wasm-pack test",
-            Self::Page => "the lab and the course",
-            Self::Platforms => "front page, figures, platforms",
+            Self::Lab => "the lab and the course",
+            Self::Site => "front page, figures, platforms",
             Self::Downloads => "the sizes of downloads",
             Self::Frameworks => "React, Vite and reveal.js",
             Self::Serve => "cargo xtask serve",
@@ -118,8 +118,8 @@ impl Suite {
         matches!(
             self,
             Self::Journeys
-                | Self::Page
-                | Self::Platforms
+                | Self::Lab
+                | Self::Site
                 | Self::Downloads
                 | Self::Trunk
                 | Self::Npm

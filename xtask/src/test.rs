@@ -20,7 +20,7 @@ use crate::suite::{Level, Suite};
 use crate::summary::{Outcome, Row, summary};
 use crate::tally::Tally;
 use crate::webdriver::Driver;
-use crate::{build, cross_browser, databases, embed, install, native, npm, site, sizes, slurm};
+use crate::{build, cross_browser, databases, install, native, npm, site, site_tests, sizes, slurm};
 
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
@@ -31,8 +31,8 @@ const NOT_IN_NODE: [&str; 3] = ["--", "--skip", "exercises::"];
 /// Node runs the portable tests on the same JavaScript engine, so Chrome runs only those that compare bits.
 const IN_CHROME: &str = "golden";
 
-/// The page tests that only take screenshots or measure.
-const NOT_PAGE_TESTS: [&str; 4] = ["--skip", "shots", "--skip", "speed_of"];
+/// The lab's tests that only take screenshots or measure.
+const NOT_LAB_TESTS: [&str; 4] = ["--skip", "shots", "--skip", "speed_of"];
 
 /// Makes the tests run their whole matrices, and all their seeds.
 const DEEP: &str = "REPLICARIUM_DEEP";
@@ -40,7 +40,7 @@ const DEEP: &str = "REPLICARIUM_DEEP";
 const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
 
 /// How many browsers test the page at once. Each spends part of its time waiting for the simulated clock.
-const PAGE_WORKERS: &str = "--test-threads=3";
+const LAB_WORKERS: &str = "--test-threads=3";
 
 /// Sets up and runs the suites, and continues when one fails. Returns whether all passed.
 ///
@@ -115,10 +115,10 @@ impl Runner<'_> {
             Suite::Tikv if !cfg!(target_os = "linux") => Ok(Tally { skipped: 1, ..Tally::default() }),
             Suite::Tikv => self.count(native::tests(project).args(["--test", "tikv"])),
             Suite::Journeys => self.journeys(),
-            Suite::Page => self.page(&self.browser()?.fastest(), &self.rest_of(&selection::PAGE)),
-            Suite::Platforms => self.platforms(&self.browser()?.fastest(), &self.rest_of(&selection::PLATFORMS)),
-            Suite::Serve => self.count(&mut embed::serve(project, self.browser()?)?),
-            Suite::Trunk => self.count(&mut embed::trunk(project, self.browser()?, self.is_optimized)?),
+            Suite::Lab => self.lab(&self.browser()?.fastest(), &self.rest_of(&selection::LAB)),
+            Suite::Site => self.site(&self.browser()?.fastest(), &self.rest_of(&selection::SITE)),
+            Suite::Serve => self.count(&mut site_tests::serve(project, self.browser()?)?),
+            Suite::Trunk => self.count(&mut site_tests::trunk(project, self.browser()?, self.is_optimized)?),
             Suite::Npm => self.npm(),
             Suite::Frameworks => self.frameworks(),
             Suite::Smoke => self.smoke(),
@@ -174,15 +174,15 @@ impl Runner<'_> {
     }
 
     fn journeys(&self) -> Result<Tally> {
-        ensure!(self.filter.is_none(), "to run one journey, give its name to the suite `page` or `platforms`");
+        ensure!(self.filter.is_none(), "to run one journey, give its name to the suite `lab` or `site`");
         let browser = self.browser()?;
         ensure!(
             self.level != Level::Ci || !browser.is_headless_shell(),
             "--ci needs an ordinary Chrome or Chromium, but {} is a headless shell",
             browser.chrome.display()
         );
-        let mut tally = self.page(browser, &Selection::Only(selection::PAGE.journeys))?;
-        tally.add(self.platforms(browser, &Selection::Only(selection::PLATFORMS.journeys))?);
+        let mut tally = self.lab(browser, &Selection::Only(selection::LAB.journeys))?;
+        tally.add(self.site(browser, &Selection::Only(selection::SITE.journeys))?);
         Ok(tally)
     }
 
@@ -201,13 +201,13 @@ impl Runner<'_> {
         Selection::Except(left_out)
     }
 
-    fn page(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
-        let mut page = page_command(self.project, browser, &NOT_PAGE_TESTS)?;
-        self.count(page.command.arg(PAGE_WORKERS).args(selection.rust_arguments()))
+    fn lab(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
+        let mut tests = lab_command(self.project, browser, &NOT_LAB_TESTS)?;
+        self.count(tests.command.arg(LAB_WORKERS).args(selection.rust_arguments()))
     }
 
-    fn platforms(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
-        self.count(&mut embed::platforms(self.project, browser, selection)?)
+    fn site(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
+        self.count(&mut site_tests::site(self.project, browser, selection)?)
     }
 
     fn npm(&self) -> Result<Tally> {
@@ -224,14 +224,19 @@ impl Runner<'_> {
             None => Some(Selection::Except(selection::NATIVE_CLI.to_vec())),
         };
         let mut tally = npm::test::test(self.project, &package, &selection, cli.as_ref())?;
-        tally.add(self.count(&mut embed::course(self.project, &self.browser()?.fastest(), &package, &selection)?)?);
+        tally.add(self.count(&mut site_tests::course(
+            self.project,
+            &self.browser()?.fastest(),
+            &package,
+            &selection,
+        )?)?);
         Ok(tally)
     }
 
     fn frameworks(&self) -> Result<Tally> {
         let package = npm::build(self.project, self.ready()?.toolchain, npm::Purpose::Tests)?;
         let selection = self.filter.map_or(Selection::ALL, Selection::Matching);
-        self.count(&mut embed::frameworks(self.project, self.browser()?, &package, &selection)?)
+        self.count(&mut site_tests::frameworks(self.project, self.browser()?, &package, &selection)?)
     }
 
     fn smoke(&self) -> Result<Tally> {
@@ -241,7 +246,7 @@ impl Runner<'_> {
         under("build the optimized front page", || build.program(&SIMPLE_VIEW)).0?;
         site::begin(&project)?;
         let mut tally = sizes::check_front_page(&project.dist())?;
-        tally.add(self.count(&mut embed::smoke(&project, self.browser()?)?)?);
+        tally.add(self.count(&mut site_tests::smoke(&project, self.browser()?)?)?);
         Ok(tally)
     }
 
@@ -286,40 +291,40 @@ pub fn student(project: &Project, ready: &Ready, in_chrome: bool) -> Result<bool
     Ok(tally.failed == 0)
 }
 
-/// Serves the built page, starts a driver, and runs the page tests.
+/// Serves the built page, starts a driver, and runs the lab's tests.
 ///
 /// `filter` has the test program's arguments. With `shots`, the tests save screenshots in that folder.
-pub fn page(project: &Project, browser: &Browser, filter: &[&str], shots: Option<&Path>) -> Result<Tally> {
-    let mut page = page_command(project, browser, filter)?;
+pub fn lab(project: &Project, browser: &Browser, filter: &[&str], shots: Option<&Path>) -> Result<Tally> {
+    let mut tests = lab_command(project, browser, filter)?;
     if let Some(shots) = shots {
-        page.command.env("SHOTS_DIR", shots);
+        tests.command.env("SHOTS_DIR", shots);
     }
-    Tally::of_command(&mut page.command)
+    Tally::of_command(&mut tests.command)
 }
 
-/// The command for the page tests, with the server and the driver that must outlive it.
-pub struct PageCommand {
+/// The command for the lab's tests, with the server and the driver that must outlive it.
+pub struct LabCommand {
     /// The command.
     pub command: Command,
     _site: Site,
     _driver: Driver,
 }
 
-/// Serves the built page, starts a driver, and returns the command that runs the page tests against them.
-pub fn page_command(project: &Project, browser: &Browser, filter: &[&str]) -> Result<PageCommand> {
+/// Serves the built page, starts a driver, and returns the command that runs the lab's tests against them.
+pub fn lab_command(project: &Project, browser: &Browser, filter: &[&str]) -> Result<LabCommand> {
     let site = Site::serve(&project.dist(), SUB_PATH, 0)?;
     let driver = Driver::start(browser)?;
     let axe = setup::axe_script().context("axe-core is there no longer")?;
     let mut cargo = native::tests(project);
     cargo
-        .args(["--test", "page", "--"])
+        .args(["--test", "lab", "--"])
         .args(filter)
         .env("PLAYGROUND_URL", site.url())
         .env("WEBDRIVER_URL", driver.url())
         .env("CHROME_BINARY", &browser.chrome)
         .env("REPLICARIUM_PROGRAM", native::command_line(project)?)
         .env("AXE_CORE", axe);
-    Ok(PageCommand { command: cargo, _site: site, _driver: driver })
+    Ok(LabCommand { command: cargo, _site: site, _driver: driver })
 }
 
 /// `cargo test` for Wasm in Node.

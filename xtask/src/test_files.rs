@@ -10,7 +10,7 @@ use crate::process::command;
 use crate::selection::Selection;
 
 /// The folders whose JavaScript tests are run, each by one suite.
-pub const PLATFORMS: &str = "tests/embed";
+pub const SITE: &str = "tests/site";
 pub const FRAMEWORKS: &str = "tests/frameworks";
 pub const COURSE: &str = "tests/course";
 pub const SERVE: &str = "tests/serve";
@@ -82,7 +82,7 @@ mod tests {
     fn left_out(all: &[(String, String)]) -> Vec<&str> {
         let is_left_out = |path: &str, text: &str| {
             if is_javascript_test(path) {
-                return ![PLATFORMS, FRAMEWORKS, COURSE, SERVE, TRUNK, BROWSERS, NPM, NPM_EXAMPLE]
+                return ![SITE, FRAMEWORKS, COURSE, SERVE, TRUNK, BROWSERS, NPM, NPM_EXAMPLE]
                     .iter()
                     .any(|folder| path.starts_with(&format!("{folder}/")));
             }
@@ -132,7 +132,7 @@ mod tests {
             ("tests/b/e/mod.rs", "mod f;"),
             ("tests/b/e/f.rs", "#[test]"),
             ("tests/g.rs", "#[wasm_bindgen_test]"),
-            ("tests/embed/h.test.mjs", ""),
+            ("tests/site/h.test.mjs", ""),
             ("static/i.test.mjs", ""),
         ];
         let all = all.map(|(path, text)| (path.to_owned(), text.to_owned()));

@@ -23,13 +23,13 @@ pub const EXEMPT: &[&str] = &[
     "static/embed/scorm.js",
     "static/embed/xapi.js",
     "static/offline.js",
-    "tests/embed/browser.mjs",
-    "tests/embed/notebook.test.mjs",
-    "tests/embed/offline.test.mjs",
-    "tests/embed/page.test.mjs",
-    "tests/embed/scorm.test.mjs",
-    "tests/embed/xapi.test.mjs",
-    "tests/page/boxes.js",
+    "tests/site/browser.mjs",
+    "tests/site/notebook.test.mjs",
+    "tests/site/offline.test.mjs",
+    "tests/site/page.test.mjs",
+    "tests/site/scorm.test.mjs",
+    "tests/site/xapi.test.mjs",
+    "tests/lab/boxes.js",
 ];
 
 /// The files to check, sorted, as paths from `root` with forward slashes.
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn tests_are_the_files_in_a_tests_folder() {
-        assert!(is_test("npm/tests/serve.test.mjs") && is_test("tests/embed/server.mjs"));
+        assert!(is_test("npm/tests/serve.test.mjs") && is_test("tests/site/server.mjs"));
         assert!(!is_test("static/tests.js"));
     }
 }

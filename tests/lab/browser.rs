@@ -114,7 +114,7 @@ pub fn with_traced_page<F: Future<Output = ()>>(screen: Screen, fragment: &str, 
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
-    /// Without the offline worker, which would fetch and store the whole site for each test. `tests/embed/` tests it.
+    /// Without the offline worker, which would fetch and store the whole site for each test. `tests/site/` tests it.
     Plain,
     Offline,
     Traced,

@@ -1,4 +1,4 @@
-//! The commands for `tests/embed/`, `tests/frameworks/`, `tests/serve/` and `tests/trunk/`, which drive a real browser from Node.
+//! The commands for `tests/site/`, `tests/frameworks/`, `tests/serve/` and `tests/trunk/`, which drive a real browser from Node.
 
 use std::path::Path;
 use std::process::Command;
@@ -16,17 +16,17 @@ use crate::{native, setup, test_files};
 const PACKAGES: [(&str, &[&str]); 2] = [("lesson", &["waiting-for-some"]), ("course", &[])];
 
 /// The tests of the built site.
-pub fn platforms(project: &Project, browser: &Browser, selection: &Selection) -> Result<Command> {
+pub fn site(project: &Project, browser: &Browser, selection: &Selection) -> Result<Command> {
     let scorm = project.target().join("embed-test");
     package(project, &scorm)?;
-    let mut node = node(project, browser, test_files::PLATFORMS, selection)?;
+    let mut node = node(project, browser, test_files::SITE, selection)?;
     node.env("SITE", project.dist()).env("SCORM_PACKAGES", &scorm);
     Ok(node)
 }
 
 /// The tests of a site that has only the optimized front page.
 pub fn smoke(project: &Project, browser: &Browser) -> Result<Command> {
-    let mut node = node(project, browser, test_files::PLATFORMS, &Selection::Only(SMOKE))?;
+    let mut node = node(project, browser, test_files::SITE, &Selection::Only(SMOKE))?;
     node.env("SITE", project.dist());
     Ok(node)
 }

@@ -1,4 +1,4 @@
-// Runs before the page's own scripts, here and in tests/embed/, and tells a test when the page has finished its work.
+// Runs before the page's own scripts, here and in tests/site/, and tells a test when the page has finished its work.
 //
 // The page splits its work over timers without a delay and messages to itself (slices). A fast machine needs one turn
 // where a slow one needs many, so a test that looks in between sees either of two pages.
