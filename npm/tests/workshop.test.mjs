@@ -191,6 +191,19 @@ test("the starter gets no points in the first revision either", () => {
   }
 });
 
+test("each step of the manual's tutorial earns the points that it states", () => {
+  const id = "survive-a-restart";
+  const blocks = [...PAGE.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code);
+  assert.ok(exercise(id).includes(blocks[0]));
+  // The manual leaves the last step to the reader.
+  const update = "state.data[request.key] = request.value;";
+  blocks.push(blocks.at(-1).replace(update, "").replace("node.reply(request.id);", `${update} $&`));
+  // A later declaration of a handler replaces the earlier one.
+  const sources = blocks.map((_, step) => blocks.slice(0, step + 1).join(""));
+  const scores = sources.map((source) => grade(exercise(id), id, submission(id, source)).score);
+  assert.deepEqual(scores, [...PAGE.matchAll(/\*\*(\d+) of 10 points/g)].map(([, points]) => Number(points)));
+});
+
 test("the manual shows the real interface and the real search, whose find can be run", (t) => {
   assert.ok(PAGE.includes(readFileSync(join(INSTALLED, "site", "workshop", "protocol.d.ts"), "utf8").replaceAll("\r\n", "\n")));
   const cwd = temporaryFolder(t, { "memory.toml": MEMORY });
