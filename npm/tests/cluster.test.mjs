@@ -98,6 +98,14 @@ test("the page on headless tests shows the message that its failing test prints"
   assert.ok(stderr.includes(shown), stderr);
 });
 
+test("the manual's test of a partition passes", () => {
+  const page = readFileSync(join(INSTALLED, "docs", "headless-tests.md"), "utf8").replaceAll("\r\n", "\n");
+  const [, code] = /## A partition.*?```js\n(.*?)```/s.exec(page);
+  const program = `import assert from "node:assert/strict";\nimport { Cluster } from "replicarium";\n${code}`;
+  const { status, stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", program], { encoding: "utf8" });
+  assert.equal(status, 0, stderr);
+});
+
 test("a scenario can be one line", () => {
   assert.equal(new Session("version = 2").view().servers.length, 3);
   assert.throws(() => new Session("tree-copies"), /no built-in scenario/);
