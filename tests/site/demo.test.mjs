@@ -24,6 +24,14 @@ async function savedFile(page) {
   return { name: download.suggestedFilename(), mimeType: "text/plain", buffer: readFileSync(await download.path()) };
 }
 
+async function assertPreviewFitsLowWindow(page) {
+  const size = page.viewportSize();
+  await page.setViewportSize({ width: 700, height: 450 });
+  const hiddenPixels = await page.locator("dialog[open]").evaluate((dialog) => dialog.scrollHeight - dialog.clientHeight);
+  assert.equal(hiddenPixels, 0);
+  await page.setViewportSize(size);
+}
+
 async function close(page) {
   assert.deepEqual(page.complaints, []);
   await page.context().close();
@@ -49,6 +57,7 @@ test("captions survive a reload, and become a story in the preview, the link and
   await preview.getByTestId("step-next").click();
   await says(preview.getByTestId("caption"), /^S1 is gone$/);
   await says(preview.getByTestId("server-S1"), /killed/);
+  await assertPreviewFitsLowWindow(page);
   await page.getByTestId("demo-table").uncheck();
   await preview.locator(".server").first().waitFor();
   await page.getByTestId("demo-table").check();
@@ -83,6 +92,7 @@ test("the lab previews a written story, and its edited file opens again", async 
   await page.getByTestId("scenario-file").setInputFiles({ name: "mine.toml", mimeType: "text/plain", buffer: Buffer.from(story) });
   await page.getByTestId("story-preview").click();
   await says(page.frameLocator("[data-testid=demo-frame]").getByTestId("caption"), /^By hand$/);
+  await assertPreviewFitsLowWindow(page);
   await page.getByTestId("demo-edit").click();
   await page.getByTestId("demo-step-1").fill("Edited");
   await page.getByTestId("demo-title").fill("Five voters");
