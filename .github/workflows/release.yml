@@ -54,7 +54,8 @@ jobs:
           cargo install --path . --locked --no-default-features --features cli --target "$TARGET" --root installed
           installed/bin/replicarium run three-copies
           test "$(installed/bin/replicarium --version)" = "replicarium ${GITHUB_REF_NAME#v}"
-          cp LICENSE-APACHE LICENSE-MIT installed/bin
+          cp LICENSE-APACHE LICENSE-MIT THIRD-PARTY-NOTICES.txt installed/bin
+          if [ "$RUNNER_OS" = Linux ]; then cp /usr/share/doc/musl/copyright installed/bin/COPYRIGHT-musl; fi
           tar -czf "replicarium-$GITHUB_REF_NAME-$TARGET.tar.gz" -C installed/bin .
       - uses: actions/upload-artifact@v4
         with:

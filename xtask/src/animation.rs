@@ -2,7 +2,7 @@
 
 use anyhow::{Context as _, Result};
 
-use crate::build::{self, How};
+use crate::build::{self, Mode};
 use crate::headings::under;
 use crate::node;
 use crate::process::{command, run};
@@ -15,9 +15,9 @@ const PACKAGES: [(&str, &str); 2] = [("gifenc", "1"), ("pngjs", "7")];
 
 /// Builds the site, follows the front page's captions in Chrome, and writes `docs/front-page.gif`.
 pub fn record(project: &Project) -> Result<()> {
-    let ready = How::Small.set_up(project, Scope::Everything)?;
+    let ready = Mode::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
-    build::build(project, ready.toolchain, How::Small)?;
+    build::build(project, ready.toolchain, Mode::Small)?;
     for (name, version) in PACKAGES.into_iter().filter(|(name, _)| node::package(name).is_none()) {
         node::install(name, version)?;
     }

@@ -24,9 +24,9 @@ struct Figure {
 ///
 /// A figure over its limit is reported but is not a failure, because the machine may be busy.
 pub fn bench(project: &Project) -> Result<bool> {
-    let ready = build::How::Small.set_up(project, Scope::Everything)?;
+    let ready = build::Mode::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
-    build::build(project, ready.toolchain, build::How::Small)?;
+    build::build(project, ready.toolchain, build::Mode::Small)?;
     let mut figures = Vec::new();
     let mut cargo = test::lab_command(project, browser, &["speed_of", "--ignored", "--nocapture", "--test-threads=1"])?;
     let (status, _) = under("the page in a browser", || tee(&mut cargo.command, |line| figures.extend(figure(line))));

@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
+use serde_json::Value;
 
 use crate::process::{command, find as find_program, output};
 use crate::project::Project;
@@ -122,12 +123,11 @@ fn major(version_output: &str) -> Option<u32> {
 
 /// Adds the browser's path to the Chrome options of a capabilities file.
 fn with_binary(capabilities: &str, chrome: &Path) -> Result<String> {
-    const OPTIONS: &str = "\"goog:chromeOptions\": {";
     let chrome = chrome.to_str().context("the browser's path is not valid Unicode")?;
-    let chrome = chrome.replace('\\', "\\\\").replace('"', "\\\"");
-    let (before, after) =
-        capabilities.split_once(OPTIONS).context("webdriver.json has no line `\"goog:chromeOptions\": {`")?;
-    Ok(format!("{before}{OPTIONS}\n    \"binary\": \"{chrome}\",{after}"))
+    let mut capabilities: Value = serde_json::from_str(capabilities).context("webdriver.json is not valid JSON")?;
+    let options = capabilities.get_mut("goog:chromeOptions").and_then(Value::as_object_mut);
+    options.context("webdriver.json has no object `goog:chromeOptions`")?.insert("binary".into(), chrome.into());
+    Ok(format!("{capabilities:#}"))
 }
 
 #[cfg(test)]
@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn the_browser_is_added_to_the_projects_capabilities() {
         let text = with_binary(include_str!("../../webdriver.json"), Path::new("/opt/my \"chrome\"")).unwrap();
-        assert!(text.contains(r#""binary": "/opt/my \"chrome\"","#));
+        assert!(text.contains(r#""binary": "/opt/my \"chrome\"""#));
         assert!(text.contains("--headless"));
         assert!(with_binary("{}", Path::new("/opt/chrome")).is_err());
     }

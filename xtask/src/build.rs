@@ -31,12 +31,12 @@ pub const QUICK_BUILD: [&str; 13] = [
     "replicarium/playground,replicarium/course,replicarium-player/program",
 ];
 
-/// The build folder of `How::Smallest`.
+/// The build folder of `Mode::Smallest`.
 const SMALLEST_TARGET: &str = "wasm-smallest";
 
 /// How the site is built.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum How {
+pub enum Mode {
     /// For size, and split into parts that are downloaded on demand.
     Small,
     /// Like `Small`, with the standard library compiled for size too where the toolchain has its source.
@@ -47,7 +47,7 @@ pub enum How {
     Student,
 }
 
-impl How {
+impl Mode {
     pub fn is_optimized(self) -> bool {
         matches!(self, Self::Small | Self::Smallest)
     }
@@ -55,7 +55,7 @@ impl How {
     /// Sets up what this kind of build needs. The front page is compiled beside any installation.
     pub fn set_up(self, project: &Project, scope: Scope) -> Result<Ready> {
         let compile =
-            |toolchain| Beside::start(&mut Build { project, toolchain, how: Self::Quick }.cargo(&SIMPLE_VIEW));
+            |toolchain| Beside::start(&mut Build { project, toolchain, mode: Self::Quick }.cargo(&SIMPLE_VIEW));
         let ready = setup::setup_beside(project, scope, if self == Self::Quick { Some(&compile) } else { None })?;
         if self.is_optimized() {
             setup::optimizers()?;
@@ -65,8 +65,8 @@ impl How {
 }
 
 /// Builds the whole site.
-pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
-    let build = Build::new(project, toolchain, how);
+pub fn build(project: &Project, toolchain: Toolchain, mode: Mode) -> Result<()> {
+    let build = Build::new(project, toolchain, mode);
     let all = || {
         if !project.programs().is_dir() {
             println!("The first time, this takes several minutes.");
@@ -94,19 +94,19 @@ pub fn build(project: &Project, toolchain: Toolchain, how: How) -> Result<()> {
 pub struct Build<'a> {
     project: &'a Project,
     toolchain: Toolchain,
-    how: How,
+    mode: Mode,
 }
 
 impl<'a> Build<'a> {
-    pub fn new(project: &'a Project, toolchain: Toolchain, mut how: How) -> Self {
-        if how == How::Smallest && !toolchain.has_std_source() {
+    pub fn new(project: &'a Project, toolchain: Toolchain, mut mode: Mode) -> Self {
+        if mode == Mode::Smallest && !toolchain.has_std_source() {
             println!(
                 "--smallest needs the source of the standard library (`rustup component add rust-src`); \
                  building the usual way"
             );
-            how = How::Small;
+            mode = Mode::Small;
         }
-        Self { project, toolchain, how }
+        Self { project, toolchain, mode }
     }
 
     /// Compiles a program and makes its bindings.
@@ -116,7 +116,7 @@ impl<'a> Build<'a> {
     }
 
     fn is_split(&self, program: &Program) -> bool {
-        program.has_parts && self.how.is_optimized() && setup::has_splitter()
+        program.has_parts && self.mode.is_optimized() && setup::has_splitter()
     }
 
     fn cargo(&self, program: &Program) -> Command {
@@ -124,15 +124,15 @@ impl<'a> Build<'a> {
         let task = if self.is_split(program) { "rustc" } else { "build" };
         cargo.current_dir(self.project.root()).args([task, "--quiet", "--target", TARGET]).args(program.target);
         self.toolchain.choose_for(&mut cargo, self.project);
-        match self.how {
-            How::Quick | How::Student => cargo.args(QUICK_BUILD).args(SIMPLE_VIEW.target),
+        match self.mode {
+            Mode::Quick | Mode::Student => cargo.args(QUICK_BUILD).args(SIMPLE_VIEW.target),
             // Each has a build of its own, so that it gets no feature of another.
-            How::Small | How::Smallest => cargo.args(["--profile", "release-small"]).args(program.alone),
+            Mode::Small | Mode::Smallest => cargo.args(["--profile", "release-small"]).args(program.alone),
         };
-        if self.how == How::Student {
+        if self.mode == Mode::Student {
             cargo.args(["--features", "replicarium/student"]);
         }
-        if self.how == How::Smallest {
+        if self.mode == Mode::Smallest {
             cargo
                 .env("RUSTC_BOOTSTRAP", "1")
                 .env("CARGO_UNSTABLE_BUILD_STD", "std,panic_abort")
@@ -147,16 +147,16 @@ impl<'a> Build<'a> {
     }
 
     fn output(&self) -> PathBuf {
-        let (target, profile) = match self.how {
-            How::Quick | How::Student => (self.toolchain.target(self.project), "quick"),
-            How::Small => (self.toolchain.target(self.project), "release-small"),
-            How::Smallest => (self.project.target().join(SMALLEST_TARGET), "release-small"),
+        let (target, profile) = match self.mode {
+            Mode::Quick | Mode::Student => (self.toolchain.target(self.project), "quick"),
+            Mode::Small => (self.toolchain.target(self.project), "release-small"),
+            Mode::Smallest => (self.project.target().join(SMALLEST_TARGET), "release-small"),
         };
         target.join(TARGET).join(profile)
     }
 
     fn bind(&self, program: &Program) -> Result<()> {
-        let is_optimized = self.how.is_optimized() && setup::has_wasm_opt();
+        let is_optimized = self.mode.is_optimized() && setup::has_wasm_opt();
         programs::bind(self.project, program, &self.output().join(program.built), self.is_split(program), is_optimized)
     }
 }

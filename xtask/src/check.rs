@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::headings::under;
 use crate::process::{command, find, quietly, run};
 use crate::project::Project;
-use crate::{javascript, setup, shell};
+use crate::{javascript, notices, setup, shell};
 
 /// Fetches the advisory database.
 const DATABASE: [&str; 3] = ["deny", "fetch", "db"];
@@ -73,15 +73,16 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
         note(name, under(name, || cargo(project, arguments)).0, failed);
     }
     note("Wasm tests", under("Wasm tests", || check_wasm_tests(project)).0, failed);
+    note("licence notices", under("licence notices", || notices::check(project)).0, failed);
     if find("cargo-deny").is_some() {
-        let deny = &["deny", "check", "licenses", "bans", "sources"];
+        let deny = &["deny", "--workspace", "check", "licenses", "bans", "sources"];
         note("licences", under("licences", || cargo(project, deny)).0, failed);
         // The advisory database needs the network, and an offline machine must not fail the check.
         let fetch = || quietly(command("cargo").current_dir(project.root()).args(DATABASE), Some(DATABASE_LIMIT));
         if under("advisory database", fetch).0.is_err() {
             println!("advisories are not checked: their database can't be fetched");
         } else {
-            let deny = &["deny", "check", "--disable-fetch", "advisories"];
+            let deny = &["deny", "--workspace", "check", "--disable-fetch", "advisories"];
             note("advisories", under("advisories", || cargo(project, deny)).0, failed);
         }
     } else {

@@ -13,6 +13,10 @@ pub fn read_text(path: &Path) -> Result<String> {
     fs::read_to_string(path).with_context(|| format!("{} can't be read", path.display()))
 }
 
+pub fn read_json(path: &Path) -> Result<serde_json::Value> {
+    serde_json::from_slice(&read(path)?).with_context(|| format!("{} is not valid JSON", path.display()))
+}
+
 /// Writes a file and its folders. A server never sees half of it.
 pub fn write(path: &Path, bytes: impl AsRef<[u8]>) -> Result<()> {
     let part = path.with_extension("part");

@@ -38,10 +38,8 @@ struct Target {
 impl Target {
     /// Reads the line that bolero prints for a target.
     fn of_line(line: &str) -> Option<Self> {
-        let field = |name: &str| {
-            let (_, rest) = line.split_once(&format!("\"{name}\":\""))?;
-            rest.split_once('"').map(|(value, _)| value.to_owned())
-        };
+        let target: serde_json::Value = serde_json::from_str(&line[line.find('{')?..]).ok()?;
+        let field = |name: &str| target[name].as_str().map(str::to_owned);
         Some(Self { program: field("exe")?, test: field("test_name")?, folder: field("work_dir")? })
     }
 

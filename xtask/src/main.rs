@@ -27,6 +27,7 @@ mod javascript;
 mod manual;
 mod native;
 mod node;
+mod notices;
 mod npm;
 mod offline;
 mod open;
@@ -62,7 +63,7 @@ use std::process::ExitCode;
 use anyhow::Result;
 use clap::{Parser, Subcommand};
 
-use crate::build::How;
+use crate::build::Mode;
 use crate::project::Project;
 use crate::selection::Selection;
 use crate::setup::Scope;
@@ -184,6 +185,8 @@ enum Task {
         #[arg(long)]
         javascript: bool,
     },
+    /// Update `THIRD-PARTY-NOTICES.txt` after a change of dependencies.
+    Notices,
     /// Record the README's animation of the front page.
     Animation,
     /// Save screenshots of each view of the built page.
@@ -212,16 +215,16 @@ fn run(task: Task) -> Result<ExitCode> {
     let clean = match task {
         Task::Setup => setup::setup(&project, Scope::Everything).and_then(|_| setup::mdbook())?,
         Task::Serve { port, open, student, quick: _ } => {
-            let how = if student { How::Student } else { How::Quick };
-            serve::build_and_serve(&project.with_quick_site(), how, port, open).map(|()| true)?
+            let mode = if student { Mode::Student } else { Mode::Quick };
+            serve::build_and_serve(&project.with_quick_site(), mode, port, open).map(|()| true)?
         }
         Task::Build { smallest, quick } => {
-            let how = match (smallest, quick) {
-                (true, _) => How::Smallest,
-                (false, true) => How::Quick,
-                (false, false) => How::Small,
+            let mode = match (smallest, quick) {
+                (true, _) => Mode::Smallest,
+                (false, true) => Mode::Quick,
+                (false, false) => Mode::Small,
             };
-            build::build(&project, how.set_up(&project, Scope::Build)?.toolchain, how)?;
+            build::build(&project, mode.set_up(&project, Scope::Build)?.toolchain, mode)?;
             if !quick {
                 sizes::check_site(&project.dist())?;
             }
@@ -230,16 +233,16 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::TrunkHook => trunk::hook(&project).map(|()| true)?,
         Task::Manual => manual::add(&project.with_quick_site()).map(|()| true)?,
         Task::Npm { test } => {
-            let ready = How::Small.set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
-            build::build(&project, ready.toolchain, How::Small)?;
+            let ready = Mode::Small.set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
+            build::build(&project, ready.toolchain, Mode::Small)?;
             let package = npm::build(&project, ready.toolchain, npm::Purpose::Release)?;
             sizes::print(&package)?;
             let cli = Selection::Except(selection::NATIVE_CLI.to_vec());
             !test || npm::test::test(&project, &package, &Selection::ALL, Some(&cli))?.failed == 0
         }
         Task::Scorm { exercises } => {
-            let ready = How::Small.set_up(&project, Scope::Build)?;
-            build::build(&project, ready.toolchain, How::Small)?;
+            let ready = Mode::Small.set_up(&project, Scope::Build)?;
+            build::build(&project, ready.toolchain, Mode::Small)?;
             scorm::package(&project, &exercises)?;
             true
         }
@@ -264,6 +267,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Bench { page: false, .. } => bench::bench(&project)?,
         Task::Bench { page: true, .. } => bench_page::bench(&project)?,
         Task::Check { javascript } => check::check(&project, javascript),
+        Task::Notices => notices::update(&project).map(|()| true)?,
         Task::Animation => animation::record(&project).map(|()| true)?,
         Task::Shots { out } => shots::shots(&project, &out)?,
     };

@@ -17,9 +17,10 @@ pub fn folder() -> PathBuf {
 pub fn package(name: &str) -> Option<PathBuf> {
     let modules = folder().join("node_modules");
     // npm writes this list last, so a partial install is never mistaken for a complete one.
-    let list = fs::read_to_string(modules.join(".package-lock.json")).ok()?;
+    let list = crate::files::read_json(&modules.join(".package-lock.json")).ok()?;
     let folder = modules.join(name);
-    (list.contains(&format!("\"node_modules/{name}\"")) && folder.is_dir()).then_some(folder)
+    let is_listed = list["packages"].get(format!("node_modules/{name}")).is_some();
+    (is_listed && folder.is_dir()).then_some(folder)
 }
 
 /// The version of Node on this machine.

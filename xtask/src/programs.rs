@@ -102,7 +102,9 @@ pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, 
     let mut bindgen = setup::bindgen(project)?;
     bindgen.arg(&main).args(["--target", "web", "--no-typescript", "--omit-default-module-path"]);
     // The functions' names would be a third of the download. A panic still names its line, and wasm-opt sorts by them.
-    bindgen.args(setup::WITHOUT_NAMES.into_iter().filter(|_| !is_optimized));
+    if !is_optimized {
+        bindgen.args(setup::WITHOUT_NAMES);
+    }
     // The parts import what only the linker's exports keep alive.
     bindgen.args(is_split.then_some("--keep-lld-exports")).args(["--out-name", program.stem, "--out-dir"]).arg(&folder);
     run(&mut bindgen).with_context(|| format!("the bindings of {} can't be made", program.title))?;

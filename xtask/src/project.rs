@@ -5,6 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
+use toml_edit::{DocumentMut, Item};
 
 /// The checkout this tool works on.
 pub struct Project {
@@ -95,10 +96,12 @@ pub fn cargo_home() -> Option<PathBuf> {
 
 /// Reads the version of `package` out of a lock file's text.
 fn locked_version(lock: &str, package: &str) -> Result<String> {
-    let name = format!("name = \"{package}\"");
-    let version = lock.lines().skip_while(|line| *line != name).nth(1);
-    version
-        .and_then(|line| line.strip_prefix("version = \"")?.strip_suffix('"'))
+    let lock: DocumentMut = lock.parse().context("Cargo.lock is not valid TOML")?;
+    let packages = lock.get("package").and_then(Item::as_array_of_tables).context("Cargo.lock lists no packages")?;
+    packages
+        .iter()
+        .find(|entry| entry.get("name").and_then(Item::as_str) == Some(package))
+        .and_then(|entry| entry.get("version")?.as_str())
         .map(str::to_owned)
         .with_context(|| format!("Cargo.lock does not list {package}"))
 }

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 
-use crate::build::{Build, How};
+use crate::build::{Build, Mode};
 use crate::headings::{flush, human};
 use crate::http::{Response, Server};
 use crate::programs::{LAB, NINES, SIMPLE_VIEW};
@@ -70,9 +70,9 @@ impl Site {
 }
 
 /// Builds the front page and serves it at once, adds the rest of the site, and serves until the user stops it.
-pub fn build_and_serve(project: &Project, how: How, port: u16, open: bool) -> Result<()> {
+pub fn build_and_serve(project: &Project, mode: Mode, port: u16, open: bool) -> Result<()> {
     let start = Instant::now();
-    let build = Build::new(project, how.set_up(project, Scope::Build)?.toolchain, how);
+    let build = Build::new(project, mode.set_up(project, Scope::Build)?.toolchain, mode);
     println!("Compiling the front page. The first time, this takes a few minutes.");
     build.program(&SIMPLE_VIEW)?;
     site::begin(project)?;

@@ -15,9 +15,9 @@ use crate::{build, test};
 ///
 /// The lab's tests whose names contain `shots` define the views.
 pub fn shots(project: &Project, out: &Path) -> Result<bool> {
-    let ready = build::How::Small.set_up(project, Scope::Everything)?;
+    let ready = build::Mode::Small.set_up(project, Scope::Everything)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
-    build::build(project, ready.toolchain, build::How::Small)?;
+    build::build(project, ready.toolchain, build::Mode::Small)?;
     let out = env::current_dir().context("the current folder can't be read")?.join(out);
     fs::create_dir_all(&out).with_context(|| format!("{} can't be created", out.display()))?;
     let (tally, _) = under("pictures", || test::lab(project, browser, &["shots", "--ignored"], Some(&out)));

@@ -10,7 +10,7 @@ use sha2::{Digest as _, Sha256};
 
 use crate::programs::{self, LAB, NINES, Program, SIMPLE_VIEW};
 use crate::project::Project;
-use crate::{files, offline, student_copies};
+use crate::{files, notices, offline, student_copies};
 
 /// The files of `static/` that are published as they are.
 const COPIES: [&str; 6] =
@@ -25,6 +25,7 @@ pub fn begin(project: &Project) -> Result<()> {
     for name in COPIES.iter().chain(&ARTICLES) {
         files::write(&site.join(name), files::read(&sources.join(name))?)?;
     }
+    notices::copy_into(project, &site)?;
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
     student_copies::replace_exercises(&site.join("exercises"))?;
@@ -131,7 +132,10 @@ pub fn renamed(text: &str, names: &[(String, String)]) -> String {
 fn inline(folder: &Path, text: &str, known: &mut Vec<PathBuf>) -> Result<String> {
     let inlined = |line: &str| {
         let is_import = ["@import \"", "import \"", "import {"].iter().any(|start| line.starts_with(start));
-        let name = line.trim_end().strip_suffix("\";").and_then(|rest| rest.rsplit('"').next()).filter(|_| is_import);
+        if !is_import {
+            return Ok(line.to_owned());
+        }
+        let name = line.trim_end().strip_suffix("\";").and_then(|rest| rest.rsplit('"').next());
         match name.map(|name| folder.join(name)) {
             Some(path) if known.contains(&path) => Ok(String::new()),
             Some(path) => {

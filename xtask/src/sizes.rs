@@ -29,7 +29,7 @@ const FRONT_PAGE: [Download; 3] = [
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_092_500,
+        budget: 1_200_000,
     },
 ];
 

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result};
 use crate::files;
 
 // A dependency on that crate would compile the engine before the first task can start.
-#[path = "../../crates/course/src/redaction.rs"]
+#[path = "../../crates/course/src/format/redaction.rs"]
 mod redaction;
 
 /// Replaces each exercise in this folder and below it with the student's copy.

@@ -7,7 +7,7 @@ use std::time::Instant;
 use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::browser::Browser;
-use crate::build::{Build, How, QUICK_BUILD};
+use crate::build::{Build, Mode, QUICK_BUILD};
 use crate::headings::under;
 use crate::install::Packages;
 use crate::process::{Beside, command};
@@ -48,7 +48,7 @@ const LAB_WORKERS: &str = "--test-threads=3";
 pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Level) -> bool {
     let start = Instant::now();
     let is_optimized = level >= Level::Full || suites.contains(&Suite::Downloads);
-    let (how, project) = if is_optimized { (How::Small, project) } else { (How::Quick, &project.with_quick_site()) };
+    let (mode, project) = if is_optimized { (Mode::Small, project) } else { (Mode::Quick, &project.with_quick_site()) };
     let mut rows = Vec::new();
     let row = |name, outcome, took| Row { name, outcome, took };
     // The steps before the native tests mostly use one core or wait for a server, so those run beside them.
@@ -58,9 +58,9 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
         Beside::start(&mut native_tests(project, filter, level))
     });
     let ready = suites.iter().find_map(|suite| suite.scope()).and_then(|scope| {
-        let how = if suites.iter().any(|suite| suite.needs_site()) { how } else { How::Quick };
+        let mode = if suites.iter().any(|suite| suite.needs_site()) { mode } else { Mode::Quick };
         let (ready, took) = under("set up", || {
-            how.set_up(project, scope)
+            mode.set_up(project, scope)
                 .inspect_err(|error| eprintln!("error: {error:#}"))
                 .or_else(|_| setup::present(scope))
         });
@@ -74,10 +74,10 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
         if (suite.needs_site() || is_site_next) && site.is_none() {
             let begun = Instant::now();
             site =
-                Some(ready.as_ref().context(NOT_SET_UP).and_then(|ready| build::build(project, ready.toolchain, how)));
+                Some(ready.as_ref().context(NOT_SET_UP).and_then(|ready| build::build(project, ready.toolchain, mode)));
             rows.push(row("build the site", Outcome::Prepared, begun.elapsed()));
         }
-        let started = native.take_if(|_| suite == Suite::Native);
+        let started = if suite == Suite::Native { native.take() } else { None };
         let (tally, took) = under(suite.title(), || match (started, &site) {
             (Some(started), _) => Tally::of_beside(started?),
             (_, Some(Err(error))) if suite.needs_site() => bail!("{error:#}"),
@@ -242,7 +242,7 @@ impl Runner<'_> {
     fn smoke(&self) -> Result<Tally> {
         let project = self.project.with_smoke_site();
         setup::optimizers()?;
-        let build = Build::new(&project, self.ready()?.toolchain, How::Small);
+        let build = Build::new(&project, self.ready()?.toolchain, Mode::Small);
         under("build the optimized front page", || build.program(&SIMPLE_VIEW)).0?;
         site::begin(&project)?;
         let mut tally = sizes::check_front_page(&project.dist())?;

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result};
 
-use crate::build::{self, How};
+use crate::build::{self, Mode};
 use crate::project::Project;
 use crate::setup::Scope;
 use crate::{files, offline, sizes};
@@ -20,12 +20,12 @@ pub fn hook(project: &Project) -> Result<()> {
     // The build empties the folder.
     let staged_page = files::read_text(&staging.join("index.html"))?;
     let is_release = env::var_os("TRUNK_PROFILE").is_some_and(|profile| profile == "release");
-    let (how, project) = if is_release {
-        (How::Small, project.with_site_in(staging))
+    let (mode, project) = if is_release {
+        (Mode::Small, project.with_site_in(staging))
     } else {
-        (How::Quick, project.with_quick_site().with_site_in(staging))
+        (Mode::Quick, project.with_quick_site().with_site_in(staging))
     };
-    build::build(&project, how.set_up(&project, Scope::Build)?.toolchain, how)?;
+    build::build(&project, mode.set_up(&project, Scope::Build)?.toolchain, mode)?;
     match reload_script(&staged_page) {
         Some(script) => add_to_pages(&project, script),
         None if is_release => sizes::check_site(&project.dist()).map(drop),

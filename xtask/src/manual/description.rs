@@ -14,7 +14,7 @@ pub fn replace(html: &str, markdown: &str) -> String {
     let (Some(paragraph), Some((before, after))) = (paragraph, place) else { return html.to_owned() };
     let text = links::retarget(paragraph, |_| None).replace(['`', '*'], "").replace('\n', " ");
     let sentence = text.split_inclusive(". ").next().unwrap_or_default().trim();
-    let escaped = sentence.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;");
+    let escaped = html_escape::encode_double_quoted_attribute(sentence);
     format!("{before}{TAG}{escaped}\"{after}")
 }
 

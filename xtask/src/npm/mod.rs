@@ -58,7 +58,9 @@ fn make(project: &Project, wasm: &Path, purpose: Purpose) -> Result<PathBuf> {
     for target in ["nodejs", "web"] {
         let mut bindgen = setup::bindgen(project)?;
         bindgen.arg(wasm).args(["--target", target, "--out-name", "replicarium", "--out-dir"]).arg(work.join(target));
-        bindgen.args(setup::WITHOUT_NAMES.into_iter().filter(|_| !is_release));
+        if !is_release {
+            bindgen.args(setup::WITHOUT_NAMES);
+        }
         run(&mut bindgen).context("the glue for JavaScript can't be made")?;
     }
     let one = work.join("nodejs").join("replicarium_bg.wasm");

@@ -2,21 +2,21 @@
 
 use std::path::Path;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
 
 use crate::files::{copy, copy_folder, read_text as read, write};
+use crate::notices;
 use crate::project::Project;
 
 /// The files that are copied unchanged, each with its name in the package.
-const COPIES: [(&str, &str); 8] = [
+const COPIES: [(&str, &str); 7] = [
     ("npm/figure.d.ts", "figure.d.ts"),
     ("npm/node.js", "node.js"),
     ("npm/browser.js", "browser.js"),
     ("npm/interpreter-node.js", "interpreter-node.js"),
     ("npm/interpreter-browser.js", "interpreter-browser.js"),
     ("npm/README.md", "README.md"),
-    ("LICENSE-APACHE", "LICENSE-APACHE"),
-    ("LICENSE-MIT", "LICENSE-MIT"),
+    ("npm/package.json", "package.json"),
 ];
 
 /// wasm-bindgen's glue code, each file with its name in the package.
@@ -51,9 +51,7 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
     for (from, to) in TYPES {
         write(&package.join(to), LIBRARY.to_owned() + &read(&work.join(from))?)?;
     }
-    let template = read(&project.root().join("npm/package.json"))?;
-    let manifest = with_version(&template, &version(&read(&project.root().join("Cargo.toml"))?)?)?;
-    write(&package.join("package.json"), manifest)
+    notices::copy_into(project, package)
 }
 
 /// Makes a freed object say so. wasm-bindgen rejects it before any of our Rust runs, with "null pointer passed to rust".
@@ -70,35 +68,11 @@ fn with_freed_check(mut glue: String) -> Result<String> {
     Ok(glue)
 }
 
-/// The version of the workspace, which is the package's too.
-fn version(cargo_toml: &str) -> Result<String> {
-    let mut section = cargo_toml.lines().skip_while(|line| *line != "[workspace.package]");
-    let version = section.find_map(|line| line.strip_prefix("version = \"")?.strip_suffix('"'));
-    version.map(str::to_owned).context("Cargo.toml names no version")
-}
-
-/// The package's manifest, with the version in place of the template's placeholder.
-fn with_version(template: &str, version: &str) -> Result<String> {
-    const PLACE: &str = "\"version\": \"0.0.0\"";
-    if template.matches(PLACE).count() != 1 {
-        bail!("npm/package.json has no place for the version: {PLACE}");
-    }
-    Ok(template.replace(PLACE, &format!("\"version\": \"{version}\"")))
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     #[test]
-    fn the_version_is_the_workspaces() {
-        assert_eq!(version("[workspace.package]\nversion = \"1.2.3\"\n").unwrap(), "1.2.3");
-        assert!(version("[workspace]\n").is_err());
-    }
-
-    #[test]
-    fn the_template_needs_a_version_placeholder() {
-        assert_eq!(with_version(r#"{ "version": "0.0.0" }"#, "1.2.3").unwrap(), r#"{ "version": "1.2.3" }"#);
-        assert!(with_version("{}", "1.2.3").is_err());
+    fn the_package_has_the_version_of_the_workspace() {
+        let manifest: serde_json::Value = serde_json::from_str(include_str!("../../../npm/package.json")).unwrap();
+        assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"), "change the version in npm/package.json too");
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result};
 
 use crate::node;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// The accessibility checker.
 pub struct AxeCore;
@@ -28,8 +28,8 @@ impl Step for AxeCore {
         Ok(script().context("axe-core is not installed")?.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("npm", || node::install("axe-core", "4"))]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("npm", || node::install("axe-core", "4"))]
     }
 
     fn manual_instructions(&self) -> String {

@@ -10,7 +10,7 @@ use crate::process::{command, find, quietly};
 use crate::project;
 use crate::setup::conda;
 use crate::setup::release::Release;
-use crate::setup::step::Way;
+use crate::setup::step::Installer;
 
 /// The time limit for downloading a prebuilt program.
 const BINSTALL_LIMIT: Duration = Duration::from_secs(180);
@@ -39,36 +39,36 @@ pub struct Tool {
 }
 
 /// The ways to download a program.
-pub fn prebuilt(tool: &Tool) -> Vec<Way> {
-    let mut ways = Vec::new();
-    let Some(release) = tool.release.clone() else { return ways };
+pub fn prebuilt(tool: &Tool) -> Vec<Installer> {
+    let mut installers = Vec::new();
+    let Some(release) = tool.release.clone() else { return installers };
     if find("curl").is_some() && find("tar").is_some() {
-        ways.push(Way::new("its page of releases", move || release.install()));
+        installers.push(Installer::new("its page of releases", move || release.install()));
     }
     if find("cargo-binstall").is_some() {
         let package = format!("{}@{}", tool.package, tool.version);
         let options = ["binstall", "--no-confirm", "--force", "--disable-strategies", "compile"];
         let binstall = move || quietly(command("cargo").args(options).arg(&package), Some(BINSTALL_LIMIT));
-        ways.push(Way::new("cargo binstall", binstall));
+        installers.push(Installer::new("cargo binstall", binstall));
     }
-    ways
+    installers
 }
 
 /// The ways to install a program: prebuilt if possible, and otherwise from source.
-pub fn ways(tool: &Tool) -> Vec<Way> {
-    let mut ways = prebuilt(tool);
+pub fn installers(tool: &Tool) -> Vec<Installer> {
+    let mut installers = prebuilt(tool);
     let name = tool.package;
     let options = tool.options;
     let package = format!("{}@{}", tool.package, tool.version);
-    ways.push(Way::new("cargo install", move || install(name, |cargo| cargo.arg(&package).args(options))));
-    ways
+    installers.push(Installer::new("cargo install", move || install(name, |cargo| cargo.arg(&package).args(options))));
+    installers
 }
 
 /// The same for a program that conda-forge has too.
-pub fn ways_with_conda(tool: &Tool) -> Vec<Way> {
-    let mut ways = ways(tool);
-    let from_source = ways.pop();
-    ways.into_iter().chain(conda::way(tool.package, &tool.version)).chain(from_source).collect()
+pub fn installers_with_conda(tool: &Tool) -> Vec<Installer> {
+    let mut installers = installers(tool);
+    let from_source = installers.pop();
+    installers.into_iter().chain(conda::installer(tool.package, &tool.version)).chain(from_source).collect()
 }
 
 /// Runs `cargo install` with the arguments that `select` adds.

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 use crate::{apt, browser};
 
 /// The browser the tests run in.
@@ -22,11 +22,11 @@ impl Step for Chrome {
         Ok(format!("version {}, {} and {}", found.major, found.chrome.display(), found.driver.display()))
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         vec![
-            Way::new("apt-get", || apt::install(&["chromium", "chromium-driver", "chromium-headless-shell"])),
-            Way::new("apt-get, without the headless shell", || apt::install(&["chromium", "chromium-driver"])),
-            Way::new("apt-get, by other names", || apt::install(&["chromium-browser", "chromium-chromedriver"])),
+            Installer::new("apt-get", || apt::install(&["chromium", "chromium-driver", "chromium-headless-shell"])),
+            Installer::new("apt-get, without the headless shell", || apt::install(&["chromium", "chromium-driver"])),
+            Installer::new("apt-get, by other names", || apt::install(&["chromium-browser", "chromium-chromedriver"])),
         ]
     }
 

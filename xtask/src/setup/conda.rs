@@ -8,16 +8,16 @@ use anyhow::{Context as _, Result};
 
 use crate::process::{command, find, quietly};
 use crate::project;
-use crate::setup::step::Way;
+use crate::setup::step::Installer;
 
 /// How long the download may take.
 const LIMIT: Duration = Duration::from_secs(180);
 
 /// The way to install this version of a package; `None` without micromamba.
-pub fn way(package: &str, version: &str) -> Option<Way> {
+pub fn installer(package: &str, version: &str) -> Option<Installer> {
     find("micromamba")?;
     let wanted = format!("{package}={version}");
-    Some(Way::new("micromamba", move || install(&project::conda_environment(), &[&wanted])))
+    Some(Installer::new("micromamba", move || install(&project::conda_environment(), &[&wanted])))
 }
 
 /// Installs packages into an environment, and creates it if necessary.

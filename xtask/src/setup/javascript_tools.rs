@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 use crate::process::{command, quietly};
 use crate::project;
 use crate::setup::Library;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// Exact versions, so that a new release can't fail an unchanged checkout. All of them run on Node 18.
 const PACKAGES: [&str; 5] =
@@ -66,8 +66,8 @@ impl Step for JavaScriptTools {
         Ok(folder().display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("npm", install)]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("npm", install)]
     }
 
     fn manual_instructions(&self) -> String {

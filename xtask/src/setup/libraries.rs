@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, anyhow, ensure};
 
 use crate::project;
 use crate::setup::release::{sha256, unpack_archive};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 const LIST: &str = include_str!("libraries.txt");
 
@@ -81,8 +81,8 @@ impl Step for Libraries {
         Ok(folder().display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("download", install)]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("download", install)]
     }
 
     fn without(&self) -> Option<&'static str> {

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::process::{command, output};
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Checksum, Release};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 const VERSION: &str = "0.5.2";
 
@@ -37,9 +37,9 @@ impl Step for MdBook {
         Ok(version)
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         let options = &["--locked", "--no-default-features", "--features", "search"];
-        cargo_install::ways_with_conda(&Tool {
+        cargo_install::installers_with_conda(&Tool {
             package: "mdbook",
             version: VERSION.into(),
             options,

@@ -3,7 +3,7 @@
 use anyhow::{Context as _, Result};
 
 use crate::node;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// Node and npm.
 pub struct Node;
@@ -21,8 +21,8 @@ impl Step for Node {
         node::version().context("node or npm is not installed")
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("apt-get", node::install_node)]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("apt-get", node::install_node)]
     }
 
     fn manual_instructions(&self) -> String {

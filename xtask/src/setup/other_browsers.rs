@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result};
 
 use crate::process::find;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 use crate::{apt, node};
 
 const PACKAGES: [(&str, &str); 2] = [("puppeteer-core", "24"), ("pngjs", "7")];
@@ -59,8 +59,8 @@ impl Step for Firefox {
         Ok(firefox()?.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("apt-get", || apt::install(&["firefox-esr"]))]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("apt-get", || apt::install(&["firefox-esr"]))]
     }
 
     fn manual_instructions(&self) -> String {
@@ -87,8 +87,8 @@ impl Step for Puppeteer {
         Ok(node::folder().display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
     }
 
     fn manual_instructions(&self) -> String {
@@ -112,8 +112,8 @@ impl Step for WebKit {
         Ok(format!("{} and {}", webkit_driver()?.display(), xvfb()?.display()))
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("apt-get", || apt::install(&["webkit2gtk-driver", "xvfb"]))]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("apt-get", || apt::install(&["webkit2gtk-driver", "xvfb"]))]
     }
 
     fn manual_instructions(&self) -> String {

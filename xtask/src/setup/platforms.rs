@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result};
 
 use crate::node;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// The packages with their versions: a browser driver, a SCORM runtime, the schemas of SCORM manifests, an XML
 /// validator, an xAPI validator and a zip reader.
@@ -42,8 +42,8 @@ impl Step for Platforms {
         Ok(packages().context("the packages are not installed")?.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("npm", || PACKAGES.iter().try_for_each(|(name, version)| node::install(name, version)))]
     }
 
     fn manual_instructions(&self) -> String {

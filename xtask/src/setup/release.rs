@@ -15,7 +15,7 @@ use crate::project;
 /// The seconds that a server may take to connect, or may stall. It is short, so that an offline machine fails quickly.
 const SILENCE_SECONDS_LIMIT: u32 = 4;
 
-/// The same for a download that has no other way.
+/// The time limit for a download that has no alternative.
 const PATIENT_SECONDS_LIMIT: u32 = 30;
 
 /// The time limit for one download.
@@ -282,14 +282,14 @@ mod tests {
 
     #[test]
     fn a_release_without_the_program_or_with_a_broken_one_is_not_used() {
-        for (name, program, script, complaint) in [
+        for (name, program, script, expected) in [
             ("without", "another-tool", WORKS, "holds no some-tool"),
             ("broken", PROGRAMS[0], "#!/bin/sh\nexit 1\n", "does not start"),
         ] {
             let bytes = archive(&folder(&format!("{name}-file")), program, script);
             let checksum = sha256(&bytes);
             let error = error_of(install(&serve(bytes, checksum), "tool.tar.gz", name));
-            assert!(error.contains(complaint), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
 

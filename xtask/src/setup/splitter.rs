@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result};
 
 use crate::process::find;
 use crate::setup::cargo_install::{self, Tool};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 pub const SPLITTER: &str = "wasm-split-cli";
 
@@ -26,9 +26,9 @@ impl Step for Splitter {
         Ok(find(SPLITTER).with_context(|| format!("{SPLITTER} is not installed"))?.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         let options = &["--features", "build-binary"];
-        cargo_install::ways(&Tool { package: PACKAGE, version: VERSION.into(), options, release: None })
+        cargo_install::installers(&Tool { package: PACKAGE, version: VERSION.into(), options, release: None })
     }
 
     fn without(&self) -> Option<&'static str> {

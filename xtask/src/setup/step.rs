@@ -19,7 +19,7 @@ pub trait Step {
     fn detect(&self) -> Result<String>;
 
     /// The ways to install it, in order of preference.
-    fn ways(&self) -> Vec<Way>;
+    fn installers(&self) -> Vec<Installer>;
 
     /// Manual instructions, for when no way works.
     fn manual_instructions(&self) -> String;
@@ -31,15 +31,15 @@ pub trait Step {
 }
 
 /// One way to install a tool.
-pub struct Way {
+pub struct Installer {
     /// A short name for the output.
     pub name: &'static str,
     /// Installs the tool.
     pub install: Box<dyn Fn() -> Result<()>>,
 }
 
-impl Way {
-    /// A way with this name and installer.
+impl Installer {
+    /// An installer with this name.
     pub fn new(name: &'static str, install: impl Fn() -> Result<()> + 'static) -> Self {
         Self { name, install: Box::new(install) }
     }
@@ -53,12 +53,12 @@ pub fn run(steps: &[Box<dyn Step>]) -> Result<()> {
 /// Runs the steps in a range of indices, and stops at the first that fails.
 pub fn run_range(steps: &[Box<dyn Step>], range: Range<usize>) -> Result<()> {
     for (index, step) in steps.iter().enumerate().take(range.end).skip(range.start) {
-        take(step.as_ref(), &format!("[{}/{}]", index + 1, steps.len()))?;
+        run_step(step.as_ref(), &format!("[{}/{}]", index + 1, steps.len()))?;
     }
     Ok(())
 }
 
-fn take(step: &dyn Step, number: &str) -> Result<()> {
+fn run_step(step: &dyn Step, number: &str) -> Result<()> {
     let name = step.name();
     let start = Instant::now();
     print!("{number} {name} … ");
@@ -72,14 +72,14 @@ fn take(step: &dyn Step, number: &str) -> Result<()> {
     };
     print!("installing (usually {}) … ", step.usual_duration());
     flush();
-    for way in step.ways() {
-        let outcome = (way.install)().and_then(|()| step.detect());
+    for installer in step.installers() {
+        let outcome = (installer.install)().and_then(|()| step.detect());
         match outcome {
             Ok(found) => {
                 println!("done in {} ({found})", human(start.elapsed()));
                 return Ok(());
             }
-            Err(reason) => reasons.push(format!("by {}: {reason:#}", way.name)),
+            Err(reason) => reasons.push(format!("by {}: {reason:#}", installer.name)),
         }
     }
     println!("failed");
@@ -121,12 +121,12 @@ mod tests {
         fn detect(&self) -> Result<String> {
             if self.on.get() { Ok("on".into()) } else { Err(anyhow!("it is off")) }
         }
-        fn ways(&self) -> Vec<Way> {
+        fn installers(&self) -> Vec<Installer> {
             let on = Rc::clone(&self.on);
             let works = self.works;
             vec![
-                Way::new("wishing", || Err(anyhow!("wishes move nothing"))),
-                Way::new("pressing", move || {
+                Installer::new("wishing", || Err(anyhow!("wishes move nothing"))),
+                Installer::new("pressing", move || {
                     on.set(works);
                     Ok(())
                 }),
@@ -152,20 +152,21 @@ mod tests {
     }
 
     #[test]
-    fn the_second_way_is_tried_when_the_first_fails() {
+    fn the_second_installer_is_tried_when_the_first_fails() {
         let on = Rc::new(Cell::new(false));
-        take(&Switch { on: Rc::clone(&on), works: true, without: None }, "[1/1]").unwrap();
+        run_step(&Switch { on: Rc::clone(&on), works: true, without: None }, "[1/1]").unwrap();
         assert!(on.get());
     }
 
     #[test]
     fn an_optional_step_that_fails_stops_nothing() {
-        assert!(take(&Switch { on: Rc::default(), works: false, without: Some("it stays dark") }, "[1/1]").is_ok());
+        assert!(run_step(&Switch { on: Rc::default(), works: false, without: Some("it stays dark") }, "[1/1]").is_ok());
     }
 
     #[test]
     fn a_failure_names_the_step_the_reasons_and_the_manual_fix() {
-        let error = take(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]").unwrap_err().to_string();
+        let error =
+            run_step(&Switch { on: Rc::default(), works: false, without: None }, "[1/1]").unwrap_err().to_string();
         for part in ["[1/1] switch", "wishes move nothing", "it is off", "by hand: press harder"] {
             assert!(error.contains(part), "{part} is missing in: {error}");
         }

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use crate::process::{command, output};
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Checksum, Release};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// The oldest version that `Trunk.toml` accepts.
 const VERSION: &str = "0.21.14";
@@ -27,10 +27,15 @@ impl Step for Trunk {
         Ok(version)
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         // It downloads nothing here, so it needs no TLS.
         let options = &["--locked", "--no-default-features"];
-        cargo_install::ways_with_conda(&Tool { package: "trunk", version: VERSION.into(), options, release: release() })
+        cargo_install::installers_with_conda(&Tool {
+            package: "trunk",
+            version: VERSION.into(),
+            options,
+            release: release(),
+        })
     }
 
     fn manual_instructions(&self) -> String {

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result};
 
 use crate::node;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// The compiler.
 pub struct TypeScript;
@@ -28,8 +28,8 @@ impl Step for TypeScript {
         Ok(compiler().context("TypeScript is not installed")?.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("npm", || node::install("typescript", "5"))]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("npm", || node::install("typescript", "5"))]
     }
 
     fn manual_instructions(&self) -> String {

@@ -9,7 +9,7 @@ use crate::process::{command, find, output};
 use crate::project::{self, Project};
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Release};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 const RELEASES: &str = "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
 
@@ -35,7 +35,7 @@ fn find_bindgen(version: &str) -> Result<PathBuf> {
 fn find_version(program: &str, version: &str) -> Result<PathBuf> {
     let path = find(program).with_context(|| format!("{program} is not installed"))?;
     // A stand-in of an earlier checkout refuses the options that it doesn't know.
-    let options = WITHOUT_NAMES.into_iter().filter(|_| program == STAND_IN);
+    let options: &[&str] = if program == STAND_IN { &WITHOUT_NAMES } else { &[] };
     let found = output(command(program).args(options).arg("--version")).unwrap_or_default();
     ensure!(found.split_whitespace().nth(1) == Some(version), "{program} is of another version: {found}");
     Ok(path)
@@ -93,16 +93,16 @@ impl Step for WasmBindgen {
         find_bindgen(&self.version).map(|path| path.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         let source = self.stand_in.clone();
         let build = move || {
             cargo_install::install(STAND_IN, |cargo| {
                 cargo.args(["--locked", "--path"]).arg(&source).arg("--root").arg(project::cache())
             })
         };
-        let mut ways = cargo_install::prebuilt(&tool(&self.version));
-        ways.push(Way::new("compiling its library", build));
-        ways
+        let mut installers = cargo_install::prebuilt(&tool(&self.version));
+        installers.push(Installer::new("compiling its library", build));
+        installers
     }
 
     fn manual_instructions(&self) -> String {
@@ -126,8 +126,8 @@ impl Step for TestRunner {
         find_version(TEST_RUNNER, &self.0.version).map(|path| path.display().to_string())
     }
 
-    fn ways(&self) -> Vec<Way> {
-        cargo_install::ways(&tool(&self.0.version))
+    fn installers(&self) -> Vec<Installer> {
+        cargo_install::installers(&tool(&self.0.version))
     }
 
     fn manual_instructions(&self) -> String {

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::node;
 use crate::process::{command, find, output};
 use crate::setup::conda;
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 /// Older versions reject the output of a current rustc.
 const OLDEST: u32 = 116;
@@ -37,13 +37,13 @@ impl Step for WasmOpt {
         Ok(format!("{version_output}, {}", path.display()))
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         // The page does not need it, so nothing is installed system-wide for it.
         let by_npm = || {
             node::version().context("Node is not installed")?;
             node::install("binaryen", NPM_VERSION)
         };
-        conda::way("binaryen", CONDA_VERSION).into_iter().chain([Way::new("npm", by_npm)]).collect()
+        conda::installer("binaryen", CONDA_VERSION).into_iter().chain([Installer::new("npm", by_npm)]).collect()
     }
 
     fn without(&self) -> Option<&'static str> {

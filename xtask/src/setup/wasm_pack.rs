@@ -4,7 +4,7 @@ use anyhow::{Context as _, Result};
 
 use crate::process::{command, output};
 use crate::setup::cargo_install::{self, Tool};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 
 const VERSION: &str = "0.14.0";
 
@@ -23,9 +23,9 @@ impl Step for WasmPack {
         output(command("wasm-pack").arg("--version")).context("wasm-pack is not installed")
     }
 
-    fn ways(&self) -> Vec<Way> {
+    fn installers(&self) -> Vec<Installer> {
         let tool = Tool { package: "wasm-pack", version: VERSION.into(), options: &["--locked"], release: None };
-        cargo_install::ways_with_conda(&tool)
+        cargo_install::installers_with_conda(&tool)
     }
 
     fn manual_instructions(&self) -> String {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Result, bail};
 
 use crate::process::{command, find, quietly};
-use crate::setup::step::{Step, Way};
+use crate::setup::step::{Installer, Step};
 use crate::setup::toolchain::{TARGET, Toolchain};
 use crate::setup::wasm_std;
 
@@ -28,8 +28,8 @@ impl Step for WasmTarget {
         Toolchain::find().map(Toolchain::describe)
     }
 
-    fn ways(&self) -> Vec<Way> {
-        vec![Way::new("rustup", add_by_rustup), Way::new("the system's Rust packages", wasm_std::install)]
+    fn installers(&self) -> Vec<Installer> {
+        vec![Installer::new("rustup", add_by_rustup), Installer::new("the system's Rust packages", wasm_std::install)]
     }
 
     fn manual_instructions(&self) -> String {

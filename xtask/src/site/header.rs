@@ -14,7 +14,8 @@ pub fn add(page: &str, path: &str, template: &str) -> Result<String> {
     let body = rest.find("<body").and_then(|at| Some(at + rest[at..].find('>')? + 1)).context("it has no <body>")?;
     let title = between(head, "<title>", "</title>").context("it has no title")?;
     let description = between(head, "<meta name=\"description\" content=\"", "\"").unwrap_or_default();
-    let preview = preview(&title.replace('"', "&quot;"), description, &root);
+    let title = html_escape::decode_html_entities(title);
+    let preview = preview(&html_escape::encode_double_quoted_attribute(&title), description, &root);
     // The main page has both files in its text.
     let files = if path == "index.html" {
         String::new()

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::{Context as _, Result};
+use toml_edit::{DocumentMut, Item};
 
 use super::header;
 use crate::files;
@@ -55,13 +56,12 @@ pub fn links_back(root: &Path, path: &str) -> Result<String> {
     Ok(format!("<h2 id=\"examples-and-lessons\">Examples and lessons</h2>\n<ul>\n{items}</ul>\n"))
 }
 
-/// The first string with this key in a built-in file, escaped for HTML. A TOML parser would slow down the first build.
+/// The string with this top-level key in a TOML file, escaped for HTML.
 fn value(file: &Path, key: &str) -> Result<String> {
-    let text = files::read_text(file)?;
-    let start = format!("{key} = \"");
-    let value = text.lines().find_map(|line| line.strip_prefix(&start)?.strip_suffix('"'));
-    let value = value.with_context(|| format!("{} has no line {start}…\"", file.display()))?;
-    Ok(value.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace("\\\"", "&quot;"))
+    let document: DocumentMut =
+        files::read_text(file)?.parse().with_context(|| format!("{} is not valid TOML", file.display()))?;
+    let value = document.get(key).and_then(Item::as_str).with_context(|| format!("{} has no {key}", file.display()))?;
+    Ok(html_escape::encode_double_quoted_attribute(value).into_owned())
 }
 
 #[cfg(test)]
