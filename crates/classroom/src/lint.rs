@@ -28,7 +28,7 @@ struct FileReport {
     file: String,
     variants: u64,
     graded: usize,
-    complaints: Vec<ComplaintReport>,
+    complaints: Vec<FindingReport>,
     /// Only for a build challenge.
     #[serde(skip_serializing_if = "Option::is_none")]
     designs: Option<DesignsReport>,
@@ -83,7 +83,7 @@ struct DesignReport {
 }
 
 #[derive(Serialize)]
-struct ComplaintReport {
+struct FindingReport {
     part: String,
     message: String,
 }
@@ -154,7 +154,7 @@ fn report(file: &str, text: &str, known: &[String]) -> FileReport {
         complaints: vec![Complaint { part: "the file".to_owned(), message: error.to_string() }],
         ..Lint::default()
     });
-    let complaints = lint.complaints.into_iter().map(|one| ComplaintReport { part: one.part, message: one.message });
+    let complaints = lint.complaints.into_iter().map(|one| FindingReport { part: one.part, message: one.message });
     let exercise = Exercise::parse(file, text).ok();
     FileReport {
         file: file.to_owned(),
@@ -219,8 +219,8 @@ fn lines(reports: &[FileReport]) -> String {
             }
             problems => lines.add(format_args!("{file}: {}", count(problems, "problem"))),
         }
-        for complaint in complaints {
-            lines.add(format_args!("    {}: {}", complaint.part, complaint.message));
+        for finding in complaints {
+            lines.add(format_args!("    {}: {}", finding.part, finding.message));
         }
         if let Some(guessing) = guessing {
             lines.add(format_args!("    {}", guessing.sentence()));

@@ -45,7 +45,7 @@ pub enum ExerciseError {
 }
 
 /// An error in the text of `[scenario]`, with its line counted from the top of the exercise's file.
-pub(super) fn in_scenario_text(
+pub(crate) fn in_scenario_text(
     file: &str,
     source: &str,
     document: &Document<'_>,

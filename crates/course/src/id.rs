@@ -20,7 +20,7 @@ pub fn is_id(text: &str) -> bool {
 }
 
 /// Checks that `id` is a valid short name.
-pub(super) fn check_id(field: &str, id: &str) -> Result<(), Problem> {
+pub(crate) fn check_id(field: &str, id: &str) -> Result<(), Problem> {
     if is_id(id) {
         return Ok(());
     }
@@ -78,7 +78,7 @@ pub fn short_name(file: &str) -> String {
 }
 
 /// A file's name without its folder and its `.toml` extension.
-pub(super) fn id_of(file: &str) -> String {
+pub(crate) fn id_of(file: &str) -> String {
     let name = file.rsplit(['/', '\\']).next().unwrap_or(file);
     name.strip_suffix(".toml").unwrap_or(name).to_owned()
 }

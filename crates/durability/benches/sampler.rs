@@ -34,7 +34,8 @@ fn time_to_five_percent() {
         case.iter().try_for_each(|(name, text)| inputs.set(name, text)).expect("it is valid");
         let model = Model::new(&inputs).expect("it is valid");
         let (estimate, guided) = timed(|| Sampler::new(&model, 1).finish());
-        let chance = estimate.probability.filter(|_| estimate.is_converged).expect("it converges");
+        assert!(estimate.is_converged);
+        let chance = estimate.probability.expect("it has converged");
 
         let mut sampler = Sampler::plain(&model, 1);
         let ((), plain) = timed(|| sampler.sample(0..PLAIN_YEARS));

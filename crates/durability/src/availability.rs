@@ -17,9 +17,9 @@ const MINUTES_PER_YEAR: f64 = YEAR / 60.0;
 pub struct Availability {
     /// The share of the time for which the file can't be read.
     pub unavailability: f64,
-    /// The same in nines.
+    /// The availability in nines.
     pub nines: f64,
-    /// The same in minutes a year.
+    /// The downtime in minutes a year.
     pub minutes_per_year: f64,
     /// What the number means.
     pub sentence: String,
@@ -37,9 +37,9 @@ pub struct Downtime {
     pub name: String,
     /// The share of the time for which it is down.
     pub unavailability: f64,
-    /// The same in nines.
+    /// The availability in nines.
     pub nines: f64,
-    /// The same in minutes a year.
+    /// The downtime in minutes a year.
     pub minutes_per_year: f64,
     /// How many of those minutes are spent in failovers.
     pub failover_minutes_per_year: f64,

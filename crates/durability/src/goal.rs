@@ -30,11 +30,11 @@ pub struct Point {
     pub price_per_terabyte: f64,
     /// The yearly chance of losing a given file.
     pub file_loss: f64,
-    /// The same in nines.
+    /// The durability of a given file, in nines.
     pub nines: f64,
     /// The yearly chance without correlated failures.
     pub independent_file_loss: f64,
-    /// The same in nines.
+    /// The durability without correlated failures, in nines.
     pub independent_nines: f64,
     /// Nines of availability.
     pub availability_nines: f64,

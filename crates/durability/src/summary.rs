@@ -28,11 +28,11 @@ pub struct Summary {
     pub sentence: String,
     /// The yearly chance of losing a given file.
     pub file_loss: f64,
-    /// The same in nines.
+    /// The durability of a given file, in nines.
     pub nines: f64,
     /// The yearly chance without correlated failures.
     pub independent_file_loss: f64,
-    /// The same in nines.
+    /// The durability without correlated failures, in nines.
     pub independent_nines: f64,
     /// The causes of losing a given file, largest first.
     pub causes: Vec<CauseShare>,
@@ -134,8 +134,10 @@ impl Summary {
         add("Main cause for any file", any_loss.filter(|any| any.is_converged).and_then(|any| main_cause(&any.causes)));
         add("Expected data lost", yearly(self.bytes_lost));
         add("Availability", Some(downtime(availability.nines, availability.minutes_per_year)));
-        for part in availability.parts.iter().filter(|_| availability.parts.len() > 1) {
-            add(&format!("Availability of {}", part.name), Some(downtime(part.nines, part.minutes_per_year)));
+        if availability.parts.len() > 1 {
+            for part in &availability.parts {
+                add(&format!("Availability of {}", part.name), Some(downtime(part.nines, part.minutes_per_year)));
+            }
         }
         add("Time from failure to repair", Some(format::duration(self.repair_seconds)));
         let usable = format::bytes(cost.usable_bytes);

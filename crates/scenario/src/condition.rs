@@ -59,7 +59,7 @@ pub enum Counted {
     StoredBytes,
     /// Full nines of durability that the model gives the scenario's design.
     Nines,
-    /// The same without correlated failures.
+    /// Full nines of durability without correlated failures.
     IndependentNines,
     /// The model's yearly price of a TB of files, rounded up.
     DollarsPerTerabyte,

@@ -9,28 +9,31 @@ use replicarium_engine::sim::{ClientId, NodeId, Span};
 use replicarium_engine::world::{BackupSettings, CONTENTS_LIMIT_BYTES, Command, WorldSettings};
 use serde::Deserialize;
 
-use super::backup::{self, BackupForm};
-use super::bad_value::{BadValueForm, bad_values};
-use super::client::ClientForm;
-use super::cluster::{ClusterForm, DiskForm, FileForm, NetworkForm, ServiceForm};
-use super::document::{Document, Override};
-use super::durability::DurabilityForm;
-use super::error::{Problem, ScenarioError, ScenarioPlace};
-use super::expect::ExpectForm;
-use super::limits::{
+use crate::TimedCommand;
+use crate::error::{Problem, ScenarioError, ScenarioPlace};
+use crate::limits::{
     CLIENTS_LIMIT, EXPECTATIONS_LIMIT, OVERRIDES_LIMIT, PLAN_LIMIT, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES,
     SERVICES_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT, at_most,
 };
-use super::plan::AtForm;
-use super::random::ChaosForm;
-use super::step::{StepForm, steps};
-use super::system::SystemForm;
-use super::tries::{TryForm, TryNumber, VARIATION};
-use super::{Presentation, SCENARIO_VERSION, Scenario, StagePart, check, cluster, texts};
-use crate::TimedCommand;
+use crate::sections::backup::{self, BackupForm};
+use crate::sections::bad_value::{BadValueForm, bad_values};
+use crate::sections::chaos::ChaosForm;
+use crate::sections::client::ClientForm;
+use crate::sections::cluster;
+use crate::sections::cluster::{ClusterForm, DiskForm, FileForm, NetworkForm, ServiceForm};
+use crate::sections::durability::DurabilityForm;
+use crate::sections::expect::ExpectForm;
+use crate::sections::plan::AtForm;
+use crate::sections::step::{StepForm, steps};
+use crate::sections::tries::{TryForm, TryNumber, VARIATION};
+use crate::syntax::document::{self, Document, Override};
+use crate::syntax::texts;
+use crate::system::SystemForm;
+use crate::validation::references;
+use crate::{Presentation, SCENARIO_VERSION, Scenario, StagePart};
 
 /// The default seed.
-pub(super) const SEED: u64 = 61;
+pub(crate) const SEED: u64 = 61;
 /// The default duration of a run.
 const UNTIL: Span = Span::from_millis(5_000);
 
@@ -118,6 +121,9 @@ struct ScenarioForm {
     names: Names,
 }
 
+/// The committed JSON schema of the format, for programs that don't link its generator. A test keeps it current.
+pub static SCHEMA: &str = include_str!(concat!(env!("SCENARIOS"), "/schema.json"));
+
 /// The JSON schema of the format, as pretty JSON with a line break at its end.
 #[cfg(feature = "schema")]
 #[must_use]
@@ -128,7 +134,7 @@ pub fn scenario_schema() -> String {
 }
 
 /// Reads a scenario.
-pub(super) fn parse(file_name: &str, source: &str, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
+pub(crate) fn parse(file_name: &str, source: &str, overrides: &[Override]) -> Result<Scenario, ScenarioError> {
     let overrides: Vec<Override> = overrides.iter().map(Override::modern).collect();
     let overrides = overrides.as_slice();
     check_size(source, overrides).map_err(|(place, message)| ScenarioError {
@@ -148,16 +154,16 @@ pub(super) fn parse(file_name: &str, source: &str, overrides: &[Override]) -> Re
 }
 
 /// The presentation of a scenario. One that was not parsed from its text has none.
-pub(super) fn presentation(scenario: &Scenario) -> Presentation {
+pub(crate) fn presentation(scenario: &Scenario) -> Presentation {
     let file = File { name: &scenario.slug, source: &scenario.source };
     file.read(&scenario.overrides).map(|(_, presentation)| presentation).unwrap_or_default()
 }
 
 /// The names in a scenario. One that was not parsed from its text has none.
-pub(super) fn names(scenario: &Scenario) -> Names {
+pub(crate) fn names(scenario: &Scenario) -> Names {
     let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();
     let overrides = with_variation(&scenario.overrides, changes);
-    let placed = super::document::place(&scenario.source, &overrides);
+    let placed = document::place(&scenario.source, &overrides);
     let mut preset = String::new();
     let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed)
         .and_then(|document| document.with_preset(&mut preset));
@@ -165,12 +171,12 @@ pub(super) fn names(scenario: &Scenario) -> Names {
 }
 
 /// The backups of a scenario. One that was not parsed from its text has none.
-pub(super) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
+pub(crate) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
     let form = form_with(scenario, &["backups", "system"]);
     form.and_then(|form| backup::settings(&form.backups, usize::MAX).ok()).unwrap_or_default()
 }
 
-pub(super) fn workload_files(scenario: &Scenario) -> Vec<String> {
+pub(crate) fn workload_files(scenario: &Scenario) -> Vec<String> {
     form_with(scenario, &["workload_files"]).map(|form| form.workload_files).unwrap_or_default()
 }
 
@@ -183,10 +189,24 @@ fn form_with(scenario: &Scenario, keys: &[&str]) -> Option<ScenarioForm> {
     }
     let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();
     let overrides = with_variation(&scenario.overrides, changes);
-    let placed = super::document::place(&scenario.source, &overrides);
+    let placed = document::place(&scenario.source, &overrides);
     let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed);
     let mut preset = String::new();
     document.and_then(|document| ScenarioForm::read(&document.with_preset(&mut preset)?)).ok()
+}
+
+/// The error for overriding `key`, if the scenario has no setting of that name.
+#[must_use]
+pub fn unknown_setting(scenario: &Scenario, key: &str) -> Option<ScenarioError> {
+    // The value doesn't matter, because a key is checked before its value.
+    let probe = Override { key: key.to_owned(), value: "[]".to_owned() }.modern();
+    let mut overrides = scenario.overrides_in_effect();
+    overrides.push(probe);
+    let placed = document::place(&scenario.source, &overrides);
+    let mut preset = String::new();
+    let document = Document::parse(&scenario.slug, &scenario.source, &overrides, &placed).ok()?;
+    let document = document.with_preset(&mut preset).ok()?;
+    document.names().ok()?.resolving(|| document.unknown_field::<ScenarioForm>())
 }
 
 fn keeping_file_names(mut names: Names, scenario: &Scenario) -> Names {
@@ -215,15 +235,15 @@ struct File<'a> {
 impl File<'_> {
     /// Parses the scenario with its overrides, including any variation.
     fn read(self, overrides: &[Override]) -> Result<(Scenario, Presentation), ScenarioError> {
-        let placed = super::document::place(self.source, overrides);
+        let placed = document::place(self.source, overrides);
         let mut preset = String::new();
         let document = Document::parse(self.name, self.source, overrides, &placed)?.with_preset(&mut preset)?;
         let form = ScenarioForm::read(&document)?;
         let finish = |form: ScenarioForm, document: &Document<'_>, variation| {
             let (mut scenario, presentation) =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
-            super::plan::make_adjustable(&mut scenario);
-            let words = super::system::words(document.root());
+            crate::sections::plan::make_adjustable(&mut scenario);
+            let words = crate::system::words(document.root());
             let policy = &mut scenario.settings.policy;
             policy.role_words = words.map(|words| (words.leader, words.follower));
             policy.coordinator_word = words.map(|words| words.coordinator).filter(|word| !word.is_empty());
@@ -239,7 +259,7 @@ impl File<'_> {
         };
         let changes = changes.ok_or_else(missing)?.map_err(|problem| document.locate(problem))?;
         let all = with_variation(overrides, changes);
-        let placed = super::document::place(self.source, &all);
+        let placed = document::place(self.source, &all);
         let mut preset = String::new();
         let document = Document::parse(self.name, self.source, &all, &placed)?.with_preset(&mut preset)?;
         let form = ScenarioForm::read(&document)?;
@@ -330,10 +350,10 @@ impl ScenarioForm {
         let is_as_written = overrides.iter().all(|one| one.key == VARIATION);
         let steps =
             if is_as_written { self.names.resolving(|| steps(&self.step, self.tries.len()))? } else { Vec::new() };
-        let run = on.filter(|_| !overrides.is_empty());
+        let run = if overrides.is_empty() { None } else { on };
         let of_this_run: Vec<_> = (1..).zip(&steps).filter(|(_, step)| step.variation == run).collect();
         let names = keeping_file_names(self.names.clone(), &scenario);
-        check::check(&scenario, &fields, &expect, &of_this_run)
+        references::check(&scenario, &fields, &expect, &of_this_run)
             .map_err(|problem| Problem::new(problem.field, names.apply(problem.message)))?;
         let steps = if overrides.is_empty() { steps } else { Vec::new() };
         // An override may take a file away.

@@ -5,66 +5,28 @@
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
-mod acks;
-mod asked;
-mod backup;
-mod bad_value;
 mod built_in;
 mod chaos;
-mod check;
-mod client;
-mod cluster;
 mod condition;
-mod describe;
-mod document;
-mod durability;
-mod encoding;
 mod error;
-mod examples;
-mod expect;
-mod fields;
 mod file;
-mod free_play;
-mod generated;
-mod latency;
 mod limits;
-mod line_ends;
-mod loose;
-mod named;
-mod names;
-mod older;
 mod on_demand;
-mod options;
-mod plan;
 mod presentation;
-mod random;
-mod reader;
-mod recognise;
-mod shorthand;
-mod spread;
-mod stage_part;
-mod step;
+mod sections;
+mod syntax;
 mod system;
-mod texts;
 mod timed_command;
-mod times;
-mod tries;
-mod typed_names;
-#[doc(hidden)]
-pub mod values;
-mod word;
-mod written;
+mod typed_input;
+mod validation;
+mod writer;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-pub use bad_value::{BadValue, ValueTest};
 pub use chaos::{CHAOS_COMMANDS_LIMIT, Chaos, ChaosError, FAULT_RATE_LIMIT_HUNDREDTHS, FaultRate};
 pub use condition::{Condition, Counted, Expectation, RecoveryMeasure};
-pub use document::Override;
-pub use encoding::Decoded;
 pub use error::{ScenarioError, ScenarioPlace};
-pub use fields::with_setting;
 #[cfg(feature = "schema")]
 pub use file::scenario_schema;
 pub use limits::{
@@ -72,37 +34,44 @@ pub use limits::{
     RATE_LIMIT_PER_SECOND, RUN_LIMIT, SCENARIO_SIZE_LIMIT_BYTES, SERVICES_LIMIT, STEP_CONDITIONS_LIMIT,
     STEP_TEXT_LIMIT_CHARACTERS, STEPS_LIMIT, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS, TRIES_LIMIT,
 };
-pub use loose::command_from_line;
-pub use named::{from_the_beginning, nearest_setting, override_from_line, setting_from_line};
-pub use older::modern_key;
 #[doc(hidden)]
 pub use on_demand::load_reader;
 use on_demand::reader;
-pub use plan::{command_from_text, commands_from_text, parse_command, parse_commands};
 pub use presentation::Presentation;
 use replicarium_engine::client::{WORKLOAD_FILES_LIMIT, workload_file_name};
 use replicarium_engine::notation::Names;
 pub use replicarium_engine::notation::{exact as exact_span, shown as shown_span, span as parse_span};
 use replicarium_engine::sim::{Content, Span};
 use replicarium_engine::world::{BackupSettings, Command, Placement, WorldSettings};
-pub use stage_part::StagePart;
-pub use step::{Highlight, StepEvent, StepMoment, StoryStep};
+pub use sections::bad_value::{BadValue, ValueTest};
+pub use sections::plan::{command_from_text, commands_from_text, parse_command, parse_commands};
+pub use sections::stage_part::StagePart;
+pub use sections::step::{Highlight, StepEvent, StepMoment, StoryStep};
+pub use sections::tries::Try;
+pub use syntax::document::Override;
+pub use syntax::encoding::Decoded;
+pub use syntax::keywords::{Health, StatusLabel, VerdictLabel};
+pub use syntax::legacy::modern_key;
 pub use timed_command::TimedCommand;
-pub use tries::Try;
-pub use word::{Health, StatusLabel, VerdictLabel};
-pub use written::{command_text, toml_string};
+pub use typed_input::command::command_from_line;
+pub use typed_input::setting::{from_the_beginning, nearest_setting, override_from_line, setting_from_line};
+pub use writer::command::{abridged_command_text, command_text, toml_string};
+pub use writer::settings::with_setting;
+#[doc(hidden)]
+pub use writer::values;
 
 /// The parser's internals that sessions and exercises need. Not part of the released interface.
 #[doc(hidden)]
 pub mod embedding {
-    pub use crate::describe::{describe, names, percent};
-    pub use crate::document::Document;
     pub use crate::error::Problem;
-    pub use crate::expect::ExpectForm;
-    pub use crate::fields::without_entry;
-    pub use crate::line_ends::with_lf;
-    pub use crate::plan::AtForm;
-    pub use crate::reader::from_toml;
+    pub use crate::file::{SCHEMA, unknown_setting};
+    pub use crate::sections::expect::ExpectForm;
+    pub use crate::sections::plan::AtForm;
+    pub use crate::syntax::deserializer::from_toml;
+    pub use crate::syntax::document::Document;
+    pub use crate::syntax::line_ends::with_lf;
+    pub use crate::writer::describe::{describe, names, percent};
+    pub use crate::writer::settings::without_entry;
 }
 
 /// The version of the format.
@@ -221,7 +190,7 @@ impl Scenario {
     /// Advice on updating its text, if it uses an older version of the format.
     #[must_use]
     pub fn advice(&self) -> Option<String> {
-        older::advice(&self.source)
+        syntax::legacy::advice(&self.source)
     }
 
     /// A one-line warning that it may play differently than its author saw it, if it has an older format version.
@@ -233,7 +202,7 @@ impl Scenario {
     /// Whether a file looks like an attempt at a scenario, so that its errors are worth reporting.
     #[must_use]
     pub fn is_meant(file_name: &str, source: &str) -> bool {
-        recognise::is_meant(file_name, source)
+        syntax::detection::is_meant(file_name, source)
     }
 
     /// The scenario with one field overridden, such as `none` for `protocol.acks`. Entries are counted from 1, as in
@@ -253,8 +222,10 @@ impl Scenario {
     /// If there is no such variation, or it conflicts with the overrides.
     pub fn varied(&self, number: Option<usize>) -> Result<Self, ScenarioError> {
         let mut overrides = self.overrides.clone();
-        overrides.retain(|one| one.key != tries::VARIATION);
-        overrides.extend(number.map(|number| Override { key: tries::VARIATION.to_owned(), value: number.to_string() }));
+        overrides.retain(|one| one.key != sections::tries::VARIATION);
+        overrides.extend(
+            number.map(|number| Override { key: sections::tries::VARIATION.to_owned(), value: number.to_string() }),
+        );
         Self::parse_with(&self.file_name(), &self.source, &overrides)
     }
 

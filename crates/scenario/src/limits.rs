@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::Span;
 
-use super::error::Problem;
+use crate::error::Problem;
 
 /// The maximum size of a scenario's text: 256 KiB.
 pub const SCENARIO_SIZE_LIMIT_BYTES: usize = 256 * 1024;
@@ -40,7 +40,7 @@ pub const STEP_TEXT_LIMIT_CHARACTERS: usize = 300;
 pub const STEP_CONDITIONS_LIMIT: usize = 20;
 
 /// Checks the length of a list.
-pub(super) fn at_most(field: &str, count: usize, limit: usize) -> Result<(), Problem> {
+pub(crate) fn at_most(field: &str, count: usize, limit: usize) -> Result<(), Problem> {
     if count <= limit {
         Ok(())
     } else {

@@ -9,11 +9,12 @@ use replicarium_engine::notation::Names;
 use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::world::BackupSettings;
 
-use super::{Override, Presentation, Scenario, ScenarioError, ScenarioPlace, file, older};
+use crate::syntax::legacy;
+use crate::{Override, Presentation, Scenario, ScenarioError, ScenarioPlace, file};
 
 /// Everything that parses a scenario's text.
 #[derive(Clone, Copy)]
-pub(super) struct Reader {
+pub(crate) struct Reader {
     pub parse: fn(&str, &str, &[Override]) -> Result<Scenario, ScenarioError>,
     pub presentation: fn(&Scenario) -> Presentation,
     pub names: fn(&Scenario) -> Names,
@@ -28,7 +29,7 @@ const WHOLE: Reader = Reader {
     names: file::names,
     backups: file::backups,
     workload_files: file::workload_files,
-    engine_notice: older::engine_notice,
+    engine_notice: legacy::engine_notice,
 };
 
 const NOT_LOADED: Reader = Reader {
@@ -48,7 +49,7 @@ pub fn load_reader() {
     LOADED.get_or_init(|| WHOLE);
 }
 
-pub(super) fn reader() -> Reader {
+pub(crate) fn reader() -> Reader {
     if IS_SPLIT { LOADED.get().copied().unwrap_or(NOT_LOADED) } else { WHOLE }
 }
 

@@ -2,7 +2,7 @@
 
 use replicarium_engine::notation::Names;
 
-use super::{BadValue, StagePart, StoryStep};
+use crate::{BadValue, StagePart, StoryStep};
 
 /// The parts of a scenario that concern only its reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -9,21 +9,21 @@ use serde::de::IgnoredAny;
 use toml::Spanned;
 use toml::de::{DeArray, DeTable, DeValue};
 
-use super::error::Problem;
+use crate::error::Problem;
 
-pub(super) const SYSTEM: &str = "system";
+pub(crate) const SYSTEM: &str = "system";
 
 /// The section is read before the others, by [`configuration`].
 #[derive(Clone, Debug, Deserialize)]
 #[serde(transparent)]
-pub(super) struct SystemForm(IgnoredAny);
+pub(crate) struct SystemForm(IgnoredAny);
 
 fn problem(name: &str, message: impl Into<String>) -> Problem {
     Problem::new(format!("{SYSTEM}.{name}"), message.into())
 }
 
 /// Turns the tables that TOML makes of a name such as `min.insync.replicas` back into one key.
-pub(super) fn flatten(root: &mut DeTable<'_>) -> Result<(), Problem> {
+pub(crate) fn flatten(root: &mut DeTable<'_>) -> Result<(), Problem> {
     let Some(DeValue::Table(flat)) = root.get_mut(SYSTEM).map(Spanned::get_mut) else { return Ok(()) };
     let mut tables = vec![(String::new(), core::mem::take(flat))];
     while let Some((prefix, table)) = tables.pop() {
@@ -40,7 +40,7 @@ pub(super) fn flatten(root: &mut DeTable<'_>) -> Result<(), Problem> {
 }
 
 /// The system that a document names, with its settings.
-pub(super) fn configuration(root: &DeTable<'_>) -> Result<Option<Configuration>, Problem> {
+pub(crate) fn configuration(root: &DeTable<'_>) -> Result<Option<Configuration>, Problem> {
     let Some(section) = root.get(SYSTEM) else { return Ok(None) };
     let table = section.get_ref().as_table();
     let table =
@@ -68,12 +68,12 @@ pub(super) fn configuration(root: &DeTable<'_>) -> Result<Option<Configuration>,
 }
 
 /// The words of the document's system, if it has a leader.
-pub(super) fn words(root: &DeTable<'_>) -> Option<Words> {
+pub(crate) fn words(root: &DeTable<'_>) -> Option<Words> {
     Some(configuration(root).ok()??.undescribed_preset().ok()?.words).filter(|words| !words.leader.is_empty())
 }
 
 /// The preset of the document's system as TOML, which is empty without a system.
-pub(super) fn preset_text(root: &DeTable<'_>) -> Result<String, Problem> {
+pub(crate) fn preset_text(root: &DeTable<'_>) -> Result<String, Problem> {
     let Some(configuration) = configuration(root)? else { return Ok(String::new()) };
     let located = |error: SettingError| {
         let is_meant = |key: &&str| configuration.system().setting_name(key) == Some(&error.name);
@@ -85,7 +85,7 @@ pub(super) fn preset_text(root: &DeTable<'_>) -> Result<String, Problem> {
 }
 
 /// Adds the preset's settings where the document has none of its own. An error in one of them points to `[system]`.
-pub(super) fn merge<'a>(root: &mut DeTable<'a>, preset: &'a str) -> Result<(), Problem> {
+pub(crate) fn merge<'a>(root: &mut DeTable<'a>, preset: &'a str) -> Result<(), Problem> {
     let Some(start) = root.get_key_value(SYSTEM).map(|(key, _)| key.span().start) else { return Ok(()) };
     let preset = DeTable::parse(preset).map_err(|error| Problem::new(SYSTEM, error.message()))?.into_inner();
     let protocol =

@@ -65,10 +65,10 @@ fn each_mistake_is_detected_and_can_be_replayed() {
 }
 
 /// The first failing story and its message, if only the first `filled` blanks are filled.
-fn first_complaint(filled: usize) -> (&'static str, String) {
+fn first_failure(filled: usize) -> (&'static str, String) {
     let protocol = format!("filled-{filled}");
-    let complaints = STORIES.iter().filter_map(|story| Some((story.name, judge(&protocol, story.name, 1)?.sentence)));
-    { complaints }.next().expect("a blank is missing")
+    let mut failures = STORIES.iter().filter_map(|story| Some((story.name, judge(&protocol, story.name, 1)?.sentence)));
+    failures.next().expect("a blank is missing")
 }
 
 #[cfg_attr(not(target_arch = "wasm32"), test)]
@@ -76,7 +76,7 @@ fn first_complaint(filled: usize) -> (&'static str, String) {
 fn the_documentation_quotes_the_first_failure_after_each_blank() {
     let page = include_str!("../../../docs/adding-a-protocol.md").replace('\n', " ");
     for filled in 0..6 {
-        let (story, sentence) = first_complaint(filled);
+        let (story, sentence) = first_failure(filled);
         let message = format!("{story}: {sentence}");
         assert!(page.contains(&message), "with {filled} blanks filled: {message}");
     }
@@ -92,5 +92,5 @@ fn the_blanks_are_the_solution_without_its_function_bodies() {
         assert!(solved.any(|other| other == line), "the solution lacks: {line}");
     }
     let judged = judge("student", "nothing-fails", 1).expect("an empty blank breaks a promise");
-    assert_eq!(judged.sentence, first_complaint(0).1);
+    assert_eq!(judged.sentence, first_failure(0).1);
 }

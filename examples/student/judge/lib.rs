@@ -44,7 +44,7 @@ pub(crate) struct Fault {
     pub kind: String,
     /// When it was noticed.
     pub at: Time,
-    /// The same time, measured from the start of the run.
+    /// Its time, measured from the start of the run.
     pub after: Span,
     /// What is wrong, in one sentence.
     pub sentence: String,

@@ -6,6 +6,7 @@ use replicarium::check::Invariant;
 use replicarium::session::{Scenario, Session, TimedCommand, command_text, exact_span};
 use replicarium::sim::Time;
 use replicarium::world::Importance;
+use toml_edit::{DocumentMut, value};
 
 use super::{Fault, run_until_broken};
 
@@ -25,7 +26,7 @@ pub struct Broken {
     pub sentence: String,
     /// The smallest run in which that happens, as a scenario in TOML.
     pub scenario: String,
-    /// The same run as a link, without the address of the page.
+    /// The run as a link, without the address of the page.
     pub link: String,
     seed: u64,
     events: Vec<String>,
@@ -94,24 +95,20 @@ fn last_events(session: &Session, until: Time) -> Vec<String> {
 
 /// The story's text with these faults instead of its random ones.
 fn text(scenario: &Scenario, faults: &[TimedCommand], fault: &Fault) -> String {
-    let source = &*scenario.source;
-    let begin = source.find("[[at]]").or_else(|| source.find("[chaos]")).unwrap_or(source.len());
-    let expected = source.find("[[expect]]").filter(|_| fault.is_at_end);
-    let mut text = String::new();
-    for line in source[..begin].lines() {
-        // Writing to a string does not fail.
-        let _ = match line.split(" = ").next() {
-            Some("seed") => writeln!(text, "seed = {}", scenario.seed),
-            Some("until") => writeln!(text, "until = \"{}\"", exact_span(scenario.until)),
-            _ => writeln!(text, "{line}"),
-        };
+    let mut document: DocumentMut = scenario.source.parse().expect("the scenario was read from this text");
+    document["seed"] = value(scenario.seed.cast_signed());
+    document["until"] = value(exact_span(scenario.until));
+    document.remove("at");
+    document.remove("chaos");
+    if !fault.is_at_end {
+        document.remove("expect");
     }
+    let mut text = format!("{document}\n");
     let mut plan: Vec<&TimedCommand> = scenario.plan.iter().chain(faults).collect();
     plan.sort_by_key(|timed| timed.at);
     for TimedCommand { at, command } in plan {
         let command = command_text(command).unwrap_or_default();
         let _ = writeln!(text, "[[at]]\ntime = \"{}\"\n{command}\n", exact_span(at.since(Time::ZERO)));
     }
-    text += expected.map_or("", |expected| &source[expected..]);
     text.trim_end().to_owned() + "\n"
 }

@@ -4,7 +4,6 @@ use std::fmt;
 use std::str::FromStr;
 
 use anyhow::{Result, bail, ensure};
-use quick_xml::escape::partial_escape;
 use replicarium_engine::text::quoted;
 
 use super::csv::{BYTE_ORDER_MARK, write};
@@ -97,7 +96,7 @@ pub fn moodle(rows: &[Row], points: Points, further: &[Assignment<'_>]) -> Resul
         let Student { name, id, email, login, moodle_id, .. } = row.student.clone();
         let identifier = if moodle_id.is_empty() { moodle_id } else { format!("Participant {moodle_id}") };
         // Moodle shows feedback as HTML.
-        let feedback = partial_escape(feedback(row)).into_owned();
+        let feedback = html_escape::encode_text(&feedback(row)).into_owned();
         let grade = points.share(row);
         let maximum = points.to_string();
         let mut record = vec![identifier, name, email, id, login, grade, maximum, String::new(), feedback];

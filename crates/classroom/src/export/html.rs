@@ -72,8 +72,9 @@ pub(super) fn results(class: &Class<'_>, site: &str, ignored: usize) -> Result<S
     Ok(page)
 }
 
+/// A text for a page, with its control characters made visible.
 pub(super) fn escape(text: &str) -> String {
-    quick_xml::escape::escape(visible(text)).into_owned()
+    html_escape::encode_double_quoted_attribute(&visible(text)).into_owned()
 }
 
 /// How many students have each score, highest first. On a long scale, empty scores are left out.

@@ -110,7 +110,10 @@ fn check_variant(
 /// A submission's text without its name and engine, for detecting copies.
 pub fn fingerprint(submission: &Submission) -> Option<String> {
     let is_empty = submission.answers.is_empty() && submission.overrides.is_empty() && submission.commands.is_empty();
-    Submission { name: None, engine: String::new(), ..submission.clone() }.text().filter(|_| !is_empty)
+    if is_empty {
+        return None;
+    }
+    Submission { name: None, engine: String::new(), ..submission.clone() }.text()
 }
 
 /// For each student, given as a label, a file and a fingerprint, a note that names the others with the same submission.
@@ -129,7 +132,7 @@ pub fn identical(students: &[(&str, &str, Option<&str>)]) -> Vec<Option<String>>
         let group = &groups[fingerprint];
         let total = group.len() - members[&[fingerprint, *file]];
         let others = group.iter().filter(|other| students[**other].1 != *file).map(|other| students[*other].0);
-        (total > 0).then(|| format!("Identical to the submission of {}, including the seed.", list_of(others, total)))
+        (total > 0).then(|| format!("Identical to the submission of {}.", list_of(others, total)))
     };
     students.iter().map(note).collect()
 }

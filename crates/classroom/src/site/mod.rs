@@ -117,7 +117,7 @@ fn exercise_path(id: &str) -> String {
     format!("exercises/{id}.toml")
 }
 
-/// The same course with exactly the parts that its lessons name.
+/// The course with exactly the parts that its lessons name.
 fn with_used_parts(mut course: Course) -> Course {
     let named: Vec<String> = course.entries.iter().filter_map(|entry| entry.part.clone()).collect();
     course.parts.retain(|part| named.contains(&part.name));

@@ -150,7 +150,10 @@ impl<'a> Index<'a> {
 
     /// In Moodle, all students without a group share one submission, usually by accident.
     fn default_group(&self, work: &mut Work<'_>) -> Option<Match> {
-        let parts = work.uploads.first().filter(|_| work.student.platform_id().is_none())?.place.outer_parts();
+        if work.student.platform_id().is_some() {
+            return None;
+        }
+        let parts = work.uploads.first()?.place.outer_parts();
         let lines = parts.iter().find_map(|part| self.groups.members("Moodle", platform::moodle_prefix(part)?))?;
         work.notes.push("All students without a group share the default group, so the author is unknown.".to_owned());
         Some(Match::Ambiguous(lines))

@@ -80,7 +80,7 @@ impl<'a> Work<'a> {
         Self { uploads: uploads.iter().collect(), ..Self::default() }
     }
 
-    /// The same student with only these files, and without the remarks on the whole work.
+    /// The student with only these files, and without the remarks on the whole work.
     pub fn part(&self, uploads: Vec<&'a Upload>) -> Self {
         Self {
             is_draft: self.is_draft && !uploads.is_empty(),

@@ -100,7 +100,9 @@ fn is_canvas_download(files: &BTreeSet<&[String]>, prefixes: &BTreeSet<String>) 
     let mut matches = 0;
     for (name, folder) in files.iter().filter_map(|parts| parts.split_last()) {
         let found = canvas_with_groups(name, prefixes);
-        if let Some((owner, attachment)) = found.filter(|_| !folder.iter().any(|part| moodle(part).is_some())) {
+        if let Some((owner, attachment)) = found
+            && !folder.iter().any(|part| moodle(part).is_some())
+        {
             let Student { name, canvas_id, .. } = owner.student;
             folders.insert(folder);
             matches += usize::from(attachment.is_none_or(|id| attachments.insert((name.clone(), id))));

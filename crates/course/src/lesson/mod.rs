@@ -1,6 +1,5 @@
 //! How a lesson is staged: where its run pauses, what the student does there, and the task with which it ends.
 
-mod check;
 mod practice;
 mod read;
 
@@ -8,7 +7,6 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
 use replicarium_scenario::Expectation;
 
-pub(crate) use self::check::{check_pauses, check_practice};
 pub use self::practice::{Played, Practice, PracticeAction};
 
 /// How an exercise is staged.

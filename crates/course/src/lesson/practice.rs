@@ -6,7 +6,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_scenario::{Condition, Scenario, TimedCommand};
 use replicarium_session::Session;
 
-use crate::fact::hold;
+use crate::exercise::fact::hold;
 
 /// The maximum number of moves in one attempt.
 const MOVES_LIMIT: usize = 30;
@@ -109,7 +109,7 @@ impl Practice {
         Ok(Played { is_solved: self.is_met_in(&session), caption: caption.cloned(), session, began, moves })
     }
 
-    pub(super) fn is_met_in(&self, session: &Session) -> bool {
+    pub(crate) fn is_met_in(&self, session: &Session) -> bool {
         hold(session, &self.goal).iter().all(|holds| *holds)
     }
 

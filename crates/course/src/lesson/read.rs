@@ -11,14 +11,14 @@ use replicarium_session::command_label;
 
 use super::practice::{Caption, Practice, PracticeAction};
 use super::{Details, LessonPlan, Pause};
-use crate::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
-use crate::form::{ActionForm, CaptionForm, ExerciseForm, PauseForm, TaskForm};
+use crate::exercise::overrides::set;
+use crate::exercise::{Exercise, Kind};
+use crate::format::fields::{ReadError, all, at_most, check_text, commands, expectations, overrides};
+use crate::format::form::{ActionForm, CaptionForm, ExerciseForm, PauseForm, TaskForm};
 use crate::id::check_id;
 use crate::limits::{
     ANSWERS_LIMIT, ENTRIES_LIMIT, SENTENCE_LIMIT_CHARACTERS, TEXT_LIMIT_CHARACTERS, TITLE_LIMIT_CHARACTERS,
 };
-use crate::task::{Exercise, Kind};
-use crate::vary::set;
 
 /// How long a task's run continues after the last command of a move, unless the action says otherwise.
 const SETTLE_TIME: Span = Span::from_millis(1_000);
@@ -196,7 +196,7 @@ fn action(field: &str, form: &ActionForm, design: Option<Arc<Scenario>>) -> Resu
     let mut commands = commands(&format!("{field}.at"), &form.at)?;
     commands.sort_by_key(|timed| timed.at);
     let last = commands.last().map_or(Span::ZERO, |timed| timed.at.since(Time::ZERO));
-    let planned = design.as_ref().filter(|_| commands.is_empty()).map(|scenario| scenario.until);
+    let planned = if commands.is_empty() { design.as_ref().map(|scenario| scenario.until) } else { None };
     let runs = form.runs.map(|runs| runs.0).or(planned).unwrap_or(last + SETTLE_TIME);
     if runs <= last || runs > MOVE_LIMIT {
         return Err(Problem::new(format!("{field}.runs"), "expected a time after its last command, up to 60 s").into());

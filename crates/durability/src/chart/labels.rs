@@ -5,7 +5,7 @@ const GRID: f64 = 4.0;
 /// A label crosses a line only if that brings it this much closer to its mark.
 const CROSSING_COST: f64 = 60.0;
 
-/// The same for touching another mark or label, to which it would seem to belong.
+/// The cost of touching another mark or label, to which it would seem to belong.
 const CROWDING_COST: f64 = 16.0;
 
 /// A rectangle, by its centre and its size.

@@ -96,7 +96,8 @@ impl<'a> Layout<'a> {
         marks.sort_by(|one, other| one.x.total_cmp(&other.x));
         spread(&mut marks, &storage);
 
-        let (x, y) = (storage.start.midpoint(width), top.midpoint(nines.start));
+        let x = storage.start.midpoint(width);
+        let y = top.midpoint(nines.start);
         let frame = Area { x, y, width: width - storage.start, height: nines.start - top };
         let mut taken: Vec<Area> = marks.iter().flat_map(Mark::circles).collect();
         let goal = chart.goal.map(|goal| Area { y: nines.at(goal), height: 2.0, ..frame });

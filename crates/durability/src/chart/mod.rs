@@ -28,7 +28,7 @@ impl<'a> Chart<'a> {
         Self { points, goal: None }
     }
 
-    /// The same with a line at this many nines, if any.
+    /// Adds a line at this many nines, if any.
     #[must_use]
     pub fn with_goal(self, nines: Option<f64>) -> Self {
         Self { goal: nines, ..self }

@@ -136,7 +136,9 @@ impl Inputs {
                 _ => inputs.set(name, text)?,
             }
             // Nobody writes a count with decimals. `set` only notes this, because stored inputs must keep opening.
-            if let Some(number) = parse::ambiguous_number(text).filter(|_| is_count(name)) {
+            if let Some(number) = parse::ambiguous_number(text)
+                && is_count(name)
+            {
                 let cure = format!("write {} or {}", number.replace('.', ""), number.trim_end_matches(".000"));
                 return Err(InputError::new(name, &format!("\"{number}\" is ambiguous; {cure}")));
             }
@@ -198,7 +200,7 @@ impl Inputs {
         self.parameters.design()
     }
 
-    /// The same inputs for another design.
+    /// A copy of the inputs for another design.
     #[must_use]
     pub fn with_design(&self, design: Design) -> Self {
         let mut inputs = self.clone();
@@ -207,7 +209,7 @@ impl Inputs {
         inputs
     }
 
-    /// The same inputs without bursts, zone losses and zone outages.
+    /// A copy of the inputs without bursts, zone losses and zone outages.
     #[must_use]
     #[expect(clippy::missing_panics_doc, reason = "the values are constants")]
     pub fn independent(&self) -> Self {

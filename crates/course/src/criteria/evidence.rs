@@ -1,0 +1,72 @@
+//! Runs that show a learner what an audit or the durability model has found.
+
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{ClientId, Content, Span};
+use replicarium_engine::world::{Command, OutcomeView, Placement, ReadFrom};
+use replicarium_session::Session;
+use replicarium_session::analysis::{Fault, Harm, HarmDone};
+
+/// The time for a failover before a client tries the cluster.
+const SETTLING: Span = Span::from_millis(1_500);
+/// How long that client's request may take.
+const REQUEST_LIMIT: Span = Span::from_millis(30_000);
+/// The interval at which a request is checked for its answer.
+const POLL: Span = Span::from_millis(2);
+
+/// The run with these faults, followed by a request that meets the harm.
+pub(crate) fn of_harm(mut session: Session, faults: &[Fault], done: &HarmDone) -> Session {
+    let commands: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(&session)).collect();
+    for command in commands {
+        // The audit has already applied the same command.
+        session.apply(command).ok();
+    }
+    let Some(name) = done.files.first().cloned() else { return session };
+    let request = match done.harm {
+        _ if done.client.is_some() => None,
+        Harm::LosesData => None,
+        Harm::StopsReads => Some(Command::Read { file: name, from: ReadFrom::Primary }),
+        Harm::StopsWrites => {
+            let content = Content::new(b"Who takes this?");
+            Some(Command::Write { file: name, content, placement: Placement::EveryServer })
+        }
+        Harm::StopsService => Some(Command::Call { service: name }),
+    };
+    session.advance(session.now() + SETTLING);
+    if request.is_some_and(|request| session.apply(request).is_ok()) {
+        await_answers(&mut session, REQUEST_LIMIT);
+    }
+    session
+}
+
+/// Runs until the requests that the first client has just made are answered, at most for `limit`.
+pub(crate) fn await_answers(session: &mut Session, limit: Span) -> Vec<OutcomeView> {
+    let began = session.now();
+    loop {
+        let own = session.view().operations.into_iter().filter(|one| (one.started, one.client) == (began, ClientId(1)));
+        let outcomes: Vec<OutcomeView> = own.map(|one| one.outcome).collect();
+        let waited = session.now().since(began);
+        if !outcomes.contains(&OutcomeView::Pending) || waited >= limit || session.check_room().is_err() {
+            return outcomes;
+        }
+        // A long wait is for a timeout, which needs no exact stop.
+        session.advance((session.now() + POLL.max(Span::from_micros(waited.as_micros() / 8))).min(began + limit));
+    }
+}
+
+/// Destroys disks with the first file until it is lost. Returns that run, and a sentence on what it took.
+pub(crate) fn of_loss(mut session: Session) -> Option<(Session, String)> {
+    let row = session.ledger().rows.into_iter().next()?;
+    let holders = row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).map(|(server, _)| *server);
+    for (count, server) in (1..).zip(holders) {
+        session.apply(Command::Kill { server }).ok()?;
+        if !session.ledger().rows.first()?.verdict.is_intact() {
+            let sentence = match count {
+                1 => format!("One failed disk can lose {}.", row.name),
+                _ => format!("{count} disks that fail together can lose {}.", row.name),
+            };
+            session.advance(session.now() + POLL);
+            return Some((session, sentence));
+        }
+    }
+    None
+}

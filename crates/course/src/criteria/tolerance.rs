@@ -1,0 +1,268 @@
+//! A criterion's `tolerates`: the design must survive the failure of any N servers or zones at once.
+
+use std::ops::ControlFlow;
+
+use replicarium_engine::replication::counted;
+use replicarium_engine::sim::{ClientId, Content, ServerId, Span, ZoneId};
+use replicarium_engine::text::listed;
+use replicarium_engine::world::{Command, FileRequest, OutcomeView, ServerStatus};
+use replicarium_scenario::embedding::Problem;
+use replicarium_session::Session;
+use replicarium_session::analysis::{AuditCase, Fault, Harm, HarmDone};
+
+use crate::criteria::evidence;
+use crate::criteria::result::{Counterexample, CriterionResult};
+use crate::exercise::criterion::harms;
+use crate::format::form::ToleratesForm;
+
+/// The most sets of servers or zones that are tried.
+const CASES_LIMIT: usize = 500;
+/// How long replicas lag. It is shorter than the default timeout of the failure detector, so it is no second fault.
+const LAG: Span = Span::from_millis(200);
+/// How long a write may take during an outage.
+const WRITE_LIMIT: Span = Span::from_millis(2_000);
+
+/// The failures that a design must tolerate.
+#[derive(Clone, Debug)]
+pub(crate) struct Tolerance {
+    count: usize,
+    is_of_zones: bool,
+    loses_disks: bool,
+    after_write: Option<AfterWrite>,
+    harms: Vec<Harm>,
+    /// When the failures happen, counted from when the learner enters.
+    pub at: Span,
+}
+
+/// How the last write before the failure is made to reach as few other servers as the design allows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AfterWrite {
+    WithLag,
+    DuringOutage,
+}
+
+impl ToleratesForm {
+    pub(crate) fn tolerance(&self, field: &str, until: Span) -> Result<Tolerance, Problem> {
+        let wrong =
+            |key: &str, expected: &str| Err(Problem::new(format!("{field}.{key}"), format!("expected {expected}")));
+        let is_of_zones = match self.of.as_str() {
+            "servers" => false,
+            "zones" => true,
+            _ => return wrong("of", "\"servers\" or \"zones\""),
+        };
+        let after_write = match self.after_write.as_deref() {
+            None => None,
+            Some("with lag") => Some(AfterWrite::WithLag),
+            Some("during an outage") => Some(AfterWrite::DuringOutage),
+            Some(_) => return wrong("after_write", "\"with lag\" or \"during an outage\""),
+        };
+        let at = self.time.map_or(until, |time| time.0);
+        if at > until {
+            return wrong("time", "a time up to the end of the run");
+        }
+        let count = self.any.0.into();
+        let harms = harms(field, &self.keeps)?;
+        Ok(Tolerance { count, is_of_zones, loses_disks: self.lose_disks, after_write, harms, at })
+    }
+}
+
+/// Servers that fail together, and what a sentence calls them.
+#[derive(Clone)]
+struct Failure {
+    name: String,
+    servers: Vec<ServerId>,
+}
+
+/// The check of a [`Tolerance`], in progress.
+pub(crate) struct ToleranceCheck {
+    tolerance: Tolerance,
+    session: Session,
+    failures: Vec<Failure>,
+    done: usize,
+    /// The case in progress, and the run up to its faults.
+    case: Option<(AuditCase, Session)>,
+    /// The first failure whose lag kept a write from being acknowledged.
+    withheld: Option<String>,
+}
+
+impl ToleranceCheck {
+    /// Starts from the session's current state.
+    pub fn new(tolerance: &Tolerance, session: Session) -> Self {
+        let failures = tolerance.failures(&session);
+        Self { tolerance: tolerance.clone(), session, failures, done: 0, case: None, withheld: None }
+    }
+
+    /// Does one slice of work. Returns the result once it is known.
+    pub fn step(&mut self) -> Option<CriterionResult> {
+        let tolerance = &self.tolerance;
+        if self.failures.len() > CASES_LIMIT {
+            let sentence = format!("The design has more than {CASES_LIMIT} such failures, which are too many to try.");
+            return Some(CriterionResult::Missed(sentence, None));
+        }
+        let Some(failure) = self.failures.get(self.done) else { return Some(CriterionResult::Met(self.success())) };
+        let (case, before) = self.case.get_or_insert_with(|| {
+            let (before, is_withheld) = tolerance.prepared(&self.session, &failure.servers);
+            if is_withheld && self.withheld.is_none() {
+                self.withheld = Some(failure.name.clone());
+            }
+            (AuditCase::new(&before, &tolerance.faults(failure, &before)), before)
+        });
+        let ControlFlow::Break(harms) = case.step() else { return None };
+        let Some(harms) = harms else {
+            return Some(CriterionResult::Missed(format!("{} can't fail here.", failure.name), None));
+        };
+        if let Some(done) = tolerance.forbidden(&harms, before.ledger().rows.len()) {
+            let session = evidence::of_harm(before.clone(), &tolerance.faults(failure, before), &done);
+            let state = if tolerance.loses_disks { "destroyed" } else { "down" };
+            let when = match tolerance.after_write {
+                None => "",
+                Some(AfterWrite::WithLag) => " while the other servers lag",
+                Some(AfterWrite::DuringOutage) => " after a write during an outage",
+            };
+            let sentence = format!("With {} {state}{when}, the cluster {}.", failure.name, done.describe());
+            return Some(CriterionResult::Missed(
+                sentence,
+                Some(Box::new(Counterexample { session, from: tolerance.at })),
+            ));
+        }
+        (self.case, self.done) = (None, self.done + 1);
+        None
+    }
+
+    fn success(&self) -> String {
+        let Tolerance { count, is_of_zones, loses_disks, harms, .. } = &self.tolerance;
+        let noun = if *is_of_zones { "zone" } else { "server" };
+        let cases = self.failures.len();
+        let subject = match count {
+            1 => format!("Each {noun}"),
+            _ => format!("Each of the {cases} sets of {count} {noun}s"),
+        };
+        let kept = |harm: &Harm| match harm {
+            Harm::LosesData => "no acknowledged write was lost",
+            Harm::StopsReads => "reads continued",
+            Harm::StopsWrites => "writes continued",
+            Harm::StopsService => "the services answered",
+        };
+        let verb = if *loses_disks { "destroyed" } else { "taken down" };
+        let kept = listed(&harms.iter().map(kept).collect::<Vec<_>>());
+        let sentence = format!("{subject} was {verb} in turn, and {kept}.");
+        if let Some(name) = &self.withheld {
+            return format!(
+                "{sentence} While updates couldn't pass between {name} and the rest, the write was not acknowledged."
+            );
+        }
+        match self.failures.iter().rev().max_by_key(|failure| failure.servers.len()) {
+            Some(largest) if *is_of_zones => {
+                let all = counted(self.session.view().servers.len() as u64, "server");
+                format!("{sentence} The largest failure, of {}, hit {} of {all}.", largest.name, largest.servers.len())
+            }
+            _ => sentence,
+        }
+    }
+}
+
+impl Tolerance {
+    pub fn keeps_data(&self) -> bool {
+        self.harms.contains(&Harm::LosesData)
+    }
+
+    /// Every set of `count` servers or zones, or all of them if the design has fewer. It stops just past the limit.
+    fn failures(&self, session: &Session) -> Vec<Failure> {
+        let servers = session.view().servers;
+        let mut zones: Vec<ZoneId> = servers.iter().map(|server| server.zone).collect();
+        zones.sort_unstable();
+        zones.dedup();
+        let in_zone = |zone: ZoneId| servers.iter().filter(|one| one.zone == zone).map(|one| one.id).collect();
+        let units: Vec<Failure> = if self.is_of_zones {
+            zones.into_iter().map(|zone| Failure { name: zone.to_string(), servers: in_zone(zone) }).collect()
+        } else {
+            servers.iter().map(|one| Failure { name: one.id.to_string(), servers: vec![one.id] }).collect()
+        };
+        let all = units.len();
+        let count = self.count.min(units.len());
+        let mut sets: Vec<Vec<usize>> = vec![Vec::new()];
+        for place in 0..count {
+            let longer = |set: &Vec<usize>| {
+                let set = set.clone();
+                let first = set.last().map_or(0, |last| last + 1);
+                (first..=all - count + place).map(move |next| [set.as_slice(), &[next]].concat())
+            };
+            sets = sets.iter().flat_map(longer).take(CASES_LIMIT + 1).collect();
+        }
+        let failure = |set: Vec<usize>| Failure {
+            name: listed(&set.iter().map(|index| &units[*index].name).collect::<Vec<_>>()),
+            servers: set.iter().flat_map(|index| units[*index].servers.clone()).collect(),
+        };
+        sets.into_iter().map(failure).collect()
+    }
+
+    /// A server that has stopped already can only lose its disk.
+    fn faults(&self, failure: &Failure, session: &Session) -> Vec<Fault> {
+        let servers = session.view().servers.into_iter().filter(|one| failure.servers.contains(&one.id));
+        let fault = |(server, status)| match status {
+            ServerStatus::Killed => None,
+            _ if self.loses_disks => Some(Fault::Kill { server }),
+            ServerStatus::Crashed => None,
+            _ => Some(Fault::Crash { server }),
+        };
+        servers.map(|one| (one.id, one.status)).filter_map(fault).collect()
+    }
+
+    /// The first forbidden harm. A lost file can't be read either. It doesn't count against `writes` while another file
+    /// survives, so that one mistake costs one criterion.
+    fn forbidden(&self, harms: &[HarmDone], files: usize) -> Option<HarmDone> {
+        let lost: Vec<&String> =
+            harms.iter().filter(|done| done.harm == Harm::LosesData).flat_map(|done| &done.files).collect();
+        let counts = |done: &&HarmDone| match done.harm {
+            _ if done.client.is_some() => false,
+            Harm::LosesData if self.harms.contains(&Harm::StopsReads) => true,
+            Harm::StopsWrites if lost.len() < files && done.files.iter().all(|file| lost.contains(&file)) => false,
+            harm => self.harms.contains(&harm),
+        };
+        harms.iter().find(counts).cloned()
+    }
+
+    /// The run up to the failure of these servers, and whether their lag has kept a write from being acknowledged.
+    fn prepared(&self, session: &Session, failing: &[ServerId]) -> (Session, bool) {
+        let mut session = session.clone();
+        let others: Vec<ServerId> =
+            session.view().servers.iter().map(|one| one.id).filter(|id| !failing.contains(id)).collect();
+        match self.after_write {
+            None => {}
+            Some(AfterWrite::WithLag) => {
+                for (first, second) in failing.iter().flat_map(|one| others.iter().map(move |other| (*one, *other))) {
+                    // A link that was already cut must stay cut.
+                    session.apply(Command::CutLink { first: first.into(), second: second.into() }).ok();
+                }
+                let is_acknowledged = write_all(&mut session, None, LAG);
+                return (session, !is_acknowledged);
+            }
+            Some(AfterWrite::DuringOutage) => {
+                for server in others {
+                    let mut worse = session.clone();
+                    let has_crashed = worse.apply(Command::Crash { server }).is_ok();
+                    if has_crashed && write_all(&mut worse, failing.first().copied(), WRITE_LIMIT) {
+                        session = worse;
+                    }
+                }
+            }
+        }
+        (session, false)
+    }
+}
+
+/// Writes each initial file, and waits for the answers, at most for `limit`. Returns whether all were acknowledged.
+fn write_all(session: &mut Session, via: Option<ServerId>, limit: Span) -> bool {
+    let scenario = session.scenario().clone();
+    let began = session.now();
+    let content =
+        Content::new(format!("Written at {} ms.", began.since(session.start()).as_micros() / 1_000).as_bytes());
+    for (file, _, placement) in &scenario.files {
+        let request = FileRequest::Write { file: file.clone(), content: content.clone(), placement: *placement };
+        if session.apply(Command::ByClient { client: ClientId(1), via, request }).is_err() {
+            return false;
+        }
+    }
+    let outcomes = evidence::await_answers(session, limit);
+    outcomes.iter().all(|outcome| matches!(outcome, OutcomeView::Ok { .. }))
+}

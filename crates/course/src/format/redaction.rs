@@ -1,0 +1,63 @@
+//! Removes from an exercise's file what students must not see.
+//!
+//! The site's build includes this file too, so it uses nothing but the TOML libraries.
+
+use toml_edit::visit_mut::{self, VisitMut};
+use toml_edit::{DocumentMut, Formatted, Item, KeyMut, Value};
+use toml_parser::Source;
+use toml_parser::lexer::TokenKind;
+use toml_writer::{ToTomlValue as _, TomlStringBuilder};
+
+/// The first line of a student's copy. It tells the lint that the sections are missing on purpose.
+pub(crate) const HEADER: &str = "# Student copy";
+const PRIVATE_KEYS: [&str; 3] = ["solution", "wrong", "teacher"];
+
+/// The text without solutions, wrong tries, teacher's notes and comments. `None` if it is not TOML.
+///
+/// Every string keeps its kind of quotes, because a drawn value is pasted between them.
+pub(crate) fn redact(text: &str) -> Option<String> {
+    let mut document: DocumentMut = without_comments(&text.replace("\r\n", "\n")).parse().ok()?;
+    for key in PRIVATE_KEYS {
+        document.remove(key);
+    }
+    ScenarioCommentRemover.visit_document_mut(&mut document);
+    Some(format!("{HEADER}\n{}\n", document.to_string().trim()))
+}
+
+/// This works on tokens, since an embedded scenario is valid TOML only after its `{{names}}` are filled in.
+fn without_comments(toml: &str) -> String {
+    let source = Source::new(toml);
+    let tokens = source.lex().filter(|token| token.kind() != TokenKind::Comment);
+    tokens.filter_map(|token| source.get(token)).map(|raw| raw.as_str()).collect()
+}
+
+/// Removes the comments inside each `scenario.text`, which is a TOML document in a string.
+struct ScenarioCommentRemover;
+
+impl VisitMut for ScenarioCommentRemover {
+    fn visit_table_like_kv_mut(&mut self, key: KeyMut<'_>, item: &mut Item) {
+        if key.get() == "scenario"
+            && let Some(text) = item.as_table_like_mut().and_then(|scenario| scenario.get_mut("text"))
+            && let Item::Value(Value::String(string)) = text
+            && let Some(cleaned) = without_inner_comments(string)
+        {
+            *text = Item::Value(cleaned);
+        }
+        visit_mut::visit_table_like_kv_mut(self, key, item);
+    }
+}
+
+/// `None` if the string needs no change.
+fn without_inner_comments(string: &Formatted<String>) -> Option<Value> {
+    let cleaned = without_comments(string.value());
+    if cleaned == *string.value() {
+        return None;
+    }
+    let builder = TomlStringBuilder::new(&cleaned);
+    let is_literal = string.display_repr().starts_with('\'');
+    let quoted = match builder.as_ml_literal() {
+        Some(literal) if is_literal => literal,
+        _ => builder.as_ml_basic(),
+    };
+    Some(quoted.to_toml_value().parse().expect("the writer's output is valid TOML"))
+}

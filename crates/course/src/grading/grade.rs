@@ -1,0 +1,308 @@
+//! Grades: a function of an exercise, a submission and a secret.
+
+use replicarium_engine::notation::Names;
+use replicarium_session::InterpreterTimeouts;
+use replicarium_session::analysis::Progress;
+
+use crate::criteria::check::CriterionCheck;
+use crate::criteria::narration;
+use crate::criteria::result::{Counterexample, CriterionResult};
+use crate::criteria::rubric::Rubric;
+use crate::error::ExerciseError;
+use crate::exercise::allowed::NotAllowed;
+use crate::exercise::attempt::Attempt;
+use crate::exercise::criterion::Criterion;
+use crate::exercise::{Exercise, Kind};
+use crate::grading::secret::Secret;
+use crate::questions::answer_key::Deciding;
+use crate::submission::Submission;
+
+/// The result of grading a submission.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Grade {
+    /// The short name of the exercise.
+    pub exercise: String,
+    /// Its title.
+    pub title: String,
+    /// The seed of the variant.
+    pub seed: u64,
+    /// The student's name, if the submission has one.
+    pub name: Option<String>,
+    /// The points earned.
+    pub score: u32,
+    /// The points available.
+    pub maximum: u32,
+    /// Whether all points were earned.
+    pub passed: bool,
+    /// Why the submission was not graded, if it does something that the exercise doesn't allow.
+    pub refusal: Option<String>,
+    /// Each criterion and question, in the order of the exercise.
+    pub criteria: Vec<CriterionGrade>,
+    /// Further remarks, as sentences.
+    pub notes: Vec<String>,
+}
+
+/// The result for one criterion or question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CriterionGrade {
+    /// Its short name.
+    pub id: String,
+    /// The requirement or the question.
+    pub title: String,
+    /// The points earned.
+    pub score: u32,
+    /// The points available.
+    pub maximum: u32,
+    /// Whether it is met.
+    pub passed: bool,
+    /// The author's advice, or the explanation of an answer. Empty if `found` says it all.
+    pub feedback: String,
+    /// What was observed in the run. Empty if nothing was run.
+    pub found: String,
+}
+
+impl CriterionGrade {
+    /// The feedback, followed by the observations.
+    #[must_use]
+    pub fn told(&self) -> String {
+        [self.feedback.as_str(), &self.found].into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// Grades a submission in the variant of its own seed. `exercise` may be in any variant. To check its streak too, use
+/// [`grade_with_provenance`](crate::grade_with_provenance).
+///
+/// # Errors
+/// If the submission belongs to another exercise, or has invalid settings, or if its code runs out of real time.
+pub fn grade(exercise: &Exercise, submission: &Submission) -> Result<Grade, ExerciseError> {
+    grade_with(exercise, submission, &Secret::default())
+}
+
+/// Grades a submission, also under the secret seeds.
+///
+/// # Errors
+/// As [`grade`].
+pub fn grade_with(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Grade, ExerciseError> {
+    let mut grading = Grading::new(exercise, submission, secret)?;
+    while grading.step()?.is_some() {}
+    Ok(grading.finish())
+}
+
+/// Grades a submission incrementally. It can be dropped at any time.
+pub struct Grading {
+    exercise: Exercise,
+    rubric: Rubric,
+    submission: Submission,
+    secret: Secret,
+    names: Names,
+    refusal: Option<NotAllowed>,
+    /// Whether the learner's own code serves no write. Every run would then wait a minute for its initial files.
+    is_stuck: bool,
+    notes: Vec<String>,
+    graded: Vec<CriterionGrade>,
+    check: Option<CriterionCheck>,
+    /// The failing run of each missed criterion, by the criterion's short name.
+    counterexamples: Vec<(String, Counterexample)>,
+    answer_key: Deciding,
+}
+
+impl Grading {
+    /// Starts grading. `exercise` may be in any variant.
+    ///
+    /// # Errors
+    /// If the submission belongs to another exercise, or has invalid settings, or if its code runs out of real time.
+    pub fn new(exercise: &Exercise, submission: &Submission, secret: &Secret) -> Result<Self, ExerciseError> {
+        submission.check_belongs("the submission", exercise)?;
+        let exercise = exercise.drawn(submission.seed)?;
+        let mut notes = Vec::from_iter(submission.engine_notice());
+        let overrides = &submission.overrides;
+        let commands = &submission.commands;
+        let scenario = exercise.varied(overrides)?;
+        let mut is_stuck = false;
+        let mut refusal = exercise.check_attempt(&scenario, overrides, commands).err();
+        if refusal.is_none() && !exercise.criteria.is_empty() {
+            let attempt = within_real_time(|| Attempt::run(&scenario, exercise.grading_seed(), commands))?;
+            // Every criterion would only report the effects of this error.
+            let error = narration::code_error(&attempt.session);
+            refusal = error
+                .map(|error| NotAllowed(format!("the code has an error. {}", error.sentence.trim_end_matches('.'))));
+            is_stuck = narration::serves_no_write(&attempt.session);
+            notes.extend(attempt.refused);
+        }
+        let submission = submission.clone();
+        let secret = secret.clone();
+        Ok(Self {
+            names: exercise.scenario.names(),
+            rubric: exercise.rubric(),
+            exercise,
+            submission,
+            secret,
+            refusal,
+            is_stuck,
+            notes,
+            graded: Vec::new(),
+            check: None,
+            counterexamples: Vec::new(),
+            answer_key: Deciding::default(),
+        })
+    }
+
+    /// Does one slice of grading and returns the progress, or `None` when finished.
+    ///
+    /// # Errors
+    /// If a criterion's settings conflict with the submission's, or if its code runs out of real time.
+    pub fn step(&mut self) -> Result<Option<Progress>, ExerciseError> {
+        let criteria = self.exercise.criteria.len();
+        let done = self.graded.len();
+        let total = criteria + self.exercise.asked().count();
+        if done == total {
+            return Ok(None);
+        }
+        if done < criteria {
+            within_real_time(|| self.step_criterion(done))??;
+        } else {
+            self.answer(done - criteria)?;
+        }
+        Ok(Some(Progress { done: self.graded.len(), total }))
+    }
+
+    /// How many schedules the current criterion's search has tried, and whether one has failed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn search_progress(&self) -> Option<(Progress, bool)> {
+        self.check.as_ref()?.search_progress()
+    }
+
+    fn step_criterion(&mut self, index: usize) -> Result<(), ExerciseError> {
+        let criterion = &self.exercise.criteria[index];
+        let is_skipped = self.is_stuck && self.first_missed().is_some();
+        let result = if self.refusal.is_some() {
+            CriterionResult::Missed(String::new(), None)
+        } else if is_skipped {
+            CriterionResult::Missed("Not tried, because no write succeeds yet.".to_owned(), None)
+        } else {
+            let mut check = if let Some(check) = self.check.take() {
+                check
+            } else {
+                let attempt = (self.submission.overrides.as_slice(), self.submission.commands.as_slice());
+                CriterionCheck::new(
+                    criterion,
+                    self.rubric.of(&criterion.id),
+                    &self.exercise,
+                    attempt,
+                    &self.secret.seeds,
+                )?
+            };
+            let Some(result) = check.step() else {
+                self.check = Some(check);
+                return Ok(());
+            };
+            result
+        };
+        let (is_met, feedback, found) = match result {
+            CriterionResult::Met(found) => (true, "", found),
+            // A refused attempt was never run, so the criterion's explanation doesn't apply.
+            CriterionResult::Missed(found, _) if self.refusal.is_some() || is_skipped => (false, "", found),
+            CriterionResult::Missed(found, counterexample) => {
+                self.counterexamples.extend(counterexample.map(|run| (criterion.id.clone(), *run)));
+                (false, criterion.because.trim(), found)
+            }
+        };
+        let has_reruns = || self.exercise.criteria.iter().any(|other| other.changed_settings().is_some());
+        let found = self.names.apply(match criterion.changed_settings_in(&self.exercise.scenario) {
+            _ if found.is_empty() || is_skipped => found,
+            Some(settings) => format!("In a rerun with {settings}: {found}"),
+            None if self.exercise.kind == Kind::Break && has_reruns() => format!("In your own run: {found}"),
+            None => found,
+        });
+        let of = (criterion.id.as_str(), criterion.title.as_str(), criterion.points);
+        self.graded.push(graded(of, is_met, feedback.to_owned(), found));
+        Ok(())
+    }
+
+    fn answer(&mut self, index: usize) -> Result<(), ExerciseError> {
+        let Some(question) = self.exercise.asked().nth(index) else { return Ok(()) };
+        let (is_right, feedback) = match self.submission.answers.get(&question.id) {
+            None => (false, "This question was not answered.".to_owned()),
+            Some(given) => match self.answer_key.step(&self.exercise, question)? {
+                Some(right) => question.judge(&right, given),
+                None => return Ok(()),
+            },
+        };
+        let of = (question.id.as_str(), question.ask.as_str(), question.points);
+        self.graded.push(graded(of, is_right, feedback, String::new()));
+        Ok(())
+    }
+
+    /// Withholds the points for criteria that held from the start, unless the criteria that they count with are met.
+    fn withhold_unearned_points(&mut self) {
+        let criteria = &self.exercise.criteria;
+        let met: Vec<&Criterion> =
+            criteria.iter().zip(&self.graded).filter(|(_, graded)| graded.passed).map(|(one, _)| one).collect();
+        let is_met = |id: &String| met.iter().any(|one| one.id == *id);
+        let is_complete = self.graded.len() >= criteria.len();
+        let are_others_met = is_complete && criteria.iter().all(|one| one.already || is_met(&one.id));
+        for (criterion, graded) in criteria.iter().zip(&mut self.graded) {
+            let partners = &self.rubric.of(&criterion.id).counts_with;
+            if !criterion.already || !graded.passed || are_others_met || partners.iter().any(is_met) {
+                continue;
+            }
+            let condition = self.rubric.condition_for_points(criteria, &criterion.id);
+            graded.score = 0;
+            graded.feedback = format!("This was already true at the start, so it earns points only {condition}.");
+        }
+    }
+
+    /// Takes the failing run of each missed criterion, with the criterion's short name.
+    pub fn take_counterexamples(&mut self) -> Vec<(String, Counterexample)> {
+        core::mem::take(&mut self.counterexamples)
+    }
+
+    /// Whether the submission does something that the exercise doesn't allow.
+    pub(crate) fn is_refused(&self) -> bool {
+        self.refusal.is_some()
+    }
+
+    /// The first criterion that was missed so far.
+    pub(crate) fn first_missed(&self) -> Option<&CriterionGrade> {
+        self.graded.iter().find(|one| !one.passed)
+    }
+
+    /// The submission being graded.
+    #[must_use]
+    pub fn submission(&self) -> &Submission {
+        &self.submission
+    }
+
+    /// The grade so far. Anything not yet graded earns no points.
+    #[must_use]
+    pub fn finish(mut self) -> Grade {
+        self.withhold_unearned_points();
+        let score = self.graded.iter().map(|one| one.score).sum();
+        let maximum = self.exercise.maximum();
+        Grade {
+            exercise: self.exercise.id,
+            title: self.exercise.title,
+            seed: self.submission.seed,
+            name: self.submission.name,
+            score,
+            maximum,
+            passed: score == maximum,
+            refusal: self.refusal.map(|refusal| format!("Nothing is graded: {refusal}.")),
+            criteria: self.graded,
+            notes: self.notes,
+        }
+    }
+}
+
+/// Discards the result of work during which the interpreter passed its limit of real time.
+fn within_real_time<T>(work: impl FnOnce() -> T) -> Result<T, ExerciseError> {
+    let timeouts = InterpreterTimeouts::watch();
+    let result = work();
+    if timeouts.have_occurred() { Err(ExerciseError::OutOfTime) } else { Ok(result) }
+}
+
+fn graded((id, title, points): (&str, &str, u32), passed: bool, feedback: String, found: String) -> CriterionGrade {
+    let score = if passed { points } else { 0 };
+    CriterionGrade { id: id.to_owned(), title: title.to_owned(), score, maximum: points, passed, feedback, found }
+}

@@ -1,0 +1,6 @@
+//! Parses the commands and settings that people type, which need not be valid TOML.
+
+mod backup;
+pub(crate) mod command;
+pub(crate) mod names;
+pub(crate) mod setting;

@@ -1,0 +1,375 @@
+//! Checks that everything the plan and the expectations refer to exists at that time.
+
+use std::collections::BTreeSet;
+
+use replicarium_engine::client::workload_file_name;
+use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Time, ZoneId};
+use replicarium_engine::text::quoted;
+use replicarium_engine::world::{
+    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, FirstCopies, Placement, ReadFrom, World,
+};
+
+use crate::condition::Condition;
+use crate::error::Problem;
+use crate::validation::{acks, quorums};
+use crate::{Highlight, Scenario, StepMoment, StoryStep};
+
+/// The servers, zones and files that exist at some point of the plan.
+struct Known<'a> {
+    scenario: &'a Scenario,
+    /// The number of servers so far, including removed ones.
+    servers: usize,
+    zones: BTreeSet<ZoneId>,
+    files: BTreeSet<&'a str>,
+}
+
+/// Finds the first inconsistency in a scenario.
+///
+/// `plan` has the field path of each planned command, and `expect` is that of the expectations.
+pub(crate) fn check(
+    scenario: &Scenario,
+    plan: &[String],
+    expect: &str,
+    steps: &[(usize, &StoryStep)],
+) -> Result<(), Problem> {
+    check_interpreter(scenario)?;
+    quorums::check(scenario, plan)?;
+    check_opening(scenario)?;
+    acks::check(scenario, plan)?;
+    crate::sections::ack_levels::check(scenario, plan)?;
+    let settings = &scenario.settings;
+    let mut known = Known {
+        scenario,
+        servers: settings.servers.len(),
+        zones: settings.servers.iter().copied().collect(),
+        files: scenario.files.iter().map(|(name, _, _)| name.as_str()).collect(),
+    };
+    let mut before = Time::ZERO;
+    for (field, timed) in plan.iter().zip(&scenario.plan) {
+        if timed.at < before {
+            let message = format!("the time is out of order; the previous entry is at {before}");
+            return Err(Problem::new(format!("{field}.time"), message));
+        }
+        if timed.at > Time::ZERO + scenario.until {
+            return Err(Problem::new(
+                format!("{field}.time"),
+                "expected a time no later than `until`, the end of the run",
+            ));
+        }
+        before = timed.at;
+        known
+            .check_command(&timed.command)
+            .map_err(|(name, message)| Problem::new(format!("{field}.{name}"), message))?;
+        known.learn(&timed.command);
+    }
+    for (number, expectation) in (1..).zip(&scenario.expectations) {
+        known
+            .check_condition(&expectation.condition)
+            .map_err(|(name, message)| Problem::new(format!("{expect}[{number}].{name}"), message))?;
+    }
+    steps.iter().try_for_each(|(number, step)| known.check_step(step, &format!("step[{number}]")))
+}
+
+fn check_interpreter(scenario: &Scenario) -> Result<(), Problem> {
+    if !scenario.settings.needs_interpreter() || replicarium_engine::replication::has_interpreter() {
+        return Ok(());
+    }
+    let message = "a protocol in JavaScript needs the interpreter of the npm package (docs/install.md); use that package's \
+                   command, or in a program `import \"replicarium/interpreter\"`";
+    Err(Problem::new("protocol.name", message))
+}
+
+/// Checks the services, and writes the initial files to a scratch world to see whether it accepts them.
+fn check_opening(scenario: &Scenario) -> Result<(), Problem> {
+    let servers = scenario.settings.servers.len();
+    let mut names = BTreeSet::new();
+    for (number, service) in (1..).zip(&scenario.settings.services) {
+        let field = format!("services[{number}]");
+        if service.name.trim().is_empty() || !names.insert(&service.name) {
+            return Err(Problem::new(format!("{field}.name"), "expected a unique service name"));
+        }
+        let unique: BTreeSet<&ServerId> = service.servers.iter().collect();
+        if service.servers.is_empty() || unique.len() < service.servers.len() {
+            return Err(Problem::new(format!("{field}.servers"), "expected one or more servers, without duplicates"));
+        }
+        if let Some(unknown) = service.servers.iter().find(|server| usize::from(server.0) > servers) {
+            let message = format!("there is no server {unknown}; the cluster has {servers}");
+            return Err(Problem::new(format!("{field}.servers"), message));
+        }
+    }
+    let mut world = World::new(scenario.settings.clone(), 0);
+    for (number, command) in (1..).zip(scenario.opening()) {
+        world.apply(command).map_err(|error| Problem::new(format!("files[{number}]"), error.to_string()))?;
+    }
+    Ok(())
+}
+
+type FieldError = (&'static str, String);
+
+impl<'a> Known<'a> {
+    fn learn(&mut self, command: &'a Command) {
+        match command {
+            Command::AddServer { zone } => {
+                self.servers += 1;
+                // Without a zone, it goes to an existing one.
+                self.zones.extend(*zone);
+            }
+            Command::Write { file, .. }
+            | Command::ByClient { request: FileRequest::Write { file, .. }, .. }
+            | Command::WithOptions { request: FileRequest::Write { file, .. }, .. } => {
+                self.files.insert(file);
+            }
+            _ => {}
+        }
+    }
+
+    fn server(&self, server: ServerId) -> Result<(), String> {
+        if (1..=self.servers).contains(&usize::from(server.0)) {
+            Ok(())
+        } else {
+            Err(format!("there is no server {server}; the cluster has {} servers at that time", self.servers))
+        }
+    }
+
+    fn coordinator(&self, node: CoordinatorId) -> Result<(), String> {
+        let count = self.scenario.settings.coordinators;
+        if (1..=count).contains(&node.0) {
+            Ok(())
+        } else if count == 0 {
+            Err("this cluster has no coordinator".to_owned())
+        } else {
+            Err(format!("there is no coordinator node {}; the coordinator has {count}", node.0))
+        }
+    }
+
+    fn node(&self, node: NodeId) -> Result<(), String> {
+        match node {
+            NodeId::Server(server) => self.server(server),
+            NodeId::Coordinator(node) => self.coordinator(node),
+            NodeId::Client(ClientId(number)) => {
+                let count = self.scenario.settings.clients.len();
+                let exists = (1..=count).contains(&usize::from(number));
+                if exists { Ok(()) } else { Err(format!("there is no client {number}; there are {count}")) }
+            }
+        }
+    }
+
+    fn two_nodes(&self, first: NodeId, second: NodeId) -> Result<(), String> {
+        self.node(first)?;
+        self.node(second)?;
+        if first == second { Err(format!("there is no link from {first} to itself")) } else { Ok(()) }
+    }
+
+    fn zone(&self, zone: ZoneId) -> Result<(), String> {
+        if self.zones.contains(&zone) { Ok(()) } else { Err(format!("{zone} has no servers")) }
+    }
+
+    fn file(&self, name: &str) -> Result<(), String> {
+        let workloads = || self.scenario.settings.clients.iter().filter_map(|client| client.workload);
+        let of_workload = || workloads().any(|one| (0..one.files).any(|index| workload_file_name(index) == name));
+        if self.files.contains(name) || of_workload() {
+            Ok(())
+        } else {
+            Err(format!("there is no file named {} at that time", quoted(name)))
+        }
+    }
+
+    fn is_service(&self, name: &str) -> bool {
+        self.scenario.settings.services.iter().any(|service| service.name == name)
+    }
+
+    fn check_command(&self, command: &Command) -> Result<(), FieldError> {
+        let in_field = |field: &'static str, checked: Result<(), String>| checked.map_err(|message| (field, message));
+        match command {
+            Command::AddServer { .. }
+            | Command::HealAll
+            | Command::BeginChaos { .. }
+            | Command::EndChaos
+            | Command::EndPlan
+            | Command::Restore { .. }
+            | Command::Backup { .. } => Ok(()),
+            // The values were range-checked during parsing, and the number of servers is not known yet.
+            Command::SetPolicy { changes } => {
+                let settings = &self.scenario.settings;
+                let idle = settings.idle_rule(changes).map(|idle| {
+                    CommandError::NoSuchRule { rule: idle.name(), protocol: settings.policy.files }.to_string()
+                });
+                in_field("policy", idle.map_or(Ok(()), Err))
+            }
+            Command::RemoveServer { server } => in_field("remove_server", self.server(*server)),
+            Command::Crash { server } => in_field("crash", self.server(*server)),
+            Command::CrashProcess { server } => in_field("crash_process", self.server(*server)),
+            Command::Kill { server } => in_field("kill", self.server(*server)),
+            Command::Restart { server } => in_field("restart", self.server(*server)),
+            Command::Pause { server } => in_field("pause", self.server(*server)),
+            Command::Resume { server } => in_field("resume", self.server(*server)),
+            Command::Wipe { server } => in_field("wipe", self.server(*server)),
+            Command::ForceTimeout { server } => in_field("force_timeout", self.server(*server)),
+            Command::ForceConfiguration { server } => in_field("force_configuration", self.server(*server)),
+            Command::DropMessage { from, to, .. } => in_field("drop_message", self.two_nodes(*from, *to)),
+            Command::Promote { server } => in_field("promote", self.server(*server)),
+            Command::SetWorkload { client, .. } => in_field("workload.client", self.node(NodeId::Client(*client))),
+            Command::Write { file, placement, .. } => {
+                let server = match placement {
+                    Placement::OneServer(server) | Placement::Adjustable(FirstCopies::OneServer(server)) => {
+                        self.server(*server)
+                    }
+                    Placement::EveryServer | Placement::Ring { .. } | Placement::Adjustable(_) => Ok(()),
+                };
+                in_field("write.copies", server)?;
+                let is_service = self.is_service(file);
+                let message = format!("{} is the name of a service", quoted(file));
+                in_field("write.file", if is_service { Err(message) } else { check_name(file) })
+            }
+            Command::Read { file, from } => {
+                in_field("read.file", self.file(file))?;
+                match from {
+                    ReadFrom::Server(server) => in_field("read.from", self.server(*server)),
+                    ReadFrom::Primary | ReadFrom::Nearest | ReadFrom::Any => Ok(()),
+                }
+            }
+            Command::ByClient { client, via, request } | Command::WithOptions { client, via, request, .. } => {
+                self.check_client_and_via(*client, *via, request)?;
+                self.check_command(&command.plain())
+            }
+            Command::Delete { file } => in_field("delete", self.file(file)),
+            Command::Call { service } => {
+                let message = format!("there is no service named {}", quoted(service));
+                in_field("call", if self.is_service(service) { Ok(()) } else { Err(message) })
+            }
+            Command::SetCopies { file, server, .. } => {
+                in_field("set_copies.server", server.map_or(Ok(()), |server| self.server(server)))?;
+                in_field("set_copies.file", self.file(file))
+            }
+            Command::Rot { server, file, .. } => {
+                in_field("rot.server", self.server(*server))?;
+                in_field("rot.file", self.file(file))
+            }
+            Command::SetDisk { server, .. } => in_field("disk.server", self.server(*server)),
+            Command::SkewClock { server, offset_us, .. } => {
+                in_field("clock.server", self.server(*server))?;
+                let is_offset = offset_us.unsigned_abs() <= CLOCK_OFFSET_LIMIT_US.unsigned_abs();
+                let message = || "expected at most an hour".to_owned();
+                in_field("clock.offset", if is_offset { Ok(()) } else { Err(message()) })
+            }
+            Command::CutLink { first, second } => in_field("cut", self.two_nodes(*first, *second)),
+            Command::HealLink { first, second } => in_field("heal", self.two_nodes(*first, *second)),
+            Command::CutOneWay { from, to } => in_field("cut_one_way", self.two_nodes(*from, *to)),
+            Command::Partition { side, .. } => {
+                for node in side {
+                    in_field("partition.side", self.node(*node))?;
+                }
+                let empty = side.is_empty().then(|| "expected one or more nodes".to_owned());
+                in_field("partition.side", empty.map_or(Ok(()), Err))
+            }
+            Command::SetLink { from, to, .. } => in_field("link", self.two_nodes(*from, *to)),
+            Command::ZoneOutage { zone } => in_field("zone_outage", self.zone(*zone)),
+            Command::ZoneReturn { zone } => in_field("zone_return", self.zone(*zone)),
+            Command::CrashCoordinator { node } => in_field("crash_coordinator", self.coordinator(*node)),
+            Command::RestartCoordinator { node } => in_field("restart_coordinator", self.coordinator(*node)),
+        }
+    }
+
+    fn check_client_and_via(
+        &self,
+        client: ClientId,
+        via: Option<ServerId>,
+        request: &FileRequest,
+    ) -> Result<(), FieldError> {
+        let (of_client, of_via) = match request {
+            FileRequest::Write { .. } => ("write.client", "write.via"),
+            FileRequest::Read { .. } => ("read.client", "read.via"),
+            FileRequest::Delete { .. } => ("delete.client", "delete.via"),
+            FileRequest::Edit { file, edit } => {
+                self.file(file).map_err(|message| ("edit", message))?;
+                let settings = &self.scenario.settings;
+                let protocol = settings.group_of_file(file, Placement::EveryServer).protocol;
+                let data_type = protocol.description(&settings.policy).data_type();
+                if let Some(data_type) = data_type.filter(|data_type| *data_type != edit.data_type()) {
+                    let is = data_type.noun();
+                    let needed = edit.data_type().noun();
+                    return Err((
+                        "edit",
+                        format!("expected an edit for a {is}, which this file is, not for a {needed}"),
+                    ));
+                }
+                ("edit.client", "edit.via")
+            }
+            FileRequest::Merge { file, .. } => {
+                self.file(file).map_err(|message| ("merge", message))?;
+                ("merge.client", "merge.via")
+            }
+        };
+        self.node(NodeId::Client(client)).map_err(|message| (of_client, message))?;
+        via.map_or(Ok(()), |server| self.server(server)).map_err(|message| (of_via, message))
+    }
+
+    fn check_step(&self, step: &StoryStep, field: &str) -> Result<(), Problem> {
+        if matches!(step.moment, StepMoment::Time(time) if time > self.scenario.until) {
+            return Err(Problem::new(
+                format!("{field}.time"),
+                "expected a time no later than `until`, the end of the run",
+            ));
+        }
+        if let StepMoment::Event { node: Some(node), .. } = step.moment {
+            self.node(node).map_err(|message| Problem::new(format!("{field}.node"), message))?;
+        }
+        for (number, highlight) in (1..).zip(&step.highlight) {
+            let checked = match highlight {
+                Highlight::Node(node) => self.node(*node),
+                Highlight::File(name) => {
+                    self.file(name).map_err(|_| format!("there is no server, client or file named {}", quoted(name)))
+                }
+            };
+            checked.map_err(|message| Problem::new(format!("{field}.highlight[{number}]"), message))?;
+        }
+        (1..).zip(&step.conditions).try_for_each(|(number, condition)| {
+            self.check_condition(condition)
+                .map_err(|(name, message)| Problem::new(format!("{field}.expect[{number}].{name}"), message))
+        })
+    }
+
+    fn check_condition(&self, condition: &Condition) -> Result<(), FieldError> {
+        let of_file = |file: &str| self.file(file).map_err(|message| ("file", message));
+        let of_server = |server: ServerId| self.server(server).map_err(|message| ("server", message));
+        match condition {
+            Condition::Verdict { file: Some(file), .. }
+            | Condition::Consistency { file: Some(file), .. }
+            | Condition::Acknowledged { file, .. }
+            | Condition::Read { file, .. }
+            | Condition::Restorable { file, .. }
+            | Condition::Copies { file, .. } => of_file(file),
+            Condition::Health { file, server, .. }
+            | Condition::Text { file, server, .. }
+            | Condition::Version { file, server, .. } => {
+                of_file(file)?;
+                of_server(*server)
+            }
+            Condition::Status { server, .. }
+            | Condition::Log { server, .. }
+            | Condition::Committed { server, .. }
+            | Condition::ServerEpoch { server, .. } => of_server(*server),
+            Condition::Primary(Some(server)) => self.server(*server).map_err(|message| ("primary", message)),
+            Condition::InSync(servers) => {
+                let unknown = servers.iter().find_map(|server| self.server(*server).err());
+                unknown.map_or(Ok(()), |message| Err(("in_sync", message)))
+            }
+            Condition::Verdict { file: None, .. }
+            | Condition::Consistency { file: None, .. }
+            | Condition::Primary(None)
+            | Condition::Primaries(_)
+            | Condition::Epoch(_)
+            | Condition::Availability { .. }
+            | Condition::Recovery { .. }
+            | Condition::Latency { .. }
+            | Condition::Count { .. } => Ok(()),
+        }
+    }
+}
+
+/// Duplicates the world's rule, so that a plan is rejected before it runs.
+fn check_name(name: &str) -> Result<(), String> {
+    let length = name.chars().count();
+    let is_good = (1..=60).contains(&length) && !name.trim().is_empty() && !name.chars().any(char::is_control);
+    if is_good { Ok(()) } else { Err("a file name must have 1 to 60 characters and no control characters".to_owned()) }
+}

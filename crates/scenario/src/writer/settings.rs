@@ -1,0 +1,218 @@
+//! Flattens a scenario's settings, so that two scenarios can be compared by key.
+
+use replicarium_engine::notation::Value;
+use replicarium_engine::replication::{Policy, ProtocolKind};
+use replicarium_systems::Configuration;
+use toml::de::{DeArray, DeTable, DeValue};
+use toml_writer::ToTomlKey as _;
+
+use crate::Scenario;
+use crate::sections::tries::VARIATION;
+use crate::syntax::deserializer;
+use crate::syntax::display::unquoted;
+use crate::syntax::document::{self, Document, Override};
+use crate::writer::command::toml_string;
+
+/// The fields that don't affect a run, and those that are compared as a whole.
+const NOT_SETTINGS: [&str; 15] = [
+    "version",
+    "title",
+    "teaches",
+    "story",
+    "invitation",
+    "show",
+    "bad",
+    "seed",
+    "until",
+    "at",
+    "chaos",
+    "expect",
+    "step",
+    "try",
+    VARIATION,
+];
+
+impl Scenario {
+    /// The settings in its text and its overrides, as keys such as `protocol.acks` with their values. The plan is not
+    /// included.
+    #[must_use]
+    pub fn named_settings(&self) -> Vec<(String, String)> {
+        let overrides = self.overrides_in_effect();
+        let placed = document::place(&self.source, &overrides);
+        let file = self.file_name();
+        let mut settings = Vec::new();
+        // It has been parsed before, so this can't fail.
+        if let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) {
+            flatten_table(document.root(), "", &mut settings);
+        }
+        settings.retain(|(key, _)| !NOT_SETTINGS.iter().any(|other| is_under(key, other)));
+        settings
+    }
+
+    /// The real database that it names in `[system]`, with the overrides. This parses its text again.
+    #[must_use]
+    pub fn system(&self) -> Option<Configuration> {
+        let overrides = self.overrides_in_effect();
+        let placed = document::place(&self.source, &overrides);
+        let document = Document::parse(&self.slug, &self.source, &overrides, &placed).ok()?;
+        crate::system::configuration(document.root()).ok()?
+    }
+
+    /// Its cluster, settings, clients and initial files as TOML, with the overrides merged in. The text has no plan and
+    /// no story, and the number of coordinators is explicit, since its default depends on the plan.
+    #[must_use]
+    pub fn design_text(&self) -> String {
+        let mut overrides = self.overrides_in_effect();
+        overrides
+            .push(Override { key: "cluster.coordinators".to_owned(), value: self.settings.coordinators.to_string() });
+        let placed = document::place(&self.source, &overrides);
+        let file = self.file_name();
+        let mut keys = String::new();
+        let mut tables = String::new();
+        // It has been parsed before, so this can't fail.
+        let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) else { return keys };
+        for (key, value) in document.root() {
+            match (key.get_ref().as_ref(), value.get_ref()) {
+                (key @ "show", value) => keys.push_str(&assignment(key, value)),
+                (key, _) if NOT_SETTINGS.contains(&key) && key != "bad" => {}
+                (key, DeValue::Table(table)) => tables.push_str(&section(&format!("[{key}]"), table)),
+                (key, DeValue::Array(array)) if has_tables(array) => {
+                    let entries = array.iter().filter_map(|entry| entry.get_ref().as_table());
+                    tables.extend(entries.map(|table| section(&format!("[[{key}]]"), table)));
+                }
+                (key, value) => keys.push_str(&assignment(key, value)),
+            }
+        }
+        keys + &tables
+    }
+
+    /// The overrides, with `variation` expanded to that variation's settings.
+    pub(crate) fn overrides_in_effect(&self) -> Vec<Override> {
+        let varied = || self.tried().map_or_else(Vec::new, |tried| tried.settings.clone());
+        let mut overrides = Vec::new();
+        if !self.overrides.iter().any(|one| one.key == VARIATION) {
+            overrides.extend(varied());
+        }
+        for one in &self.overrides {
+            if one.key == VARIATION { overrides.extend(varied()) } else { overrides.push(one.clone()) }
+        }
+        overrides
+    }
+
+    /// The effective value of a policy setting in a scenario's notation, even if the text doesn't name it. `None` for
+    /// times and tables.
+    #[must_use]
+    pub fn rule(&self, key: &str) -> Option<String> {
+        if key == "cluster.coordinators" {
+            return Some(self.settings.coordinators.to_string());
+        }
+        if let Some(name) = key.strip_prefix("system.") {
+            let configuration = self.system()?;
+            return configuration.system().setting_name(name).map(|_| configuration.text(name).to_owned());
+        }
+        let name = key.strip_prefix("policy.").or_else(|| key.strip_prefix("protocol."))?;
+        let value = self.settings.policy.value(name)?;
+        match value {
+            Value::Word(word) => Some(word.to_owned()),
+            Value::Number(_) | Value::Switch(_) => Some(value.to_string()),
+            Value::Time(_) | Value::Never | Value::Table { .. } => None,
+        }
+    }
+
+    /// The default comparison: the first setting of the files' protocol, with a different value. `None` if the protocol
+    /// offers no settings.
+    #[must_use]
+    pub fn another_rule(&self) -> Option<Override> {
+        let policy = &self.settings.policy;
+        let (offered, value) = policy
+            .files
+            .offered()
+            .iter()
+            .find_map(|offered| Some((offered, offered.another(&policy.value(offered.name)?)?.0)))?;
+        // A single word needs no quotation marks.
+        let value = if value.contains(' ') { value } else { value.trim_matches('"') };
+        Some(Override { key: format!("protocol.{}", offered.name), value: value.to_owned() })
+    }
+}
+
+/// The override that removes one `[[at]]` entry, counted from 1; none if there is no such entry.
+#[must_use]
+pub fn without_entry(scenario: &Scenario, number: usize) -> Option<Override> {
+    let overrides = scenario.overrides_in_effect();
+    let file = scenario.file_name();
+    let placed = document::place(&scenario.source, &overrides);
+    let document = Document::parse(&file, &scenario.source, &overrides, &placed).ok()?;
+    let entries = document.root().get("at")?.get_ref().as_array()?;
+    let kept = (1..).zip(entries.iter()).filter(|(other, _)| *other != number);
+    let kept: Vec<String> = kept.map(|(_, entry)| inline(entry.get_ref())).collect();
+    (kept.len() < entries.len()).then(|| Override { key: "at".to_owned(), value: format!("[{}]", kept.join(", ")) })
+}
+
+fn section(header: &str, table: &DeTable<'_>) -> String {
+    let mut entries: Vec<_> = table.iter().collect();
+    if header == "[system]" {
+        // Keep the order: if a setting is given under two of its names, the last one wins.
+        entries.sort_by_key(|(_, value)| value.span().start);
+    }
+    let lines = entries.into_iter().map(|(key, value)| assignment(key.get_ref(), value.get_ref()));
+    core::iter::once(format!("\n{header}\n")).chain(lines).collect()
+}
+
+fn assignment(key: &str, value: &DeValue<'_>) -> String {
+    format!("{} = {}\n", key.to_toml_key(), inline(value))
+}
+
+/// A value as one line of TOML.
+fn inline(value: &DeValue<'_>) -> String {
+    match value {
+        DeValue::String(text) => toml_string(text),
+        DeValue::Integer(number) => number.to_string(),
+        DeValue::Array(array) => {
+            format!("[{}]", array.iter().map(|entry| inline(entry.get_ref())).collect::<Vec<_>>().join(", "))
+        }
+        DeValue::Table(table) => {
+            let fields = table
+                .iter()
+                .map(|(key, value)| format!("{} = {}", key.get_ref().to_toml_key(), inline(value.get_ref())));
+            format!("{{ {} }}", fields.collect::<Vec<_>>().join(", "))
+        }
+        DeValue::Float(_) | DeValue::Boolean(_) | DeValue::Datetime(_) => unquoted(value),
+    }
+}
+
+/// A policy with one setting of a protocol changed. `None` if the value is invalid. The value is written as in a
+/// scenario, with or without quotes.
+#[must_use]
+pub fn with_setting(policy: &Policy, protocol: ProtocolKind, name: &str, value: &str) -> Option<Policy> {
+    [format!("{name} = {value}"), format!("{name} = \"{value}\"")].iter().find_map(|line| {
+        policy.with_settings(protocol, deserializer::deserializer(DeTable::parse(line).ok()?.get_ref())).ok()
+    })
+}
+
+fn is_under(key: &str, field: &str) -> bool {
+    key.strip_prefix(field).is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '[']))
+}
+
+fn flatten_table(table: &DeTable<'_>, outer: &str, settings: &mut Vec<(String, String)>) {
+    for (key, value) in table {
+        let name = key.get_ref();
+        let key = if outer.is_empty() { name.to_string() } else { format!("{outer}.{name}") };
+        flatten(value.get_ref(), key, settings);
+    }
+}
+
+fn flatten(value: &DeValue<'_>, key: String, settings: &mut Vec<(String, String)>) {
+    match value {
+        DeValue::Table(table) => flatten_table(table, &key, settings),
+        DeValue::Array(array) if has_tables(array) => {
+            for (number, entry) in (1..).zip(array.iter()) {
+                flatten(entry.get_ref(), format!("{key}[{number}]"), settings);
+            }
+        }
+        other => settings.push((key, unquoted(other))),
+    }
+}
+
+fn has_tables(array: &DeArray<'_>) -> bool {
+    array.iter().any(|entry| matches!(entry.get_ref(), DeValue::Table(_)))
+}
