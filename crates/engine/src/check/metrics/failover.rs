@@ -1,11 +1,14 @@
 //! Failover times: from the fault to the new primary, and to the first write that is acknowledged again.
+//!
+//! The fault is the start of the old primary's outage that was under way when the successful election began. An outage
+//! that ended earlier doesn't count, and neither does a candidacy that failed while the old primary was working.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
 use crate::replication::Epoch;
-use crate::sim::{GroupId, NodeId, ServerId, Span, Time};
+use crate::sim::{GroupId, ServerId, Span, Time};
 
 /// How many failovers are remembered with their times.
 pub const FAILOVERS_LIMIT: usize = 64;
@@ -19,7 +22,8 @@ pub struct FailoverTimes {
     pub epoch: Epoch,
     /// The new primary.
     pub server: ServerId,
-    /// When the old primary stopped, paused, lost its disk or was cut off; none for a hand-over.
+    /// When the old primary stopped, stepped down, or lost contact with a majority of the nodes that choose the primary.
+    /// `None` if it worked until the election, as in a hand-over.
     pub fault: Option<Time>,
     /// When the coordinator suspected the old primary. `None` if it learned of the fault in another way.
     pub suspected: Option<Time>,
@@ -60,47 +64,46 @@ struct TimedElection {
     suspected: Option<Time>,
 }
 
+/// A group's latest primary, and the attempts to replace it.
+#[derive(Clone, Debug)]
+struct Primary {
+    server: ServerId,
+    epoch: Epoch,
+    failed_since: Option<Time>,
+    /// The coordinator's first election since this primary took over.
+    election: Option<TimedElection>,
+    /// Each server's latest candidacy.
+    candidacies: BTreeMap<ServerId, TimedElection>,
+}
+
 /// Records failovers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Failovers {
-    /// Since when each server is down, paused or without its disk.
-    stopped: BTreeMap<ServerId, Time>,
-    /// Since when each server is cut off from another node.
-    cut_off: BTreeMap<ServerId, Time>,
     suspected: BTreeMap<ServerId, Time>,
-    primaries: BTreeMap<GroupId, (Epoch, ServerId)>,
-    elections: BTreeMap<GroupId, TimedElection>,
+    primaries: BTreeMap<GroupId, Primary>,
     pub count: u64,
     last: VecDeque<FailoverTimes>,
 }
 
+impl Primary {
+    fn set_working(&mut self, now: Time, is_working: bool) {
+        self.failed_since = if is_working { None } else { self.failed_since.or(Some(now)) };
+    }
+}
+
 impl Failovers {
-    pub fn on_stopped(&mut self, now: Time, server: ServerId) {
-        self.stopped.entry(server).or_insert(now);
-    }
-
-    pub fn on_cut(&mut self, now: Time, nodes: &[NodeId]) {
-        for node in nodes {
-            if let NodeId::Server(server) = node {
-                self.cut_off.entry(*server).or_insert(now);
-            }
+    /// Call it when a fault begins or ends.
+    pub fn check_all(&mut self, now: Time, is_working: impl Fn(ServerId, GroupId) -> bool) {
+        for (group, primary) in &mut self.primaries {
+            primary.set_working(now, is_working(primary.server, *group));
         }
     }
 
-    pub fn on_resumed(&mut self, server: ServerId) {
-        self.stopped.remove(&server);
-    }
-
-    pub fn on_link_healed(&mut self, nodes: &[NodeId]) {
-        for node in nodes {
-            if let NodeId::Server(server) = node {
-                self.cut_off.remove(server);
-            }
+    /// Call it when a role changes in the group.
+    pub fn check(&mut self, now: Time, group: GroupId, is_working: impl Fn(ServerId, GroupId) -> bool) {
+        if let Some(primary) = self.primaries.get_mut(&group) {
+            primary.set_working(now, is_working(primary.server, group));
         }
-    }
-
-    pub fn on_all_healed(&mut self) {
-        self.cut_off.clear();
     }
 
     pub fn on_suspected(&mut self, now: Time, server: ServerId) {
@@ -109,40 +112,36 @@ impl Failovers {
 
     pub fn on_heard(&mut self, server: ServerId) {
         self.suspected.remove(&server);
-        self.stopped.remove(&server);
-        self.cut_off.remove(&server);
     }
 
-    /// An election has started to replace the group's primary.
+    /// The coordinator has started an election. A group's first election is not a failover.
     pub fn on_election(&mut self, now: Time, group: GroupId) {
-        let old = self.primaries.get(&group).map(|(_, server)| *server);
-        let faults = old.map(|old| [self.stopped.get(&old).copied(), self.cut_off.get(&old).copied()]);
-        let fault = faults.into_iter().flatten().flatten().min();
-        let suspected = old.and_then(|old| self.suspected.get(&old).copied());
-        self.elections.entry(group).or_insert(TimedElection { began: now, fault, suspected });
+        let Some(old) = self.primaries.get_mut(&group) else { return };
+        let suspected = self.suspected.get(&old.server).copied();
+        old.election.get_or_insert(TimedElection { began: now, fault: old.failed_since, suspected });
     }
 
-    /// A member has become a candidate. A group's first election is not a failover.
-    pub fn on_candidate(&mut self, now: Time, group: GroupId) {
-        if self.primaries.contains_key(&group) {
-            self.on_election(now, group);
-        }
+    pub fn on_candidate(&mut self, now: Time, group: GroupId, candidate: ServerId) {
+        let Some(old) = self.primaries.get_mut(&group) else { return };
+        let fault = old.failed_since;
+        let suspected = self.suspected.get(&old.server).copied();
+        // All candidacies during one outage belong to one election.
+        let earlier = old.candidacies.values().find(|other| fault.is_some() && other.fault == fault).copied();
+        old.candidacies.insert(candidate, earlier.unwrap_or(TimedElection { began: now, fault, suspected }));
     }
 
-    pub fn on_primary(&mut self, now: Time, group: GroupId, epoch: Epoch, server: ServerId) {
-        if self.primaries.get(&group).is_some_and(|(known, _)| *known >= epoch) {
-            return;
+    /// Notes a group's new primary, and returns the failover that this completes.
+    pub fn on_primary(&mut self, now: Time, group: GroupId, epoch: Epoch, server: ServerId) -> Option<FailoverTimes> {
+        if self.primaries.get(&group).is_some_and(|known| known.epoch >= epoch) {
+            return None;
         }
-        self.primaries.insert(group, (epoch, server));
-        // It is running, even if it restarted too quickly to be suspected.
-        self.stopped.remove(&server);
-        let Some(election) = self.elections.remove(&group) else { return };
-        self.count += 1;
-        if self.last.len() >= FAILOVERS_LIMIT {
-            self.last.pop_front();
-        }
-        let TimedElection { began, fault, suspected } = election;
-        self.last.push_back(FailoverTimes {
+        let new = Primary { server, epoch, failed_since: None, election: None, candidacies: BTreeMap::new() };
+        let old = self.primaries.insert(group, new)?;
+        // The election is missing if it began before the old primary had taken over.
+        let unseen = TimedElection { began: now, fault: old.failed_since, suspected: None };
+        let TimedElection { began, fault, suspected } =
+            old.election.or(old.candidacies.get(&server).copied()).unwrap_or(unseen);
+        Some(FailoverTimes {
             group,
             epoch,
             server,
@@ -152,7 +151,21 @@ impl Failovers {
             leads: now,
             reigns: now,
             first_acknowledged: None,
-        });
+        })
+    }
+
+    pub fn add(&mut self, failover: FailoverTimes) {
+        self.count += 1;
+        self.last.push_back(failover);
+        if self.last.len() > FAILOVERS_LIMIT {
+            let oldest = self.last[0].until_primary();
+            let is_longest = self.last.iter().skip(1).all(|later| later.until_primary() < oldest);
+            if is_longest {
+                self.last.remove(1);
+            } else {
+                self.last.pop_front();
+            }
+        }
     }
 
     pub fn on_acknowledged(&mut self, now: Time, group: GroupId) {
@@ -169,7 +182,6 @@ impl Failovers {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::ClientId;
 
     const GROUP: GroupId = GroupId(1);
     const S1: ServerId = ServerId(1);
@@ -179,107 +191,54 @@ mod tests {
         Time::from_millis(milliseconds)
     }
 
-    /// S1 is primary and `happen` runs. An election starts at 100 ms, and S2 takes over at 130 ms.
-    fn after(happen: impl FnOnce(&mut Failovers)) -> FailoverTimes {
+    fn led_by_s1() -> Failovers {
         let mut failovers = Failovers::default();
-        failovers.on_primary(at(0), GROUP, Epoch(1), S1);
-        happen(&mut failovers);
+        assert_eq!(failovers.on_primary(at(0), GROUP, Epoch(1), S1), None);
+        failovers
+    }
+
+    #[test]
+    fn a_failover_is_measured_from_the_outage_that_lasted_until_the_election() {
+        let mut failovers = led_by_s1();
+        for (time, is_working) in [(2, false), (5, true), (10, false), (20, false)] {
+            failovers.check_all(at(time), |_, _| is_working);
+        }
+        failovers.on_suspected(at(90), S1);
         failovers.on_election(at(100), GROUP);
-        failovers.on_primary(at(130), GROUP, Epoch(2), S2);
-        // Neither the first primary nor a late report of it counts as a failover.
-        failovers.on_primary(at(140), GROUP, Epoch(1), S1);
-        assert_eq!(failovers.count, 1);
+        failovers.check_all(at(110), |_, _| true);
+        let failover = failovers.on_primary(at(130), GROUP, Epoch(2), S2).unwrap();
+        failovers.add(failover);
+        assert_eq!(failovers.on_primary(at(140), GROUP, Epoch(1), S1), None, "a late report is no failover");
         failovers.on_acknowledged(at(145), GroupId(2));
         failovers.on_acknowledged(at(150), GROUP);
         failovers.on_acknowledged(at(160), GROUP);
-        failovers.last()[0]
+        let times = failovers.last()[0];
+        assert_eq!(times.until_primary(), Span::from_millis(120));
+        assert_eq!(times.from_suspicion(), Span::from_millis(40));
+        assert_eq!(times.until_acknowledged(), Some(Span::from_millis(140)));
     }
 
     #[test]
-    fn a_failover_is_measured_from_the_first_fault_that_lasts() {
-        let fault = |happen: fn(&mut Failovers)| after(happen).fault;
-        assert_eq!(fault(|_| ()), None);
-        assert_eq!(
-            fault(|all| {
-                all.on_stopped(at(10), S1);
-                all.on_stopped(at(20), S1);
-            }),
-            Some(at(10))
-        );
-        assert_eq!(fault(|all| all.on_stopped(at(10), S2)), None, "another server failed");
-        let client = NodeId::Client(ClientId(1));
-        let first = NodeId::Server(S1);
-        assert_eq!(after(|all| all.on_cut(at(10), &[client, first])).fault, Some(at(10)));
-        assert_eq!(
-            fault(|all| {
-                all.on_stopped(at(10), S1);
-                all.on_resumed(S1);
-            }),
-            None
-        );
+    fn without_a_fault_times_count_from_the_successful_candidacy() {
+        let mut failovers = led_by_s1();
+        failovers.on_suspected(at(5), S1);
+        failovers.on_heard(S1);
+        failovers.on_candidate(at(10), GROUP, S2);
+        failovers.on_candidate(at(100), GROUP, S2);
+        let times = failovers.on_primary(at(130), GROUP, Epoch(3), S2).unwrap();
+        assert_eq!([times.until_primary(), times.from_suspicion()], [Span::from_millis(30); 2]);
     }
 
     #[test]
-    fn link_faults_and_server_faults_are_cleared_separately() {
-        let first = [NodeId::Server(S1)];
-        let healed: [&dyn Fn(&mut Failovers); 2] = [&Failovers::on_all_healed, &|all| all.on_link_healed(&first)];
-        for heals in healed {
-            let cut_off = after(|all| {
-                all.on_cut(at(10), &first);
-                heals(all);
-            });
-            let down = after(|all| {
-                all.on_stopped(at(10), S1);
-                heals(all);
-            });
-            assert_eq!((cut_off.fault, down.fault), (None, Some(at(10))));
-        }
-        let both = after(|all| {
-            all.on_cut(at(20), &first);
-            all.on_stopped(at(10), S1);
-            all.on_resumed(S1);
-        });
-        assert_eq!(both.fault, Some(at(20)));
-    }
-
-    #[test]
-    fn becoming_primary_clears_an_earlier_fault() {
-        let mut failovers = Failovers::default();
-        failovers.on_stopped(at(10), S2);
-        failovers.on_election(at(100), GROUP);
-        failovers.on_primary(at(130), GROUP, Epoch(1), S2);
-        failovers.on_election(at(5_000), GROUP);
-        failovers.on_primary(at(5_030), GROUP, Epoch(2), S1);
-        assert_eq!(failovers.last()[1].until_primary(), Span::from_millis(30));
-    }
-
-    #[test]
-    fn times_count_from_the_election_without_a_known_fault() {
-        let without = after(|_| ());
-        let spans = |times: FailoverTimes| (times.until_primary(), times.from_suspicion(), times.until_acknowledged());
-        let millis = Span::from_millis;
-        assert_eq!(spans(without), (millis(30), millis(30), Some(millis(50))));
-        let with = after(|all| {
-            all.on_stopped(at(10), S1);
-            all.on_suspected(at(90), S1);
-        });
-        assert_eq!(spans(with), (millis(120), millis(40), Some(millis(140))));
-        let heard = after(|all| {
-            all.on_suspected(at(90), S1);
-            all.on_heard(S1);
-        });
-        assert_eq!(heard.suspected, None);
-        assert_eq!(FailoverTimes { first_acknowledged: None, ..with }.until_acknowledged(), None);
-    }
-
-    #[test]
-    fn the_last_failovers_are_remembered_and_all_are_counted() {
-        let mut failovers = Failovers::default();
-        for epoch in 1..=100 {
-            failovers.on_election(at(epoch), GROUP);
-            failovers.on_primary(at(epoch), GROUP, Epoch(epoch), S1);
+    fn the_longest_and_the_last_failovers_are_remembered_and_all_are_counted() {
+        let mut failovers = led_by_s1();
+        for epoch in 2..=100 {
+            let duration = if epoch == 7 { 5 } else { 1 };
+            failovers.on_election(at(10 * epoch), GROUP);
+            let failover = failovers.on_primary(at(10 * epoch + duration), GROUP, Epoch(epoch), S1).unwrap();
+            failovers.add(failover);
         }
         let epochs: Vec<u64> = failovers.last().iter().map(|times| times.epoch.0).collect();
-        assert_eq!((failovers.count, epochs), (100, (37..=100).collect()));
+        assert_eq!((failovers.count, epochs), (99, [7].into_iter().chain(38..=100).collect()));
     }
 }

@@ -6,11 +6,11 @@ use serde::Serialize;
 
 use super::times::{TimeRecorder, Times};
 use crate::check::Oracle;
-use crate::replication::Epoch;
+use crate::replication::{Epoch, GroupPlacement};
 use crate::sim::{GroupId, ServerId, Time};
 
 /// How many of a group's latest updates keep their logging time.
-const REMEMBERED: usize = 1_024;
+const UPDATES_LIMIT: usize = 1_024;
 
 /// How far a replica was behind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -19,7 +19,7 @@ pub struct ReplicaLag {
     pub server: ServerId,
     /// The group.
     pub group: GroupId,
-    /// How many updates the group's last primary has logged that are not on this disk now.
+    /// By how many entries the log on this disk is shorter than the log of the group's latest primary.
     pub updates_behind: u64,
     /// The largest lag in updates, measured whenever an update reached this disk.
     pub most_updates_behind: u64,
@@ -33,54 +33,89 @@ struct LaggingReplica {
     time: TimeRecorder,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct Logged {
+    by: ServerId,
+    at: Time,
+}
+
 /// Records the replication lag in one group.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupLag {
-    logged: BTreeMap<u64, (Epoch, Time)>,
-    last_logged: u64,
+    /// By epoch and index.
+    logged: BTreeMap<(Epoch, u64), Logged>,
+    /// The primary of the newest epoch. An old primary that still takes writes doesn't count.
     primary: Option<ServerId>,
+    epoch: Epoch,
+    last_logged: u64,
     replicas: BTreeMap<ServerId, LaggingReplica>,
 }
 
 impl GroupLag {
     pub fn on_logged(&mut self, now: Time, server: ServerId, epoch: Epoch, index: u64) {
-        self.primary = Some(server);
-        self.last_logged = index;
-        self.logged.insert(index, (epoch, now));
-        if self.logged.len() > REMEMBERED {
+        self.on_log_end(server, epoch, index);
+        self.logged.insert((epoch, index), Logged { by: server, at: now });
+        if self.logged.len() > UPDATES_LIMIT {
             self.logged.pop_first();
         }
     }
 
+    /// A primary's log ends at `index`, which after a failover may be earlier than before.
+    pub fn on_log_end(&mut self, primary: ServerId, epoch: Epoch, index: u64) {
+        if epoch >= self.epoch {
+            self.primary = Some(primary);
+            self.epoch = epoch;
+            self.last_logged = index;
+        }
+    }
+
     pub fn on_disk(&mut self, now: Time, server: ServerId, epoch: Epoch, index: u64) {
-        if self.primary == Some(server) {
+        let logged = self.logged.get(&(epoch, index));
+        if logged.map(|logged| logged.by).or(self.primary) == Some(server) {
             return;
         }
         let replica = self.replicas.entry(server).or_default();
         replica.most_updates_behind = replica.most_updates_behind.max(self.last_logged.saturating_sub(index));
-        if let Some((_, logged)) = self.logged.get(&index).filter(|(logged_in, _)| *logged_in == epoch) {
-            replica.time.add(now.since(*logged));
+        if let Some(logged) = logged {
+            replica.time.add(now.since(logged.at));
         }
     }
 
-    /// The lag of each current member except the primary.
+    /// The lag of each replica, up or down. Empty until an update has been logged or has reached a replica.
     pub fn lags(&self, world: &impl Oracle, group: GroupId) -> Vec<ReplicaLag> {
+        if self.logged.is_empty() && self.replicas.is_empty() {
+            return Vec::new();
+        }
         let Some(status) = world.group_status(group) else { return Vec::new() };
-        let primary = status.leader.or(self.primary);
-        let servers: BTreeSet<ServerId> = status.servers().collect();
-        let members = servers.iter().filter(|server| Some(**server) != primary);
+        let Some(primary) = self.primary else { return Vec::new() };
+        // Entries that change no file show only on the disk.
+        let log_end = self.last_logged.max(world.last_on_disk(primary, group));
+        let servers: BTreeSet<ServerId> = status.servers().chain(silent_replicas(world, group)).collect();
+        let members = servers.iter().filter(|server| **server != primary);
         let lag = |server: &ServerId| {
             let replica = self.replicas.get(server);
             ReplicaLag {
                 server: *server,
                 group,
-                updates_behind: self.last_logged.saturating_sub(world.last_on_disk(*server, group)),
+                updates_behind: log_end.saturating_sub(world.last_on_disk(*server, group)),
                 most_updates_behind: replica.map_or(0, |replica| replica.most_updates_behind),
                 time: replica.map_or_else(Times::default, |replica| replica.time.times()),
             }
         };
         members.map(lag).collect()
     }
+}
+
+/// The servers that dropped out of the group because they were silent, and that no other server has replaced.
+fn silent_replicas(world: &impl Oracle, group: GroupId) -> Vec<ServerId> {
+    let Some(membership) = world.membership(group) else { return Vec::new() };
+    let Some(spec) = world.group_spec(group) else { return Vec::new() };
+    let is_wanted = |server: &ServerId| match &spec.placement {
+        GroupPlacement::Everyone => true,
+        GroupPlacement::Ring { factor, .. } => membership.in_sync.len() + membership.joining.len() < *factor,
+        GroupPlacement::Fixed(servers) | GroupPlacement::Adjustable(servers) => servers.contains(server),
+    };
+    membership.absent.keys().copied().filter(is_wanted).collect()
 }
 
 #[cfg(test)]
@@ -94,7 +129,7 @@ mod tests {
         let replica = ServerId(2);
         let at = Time::from_millis;
         let mut lag = GroupLag::default();
-        for index in 1..=REMEMBERED as u64 + 1 {
+        for index in 1..=UPDATES_LIMIT as u64 + 1 {
             lag.on_logged(at(index), primary, Epoch(1), index);
         }
         let last = lag.last_logged;

@@ -12,7 +12,7 @@ use super::repair::RepairRecorder;
 use super::stale_reads::StaleReads;
 use crate::check::{ByteCounts, Oracle};
 use crate::event::{Event, EventKind, OperationKind};
-use crate::replication::{Copy, Version};
+use crate::replication::{Copy, Describe as _, Version};
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Time};
 
 /// Measures one run. Clones share their state until it changes.
@@ -134,7 +134,9 @@ impl Meter {
             EventKind::OperationRetried { operation, .. } => Arc::make_mut(&mut self.writes).on_retried(*operation),
             EventKind::OperationDone { operation, client, kind, file, .. } => {
                 self.recorder(*kind).on_ended(at, *client, *operation, Ending::Ok);
-                if let Some(group) = world.group_of(*file).filter(|_| self.failovers.count > 0) {
+                if self.failovers.count > 0
+                    && let Some(group) = world.group_of(*file)
+                {
                     Arc::make_mut(&mut self.failovers).on_acknowledged(at, group);
                 }
             }
@@ -151,12 +153,14 @@ impl Meter {
             EventKind::OperationUnknown { operation, client, kind, .. } => {
                 self.on_failed(at, *client, *operation, *kind, Ending::Unknown);
             }
-            _ => self.observe_change(event),
+            _ => {
+                self.observe_repair(event);
+                self.observe_failover(world, event);
+            }
         }
     }
 
-    /// Handles faults and changes to the cluster, as opposed to ordinary traffic.
-    fn observe_change(&mut self, event: &Event) {
+    fn observe_repair(&mut self, event: &Event) {
         let at = event.at;
         match &event.kind {
             EventKind::RepairStarted { server, group } => {
@@ -177,25 +181,59 @@ impl Meter {
             EventKind::RotRepaired { server, file, .. } => {
                 Arc::make_mut(&mut self.rot_repairs).on_ended(at, &(*server, *file));
             }
-            EventKind::ServerKilled { server }
-            | EventKind::DiskWiped { server }
-            | EventKind::ServerCrashed { server, .. }
-            | EventKind::ServerPaused { server } => self.failovers().on_stopped(at, *server),
-            EventKind::LinkCut { first, second } => self.failovers().on_cut(at, &[*first, *second]),
-            EventKind::LinkCutOneWay { from, to } => self.failovers().on_cut(at, &[*from, *to]),
-            EventKind::Partitioned { side, .. } => self.failovers().on_cut(at, side),
-            EventKind::AllHealed => self.failovers().on_all_healed(),
-            EventKind::LinkHealed { first, second } => self.failovers().on_link_healed(&[*first, *second]),
-            EventKind::ServerResumed { server } => self.failovers().on_resumed(*server),
-            EventKind::Suspected { server } => self.failovers().on_suspected(at, *server),
-            EventKind::HeardAgain { server } => self.failovers().on_heard(*server),
-            EventKind::BecameCandidate { group, .. } => self.failovers().on_candidate(at, *group),
-            EventKind::ElectionStarted { group, .. } => self.failovers().on_election(at, *group),
-            EventKind::BecamePrimary { server, group, epoch } => {
-                self.failovers().on_primary(at, *group, *epoch, *server);
+            EventKind::Trimmed { server, group } => Arc::make_mut(&mut self.repairs).abandon(&(*server, *group)),
+            // A write may have replaced an earlier corrupt copy without a repair.
+            EventKind::CopyRotted { server, file, .. } => {
+                Arc::make_mut(&mut self.rot_repairs).abandon(&(*server, *file));
             }
             _ => {}
         }
+    }
+
+    fn observe_failover(&mut self, world: &impl Oracle, event: &Event) {
+        let at = event.at;
+        let is_working = |server, group| world.is_working_primary(server, group);
+        match &event.kind {
+            EventKind::ServerKilled { .. }
+            | EventKind::DiskWiped { .. }
+            | EventKind::ServerCrashed { .. }
+            | EventKind::ServerPaused { .. }
+            | EventKind::ServerRemoved { .. }
+            | EventKind::ServerResumed { .. }
+            | EventKind::ServerRestarted { .. }
+            | EventKind::LinkCut { .. }
+            | EventKind::LinkCutOneWay { .. }
+            | EventKind::Partitioned { .. }
+            | EventKind::LinkHealed { .. }
+            | EventKind::AllHealed => self.failovers().check_all(at, is_working),
+            // An entry that changes no file may change the voters.
+            EventKind::SteppedDown { group, .. } | EventKind::EntryOnDisk { group, .. } => {
+                self.failovers().check(at, *group, is_working);
+            }
+            EventKind::Protocol { group, fact, .. } if fact.serves_clients().is_some() => {
+                self.failovers().check(at, *group, is_working);
+            }
+            EventKind::Suspected { server } => self.failovers().on_suspected(at, *server),
+            EventKind::HeardAgain { server } => self.failovers().on_heard(*server),
+            EventKind::BecameCandidate { server, group, .. } => self.failovers().on_candidate(at, *group, *server),
+            EventKind::ElectionStarted { group, .. } => self.failovers().on_election(at, *group),
+            EventKind::BecamePrimary { server, group, epoch } => {
+                if let Some(failover) = self.failovers().on_primary(at, *group, *epoch, *server)
+                    && !world.is_unused(*group)
+                {
+                    self.failovers().add(failover);
+                }
+                self.failovers().check(at, *group, is_working);
+                self.lag(*group).on_log_end(*server, *epoch, world.last_on_disk(*server, *group));
+            }
+            _ => {}
+        }
+    }
+
+    /// The number of pending operations that have waited for so long that they count against availability.
+    #[must_use]
+    pub fn hanging_operations(&self, now: Time) -> u64 {
+        self.writes.hanging(now) + self.reads.hanging(now) + self.calls.hanging(now)
     }
 
     /// The acknowledged version that a read missed, if it was stale.

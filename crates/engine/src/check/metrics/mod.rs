@@ -1,4 +1,6 @@
 //! Metrics: how well a cluster served its clients, and what that cost. All times are virtual, in whole microseconds.
+//!
+//! `docs/metrics.md` defines each metric that the lab and the reports show.
 
 mod copies;
 mod failover;
@@ -44,7 +46,7 @@ pub struct Metrics {
     pub damaged_reads: u64,
     /// The current and past replication lag of each replica, in the groups that were written to.
     pub lags: Vec<ReplicaLag>,
-    /// The last failovers of data and services, at most [`FAILOVERS_LIMIT`], oldest first.
+    /// The last failovers of data and services and the longest one, at most [`FAILOVERS_LIMIT`], oldest first.
     pub failovers: Vec<FailoverTimes>,
     /// How many failovers there were.
     pub failover_count: u64,

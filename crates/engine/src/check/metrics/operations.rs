@@ -7,6 +7,9 @@ use serde::Serialize;
 use super::times::{TimeRecorder, Times};
 use crate::sim::{NodeId, OperationId, Span, Time};
 
+/// A pending operation hangs once it has waited longer than this, and longer than the slowest success.
+const HANGS_AFTER: Span = Span::from_millis(1_000);
+
 /// The metrics for one kind of operation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Operations {
@@ -20,8 +23,8 @@ pub struct Operations {
     pub unknown: u64,
     /// The total number of retries.
     pub retries: u64,
-    /// The share of finished operations that succeeded, in hundredths of a percent: 9950 means 99.5 %. `None` if none
-    /// has finished.
+    /// The share of successes among the operations that have finished or hang, in hundredths of a percent: 9950 means
+    /// 99.5 %. An operation hangs once it has waited for over a second, and longer than the slowest success.
     pub availability_hundredths: Option<u64>,
     /// Successful operations per second, in hundredths.
     pub per_second_hundredths: u64,
@@ -30,6 +33,14 @@ pub struct Operations {
     /// The longest time that any one client waited without a success. A gap starts at a request, or at the last success
     /// if more operations were pending. It ends at the next success, or else at the last failure.
     pub longest_gap: Span,
+}
+
+impl Operations {
+    /// How many are still waiting for an answer.
+    #[must_use]
+    pub fn pending(&self) -> u64 {
+        self.started.saturating_sub(self.ok + self.refused + self.unknown)
+    }
 }
 
 /// How an operation ended.
@@ -97,6 +108,11 @@ impl OperationRecorder {
         }
     }
 
+    pub fn hanging(&self, now: Time) -> u64 {
+        let threshold = HANGS_AFTER.max(self.latency.longest());
+        self.under_way.values().filter(|started| now.since(**started) > threshold).count() as u64
+    }
+
     pub fn operations(&self, from: Time, until: Time) -> Operations {
         let Operations { ok, refused, unknown, .. } = self.counts;
         let open_gap = |gap: &Gap| {
@@ -105,7 +121,7 @@ impl OperationRecorder {
         };
         let open = self.gaps.values().filter_map(open_gap).max().unwrap_or(Span::ZERO);
         Operations {
-            availability_hundredths: (ok * 10_000).checked_div(ok + refused + unknown),
+            availability_hundredths: (ok * 10_000).checked_div(ok + refused + unknown + self.hanging(until)),
             per_second_hundredths: ok
                 .saturating_mul(100_000_000)
                 .checked_div(until.since(from).as_micros())

@@ -38,6 +38,10 @@ impl<K: Ord> RepairRecorder<K> {
         }
     }
 
+    pub fn abandon(&mut self, key: &K) {
+        self.under_way.remove(key);
+    }
+
     pub fn repairs(&self) -> Repairs {
         Repairs { started: self.started, time: self.time.times() }
     }

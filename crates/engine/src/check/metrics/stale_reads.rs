@@ -32,7 +32,8 @@ impl StaleReads {
                 let Some((floor, was_deleted)) = self.forget_floor(operation) else { return };
                 let is_rightly_absent = version.is_none() && (was_deleted || world.may_be_absent(file));
                 let is_older = world.version_found(operation).is_some_and(|found| found < floor);
-                if let Some(missed) = (is_older && !is_rightly_absent).then_some(floor).or(world.missed_by(operation)) {
+                let missed = if is_older && !is_rightly_absent { Some(floor) } else { world.missed_by(operation) };
+                if let Some(missed) = missed {
                     self.missed.insert(operation, missed);
                     self.count += 1;
                 }

@@ -58,6 +58,10 @@ impl TimeRecorder {
         }
     }
 
+    pub fn longest(&self) -> Span {
+        Span::from_micros(self.most_us)
+    }
+
     pub fn times(&self) -> Times {
         let percentile = |quantile: f64| {
             let found = self.histogram.as_ref().map_or(0, |histogram| histogram.value_at_quantile(quantile));
