@@ -140,6 +140,10 @@ pub enum Claim {
     AppliedTwice,
     /// These servers have updates that their leader lacks, and no longer follow it.
     Diverged(Vec<ServerId>),
+    /// The disks of these servers have this version instead of the data. It is newer, and was not acknowledged.
+    Unacknowledged { servers: Vec<ServerId>, version: Version },
+    /// This primary keeps its role if it restarts with an empty disk.
+    ResumesEmpty(ServerId),
 }
 
 /// Two running sites whose disks have different contents of a file.
@@ -182,22 +186,20 @@ impl fmt::Display for Claim {
             Self::LostAt(losses) => {
                 formatter.write_str(&named(&losses.iter().map(|(server, _)| *server).collect::<Vec<_>>()))
             }
-            Self::StoppedHolders { servers, paused } => {
-                let state = match *paused {
-                    0 => "down",
-                    all if all == servers.len() => "paused",
-                    _ => "down or paused",
-                };
-                match servers.as_slice() {
-                    [one] => write!(formatter, "the disk of {one}, which is {state}"),
-                    more => write!(formatter, "the disks of {}, which are {state}", named(more)),
-                }
-            }
-            Self::Lacks(server) | Self::OnlyInReach(server) | Self::Received(server) | Self::Answered(server) => {
+            Self::StoppedHolders { servers, paused } => write_stopped(formatter, servers, *paused),
+            Self::Lacks(server)
+            | Self::ResumesEmpty(server)
+            | Self::OnlyInReach(server)
+            | Self::Received(server)
+            | Self::Answered(server) => {
                 write!(formatter, "{server}")
             }
             Self::Differ(difference) => formatter.write_str(&named(&difference.sites)),
             Self::Has { server, version } => write!(formatter, "{server} has {version}"),
+            Self::Unacknowledged { servers, version } => {
+                let have = if servers.len() == 1 { "has" } else { "have" };
+                write!(formatter, "{} {have} {version}, which was not acknowledged", named(servers))
+            }
             Self::Shards { left: 0, all } => write!(formatter, "none of its {all} shards"),
             Self::Shards { left, all } => write!(formatter, "{left} of its {all} shards"),
             Self::ShardsNeeded(count) | Self::InSyncNeeded(count) | Self::ReadReaches(count) => {
@@ -258,6 +260,18 @@ impl fmt::Display for Claim {
             | Self::FailoverIsManual
             | Self::WaitsForOperator => Ok(()),
         }
+    }
+}
+
+fn write_stopped(formatter: &mut fmt::Formatter<'_>, servers: &[ServerId], paused: usize) -> fmt::Result {
+    let state = match paused {
+        0 => "down",
+        all if all == servers.len() => "paused",
+        _ => "down or paused",
+    };
+    match servers {
+        [one] => write!(formatter, "the disk of {one}, which is {state}"),
+        more => write!(formatter, "the disks of {}, which are {state}", named(more)),
     }
 }
 

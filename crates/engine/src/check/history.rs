@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder};
+use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder, edit};
 use crate::sim::{FileId, OperationId, SharedMap, Time};
 
 /// A write that a server has logged.
@@ -16,7 +16,7 @@ use crate::sim::{FileId, OperationId, SharedMap, Time};
 struct LoggedWrite {
     /// Its parents in the graph.
     replaces: Revisions,
-    deletes: bool,
+    contents: Contents,
     /// How many writes of the file had been logged before.
     order: u64,
     /// Its own epoch, or a later one in which a server acknowledged it.
@@ -30,6 +30,15 @@ struct LoggedWrite {
     recorded: Recorded,
     /// The first operation that began after its ack.
     ended_before: Option<OperationId>,
+}
+
+/// What a write leaves in its file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Contents {
+    Deleted,
+    /// Intact bytes that are not a whole number.
+    Text,
+    Other,
 }
 
 /// Whether a write is already in `FileHistory::losses` and in `FileHistory::lost`.
@@ -81,6 +90,10 @@ struct FileHistory {
     latest: Option<(OperationId, Version)>,
     /// An acknowledged deletion that began after a write, and that this write survives because the two are concurrent.
     overridden: Option<Revision>,
+    /// An acknowledged deletion that a concurrent write survives, whichever of the two began first.
+    concurrent_deletion: Option<Revision>,
+    /// Of the writes that reached a server only after they had been replaced, the one with the latest timestamp.
+    delayed: Option<(Time, Revision)>,
     /// If its values are recorded: the acknowledged changes that no acknowledged change is known to account for.
     unaccounted: Option<Vec<Revision>>,
     /// The last revision that repeated an acknowledged write, and the later acknowledged write that it replaced.
@@ -108,7 +121,11 @@ pub struct WriteHistory {
 impl WriteHistory {
     /// A write was logged.
     pub fn on_logged(&mut self, update: &Update) {
-        let deletes = update.change == Change::Delete;
+        let contents = match &update.change {
+            Change::Delete => Contents::Deleted,
+            Change::Put(content) if !content.is_corrupt() && edit::is_text(content.bytes()) => Contents::Text,
+            Change::Put(_) | Change::Edit(_) => Contents::Other,
+        };
         let history = self.file(update.file);
         let revision = update.revision();
         let order = history.count;
@@ -117,7 +134,7 @@ impl WriteHistory {
         let replaces = update.replaces.clone();
         let written = LoggedWrite {
             replaces,
-            deletes,
+            contents,
             order,
             answered_in,
             timestamp: None,
@@ -226,8 +243,10 @@ impl WriteHistory {
 
     /// A server gave a write a timestamp.
     pub fn on_timestamped(&mut self, file: FileId, revision: Revision, timestamp: Time) {
-        if let Some(written) = self.file(file).written.get_mut(&revision) {
-            written.timestamp = written.timestamp.max(Some(timestamp));
+        let history = self.file(file);
+        match history.written.get_mut(&revision) {
+            Some(written) => written.timestamp = written.timestamp.max(Some(timestamp)),
+            None => history.delayed = history.delayed.max(Some((timestamp, revision))),
         }
     }
 
@@ -235,7 +254,8 @@ impl WriteHistory {
     pub(crate) fn on_deletion_forgotten(&mut self, file: FileId, revision: Revision) {
         let history = self.file(file);
         if let Some(written) = history.written.get_mut(&revision) {
-            (written.is_forgotten, history.has_forgotten) = (true, true);
+            written.is_forgotten = true;
+            history.has_forgotten = true;
         }
     }
 
@@ -295,7 +315,7 @@ impl WriteHistory {
         let history = self.files.get(&file)?;
         let known = history.frontier.as_slice().iter().filter_map(|one| Some((*one, history.written.get(one)?)));
         let (revision, written) = known.max_by_key(|(_, written)| written.order)?;
-        Some(Acknowledged { revision, deletes: written.deletes })
+        Some(Acknowledged { revision, deletes: written.contents == Contents::Deleted })
     }
 
     /// Whether `revision` is `ancestor` or one of its descendants.
@@ -366,7 +386,9 @@ impl FileHistory {
         concurrent.push(revision);
         // A value beside a concurrent deletion means that the file exists, and the tombstone is free to expire.
         self.overridden.take_if(|deletion| deletion.write.operation < revision.write.operation);
+        self.concurrent_deletion = None;
         if concurrent.iter().any(|one| !self.deletes(*one)) {
+            self.concurrent_deletion = concurrent.iter().copied().rfind(|one| self.deletes(*one));
             let last = concurrent.iter().max_by_key(|one| one.write.operation);
             self.overridden = last.copied().filter(|last| self.deletes(*last)).or(self.overridden);
             concurrent.retain(|one| !self.deletes(*one));
@@ -431,7 +453,7 @@ impl FileHistory {
     }
 
     fn deletes(&self, revision: Revision) -> bool {
-        self.written.get(&revision).is_some_and(|written| written.deletes)
+        self.written.get(&revision).is_some_and(|written| written.contents == Contents::Deleted)
     }
 
     /// Orders two concurrent writes by the epoch of their acknowledgement, then by logging order. The earlier one is

@@ -78,6 +78,16 @@ pub trait Oracle {
     /// The members of an unmanaged group, except those removed from the cluster.
     fn fixed_members(&self, group: GroupId) -> Vec<ServerId>;
 
+    /// Whether a server runs as the group's primary, and reaches a majority of the nodes that choose the primary.
+    fn is_working_primary(&self, server: ServerId, _group: GroupId) -> bool {
+        self.is_up(server)
+    }
+
+    /// Whether the cluster has files or services, but none in this group.
+    fn is_unused(&self, _group: GroupId) -> bool {
+        false
+    }
+
     /// Whether a server is running.
     fn is_up(&self, server: ServerId) -> bool;
 
@@ -110,6 +120,11 @@ pub trait Oracle {
 
     /// The epoch in which a running server leads, if it would answer a client's read as the primary at this moment.
     fn answers_reads_in(&self, server: ServerId, group: GroupId) -> Option<Epoch>;
+
+    /// Whether a change stores corrupt bytes, as an edit of a corrupt copy does.
+    fn writes_corrupt_data(&self, _operation: OperationId) -> bool {
+        false
+    }
 
     /// Whether a change was reported as refused. False if the operation is no longer remembered.
     fn was_refused(&self, operation: OperationId) -> bool;

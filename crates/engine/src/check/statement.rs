@@ -43,17 +43,24 @@ impl Statement {
         Self(vec![Part::Quote(text.into())])
     }
 
-    /// The same claim about several files, without any words.
+    /// One claim about each of several files. It prints nothing.
     #[must_use]
     pub fn about(files: impl Iterator<Item = FileId>, claim: Claim) -> Self {
         Self(vec![Part::About(files.collect(), claim)])
     }
 
-    /// The same statement, continued.
+    /// Appends a phrase.
     #[must_use]
     pub fn then(mut self, phrase: impl Phrase) -> Self {
         phrase.add_to(&mut self);
         self
+    }
+
+    /// Inserts words after the first occurrence of a claim, if the statement makes it.
+    pub(crate) fn insert_after(&mut self, claim: &Claim, words: &'static str) {
+        if let Some(index) = self.0.iter().position(|part| matches!(part, Part::Claim(own) if own == claim)) {
+            self.0.insert(index + 1, Part::Words(words));
+        }
     }
 
     /// Clauses joined with commas, and with "and" before the last.
@@ -68,7 +75,7 @@ impl Statement {
         clauses.into_iter().enumerate().fold(say![], |all, (place, clause)| all.then(separator(place)).then(clause))
     }
 
-    /// The same statement about an earlier moment.
+    /// Its text in the past tense.
     #[must_use]
     pub fn in_the_past(&self) -> String {
         format!("{self:#}")

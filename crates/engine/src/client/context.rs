@@ -13,6 +13,9 @@ struct SeenFile {
     revisions: BTreeSet<Revision>,
     /// The values that it knows and that no other one replaces. A stale read takes none of them away.
     values: Vec<(VersionVector, Option<Content>)>,
+    /// The vector of its last write. Its next write replaces at least what that one did.
+    written_vector: VersionVector,
+    written_revision: Option<Revision>,
 }
 
 /// What all clients know of one file.
@@ -58,6 +61,8 @@ impl Contexts {
     pub fn on_written(&mut self, client: ClientId, file: FileId, revision: Option<Revision>, value: Option<Content>) {
         let seen = self.file(file).clients.entry(client).or_default();
         seen.revisions.extend(revision);
+        seen.written_vector = seen.vector.clone();
+        seen.written_revision = revision;
         seen.values = vec![(seen.vector.clone(), value)];
     }
 
@@ -85,6 +90,28 @@ impl Contexts {
             }
             seen.revisions.insert(copy.revision());
         }
+    }
+
+    /// Chooses the sibling that a client edits, and makes its next write leave the other values alone.
+    ///
+    /// A vector has one entry per client, so a write always replaces its own client's earlier writes. If one of those
+    /// is among the siblings, the client edits that one, and otherwise the newest.
+    pub fn begin_edit(&mut self, client: ClientId, file: FileId, siblings: &[Sibling]) -> Option<Revision> {
+        let seen = self.file(file).clients.entry(client).or_default();
+        let values = || siblings.iter().filter(|sibling| sibling.copy.content.is_some());
+        let own = values().filter(|sibling| seen.written_vector.has_seen(&sibling.vector));
+        let base = Copy::newest(own.map(|sibling| &sibling.copy))
+            .or_else(|| Copy::newest(values().map(|sibling| &sibling.copy)))
+            .map(Copy::revision);
+        seen.vector = seen.written_vector.clone();
+        seen.revisions = seen.written_revision.into_iter().collect();
+        for Sibling { copy, vector } in siblings {
+            if copy.content.is_none() || Some(copy.revision()) == base {
+                seen.vector = seen.vector.merged(vector);
+                seen.revisions.insert(copy.revision());
+            }
+        }
+        base
     }
 
     /// A client has read what a site has, and forgets what it knew before.

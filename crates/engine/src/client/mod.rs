@@ -53,6 +53,8 @@ pub enum Refusal {
     Corrupt,
     /// A restore is running.
     Restoring,
+    /// The file to increment holds a text that is not a whole number.
+    NotANumber,
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -135,7 +137,7 @@ impl Client {
         Self { id, settings, directory, pending: BTreeMap::new(), tick, ticking: false }
     }
 
-    /// The same client in a cluster with this timing. With long timeouts it checks them as rarely as the coordinator does.
+    /// Sets the cluster's timing. A client checks long timeouts as rarely as the coordinator does.
     pub(crate) fn with_timing(self, timing: Timing) -> Self {
         Self { tick: tick(&self.settings, timing.coordinator_unit().divided_by(2), timing.round_trip), ..self }
     }
@@ -269,8 +271,7 @@ impl Client {
             Answer::Done { version } => Outcome::Done(version),
             Answer::Found(copy) => Outcome::Found(copy),
             Answer::Siblings(siblings) => {
-                let newest =
-                    siblings.iter().map(|one| &one.copy).max_by_key(|copy| (copy.content.is_some(), copy.version));
+                let newest = Copy::newest(siblings.iter().map(|one| &one.copy));
                 let outcome = Outcome::Found(newest.cloned());
                 effects.push(ClientEffect::Saw { operation, siblings });
                 outcome

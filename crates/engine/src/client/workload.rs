@@ -190,7 +190,8 @@ impl Generator {
     /// Changes the rate or the read share from now on, keeping the same files and random streams.
     pub fn change(&mut self, workload: Workload, now: Time) {
         if workload.rate_per_second_hundredths != self.workload.rate_per_second_hundredths {
-            (self.changed, self.taken) = (now, 0);
+            self.changed = now;
+            self.taken = 0;
             let rate = u64::from(workload.rate_per_second_hundredths.max(1));
             self.offset = Span::from_micros(MICROS_PER_HUNDRED_SECONDS / rate);
             self.workload = workload;

@@ -73,6 +73,7 @@ pub const fn refusal(refusal: Refusal) -> &'static str {
         Refusal::NoAnswer => "it got no result in time",
         Refusal::TooFewInSync => "too few servers are in sync, so the request had no effect",
         Refusal::Restoring => "a restore is running, so the request had no effect",
+        Refusal::NotANumber => "the file is not a whole number, so the increment had no effect",
         Refusal::DiskFull => "the server's disk is full, so the request had no effect",
         Refusal::Corrupt => "the copy is corrupt, so the server refuses to serve it",
     }

@@ -336,7 +336,7 @@ texts! { names:
         format!("The backup {backup} was destroyed.");
     EventKind::RestoreStarted { backup, point } =>
         "restore starts".to_owned(),
-        format!("An operator started to restore every file from {backup}, as of {}.", Time::ZERO + *point);
+        format!("An operator started to restore every file from {backup}, using its data from {}.", Time::ZERO + *point);
     EventKind::RestoreFinished { backup, lost_writes: 0 } =>
         "restored".to_owned(),
         format!("The restore from {backup} has finished.");

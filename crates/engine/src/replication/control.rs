@@ -35,8 +35,18 @@ pub enum ControlMessage {
     Directive(Directive),
     /// Member of a group → coordinator.
     Report(MemberReport),
-    /// Between the nodes of a coordinator of three.
+    /// Between the nodes of the coordinator.
     Consensus(ConsensusMessage),
+    /// Node of the coordinator → its leader: the result of the node's own failure detector.
+    #[non_exhaustive]
+    Observation {
+        /// The servers whose heartbeats arrive.
+        heard: Box<[ServerId]>,
+        /// The servers that have been silent for too long.
+        silent: Box<[ServerId]>,
+    },
+    /// Leader of the coordinator → the nodes that should not succeed it: it has resigned.
+    Resigned,
 }
 
 /// An instruction from the coordinator to a member of a group that has a primary.
@@ -106,8 +116,13 @@ impl Payload for ControlMessage {
 
     fn cargo(&self) -> Cargo {
         match self {
-            Self::Heartbeat { .. } | Self::Lease { .. } => Cargo::plain(MessageKind::Heartbeat),
-            Self::PartIn { .. } => Cargo::plain(MessageKind::Control),
+            Self::Heartbeat { .. }
+            | Self::Lease { .. }
+            | Self::Observation { .. }
+            | Self::Consensus(ConsensusMessage::Decide { .. } | ConsensusMessage::Accepted { .. }) => {
+                Cargo::plain(MessageKind::Heartbeat)
+            }
+            Self::PartIn { .. } | Self::Resigned => Cargo::plain(MessageKind::Control),
             Self::Directive(Directive::Prepare { epoch }) | Self::Report(MemberReport::Promise { epoch, .. }) => {
                 Cargo::in_epoch(MessageKind::Election, *epoch)
             }
@@ -120,9 +135,6 @@ impl Payload for ControlMessage {
                 | MemberReport::MayLeave { epoch, .. }
                 | MemberReport::Refused { current: epoch },
             ) => Cargo::in_epoch(MessageKind::Control, *epoch),
-            Self::Consensus(ConsensusMessage::Decide { .. } | ConsensusMessage::Accepted { .. }) => {
-                Cargo::plain(MessageKind::Heartbeat)
-            }
             Self::Consensus(
                 ConsensusMessage::RequestVote { .. }
                 | ConsensusMessage::Vote { .. }

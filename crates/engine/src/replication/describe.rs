@@ -51,7 +51,7 @@ pub trait Describe {
     /// What happened at the server, which is a member of the group: one plain sentence.
     fn sentence(&self, server: ServerId, group: GroupId, names: FileNames<'_, '_>) -> String;
 
-    /// The same in a few words, to show beside the server in a diagram.
+    /// What happened, in a few words, to show beside the server in a diagram.
     fn label(&self) -> String;
 
     /// How much it matters.
@@ -65,7 +65,7 @@ pub trait Describe {
         None
     }
 
-    /// The same, mutably, for renumbering files.
+    /// The file that it names, mutably, for renumbering files.
     fn file_mut(&mut self) -> Option<&mut FileId> {
         None
     }

@@ -55,7 +55,7 @@ impl Roles {
     /// An elected leader, and its followers.
     pub const ELECTED: Self = Self { leader: "leader", follower: "follower", epoch: "term", is_appointed: false };
 
-    /// The same roles, with another word for the leader.
+    /// Sets the word for the leader.
     #[must_use]
     pub const fn led_by(self, leader: &'static str) -> Self {
         Self { leader, ..self }
@@ -132,13 +132,13 @@ impl Description {
         }
     }
 
-    /// The same with a leader.
+    /// Gives the group a leader.
     #[must_use]
     pub const fn with_roles(self, roles: Roles) -> Self {
         Self { roles: Some(roles), ..self }
     }
 
-    /// The same on `servers` servers of the ring, with these read and write quorums.
+    /// Puts each file on `servers` servers of the ring, with these read and write quorums.
     #[must_use]
     pub const fn with_quorums(self, servers: usize, read: usize, write: usize) -> Self {
         Self { servers: Some(servers), quorums: Some(Quorums { read, write }), ..self }
@@ -146,13 +146,13 @@ impl Description {
             .with(Property::CountsOnlyDisks)
     }
 
-    /// The same with one shard on each server, of which `needed` rebuild the file.
+    /// Puts one shard on each server, of which `needed` rebuild the file.
     #[must_use]
     pub const fn with_shards(self, needed: usize) -> Self {
         Self { shards_needed: Some(needed), ..self }
     }
 
-    /// The same with servers that each accept writes by themselves.
+    /// Lets each server accept writes by itself.
     #[must_use]
     pub const fn with_sites(self, sites: Sites) -> Self {
         Self { sites: Some(sites), ..self }
@@ -162,7 +162,7 @@ impl Description {
             .with(Property::CanDiverge)
     }
 
-    /// The same with one more property.
+    /// Adds a property.
     #[must_use]
     pub const fn with(self, property: Property) -> Self {
         Self { properties: self.properties.with(property), ..self }
@@ -210,7 +210,7 @@ impl Description {
         self.has(Property::AnyMemberServes)
     }
 
-    /// The same for a file that asks for its own number of copies.
+    /// The description of a file that asks for its own number of copies.
     pub(crate) const fn on_servers(self, servers: usize) -> Self {
         if self.servers.is_some() { Self { servers: Some(servers), ..self } } else { self }
     }
@@ -299,7 +299,7 @@ impl Description {
         if self.splits_files() { "shard" } else { "copy" }
     }
 
-    /// The same description as a [`Redundancy`].
+    /// This description as a [`Redundancy`].
     #[must_use]
     pub const fn redundancy(self) -> Redundancy {
         match (self.servers, self.quorums, self.shards_needed) {

@@ -8,7 +8,8 @@ use super::DataType;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Edit {
-    /// Adds to the number in the file. Anything that is no number counts as 0.
+    /// Adds to the number in the file. An empty or deleted file counts as 0. The request is refused if the file
+    /// holds any other text, but a text that is written at the same time counts as 0 too.
     Increment(i64),
     /// Adds a line, unless the file has it.
     Add(String),
@@ -88,6 +89,14 @@ impl Edit {
 /// The whole number that a file contains.
 pub(crate) fn number(bytes: &[u8]) -> Option<i64> {
     core::str::from_utf8(bytes.trim_ascii()).ok()?.parse().ok()
+}
+
+/// Whether a file contains something other than a whole number.
+pub(crate) fn is_text(bytes: &[u8]) -> bool {
+    // Every write is tested, so a large file must not be decoded.
+    let is_numeric = |byte: &u8| byte.is_ascii_digit() || matches!(byte, b'+' | b'-');
+    let trimmed = bytes.trim_ascii();
+    !trimmed.is_empty() && (!trimmed.iter().all(is_numeric) || number(trimmed).is_none())
 }
 
 pub(crate) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {

@@ -48,6 +48,7 @@ mod store;
 mod stored;
 mod timing;
 mod update;
+pub(crate) mod value;
 
 pub use acks::{AckTerms, AckWhen, Acks};
 #[doc(hidden)]

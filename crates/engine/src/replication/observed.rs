@@ -149,6 +149,12 @@ pub trait Observed: Protocol {
         false
     }
 
+    /// The update of a file that it has just logged, if the protocol merges changes.
+    #[doc(hidden)]
+    fn crdt_update(&self, _file: FileId) -> Option<std::sync::Arc<dyn super::value::CrdtUpdate>> {
+        None
+    }
+
     /// Whether its values include an operation, if the protocol merges changes.
     fn has_applied(&self, _operation: crate::sim::OperationId) -> bool {
         false
@@ -194,7 +200,7 @@ pub trait Observed: Protocol {
         Vec::new()
     }
 
-    /// The same for what it has in memory and may still write to some disk, apart from [`Observed::file_map`].
+    /// The copies or shards in its memory that it may still write to some disk, apart from [`Observed::file_map`].
     fn pending(&self, _file: FileId) -> Vec<(u8, super::Copy)> {
         Vec::new()
     }

@@ -81,7 +81,7 @@ impl Offered {
         Self { name, about, label, also: &[], choice, brief: "", says }
     }
 
-    /// The same, with these words before its value.
+    /// Sets the words that are shown before its value.
     #[must_use]
     pub const fn with_brief(self, brief: &'static str) -> Self {
         Self { brief, ..self }

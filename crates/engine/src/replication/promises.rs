@@ -47,7 +47,7 @@ pub enum ReadsForward {
 pub enum ReadsAnywhere {
     /// Nothing: they may get a stale version.
     Unpromised,
-    /// The same as for reads from the primary, as long as no server is removed from the group. A removed server keeps
+    /// What reads from the primary get, as long as no server is removed from the group. A removed server keeps
     /// serving reads until it learns of its removal.
     AsFromPrimary,
     /// They may get a stale version indefinitely, because no background process repairs stale copies.
@@ -120,7 +120,7 @@ impl DecidedBy {
 pub enum Consistency {
     /// As if there were a single copy: a read sees every write acknowledged before it.
     Linearizable,
-    /// The same, as long as no election begins.
+    /// Linearizable, as long as no election begins.
     LinearizableUntilFailover,
     /// A read may miss acknowledged writes. Once writes stop, all copies converge.
     Eventual,
@@ -218,7 +218,7 @@ impl Contract {
         sentences
     }
 
-    /// The same for a group in which any member collects the acks of a write.
+    /// The sentences for a group in which any member collects the acks of a write.
     fn leaderless_sentences(&self) -> Vec<String> {
         let mut sentences = Promises { reads: ReadsForward::Never, ..self.promises }.sentences();
         let keeps = match (self.promises.keeps, self.writes) {

@@ -21,7 +21,7 @@ pub(super) trait RotRepair: Protocol {
 
     /// Replaces the corrupt copy in memory and on disk, if `copy` is intact and of the same write. Returns whether it
     /// did.
-    fn mend(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut Out<Self>) -> bool;
+    fn repair_copy(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut Out<Self>) -> bool;
 
     /// Whether a copy passes the checksum, or no checksum is verified.
     fn passes_check(&self, copy: &Copy) -> bool {
@@ -45,11 +45,19 @@ pub(super) trait RotRepair: Protocol {
     }
 
     /// Refuses an edit of a corrupt copy, as it would a read, and starts the repair. Returns whether it did.
-    fn refuses_edit(&self, caller: (NodeId, OperationId), file: FileId, change: &Change, out: &mut Out<Self>) -> bool {
+    fn refuse_edit_if_corrupt(
+        &self,
+        caller: (NodeId, OperationId),
+        file: FileId,
+        change: &Change,
+        out: &mut Out<Self>,
+    ) -> bool {
         let copy = self.latest_files().get(&file);
-        matches!(change, Change::Edit(_))
-            && copy.is_some_and(|copy| !self.passes_check(copy))
-            && !self.serve(caller, file, copy.cloned(), out)
+        if !matches!(change, Change::Edit(_)) || copy.is_none_or(|copy| self.passes_check(copy)) {
+            return false;
+        }
+        let is_served = self.serve(caller, file, copy.cloned(), out);
+        !is_served
     }
 
     /// A read or the scrub has met a corrupt copy. Without checksums nobody notices.
@@ -61,15 +69,15 @@ pub(super) trait RotRepair: Protocol {
     }
 
     /// Repairs a file from the server's own log, if it can.
-    fn mend_from_log(&mut self, file: FileId, out: &mut Out<Self>) -> bool {
-        self.logged_copy(file).is_some_and(|copy| self.mend(self.identity().server, file, &copy, out))
+    fn repair_from_log(&mut self, file: FileId, out: &mut Out<Self>) -> bool {
+        self.logged_copy(file).is_some_and(|copy| self.repair_copy(self.identity().server, file, &copy, out))
     }
 
     /// Checks all copies, repairs what the log still has, and asks the others for the rest, which it returns.
-    fn mend_all(&mut self, out: &mut Out<Self>) -> Vec<FileId> {
+    fn repair_all_copies(&mut self, out: &mut Out<Self>) -> Vec<FileId> {
         let corrupt = self.latest_files().iter().filter(|(_, copy)| !self.passes_check(copy));
         let mut left: Vec<FileId> = corrupt.map(|(file, _)| *file).collect();
-        left.retain(|file| !self.mend_from_log(*file, out));
+        left.retain(|file| !self.repair_from_log(*file, out));
         for file in &left {
             self.fetch_good_copy(*file, out);
         }
@@ -84,7 +92,7 @@ pub(super) trait RotRepair: Protocol {
     /// Another member has sent its copy.
     fn on_good_copy(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut Out<Self>) {
         if self.latest_files().get(&file).is_some_and(|own| !own.is_sound()) {
-            self.mend(from, file, copy, out);
+            self.repair_copy(from, file, copy, out);
         }
     }
 

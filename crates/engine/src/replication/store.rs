@@ -86,7 +86,7 @@ impl Store {
         &self.files
     }
 
-    /// The same as a plain map. The first call after a change copies all files.
+    /// The files as a plain map. The first call after a change copies all files.
     #[must_use]
     pub fn files(&self) -> &Files {
         self.files.as_files()
@@ -227,7 +227,7 @@ impl Store {
         files.size_bytes()
     }
 
-    /// The same for updates that follow `previous`, or `None` if the logs don't match there and nothing would be
+    /// The size after the updates that follow `previous`, or `None` if the logs don't match there and nothing would be
     /// appended.
     #[must_use]
     pub fn size_bytes_after(&self, previous: Position, updates: &[Arc<Update>]) -> Option<u64> {
@@ -297,12 +297,12 @@ pub(super) fn rot(copy: Option<&mut Copy>, bit: u64) -> bool {
 
 /// Replaces a corrupt copy with a good one of the same write, in the store and in the files that reads return. Returns
 /// whether it did.
-pub(super) fn mend(store: &mut Store, shown: &mut FileMap, file: FileId, good: &Copy) -> bool {
-    let is_mended = good.is_sound() && !broken(Mutation::SkipRepair) && store.repair(file, good);
-    if is_mended {
+pub(super) fn repair_copy(store: &mut Store, shown: &mut FileMap, file: FileId, good: &Copy) -> bool {
+    let is_repaired = good.is_sound() && !broken(Mutation::SkipRepair) && store.repair(file, good);
+    if is_repaired {
         repair(shown, file, good);
     }
-    is_mended
+    is_repaired
 }
 
 /// Overwrites the bytes of the copy of the same write. Returns whether there was one.

@@ -167,7 +167,9 @@ impl<D: Durable> Volume<D> {
 
     /// Ends the caching of records. They are kept if they were flushed, and undone otherwise.
     pub(crate) fn empty_cache(&mut self, is_flushed: bool) {
-        if let Some(before) = self.before_cache.take().filter(|_| !is_flushed) {
+        if let Some(before) = self.before_cache.take()
+            && !is_flushed
+        {
             self.durable = before;
         }
     }

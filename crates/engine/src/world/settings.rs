@@ -49,7 +49,7 @@ pub struct ServiceSettings {
 pub struct WorldSettings {
     /// The zone of each initial server. Servers are numbered from 1.
     pub servers: Vec<ZoneId>,
-    /// The number of coordinator nodes: 1 or 3, or 0 if no group is managed.
+    /// The number of coordinator nodes: 1 to 7, or 0 if no group is managed.
     pub coordinators: u8,
     /// The policy of all replica groups.
     pub policy: Policy,
@@ -122,7 +122,7 @@ impl WorldSettings {
         self.protocols_in_use().any(ProtocolKind::needs_interpreter)
     }
 
-    /// The same as [`Self::needs_interpreter`].
+    /// Another name for [`Self::needs_interpreter`].
     #[must_use]
     pub fn runs_user_code(&self) -> bool {
         self.needs_interpreter()

@@ -155,7 +155,8 @@ fn a_primary_hears_only_of_updates_that_it_sent() {
         Policy { primary_replica: Settings { ack_when: AckWhen::Applied, ..Settings::default() }, ..Policy::default() },
     );
     let count = writes(&receive(&mut replica, S1, append(1, Position::default())));
-    let (epoch, previous) = (Epoch(2), Position { epoch: Epoch(2), index: 5 });
+    let epoch = Epoch(2);
+    let previous = Position { epoch: Epoch(2), index: 5 };
     let probe = Message::Append { epoch, previous, updates: Vec::new(), end_index: 5, membership: 2 };
     let effects = receive(&mut replica, S3, probe);
     assert!(sends(&effects, |message| matches!(message, Message::Mismatch { .. })));
@@ -316,7 +317,8 @@ fn truncated_updates_do_not_count_as_received() {
     for index in 1..=3 {
         receive(&mut replica, S1, append(index, Position { epoch: Epoch(u64::from(index > 1)), index: index - 1 }));
     }
-    let (epoch, previous) = (Epoch(2), Position { epoch: Epoch(1), index: 1 });
+    let epoch = Epoch(2);
+    let previous = Position { epoch: Epoch(1), index: 1 };
     let updates = vec![update_of(epoch, 2)];
     receive(&mut replica, S3, Message::Append { epoch, previous, updates, end_index: 2, membership: 2 });
     let acknowledges_after = |previous_index: u64| {

@@ -1,6 +1,6 @@
 //! What the history keeps for judging values, and the order in which clients saw the writes.
 
-use super::{LostWrite, WriteHistory};
+use super::{Contents, LostWrite, WriteHistory};
 use crate::replication::{Revision, Version};
 use crate::sim::{FileId, OperationId};
 
@@ -44,6 +44,31 @@ impl WriteHistory {
 
     pub(crate) fn overridden_deletion(&self, file: FileId) -> Option<Version> {
         Some(self.files.get(&file)?.overridden?.version)
+    }
+
+    /// An acknowledged deletion that a concurrent write survives, whichever of the two began first.
+    pub(crate) fn concurrent_deletion(&self, file: FileId) -> Option<Version> {
+        let history = self.files.get(&file)?;
+        Some(history.overridden.or(history.concurrent_deletion)?.version)
+    }
+
+    /// Whether both the last acknowledged write and the last logged one left a text that is not a number.
+    pub(crate) fn is_text(&self, file: FileId) -> bool {
+        let Some(history) = self.files.get(&file) else { return false };
+        let acknowledged = self.last_acknowledged(file).and_then(|last| history.written.get(&last.revision));
+        let logged = history.written.values().max_by_key(|written| written.order);
+        [acknowledged, logged].iter().all(|written| written.is_some_and(|written| written.contents == Contents::Text))
+    }
+
+    /// Whether both writes have timestamps, and the first one's is later.
+    pub(crate) fn outranks(&self, file: FileId, one: Revision, other: Revision) -> bool {
+        let Some(history) = self.files.get(&file) else { return false };
+        match history.delayed {
+            Some((timestamp, delayed)) if delayed == one => {
+                history.written.get(&other).and_then(|written| written.timestamp).is_some_and(|other| timestamp > other)
+            }
+            _ => history.wins_over(one, other),
+        }
     }
 
     /// Whether a server that has both revisions keeps only the first.

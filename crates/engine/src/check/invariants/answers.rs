@@ -82,7 +82,9 @@ impl DataLosses {
         let has_reached = |server: ServerId, when: AckWhen| has_reached(world, server, ack, when);
         let is_excused = |server: ServerId| self.since(ack_when, server, ack.logged);
         let primary = ack.by.map(|(primary, _)| primary);
-        if let Some(primary) = primary.filter(|_| terms.is_fenced) {
+        if let Some(primary) = primary
+            && terms.is_fenced
+        {
             // The primary itself shows an update only once it is acknowledged.
             if !has_reached(primary, ack_when.min(AckWhen::OnDisk)) && !is_excused(primary) {
                 return Some(format!("{primary} acknowledged {name} {version} before it was on its own disk"));

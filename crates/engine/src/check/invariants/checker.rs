@@ -105,6 +105,12 @@ impl Checker {
     }
 
     fn observe_one(&mut self, world: &impl Oracle, event: &Event) {
+        if let EventKind::UpdateLogged { operation, file, group, .. } = event.kind
+            && !world.policy().checksums
+            && world.writes_corrupt_data(operation)
+        {
+            self.group(world, group).durability.on_corrupt_write(event.id, file);
+        }
         match &event.kind {
             EventKind::MessageReceived { from: NodeId::Server(server), to: NodeId::Client(_), .. } => {
                 self.last_answer = Some((event.id, *server));
@@ -163,9 +169,11 @@ impl Checker {
                 self.on_acknowledged(world, event, *operation, *file, *version);
             }
             EventKind::OperationRefused { operation, file, kind, .. } => {
-                let logged =
-                    self.logged_versions(*operation).next().filter(|_| !self.duplicated_requests.contains(file));
-                if let (Some(version), Some(group)) = (logged, world.group_of(*file)) {
+                let logged = self.logged_versions(*operation).next();
+                if let Some(version) = logged
+                    && !self.duplicated_requests.contains(file)
+                    && let Some(group) = world.group_of(*file)
+                {
                     let name = world.file_name(*file);
                     let sentence =
                         format!("a write was reported as refused, but had already been logged as {name} {version}");
@@ -193,7 +201,9 @@ impl Checker {
     /// A write with a weaker ack level can be read and then lost, so reads may go back.
     fn on_write_started(&mut self, world: &impl Oracle, operation: OperationId, file: FileId) {
         let options = world.options(operation);
-        if let Some(group) = world.group_of(file).filter(|_| !options.is_empty()) {
+        if !options.is_empty()
+            && let Some(group) = world.group_of(file)
+        {
             let state = self.group(world, group);
             if options.weakens(&state.contract) {
                 state.void_reads();

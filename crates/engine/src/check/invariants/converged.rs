@@ -46,7 +46,8 @@ fn compared(world: &impl Oracle, group: GroupId) -> Result<Option<Compared>, Str
     let Some(primary) = status.leader.filter(|primary| world.is_up(*primary)) else {
         return Err(format!("{group} has no running primary"));
     };
-    if let Some(joining) = status.joining.first().filter(|_| !world.policy().is_in_sync_set_full(status.members.len()))
+    if let Some(joining) = status.joining.first()
+        && !world.policy().is_in_sync_set_full(status.members.len())
     {
         return Err(format!("{joining} has not caught up in {group}"));
     }

@@ -53,6 +53,8 @@ pub(super) struct Durability {
     damages: Vec<(EventId, ServerId, FileId)>,
     /// Each corrupt copy that was received from another server.
     taints: Vec<(EventId, ServerId, FileId)>,
+    /// When each file last got an update with corrupt bytes. It replaces the good copies too.
+    corrupt_writes: SharedMap<FileId, EventId>,
     /// Writes logged before this event have no guarantee.
     void_before: EventId,
     /// The epoch of the last manual promotion. It doesn't fence earlier primaries, so they may still get acks, and
@@ -74,6 +76,7 @@ impl Durability {
             shrinkings: Vec::new(),
             damages: Vec::new(),
             taints: Vec::new(),
+            corrupt_writes: SharedMap::default(),
             void_before: EventId(0),
             void_below: Epoch::default(),
             void_below_policy: Epoch::default(),
@@ -106,7 +109,7 @@ impl Durability {
 
     /// Records a new acknowledged write. Of the file's earlier writes, only those in `left` remain.
     pub fn insert(&mut self, file: FileId, revision: Revision, mut kept: AcknowledgedWrite, left: &[Revision]) {
-        self.look_back(file, revision, &mut kept);
+        self.apply_earlier_faults(file, revision, &mut kept);
         self.keep_only(file, left);
         self.writes.insert((file, revision), kept);
     }
@@ -120,13 +123,15 @@ impl Durability {
     }
 
     /// Accounts for what happened between logging a write and acknowledging it.
-    fn look_back(&self, file: FileId, revision: Revision, kept: &mut AcknowledgedWrite) {
+    fn apply_earlier_faults(&self, file: FileId, revision: Revision, kept: &mut AcknowledgedWrite) {
         let since = |list: &[(EventId, ServerId, FileId)]| -> BTreeSet<ServerId> {
             let since = list.iter().rev().take_while(|(event, ..)| *event > kept.since);
             since.filter(|(.., other)| *other == file).map(|(_, server, _)| *server).collect()
         };
-        (kept.corrupt, kept.tainted) = (since(&self.damages), since(&self.taints));
+        kept.corrupt = since(&self.damages);
+        kept.tainted = since(&self.taints);
         kept.is_void = kept.since < self.void_before || revision.epoch < self.void_below.max(self.void_below_policy);
+        kept.is_void |= self.corrupt_writes.get(&file).is_some_and(|event| kept.since <= *event);
     }
 
     /// Whether a write logged at `since`, which survives `survives` lost disks, would still be guaranteed if it were
@@ -141,7 +146,7 @@ impl Durability {
     ) -> bool {
         self.of(file).any(|(revision, last)| {
             let mut kept = AcknowledgedWrite { since, survives, ..last.clone() };
-            self.look_back(file, revision, &mut kept);
+            self.apply_earlier_faults(file, revision, &mut kept);
             self.holds(world, group, file, &kept)
         })
     }
@@ -225,6 +230,12 @@ impl Durability {
         self.update_writes(file, |kept| kept.corrupt.extend([server]));
     }
 
+    /// Without checksums, an edit of a corrupt copy spreads the corruption, so the file's writes lose their guarantee.
+    pub fn on_corrupt_write(&mut self, event: EventId, file: FileId) {
+        self.corrupt_writes.insert(file, event);
+        self.update_writes(file, |kept| kept.is_void = true);
+    }
+
     /// A server installed a full copy, which may contain corrupt files.
     pub fn on_full_copy(&mut self, world: &impl Oracle, event: EventId, server: ServerId, group: GroupId) {
         let files: BTreeSet<FileId> = self.damages.iter().map(|(.., file)| *file).collect();
@@ -255,11 +266,14 @@ impl Durability {
                 && !world.copy_in_memory(server, group, file).is_some_and(is_corrupt)
         };
         let is_corrupt = |server: &&ServerId| !is_repaired(**server);
-        let takes_away = !world.policy().checksums;
         let lost = || {
             let disks = self.losses.iter().rev().take_while(|event| **event > kept.since).count();
-            let taken = kept.tainted.difference(&kept.corrupt).filter(|_| takes_away);
-            disks + kept.corrupt.iter().chain(taken).filter(is_corrupt).count()
+            let corrupt = if world.policy().checksums {
+                kept.corrupt.iter().filter(is_corrupt).count()
+            } else {
+                kept.corrupt.union(&kept.tainted).filter(is_corrupt).count()
+            };
+            disks + corrupt
         };
         let has_damage =
             |server: &ServerId| (kept.corrupt.contains(server) || kept.tainted.contains(server)) && is_corrupt(&server);

@@ -170,7 +170,8 @@ impl GroupChecks {
 
     /// A server has lost writes that counted as on disk. No protocol notices that, so its guarantees end.
     pub fn on_cache_lost(&mut self, event: EventId, server: ServerId, contract: Contract) {
-        (self.contract, self.has_lost_cache) = (contract, true);
+        self.contract = contract;
+        self.has_lost_cache = true;
         self.durability.on_policy_changed(event, self.latest_epoch, contract.promises.keeps);
         self.void_reads();
         if let Some(log) = self.logs.get_mut(&server) {

@@ -55,6 +55,8 @@ pub(super) struct Consensus {
     heard_leader: Time,
     /// Whether it has heard from a leader in its term. Only then does it ignore vote requests.
     knows_leader: bool,
+    /// After a leader has resigned in favour of another node, this one starts no election before this time.
+    campaigns_from: Time,
 }
 
 impl Consensus {
@@ -72,7 +74,12 @@ impl Consensus {
             role: NodeRole::Follower,
             heard_leader: Time::ZERO,
             knows_leader: false,
+            campaigns_from: Time::ZERO,
         }
+    }
+
+    pub(super) fn node_count(&self) -> usize {
+        self.node_count.into()
     }
 
     pub(super) fn term(&self) -> u64 {
@@ -128,7 +135,25 @@ impl Consensus {
             }
             return false;
         }
-        now.since(self.heard_leader) > self.election_timeout() && self.campaign(now, out)
+        if now < self.campaigns_from || now.since(self.heard_leader) <= self.election_timeout() {
+            return false;
+        }
+        self.campaign(now, out)
+    }
+
+    /// Stops leading, and asks the other nodes to leave the next election to `successor`.
+    pub(super) fn resign(&mut self, now: Time, successor: CoordinatorId, out: &mut CoordinatorOut) {
+        self.role = NodeRole::Follower;
+        self.knows_leader = false;
+        self.postpone_campaign(now);
+        for node in (1..=self.node_count).map(CoordinatorId).filter(|node| ![self.id, successor].contains(node)) {
+            out.send(NodeId::Coordinator(node), None, ControlMessage::Resigned);
+        }
+    }
+
+    /// Starts no election until any other node's election timeout has expired.
+    pub(super) fn postpone_campaign(&mut self, now: Time) {
+        self.campaigns_from = now + self.unit.times(3 * LEADER_SILENT_UNITS);
     }
 
     /// Handles a message from another node. Returns whether this node became leader.

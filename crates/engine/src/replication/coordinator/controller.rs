@@ -125,8 +125,18 @@ impl Controller {
         }
     }
 
-    pub(super) fn on_timer(&mut self, configuration: &Configuration, now: Time, out: &mut CoordinatorOut) {
-        let suspects = self.detection.suspect_silent_servers(now, configuration.policy.control.detector);
+    /// `agreed` has the suspects if a quorum of the nodes chooses them. Otherwise its own detector does.
+    pub(super) fn on_timer(
+        &mut self,
+        configuration: &Configuration,
+        now: Time,
+        agreed: Option<BTreeSet<ServerId>>,
+        out: &mut CoordinatorOut,
+    ) {
+        let suspects = match agreed {
+            Some(servers) => self.detection.suspect(now, &servers),
+            None => self.detection.suspect_silent_servers(now, configuration.policy.control.detector),
+        };
         for server in &suspects {
             out.note(None, CoordinatorNote::Suspected(*server));
         }

@@ -1,6 +1,6 @@
-//! Failure detection: which servers the leader suspects, and the last known incarnation of each.
+//! Failure detection: which servers a node suspects, and the last known incarnation of each.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::replication::{Detector, HeartbeatHistory, Incarnation};
 use crate::sim::{ServerId, Span, Time};
@@ -23,7 +23,7 @@ pub(super) struct Heard {
     pub before: Incarnation,
 }
 
-/// The leader's view of the servers' liveness.
+/// One node's view of the servers' liveness.
 #[derive(Clone, Debug)]
 pub(super) struct FailureDetection {
     servers: BTreeMap<ServerId, DetectedStatus>,
@@ -94,9 +94,18 @@ impl FailureDetection {
 
     /// Suspects the servers that the detector considers silent. Returns the new suspects.
     pub fn suspect_silent_servers(&mut self, now: Time, detector: Detector) -> Vec<ServerId> {
+        self.suspect_if(now, |_, history| history.is_silent(detector, now))
+    }
+
+    /// Suspects these servers, whatever their heartbeats were. Returns the new suspects.
+    pub fn suspect(&mut self, now: Time, servers: &BTreeSet<ServerId>) -> Vec<ServerId> {
+        self.suspect_if(now, |server, _| servers.contains(&server))
+    }
+
+    fn suspect_if(&mut self, now: Time, is_suspect: impl Fn(ServerId, &HeartbeatHistory) -> bool) -> Vec<ServerId> {
         let mut suspects = Vec::new();
         for (server, seen) in &mut self.servers {
-            if seen.suspected_since.is_none() && seen.history.is_silent(detector, now) {
+            if seen.suspected_since.is_none() && is_suspect(*server, &seen.history) {
                 seen.suspected_since = Some(now);
                 suspects.push(*server);
             }

@@ -2,8 +2,8 @@
 //!
 //! It is the external configuration master of the primary–backup family (chain replication, van Renesse and Schneider
 //! 2004, §3; Kafka's controller with its in-sync sets). With one node it is itself a single point of failure: while it
-//! is down the primaries keep working, but a failed one is not replaced. With three nodes, a majority decides (see
-//! `consensus`).
+//! is down the primaries keep working, but a failed one is not replaced. With several nodes, a majority decides (see
+//! `consensus`), and they may also have to agree that a primary is down (see `suspicion_quorum`).
 //!
 //! **States** of a node: leader (with a `Controller`, which does the work) or follower. **Messages**: it receives
 //! heartbeats and sends memberships and leases. It also sends prepare and receives promise, after which the promising
@@ -25,6 +25,7 @@ mod manager;
 mod membership_index;
 mod note;
 mod placement;
+mod suspicion_quorum;
 #[cfg(test)]
 mod tests;
 
@@ -39,9 +40,10 @@ use self::consensus::Consensus;
 use self::controller::Controller;
 use self::manager::{LeaseRequest, Manager};
 use self::membership_index::MembershipIndex;
+use self::suspicion_quorum::{Assessment, Observation, SuspicionQuorum};
 use super::{
-    ClientMessage, ControlMessage, Decisions, Directive, Epoch, Failover, GroupPlacement, GroupSpec, Incarnation,
-    Membership, Policy, RingSettings, Timing,
+    ClientMessage, ConsensusMessage, ControlMessage, Decisions, Directive, Epoch, Failover, GroupPlacement, GroupSpec,
+    Incarnation, Membership, Policy, RingSettings, Timing,
 };
 use crate::sim::{CoordinatorId, GroupId, NodeId, ServerId, Span, Time, ZoneId};
 
@@ -101,6 +103,7 @@ pub struct Coordinator {
     configuration: Configuration,
     consensus: Consensus,
     controller: Option<Controller>,
+    suspicion_quorum: Option<SuspicionQuorum>,
     /// For each changed group, the decision to publish once it is committed.
     unpublished: BTreeMap<GroupId, u64>,
     /// The decisions whose in-sync sets this or an earlier leader has reported to observers.
@@ -128,6 +131,7 @@ impl Coordinator {
             configuration,
             consensus: Consensus::new(id, node_count),
             controller: None,
+            suspicion_quorum: None,
             unpublished: BTreeMap::new(),
             reported: Arc::default(),
             published: Arc::default(),
@@ -136,7 +140,7 @@ impl Coordinator {
         node.with_timing(timing)
     }
 
-    /// The same node, with timers that also allow for the cluster's links and disks.
+    /// Sets timers that also allow for the cluster's links and disks.
     pub(crate) fn with_timing(mut self, timing: Timing) -> Self {
         self.configuration.timing = timing;
         self.consensus.unit = timing.coordinator_unit();
@@ -208,6 +212,7 @@ impl Coordinator {
     /// Starts or restarts the node from its durable state.
     pub(crate) fn on_start(&mut self, now: Time, out: &mut CoordinatorOut) {
         self.on_crash();
+        self.suspicion_quorum = SuspicionQuorum::new(&self.configuration, self.consensus.node_count(), now);
         if self.consensus.on_start(now, out) {
             self.lead(now, out);
         }
@@ -216,14 +221,16 @@ impl Coordinator {
 
     /// The node crashes and loses its volatile state. It decides nothing while it is down.
     pub(crate) fn on_crash(&mut self) {
-        self.controller = None;
-        self.unpublished.clear();
+        self.stop_leading();
         self.subscribers.clear();
     }
 
     /// Adds a server, which joins its groups when its first heartbeat arrives.
     pub(crate) fn add_server(&mut self, now: Time, server: ServerId, zone: ZoneId, out: &mut CoordinatorOut) {
         self.configuration.servers.insert(server, ServerConfig { zone, draining: false });
+        if let Some(quorum) = &mut self.suspicion_quorum {
+            quorum.detection.add(now, self.configuration.policy.control.heartbeat_every, server);
+        }
         self.with_controller(out, |controller, configuration, out| {
             controller.add_server(configuration, now, server, out);
         });
@@ -240,6 +247,9 @@ impl Coordinator {
     /// Removes a server permanently.
     pub(crate) fn remove_server(&mut self, now: Time, server: ServerId, out: &mut CoordinatorOut) {
         self.configuration.servers.remove(&server);
+        if let Some(quorum) = &mut self.suspicion_quorum {
+            quorum.detection.remove(server);
+        }
         self.with_controller(out, |controller, configuration, out| {
             controller.remove_server(configuration, now, server, out);
         });
@@ -283,8 +293,37 @@ impl Coordinator {
         if self.consensus.on_timer(now, out) {
             self.lead(now, out);
         }
-        self.with_controller(out, |controller, configuration, out| controller.on_timer(configuration, now, out));
+        let mut agreed = None;
+        match self.assess_reports(now) {
+            Some(Assessment::Suspect(servers)) => agreed = Some(servers),
+            Some(Assessment::Resign { successor }) => {
+                self.consensus.resign(now, successor, out);
+                self.stop_leading();
+            }
+            None => {}
+        }
+        self.with_controller(out, |controller, configuration, out| {
+            controller.on_timer(configuration, now, agreed, out);
+        });
         out.effects.push(CoordinatorEffect::SetTimer { after: self.tick() });
+    }
+
+    /// Returns `None` unless this node leads, and needs a quorum to suspect a primary.
+    fn assess_reports(&mut self, now: Time) -> Option<Assessment> {
+        let quorum = self.suspicion_quorum.as_mut()?;
+        if !self.consensus.leads() {
+            return None;
+        }
+        let memberships = self.consensus.accepted().memberships.values();
+        let primaries = memberships.filter_map(|membership| membership.primary).collect();
+        Some(quorum.assess(&self.configuration, now, &primaries))
+    }
+
+    fn report_to_leader(&mut self, now: Time, leader: CoordinatorId, out: &mut CoordinatorOut) {
+        if let Some(quorum) = &mut self.suspicion_quorum {
+            let Observation { heard, silent } = quorum.observe(&self.configuration, now);
+            out.send(leader, None, ControlMessage::Observation { heard, silent });
+        }
     }
 
     /// A client asks for a group's primary. It is notified again whenever the membership changes.
@@ -303,16 +342,27 @@ impl Coordinator {
     ) {
         match (from, group, message) {
             (NodeId::Coordinator(node), _, ControlMessage::Consensus(message)) => {
+                if matches!(message, ConsensusMessage::Decide { .. }) {
+                    self.report_to_leader(now, node, out);
+                }
                 let led = self.consensus.leads();
                 if self.consensus.on_message(now, node, message, out) {
                     self.lead(now, out);
                 } else if led && !self.consensus.leads() {
-                    self.controller = None;
-                    self.unpublished.clear();
+                    self.stop_leading();
                 }
                 self.publish_decided(out);
             }
+            (NodeId::Coordinator(_), _, ControlMessage::Resigned) => self.consensus.postpone_campaign(now),
+            (NodeId::Coordinator(node), _, ControlMessage::Observation { heard, silent }) => {
+                if let Some(quorum) = &mut self.suspicion_quorum {
+                    quorum.on_report(now, node, Observation { heard, silent });
+                }
+            }
             (NodeId::Server(server), _, ControlMessage::Heartbeat { incarnation, memberships, clock }) => {
+                if let Some(quorum) = &mut self.suspicion_quorum {
+                    quorum.detection.on_heartbeat(now, server, incarnation);
+                }
                 let missed = self.published.sum(server) != memberships;
                 let request = LeaseRequest {
                     server,
@@ -337,6 +387,8 @@ impl Coordinator {
                 _,
                 ControlMessage::Consensus(_)
                 | ControlMessage::Heartbeat { .. }
+                | ControlMessage::Observation { .. }
+                | ControlMessage::Resigned
                 | ControlMessage::Report(_)
                 | ControlMessage::Lease { .. }
                 | ControlMessage::PartIn { .. }
@@ -372,6 +424,11 @@ impl Coordinator {
         });
         self.consensus.propose_again(out);
         self.publish_decided(out);
+    }
+
+    fn stop_leading(&mut self) {
+        self.controller = None;
+        self.unpublished.clear();
     }
 
     /// Runs `work` on the manager if this node leads, and proposes the resulting changes.

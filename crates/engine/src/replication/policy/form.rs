@@ -8,7 +8,7 @@ use super::standbys::StandbysForm;
 use super::storage::{SyncForm, UnsyncedInWord};
 use super::{ControlPolicy, DEFAULT_TIMEOUT, Failover};
 use crate::notation::{
-    AtLeastOne, Delay, Hundredths, Lifetime, Period, PeriodOrNever, Table, Value, alone, exact, table, words,
+    AtLeastOne, Delay, Hundredths, Lifetime, Period, PeriodOrNever, Table, Value, Whole, alone, exact, table, words,
 };
 use crate::replication::settings::timed;
 use crate::replication::{Detector, Timing};
@@ -113,6 +113,9 @@ impl DetectorForm {
     }
 }
 
+/// A number of coordinator nodes.
+type NodeCount = Whole<u32, 0, 7>;
+
 table!(ControlPolicy {
     /// With "automatic" (the default) the coordinator promotes a new primary. With "manual" an operator has to.
     failover: FailoverWord,
@@ -191,6 +194,9 @@ table!(ControlPolicy {
     /// Whether a primary notices the crash of a replica's process without a timeout, in primary–replica. Defaults to
     /// false.
     notice_disconnects: bool,
+    /// How many nodes of the coordinator must miss a primary's heartbeats before it is replaced, like the quorum of
+    /// Redis Sentinel. If there are fewer nodes, all must. With 0, the default, their leader decides alone.
+    suspicion_quorum: NodeCount,
 });
 
 /// The settings as a scenario writes them. The detector's defaults depend on the heartbeat interval, which may be read

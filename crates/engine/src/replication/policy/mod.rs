@@ -115,6 +115,9 @@ pub struct ControlPolicy {
     /// Whether a primary notices the crash of a replica's process without a timeout.
     #[serde(default)]
     pub notice_disconnects: bool,
+    /// How many nodes of the coordinator must miss a primary before it is suspected. With 0 their leader decides alone.
+    #[serde(default)]
+    pub suspicion_quorum: usize,
 }
 
 const fn every_server() -> usize {
@@ -156,6 +159,7 @@ impl Default for ControlPolicy {
             sync_replicas: every_server(),
             keep_min_in_sync: false,
             notice_disconnects: false,
+            suspicion_quorum: 0,
         }
     }
 }

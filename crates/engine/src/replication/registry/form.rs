@@ -117,7 +117,7 @@ impl<'de> Visitor<'de> for RulesOf<'_> {
 }
 
 impl Policy {
-    /// The same policy, with the settings of one protocol that a table names.
+    /// This policy, with the settings of one protocol that a table names.
     ///
     /// # Errors
     /// If the table names a setting that the protocol lacks, or a value that it can't have.

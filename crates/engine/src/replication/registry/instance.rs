@@ -84,6 +84,13 @@ impl Instance {
         with_member!(self, member => member.counted_twice(file))
     }
 
+    pub(crate) fn crdt_update(
+        &self,
+        file: FileId,
+    ) -> Option<std::sync::Arc<dyn crate::replication::value::CrdtUpdate>> {
+        with_member!(self, member => Observed::crdt_update(member.state()?, file))
+    }
+
     pub(crate) fn has_applied(&self, operation: crate::sim::OperationId) -> bool {
         with_member!(self, member => member.state().is_some_and(|state| Observed::has_applied(state, operation)))
     }
@@ -196,7 +203,7 @@ impl Instance {
         self.copies().map(FilesRef::as_files)
     }
 
-    /// The same, without the cost of a plain map.
+    /// Like [`Self::files`], without the cost of a plain map.
     pub(crate) fn copies(&self) -> Option<FilesRef<'_>> {
         with_member!(self, member => member.files())
     }

@@ -40,7 +40,7 @@ macro_rules! kinds {
                 find.into_iter().flatten().next()
             }
 
-            /// The same as [`Self::file_words`], with the keyword for a protocol that the user writes.
+            /// [`Self::file_words`], and the keyword for a protocol that the user writes.
             pub fn all_file_words() -> impl Iterator<Item = &'static str> {
                 let words = [$($(#[$on])* $name::FILES.iter().map(|(word, _)| *word).collect::<Vec<_>>()),+];
                 words.into_iter().flatten()
@@ -321,7 +321,7 @@ impl ProtocolKind {
         self.write_order() == WriteOrder::Unknown
     }
 
-    /// The same as [`Self::needs_interpreter`].
+    /// Another name for [`Self::needs_interpreter`].
     #[must_use]
     pub fn runs_user_code(self) -> bool {
         self.needs_interpreter()

@@ -122,7 +122,7 @@ fn changes() -> Vec<(PolicyChange, &'static str, &'static str)> {
     ]
 }
 
-/// The same for chains, whose settings were added later.
+/// The policy changes of chains, whose settings were added later.
 fn changes_of_chains() -> Vec<(PolicyChange, &'static str, &'static str)> {
     let own = PolicyChange::Chain;
     vec![

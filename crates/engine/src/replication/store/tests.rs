@@ -138,7 +138,7 @@ fn a_corrupt_copy_repairs_nothing() {
     assert!(own.rot(FileId(0), 5) && other.rot(FileId(0), 6));
     let before = own.clone();
     let mut shown = own.file_map().clone();
-    assert!(!mend(&mut own, &mut shown, FileId(0), &other.files()[&FileId(0)]));
+    assert!(!repair_copy(&mut own, &mut shown, FileId(0), &other.files()[&FileId(0)]));
     assert_eq!((&own, &shown), (&before, before.file_map()));
 }
 
@@ -148,7 +148,7 @@ fn a_repair_leaves_the_earlier_version_that_readers_still_see() {
     let mut shown = store.file_map().clone();
     store.append(update(1, 2), 64);
     assert!(store.rot(FileId(0), 5));
-    assert!(mend(&mut store, &mut shown, FileId(0), &update(1, 2).copy()));
+    assert!(repair_copy(&mut store, &mut shown, FileId(0), &update(1, 2).copy()));
     assert_eq!(
         (&store.files()[&FileId(0)], &shown.as_files()[&FileId(0)]),
         (&update(1, 2).copy(), &update(1, 1).copy())

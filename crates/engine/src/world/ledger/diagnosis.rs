@@ -50,6 +50,9 @@ impl World {
         if *outcome == Outcome::Refused(Refusal::Restoring) {
             return say!["a restore ", ("is", "was"), " running"];
         }
+        if *outcome == Outcome::Refused(Refusal::NotANumber) {
+            return say!["an increment needs a whole number, such as 12, but the file ", ("holds", "held"), " text"];
+        }
         let group = self.catalogue.group(operation.file).unwrap_or(MAIN_GROUP);
         let trail = &operation.trail;
         let reported =
@@ -61,7 +64,7 @@ impl World {
             match (outcome, reply, &reported) {
                 (Outcome::Refused(Refusal::DiskFull), ..) => return say!["the disk of ", by, is, " full"],
                 (Outcome::Refused(Refusal::Corrupt), _, None) => {
-                    return say![by, (" finds", " found"), " only corrupt data, and never serves that"];
+                    return say![by, (" finds", " found"), " only corrupt data"];
                 }
                 (Outcome::Refused(Refusal::TooFewInSync), _, None) => {
                     let needed = Claim::InSyncNeeded(self.promises(group).acks.in_sync_min);
@@ -127,7 +130,7 @@ impl World {
             full.map(|server| say![", while ", Claim::DiskFull(server)]),
             is_stuck.then(|| say![
                 ", and ",
-                coordinator_down(),
+                self.coordinator_outage(),
                 " and ",
                 ("can't", "could not"),
                 " change the in-sync set"
@@ -181,7 +184,13 @@ impl World {
     fn failed_lookup(&self, group: GroupId, operation: &Operation) -> Option<Statement> {
         let role = self.description(group).roles().filter(|roles| roles.is_appointed)?.leader;
         if !self.has_coordinator_majority() {
-            return Some(say![coordinator_down(), ", so the client ", ("can't", "could not"), " look up the ", role]);
+            return Some(say![
+                self.coordinator_outage(),
+                ", so the client ",
+                ("can't", "could not"),
+                " look up the ",
+                role
+            ]);
         }
         let cut = Claim::CutFromCoordinator(NodeId::Client(operation.client));
         (!self.reaches_coordinator(operation.client)).then(|| say![cut, " to look up the ", role])
@@ -218,7 +227,7 @@ impl World {
         let why = if !roles.is_appointed {
             say!["no candidate", has, " won the votes of a majority"]
         } else if !self.has_coordinator_majority() {
-            say![coordinator_down(), " and ", ("can't", "could not"), " choose a new ", role]
+            say![self.coordinator_outage(), " and ", ("can't", "could not"), " choose a new ", role]
         } else if self.waits_for_operator(group) {
             manual(Claim::WaitsForOperator)
         } else if self.is_failover_deferred() && self.is_electing(group) {
@@ -227,6 +236,8 @@ impl World {
             say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
         } else if stopped.is_some() && self.policy().failover == Failover::Manual {
             manual(Claim::FailoverIsManual)
+        } else if stopped.is_some() && !self.coordinators.have_quorum(self.policy().suspicion_quorum) {
+            say!["too few nodes of the coordinator ", ("are", "were"), " running to reach their quorum"]
         } else if stopped.is_some() && !status.leader.is_some_and(is_suspected) {
             say![Claim::Undetected, "the coordinator's failure detector", has, " not noticed yet"]
         } else {
@@ -237,8 +248,12 @@ impl World {
         let former = stopped.or(status.leader.filter(has_stepped_down).map(Claim::SteppedDown));
         Some(say![Claim::NoLeader, former.map(|former| say!["the ", role, " ", former, ", and "]), why])
     }
-}
 
-fn coordinator_down() -> Statement {
-    say![Claim::CoordinatorDown, "the coordinator ", ("is", "was"), " down"]
+    fn coordinator_outage(&self) -> Statement {
+        if self.coordinators.running().next().is_none() {
+            say![Claim::CoordinatorDown, "the coordinator ", ("is", "was"), " down"]
+        } else {
+            say![Claim::CoordinatorDown, "the coordinator ", ("has", "had"), " too few running nodes for a majority"]
+        }
+    }
 }

@@ -1,4 +1,4 @@
-//! The evidence about a file of which only the disks say what its group has, because no log orders its writes.
+//! The evidence about a file whose writes no log orders. It comes from the disks alone.
 
 use super::evidence::{Deletion, FileEvidence, Holding, ServedBy, Share};
 use crate::check::Oracle as _;
@@ -7,7 +7,7 @@ use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
 
 impl World {
-    /// What the disks have of a file, leaving out that of one server.
+    /// What the disks have of a file, optionally without the disk of one server.
     pub(super) fn evidence_on_disks(
         &self,
         file: FileId,

@@ -116,12 +116,14 @@ impl World {
         let assessment = self.assess_servers(file, instances, paths, under_way, lost);
         if let Some(lost) = lost.first().filter(|lost| lost.by_restore) {
             let reason =
-                say![Claim::Written(lost.version), " was acknowledged, but a restore went back to an earlier state."];
+                say![Claim::Written(lost.version), " was acknowledged, but a restore went back to a state without it."];
             return Assessment { reason, ..assessment };
         }
         let (verdict, reason) =
             self.with_unsynced(file, self.group_of_row(file), assessment.verdict, assessment.reason);
         let assessment = self.with_values(file, lost, Assessment { verdict, reason, ..assessment });
+        let assessment = self.with_failover_risk(file, self.group_of_row(file), assessment);
+        let assessment = self.with_newer_versions(file, self.group_of_row(file), assessment);
         let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
         let receivers = if is_gone {
             self.in_transit(file, self.group_of_row(file), self.history.frontier(file))

@@ -185,8 +185,9 @@ impl QuorumEvidence {
             // Its commit drops the earlier shards, so the margin depends on how it ends.
             but(Verdict::AtRisk, say!["not all are in reach while a later write is unfinished"])
         } else if self.reachable.iter().flatten().all(|failed| self.can_read(file, Some(*failed))) {
-            let margin =
-                shards.map_or(say!["Any one server can fail."], |(_, any)| say!["Rebuilding it takes any ", any, "."]);
+            let margin = shards.map_or(say!["Reads survive the failure of any one server."], |(_, any)| {
+                say!["Rebuilding it takes any ", any, "."]
+            });
             (Verdict::Safe, say![place, ". ", Claim::SurvivesOneFailure, margin])
         } else if reached == self.needed() && reached < holders.len() {
             but(Verdict::AtRisk, say!["a read can reach only ", reaches, Claim::CouldBlock, ", with none to spare"])

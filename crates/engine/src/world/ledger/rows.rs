@@ -78,7 +78,7 @@ impl Ledger {
         (verdict, headline.to_string(), detail.to_string())
     }
 
-    /// The same, with the [claims](Statement::claims_by_file) that it makes.
+    /// Like [`Self::headline`], with the [claims](Statement::claims_by_file) that it makes.
     #[must_use]
     pub fn headline_statements(&self) -> (Verdict, Statement, Statement) {
         let rows = |verdict: Verdict| self.rows.iter().filter(move |row| row.verdict == verdict);
@@ -100,7 +100,7 @@ impl Ledger {
         } else if any(Verdict::AtRisk) {
             (Verdict::AtRisk, none_lost, say!["At risk: ", named(Verdict::AtRisk, Claim::NotLost)])
         } else if any(Verdict::Safe) {
-            let survives = "Every acknowledged file can survive the loss of one more server.";
+            let survives = "No acknowledged file depends on a single disk.";
             (Verdict::Safe, none_lost, say![survives, all(Verdict::Safe, Claim::SurvivesOneLoss)])
         } else if self.rows.is_empty() {
             (Verdict::Safe, say!["No files yet."], say!["Write one to see where its copies go."])
@@ -115,10 +115,10 @@ impl Ledger {
     pub fn unpromised_loss(&self) -> Option<String> {
         let what = match self.subjects(Verdict::LostAcknowledged).as_slice() {
             [] => return None,
-            [one] => one.clone(),
-            several => format!("the {} lost files", several.len()),
+            [one] => format!("{one} survives"),
+            several => format!("the {} lost files survive", several.len()),
         };
-        Some(format!("this policy does not guarantee that {what} will survive these faults"))
+        Some(format!("this policy does not guarantee that {what}"))
     }
 
     fn subjects(&self, verdict: Verdict) -> Vec<String> {

@@ -52,9 +52,7 @@ impl World {
         if let Some(lacks) = lacks {
             let leader = say!["The ", roles.leader, " ", lacks];
             let holders = evidence.holders();
-            if self.policy().keep_diverged && self.membership(group).is_some() {
-                reason = say![leader, " lacks it, although ", evidence.intact(), "."];
-            } else if holders.iter().all(|holder| self.cluster_of(*holder, group) < self.current_cluster(group)) {
+            if holders.iter().all(|holder| self.cluster_of(*holder, group) < self.current_cluster(group)) {
                 let old = say!["It is only in the old cluster, on ", Claim::InOlderCluster(holders), "."];
                 reason = say![leader, " does not have ", evidence.data(), ". ", old];
             }
@@ -162,12 +160,22 @@ impl World {
         }
         for holding in holdings.iter_mut().filter(|holding| holding.share == Share::Nothing) {
             let server = holding.server;
-            let shown = if primary == Some(server) { self.copy_shown(server, group, file) } else { None };
+            let shown = if primary == Some(server) { self.usable_shown_copy(server, group, file) } else { None };
             let copies = [self.copy_in_memory(server, group, file), shown];
             if copies.into_iter().any(|copy| self.health(file, copy) == CopyHealth::Fresh) {
                 holding.share = Share::All;
             }
         }
+    }
+
+    /// The copy that a primary shows to reads. The head of a chain may show an intact copy of a write whose stored copy is
+    /// corrupt. That is of no use unless the head serves reads, because repairs send the stored copy.
+    fn usable_shown_copy(&self, primary: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
+        let shown = self.copy_shown(primary, group, file)?;
+        let is_latest = self.copy_in_memory(primary, group, file).is_some_and(|latest| latest.write == shown.write);
+        let serves_reads = self.reader(group).is_none_or(|reader| reader == primary)
+            || self.servers.instance(primary, group).is_some_and(Instance::answers_anyone);
+        (serves_reads || !is_latest).then_some(shown)
     }
 
     /// Counts the corrupt copies that a log can repair, unless enough copies are intact. Returns their servers.

@@ -84,7 +84,7 @@ impl SiteDifference {
         if self.has_same_updates {
             say![Claim::Differ(self), " have the same updates, but different contents."]
         } else {
-            say![Claim::Differ(self), " differ for now."]
+            say![Claim::Differ(self), " have different contents."]
         }
     }
 }

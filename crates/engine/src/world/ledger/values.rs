@@ -23,7 +23,10 @@ impl World {
     /// An operation whose change the current contents of a file include more than once.
     #[must_use]
     pub fn applied_twice(&self, file: FileId) -> Option<OperationId> {
-        let group = self.catalogue.group(file).filter(|_| self.records_values(file))?;
+        if !self.records_values(file) {
+            return None;
+        }
+        let group = self.catalogue.group(file)?;
         let merged = self.servers.instances_of(group).find_map(|(_, site)| site.counted_twice(file));
         merged.or_else(|| self.served_revisions(file, group).into_iter().find_map(|one| self.values.doubled_in(one)))
     }
@@ -38,7 +41,8 @@ impl World {
     }
 
     /// The acknowledged write that a repetition of an earlier one has replaced.
-    fn undone_write(&self, file: FileId) -> Option<LostWrite> {
+    #[must_use]
+    pub fn undone_write(&self, file: FileId) -> Option<LostWrite> {
         let (repetition, undone) = self.history.repetition(file)?;
         self.served_revisions(file, self.catalogue.group(file)?)
             .contains(&repetition)
@@ -51,7 +55,7 @@ impl World {
         self.applied_twice(file).is_some() || self.history.overridden_deletion(file).is_some()
     }
 
-    /// An edit is safe in a log, and where changes are merged. Of a protocol of the user's, nothing is known.
+    /// An edit is safe in a log, and where changes are merged. Nothing is known about a user's own protocol.
     pub(crate) fn can_lose_updates(&self, file: FileId) -> bool {
         self.catalogue.group(file).is_some_and(|group| {
             !self.catalogue.has_single_log(group)
@@ -79,7 +83,7 @@ impl World {
         self.values.accounts_for(state, change, self.write_order(file) == WriteOrder::Concurrent)
     }
 
-    /// Those of some acknowledged changes that an edit among `current` has replaced, without starting from them.
+    /// The acknowledged `changes` that an edit among `current` has replaced, without starting from them.
     pub(crate) fn lost_updates(&self, file: FileId, changes: &[Revision], current: &[Revision]) -> Vec<LostWrite> {
         let lost = |change: &Revision| {
             let replaces = |one: &&Revision| {
@@ -87,13 +91,16 @@ impl World {
                     && (self.history.prevails(file, **one, *change) || self.history.is_superseded(file, *change))
             };
             let is_kept = |one: &Revision| self.accounts_for(file, *one, (change.write.operation, change.version));
-            let by = current.iter().find(replaces).filter(|_| !current.iter().any(is_kept))?;
+            let by = current.iter().find(replaces)?;
+            if current.iter().any(is_kept) {
+                return None;
+            }
             Some(LostWrite { overwritten_by: Some(by.version), ..self.history.as_lost(file, *change) })
         };
         changes.iter().filter_map(lost).collect()
     }
 
-    /// The same for edits and repeated writes that the disks have, and that may not be acknowledged yet.
+    /// The acknowledged writes that an edit or a repeated write on the disks has replaced, acknowledged or not.
     pub(super) fn pending_lost_updates(&self, file: FileId) -> Vec<LostWrite> {
         match (self.undone_write(file), self.history.unaccounted(file)) {
             (Some(undone), _) if !self.is_in_log(file) => vec![undone],
@@ -104,12 +111,28 @@ impl World {
         }
     }
 
+    /// Why the last acknowledged write is lost, if the disks have an earlier write with a later timestamp instead.
+    fn outranked_on_disks(&self, file: FileId) -> Option<Statement> {
+        let lost = self.history.last_acknowledged(file)?.revision;
+        let outranks = |stored: &Revision| {
+            stored.write.operation < lost.write.operation && self.history.outranks(file, *stored, lost)
+        };
+        let instances = self.servers.instances_of(self.catalogue.group(file)?);
+        let mut stored =
+            instances.flat_map(|(_, instance)| instance.held_on_disk(file).committed()).map(Copy::revision);
+        let winner = stored.find(outranks)?.version;
+        Some(say![Claim::Outranked { version: lost.version, winner }, ", although that write was sent earlier."])
+    }
+
     fn is_in_log(&self, file: FileId) -> bool {
         self.catalogue.group(file).is_some_and(|group| self.catalogue.has_single_log(group))
     }
 
     fn has_two_results(&self, file: FileId) -> bool {
-        let group = self.catalogue.group(file).filter(|_| self.records_values(file) && self.data_type(file).is_none());
+        if !self.records_values(file) || self.data_type(file).is_some() {
+            return false;
+        }
+        let group = self.catalogue.group(file);
         group.into_iter().flat_map(|group| self.servers.instances_of(group)).any(|(_, site)| {
             let Held::Siblings(copies) = site.held_on_disk(file) else { return false };
             copies.windows(2).any(|pair| pair[0].revision() == pair[1].revision() && !pair.iter().any(Copy::is_corrupt))
@@ -118,13 +141,20 @@ impl World {
 
     /// Corrects a verdict that looked only at versions. `lost` are the earlier losses that count.
     pub(super) fn with_values(&self, file: FileId, lost: &[LostWrite], mut assessment: Assessment) -> Assessment {
-        let pending = || self.pending_lost_updates(file).first().copied().filter(|_| assessment.verdict.is_intact());
+        let pending =
+            || if assessment.verdict.is_intact() { self.pending_lost_updates(file).first().copied() } else { None };
         if let Some(reason) = lost.first().copied().or_else(pending).and_then(LostWrite::replacement) {
             return Assessment { verdict: Verdict::LostAcknowledged, reason, ..assessment };
         }
+        if assessment.verdict == Verdict::LostAcknowledged
+            && lost.is_empty()
+            && let Some(reason) = self.outranked_on_disks(file)
+        {
+            assessment.reason = reason;
+        }
         if self.applied_twice(file).is_some() && assessment.verdict != Verdict::Deleted {
             assessment.verdict = assessment.verdict.max(Verdict::AtRisk);
-            let twice = " An update was applied more than once, so the contents may be wrong.";
+            let twice = " An update was applied more than once.";
             assessment.reason = say![assessment.reason, Claim::AppliedTwice, twice];
         }
         // A log keeps both writes, so its promise holds. To the protocol, a retry without a key is a new write.
@@ -138,9 +168,13 @@ impl World {
             assessment.verdict = Verdict::AtRisk;
             assessment.reason = say![assessment.reason, " A retried edit has left two different values, as siblings."];
         }
-        if let Some(deletion) =
-            self.history.overridden_deletion(file).filter(|_| assessment.verdict <= Verdict::Unavailable)
+        if let Some(deletion) = self.history.concurrent_deletion(file)
+            && assessment.verdict <= Verdict::Unavailable
         {
+            // If the write began last, clients see what one server would have done too.
+            if self.history.overridden_deletion(file).is_some() {
+                assessment.verdict = assessment.verdict.max(Verdict::AtRisk);
+            }
             let kept = " was acknowledged, but a concurrent write keeps the file.";
             assessment.reason = say![assessment.reason, " The deletion ", Claim::Written(deletion), kept];
         }

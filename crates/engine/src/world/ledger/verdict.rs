@@ -110,7 +110,7 @@ impl FileEvidence {
         Claim::Acknowledged { version: self.acknowledged.unwrap_or(Version(0)), writes: self.writes }
     }
 
-    /// The same, with its verb.
+    /// [`Self::data`], followed by "is" or "are".
     pub(super) fn data_is(&self) -> Statement {
         say![self.data(), if self.writes > 1 { " are " } else { " is " }]
     }
@@ -188,10 +188,8 @@ impl FileEvidence {
             return (Verdict::AtRisk, reason);
         };
         if matches!(health, CopyHealth::Stale | CopyHealth::Missing) {
-            let holders = self.holders();
-            let have = if holders.len() == 1 { " has" } else { " have" };
-            let others = say![Claim::Holders(holders), have, " it, but must discard it to match the ", role, "."];
-            let reason = say!["The ", role, " ", Claim::Lacks(leader), " does not have ", self.data(), ". ", others];
+            let others = say![", which is only on ", Claim::Holders(self.holders()), "."];
+            let reason = say!["The ", role, " ", Claim::Lacks(leader), " does not have ", self.data(), others];
             return (Verdict::LostAcknowledged, reason);
         }
         let is_in_memory = |holding: &Holding| holding.share == Share::All && holding.health != CopyHealth::Fresh;
@@ -233,9 +231,9 @@ impl FileEvidence {
         if running < needed || !self.suffices_without(None) {
             (Verdict::Unavailable, say![place, ", but too few servers are running."])
         } else if running > needed && self.survives_one() {
-            (Verdict::Safe, say![place, Claim::SurvivesOneFailure, ", and any one server can fail."])
+            (Verdict::Safe, say![place, Claim::SurvivesOneFailure, ". Reads survive the failure of any one server."])
         } else {
-            (Verdict::AtRisk, say![place, Claim::CouldBlock, ", but one more failure would be too many."])
+            (Verdict::AtRisk, say![place, Claim::CouldBlock, ", but one more failure could make it unreadable."])
         }
     }
 
@@ -244,23 +242,24 @@ impl FileEvidence {
         if self.under_way {
             (Verdict::Pending, say!["The write has not been acknowledged yet."])
         } else if has_copy {
-            (Verdict::Pending, say!["The write was not acknowledged in time, but a server has stored it."])
+            (Verdict::Pending, say!["The write was not acknowledged, but a server has stored it."])
         } else {
             (Verdict::LostUnacknowledged, say!["No copy is left, and the write was never acknowledged."])
         }
     }
 
     fn lost_reason(&self) -> Statement {
-        let copies = |health| {
+        let only = |health, one: &'static str, several: &'static str| {
             let servers = self.servers(|holding| holding.health == health);
-            (!servers.is_empty()).then_some(Claim::Copies { servers, health })
+            let copies = if servers.len() == 1 { one } else { several };
+            (!servers.is_empty()).then(|| say!["only ", copies, " left on ", Claim::Copies { servers, health }])
         };
         let left = if !self.holders().is_empty() {
             say!["the data left on ", Claim::OnlyHolders(self.holders()), " is incomplete"]
-        } else if let Some(corrupt) = copies(CopyHealth::Corrupt) {
-            say!["only a corrupt copy is left on ", corrupt]
-        } else if let Some(stale) = copies(CopyHealth::Stale) {
-            say!["only a stale copy is left on ", stale]
+        } else if let Some(corrupt) = only(CopyHealth::Corrupt, "a corrupt copy is", "corrupt copies are") {
+            corrupt
+        } else if let Some(stale) = only(CopyHealth::Stale, "a stale copy is", "stale copies are") {
+            stale
         } else {
             say!["no copy is left on any disk"]
         };
@@ -288,12 +287,7 @@ impl Votes {
     pub(super) fn shortage(self) -> Option<Statement> {
         if self.left < self.quorum {
             let have = ("have", "had");
-            return Some(say![
-                Claim::VotersLost,
-                "too many voters ",
-                have,
-                " lost their disks to ever form a majority"
-            ]);
+            return Some(say![Claim::VotersLost, "too many voters ", have, " lost their disks to form a majority"]);
         }
         (self.running < self.quorum).then(|| say![Claim::Voters { needed: self.quorum, running: self.running }])
     }

@@ -5,7 +5,7 @@ use crate::check::{CopyHealth, Oracle as _};
 use crate::event::{BackupAction, BackupFailure, EventKind, RestoreFailure};
 use crate::notation::PERIOD_MIN;
 use crate::replication::{Revision, Version, WriteOrder};
-use crate::sim::{FileId, NodeId, OperationId, ServerId, ZoneId};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
 use crate::world::engine::World;
 use crate::world::state::backup::{Backup, BackupPlace, BackupSettings, Entry, Job, Point};
 use crate::world::state::due::Due;
@@ -59,7 +59,9 @@ impl World {
         };
         let backup = &mut self.backups.all[index];
         let had_failed = core::mem::replace(&mut backup.has_failed_job, result.is_err());
-        if let Some(reason) = result.err().filter(|_| job == Job::Snapshot || !had_failed) {
+        if let Err(reason) = result
+            && (job == Job::Snapshot || !had_failed)
+        {
             let backup = backup.settings.name.clone();
             self.emit(EventKind::BackupFailed { backup, reason });
         }
@@ -177,7 +179,20 @@ impl World {
 
     /// The number of a file's writes that were lost to failures, and then replaced.
     fn destroyed_writes(&self, file: FileId) -> usize {
-        self.history.losses(file).iter().filter(|lost| lost.outranked_by.is_none() && !lost.by_restore).count()
+        self.history
+            .losses(file)
+            .iter()
+            .filter(|lost| lost.outranked_by.is_none() && lost.overwritten_by.is_none() && !lost.by_restore)
+            .count()
+    }
+
+    /// Keeps the update of a CRDT that a site has just logged, since the site may be gone when its ack arrives.
+    pub(super) fn keep_crdt_update(&mut self, site: ServerId, group: GroupId, operation: OperationId) {
+        if !self.backups.all.is_empty()
+            && let Some(change) = self.operations.get_mut(operation)
+        {
+            change.crdt_update = self.servers.instance(site, group).and_then(|site| site.crdt_update(change.file));
+        }
     }
 
     /// Adds an acknowledged change to the journal.
@@ -186,9 +201,8 @@ impl World {
             return;
         }
         let journal = &self.backups.journal;
-        let frontier = self.history.frontier(file);
-        let is_value = frontier.iter().any(|write| write.write.operation == operation);
-        let siblings = frontier.len().saturating_sub(1) as u64;
+        let revision = self.history.frontier(file).iter().copied().find(|write| write.write.operation == operation);
+        let is_value = revision.is_some();
         // The history records no loss for a deleted file, but its versions start again.
         let has_restarted = is_value
             && self.write_order(file) == WriteOrder::OneLine
@@ -200,9 +214,10 @@ impl World {
             (false, _) => Some(operation),
         };
         let content = self.operations.get(operation).and_then(|found| found.content.clone());
-        let entry = Entry { at: self.now, file, version, content, operation, origin, siblings, follows_loss };
+        let entry = Entry { at: self.now, file, version, content, operation, origin, revision, follows_loss };
         let losses = self.destroyed_writes(file);
-        self.backups.journal.push(entry, is_value, losses);
+        let crdt_update = self.operations.get_mut(operation).and_then(|found| found.crdt_update.take());
+        self.backups.journal.push(entry, self.history.frontier(file), crdt_update.as_deref(), losses);
     }
 
     pub(super) fn find_backup(&self, name: &str) -> Result<usize, CommandError> {

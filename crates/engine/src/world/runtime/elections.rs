@@ -87,6 +87,17 @@ impl World {
         (voters.iter().filter(supports).map(|voter| voter.server).collect(), majority(voters.len()))
     }
 
+    /// Whether a majority of the voters is running and connected to this server.
+    pub(crate) fn reaches_most_voters(&self, leader: ServerId, group: GroupId) -> bool {
+        let voters = self.voters_of(group, self.servers.instance(leader, group));
+        let is_reached = |voter: &&Voter| {
+            self.has_disk(group, **voter)
+                && self.servers.is_up(voter.server)
+                && !self.is_cut(leader.into(), voter.server.into())
+        };
+        voters.iter().filter(is_reached).count() >= majority(voters.len())
+    }
+
     /// No single server knows this: a leader counts only until a majority has moved to a later term.
     pub(crate) fn elected_status(&self, group: GroupId) -> GroupStatus {
         let cluster = self.current_cluster(group);

@@ -47,7 +47,10 @@ impl World {
     }
 
     pub(crate) fn cluster_of(&self, server: ServerId, group: GroupId) -> u32 {
-        let instance = self.servers.instance(server, group).filter(|_| self.forcings.any());
+        if !self.forcings.any() {
+            return 0;
+        }
+        let instance = self.servers.instance(server, group);
         instance.and_then(Instance::consensus_log).map_or(0, ConsensusLog::cluster_id)
     }
 

@@ -18,6 +18,8 @@ impl World {
                     self.record_update(update);
                 } else if self.description(group).has(Property::ResolvesWrites) {
                     self.history.on_accepted(update);
+                    self.record_restore_update(update);
+                    self.keep_crdt_update(server, group, update.write.operation);
                     self.contexts.on_labelled(update.file, update.version);
                     self.operations.set_content(update.write.operation, update.copy().content);
                     self.record_update(update);

@@ -27,7 +27,7 @@ impl World {
         self.update_client_neighbours();
     }
 
-    /// The same world, with these names for the first files of the workloads.
+    /// Sets the names of the first files of the workloads.
     #[must_use]
     pub fn with_workload_files(self, names: Vec<String>) -> Self {
         Self { workload_files: names.into(), ..self }
@@ -75,15 +75,19 @@ impl World {
         let value = if let Change::Put(content) = &change { Some(content.clone()) } else { None };
         let is_causal = self.write_order(file) != WriteOrder::OneLine;
         let mut context = is_causal.then(|| self.contexts.next_write(client, file));
-        if let Some((_, replaces)) = context.as_mut().filter(|_| self.write_order(file) == WriteOrder::Unknown) {
+        if let Some((_, replaces)) = &mut context
+            && self.write_order(file) == WriteOrder::Unknown
+        {
             *replaces = self.history.completed(file);
         }
         // The history learns of such a write from its client, since later ones replace it even if no server ever gets it.
         // A server that resolves writes reports what each replaces.
-        let update = context
-            .as_ref()
-            .filter(|_| !self.resolves_writes(file))
-            .map(|(context, replaces)| context.update(file, change.clone(), operation, replaces.clone()));
+        let update = match &context {
+            Some((context, replaces)) if !self.resolves_writes(file) => {
+                Some(context.update(file, change.clone(), operation, replaces.clone()))
+            }
+            _ => None,
+        };
         if let Some(update) = &update {
             self.history.on_logged(update);
         }
@@ -92,7 +96,8 @@ impl World {
             self.contexts.on_written(client, file, revision, value.clone());
         }
         let record = self.operations.get_mut(operation)?;
-        (record.content, record.context) = (value, context.map(|(context, _)| context));
+        record.content = value;
+        record.context = context.map(|(context, _)| context);
         if self.is_restoring() && !self.is_restore_write(operation) {
             self.end_operation(client, operation, Outcome::Refused(Refusal::Restoring));
         } else {
@@ -107,7 +112,7 @@ impl World {
         self.protocol_of(file).map_or(WriteOrder::OneLine, |protocol| protocol.write_order_under(&self.settings.policy))
     }
 
-    fn resolves_writes(&self, file: FileId) -> bool {
+    pub(super) fn resolves_writes(&self, file: FileId) -> bool {
         self.catalogue.group(file).is_some_and(|group| self.description(group).has(Property::ResolvesWrites))
     }
 
@@ -159,7 +164,8 @@ impl World {
         let floors = self.floors(file);
         if let Some(record) = self.operations.get_mut(operation) {
             record.asks_primary = matches!(request, Request::Read { any_server: false, .. });
-            (record.latest, record.floors) = (latest, floors);
+            record.latest = latest;
+            record.floors = floors;
         }
         self.with_client(by.client, |client, now, effects| client.start(now, operation, request, target, effects));
         operation
@@ -199,6 +205,7 @@ impl World {
             floors: Vec::new(),
             missed: None,
             edit: None,
+            crdt_update: None,
         };
         self.operations.begin(operation, record);
         operation
@@ -283,6 +290,7 @@ impl World {
         } else {
             let history = &self.history;
             self.contexts.on_siblings(client, file, siblings, |revision| history.is_superseded(file, revision));
+            self.choose_edited_sibling(operation, file, siblings);
         }
         let copies = siblings.iter().map(|sibling| &sibling.copy);
         self.operations

@@ -38,7 +38,9 @@ impl World {
         let Some(server) = self.servers.get_mut(id) else { return Vec::new() };
         let was_clean = server.dirty_cache().is_none();
         let groups = server.apply_written(is_cached);
-        if let Some(generation) = server.dirty_cache().filter(|_| was_clean) {
+        if let Some(generation) = server.dirty_cache()
+            && was_clean
+        {
             self.plan_flush(id, generation);
         }
         groups

@@ -4,12 +4,12 @@ use core::cmp::Reverse;
 
 use super::apply::CommandError;
 use crate::check::Oracle as _;
-use crate::client::ReadTarget;
+use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
-use crate::replication::{Change, Instance};
-use crate::sim::{EventId, FileId, GroupId, OperationId, ServerId, Span, Time};
+use crate::replication::{Change, Instance, Update, WriteOrder};
+use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::engine::{CLIENT, World};
-use crate::world::state::backup::{Entry, Recovery, Restore, RestorePlan};
+use crate::world::state::backup::{Recovery, Restore, RestorePlan};
 use crate::world::state::due::Due;
 
 /// The number of files that are written at once.
@@ -133,6 +133,7 @@ impl World {
             if self.description(group).has_leader() && self.current_primary(group).is_none() {
                 return self.appoint_leader(group, attempt);
             }
+            let Some(target) = self.restore_target(file, group) else { return };
             let content =
                 self.backups.journal.value(file, restore.point.length).and_then(|entry| entry.content.clone());
             if let Some(Restore { queue: Some(queue), in_flight, intervened_at, .. }) = &mut self.backups.restore {
@@ -141,8 +142,41 @@ impl World {
                 *intervened_at = None;
             }
             self.contexts.learn_all(CLIENT, file, self.history.revisions(file));
-            let target = self.target(file, ReadTarget::Primary);
             self.start_change(CLIENT.into(), file, content.map_or(Change::Delete, Change::Put), target, true);
+        }
+    }
+
+    /// Whether a write replaces only the updates that the server which accepts it already has.
+    fn keeps_unseen_updates(&self, file: FileId) -> bool {
+        self.resolves_writes(file) && self.write_order(file) == WriteOrder::Concurrent
+    }
+
+    /// Where the restore writes a file, or none if it has to wait. A site must have every update that is on any disk,
+    /// or the missing ones would later be merged into the restored value.
+    fn restore_target(&self, file: FileId, group: GroupId) -> Option<Target> {
+        if !self.keeps_unseen_updates(file) {
+            return Some(self.target(file, ReadTarget::Primary));
+        }
+        let sites = || self.servers.instances_of(group);
+        let is_complete = |site: &Instance| {
+            let mut stored = sites().flat_map(|(_, other)| other.held_on_disk(file).all());
+            stored.all(|copy| site.has_applied(copy.write.operation))
+        };
+        let is_reachable =
+            |id: ServerId| self.servers.is_up(id) && self.can_communicate(NodeId::Client(CLIENT), id.into());
+        let usable = sites().filter(|(id, site)| is_reachable(*id) && is_complete(site));
+        let usable: Vec<ServerId> = usable.map(|(id, _)| id).collect();
+        if usable.len() == sites().count() {
+            return Some(self.target(file, ReadTarget::Primary));
+        }
+        usable.first().copied().map(Target::Server)
+    }
+
+    /// A site has accepted an update. If it is the restore's, it also replaces the writes that no site has any more.
+    pub(super) fn record_restore_update(&mut self, update: &Update) {
+        if self.is_restore_write(update.write.operation) && self.keeps_unseen_updates(update.file) {
+            let earlier = self.history.frontier(update.file).iter().filter(|write| write.version < update.version);
+            self.history.on_coordinated(&Update { replaces: earlier.copied().collect(), ..update.clone() });
         }
     }
 
@@ -190,20 +224,18 @@ impl World {
         }
     }
 
-    /// Tells the history which write is back and which one is discarded. Returns the origin of the restored content.
+    /// Tells the history which writes are back and which are discarded. Returns the origin of the restored content.
     pub(super) fn on_file_restored(&mut self, file: FileId) -> Option<OperationId> {
         let restore = self.backups.restore.as_ref()?;
         let journal = &self.backups.journal;
-        let origin = journal.value(file, restore.point.length).and_then(|entry| entry.origin);
-        let same = journal.values(file, journal.len()).filter(|entry| entry.origin == origin);
-        self.history.on_restored(file, &same.map(|entry| entry.operation).collect::<Vec<_>>());
-        let wanted = restore.to.map_or(journal.len(), |to| journal.point_at(to).length);
-        let since = journal.values(file, wanted).take_while(|entry| entry.origin != origin);
-        let mut writes = since.filter(|entry| entry.content.is_some());
-        if let Some(Entry { version, operation, .. }) = writes.find(|entry| entry.is_from_client()) {
-            self.history.on_discarded(file, *version, *operation);
+        let point = restore.point;
+        self.history.on_restored(file, &journal.restored_operations(file, point.length));
+        // The last write stands for those that it has replaced.
+        let last = journal.later_writes(file, point, restore.to).max_by_key(|entry| entry.revision.is_some());
+        for lost in last.into_iter().chain(journal.dropped_siblings(file, point.length)) {
+            self.history.on_discarded(file, lost.version, lost.operation);
         }
-        origin
+        journal.value(file, point.length)?.origin
     }
 
     pub(super) fn end_restore(&mut self, failure: Option<RestoreFailure>) {

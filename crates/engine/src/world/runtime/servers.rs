@@ -50,7 +50,10 @@ impl World {
     }
 
     fn effects_of_start(&mut self, id: ServerId, group: GroupId) -> Vec<InstanceEffect> {
-        let Some(kind) = self.catalogue.protocol(group).filter(|_| self.servers.is_up(id)) else { return Vec::new() };
+        if !self.servers.is_up(id) {
+            return Vec::new();
+        }
+        let Some(kind) = self.catalogue.protocol(group) else { return Vec::new() };
         let timing = self.settings.timing();
         let now = self.now;
         let streams = self.streams;
@@ -81,7 +84,10 @@ impl World {
     }
 
     fn send_heartbeat(&mut self, id: ServerId) {
-        let Some(server) = self.servers.get(id).filter(|_| self.settings.coordinators > 0) else { return };
+        if self.settings.coordinators == 0 {
+            return;
+        }
+        let Some(server) = self.servers.get(id) else { return };
         let number = |instance: &Instance| match instance.membership_number() {
             0 if instance.has_managed_files() => UNKNOWN_MEMBERSHIP,
             number => share_of_sum(number),
@@ -182,7 +188,9 @@ impl World {
             effects.append(&mut started);
             let is_up = server.is_up();
             let local = server.clock.reading(now);
-            if let Some(instance) = server.instance_mut(group).filter(|_| is_up) {
+            if let Some(instance) = server.instance_mut(group)
+                && is_up
+            {
                 instance.handle(local, input, effects);
             }
         })
@@ -255,10 +263,12 @@ impl World {
         let dropped: Vec<GroupId> = server
             .instances()
             .filter(|(group, instance)| is_dropped(*group, instance) && !instance.has_unsynced())
-            .filter(|_| !broken(Mutation::KeepForever))
             .map(|(group, _)| group)
             .collect();
         for group in dropped {
+            if broken(Mutation::KeepForever) {
+                continue;
+            }
             if let Some(server) = self.servers.get_mut(id) {
                 server.leave(group);
             }

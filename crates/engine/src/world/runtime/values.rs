@@ -73,8 +73,9 @@ impl World {
             self.operations.set_content(operation, content.clone());
         }
         // A retry that reaches another site may replace the first result, and drop what only that one included.
-        if let Some(included) =
-            self.values.acknowledged_base(operation).filter(|_| read.is_none() && self.can_lose_updates(update.file))
+        if let Some(included) = self.values.acknowledged_base(operation)
+            && read.is_none()
+            && self.can_lose_updates(update.file)
         {
             let changes = self.history.unaccounted(update.file).into_iter().flatten().copied().chain([included]);
             self.history.set_unaccounted(update.file, changes.collect());
@@ -118,8 +119,10 @@ impl World {
             lost.outranked_by.is_some() && self.values.is_edit(lost.operation) && frontier.iter().any(has_it)
         });
         // A deletion beside a concurrent value is not in the frontier, but it accounts for what it has deleted.
-        let current: Vec<Revision> =
-            frontier.iter().copied().chain(revision.filter(|_| !self.values.is_edit(operation))).collect();
+        let mut current = frontier.clone();
+        if !self.values.is_edit(operation) {
+            current.extend(revision);
+        }
         for lost in self.lost_updates(file, &changes, &current) {
             self.history.on_lost_update(file, lost);
         }
@@ -132,7 +135,8 @@ impl World {
         if !self.records_values(file) {
             return Vec::new();
         }
-        let unaccounted = self.history.unaccounted(file).filter(|_| self.can_lose_updates(file)).unwrap_or_default();
+        let unaccounted =
+            if self.can_lose_updates(file) { self.history.unaccounted(file).unwrap_or_default() } else { &[] };
         let current =
             self.history.frontier(file).iter().chain(unaccounted).map(|write| (write.write.operation, write.version));
         current.chain(self.history.losses(file).last().map(|lost| (lost.operation, lost.version))).collect()
@@ -155,7 +159,10 @@ impl World {
             self.values.entry(operation).content.clone_from(&found.content);
             self.values.keep(found.write.operation, found.content.as_ref());
         }
-        let read = self.operations.get(operation).filter(|_| self.data_type(file).is_none())?;
+        if self.data_type(file).is_some() {
+            return None;
+        }
+        let read = self.operations.get(operation)?;
         let values = || read.siblings.iter().chain([found]).map(Copy::revision);
         let is_opaque = self.description(self.group_of(file)?).has(Property::Opaque);
         let lacks = |change: &&(OperationId, Version)| {

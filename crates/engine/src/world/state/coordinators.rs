@@ -50,6 +50,11 @@ impl Coordinators {
         2 * self.running().count() > self.nodes.len()
     }
 
+    /// Whether enough nodes are running to agree that a primary is down.
+    pub fn have_quorum(&self, quorum: usize) -> bool {
+        self.running().count() >= quorum.min(self.nodes.len())
+    }
+
     /// Whether a node is running and has not restarted since `start`.
     pub fn runs_since(&self, id: CoordinatorId, start: u32) -> bool {
         self.nodes.get(&id).is_some_and(|node| node.is_up && node.start == start)

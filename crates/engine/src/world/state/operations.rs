@@ -6,7 +6,10 @@ use std::sync::Arc;
 use crate::check::Statement;
 use crate::client::{Outcome, Target};
 use crate::event::OperationKind;
-use crate::replication::{Answer, ClientMessage, Copy, Incarnation, OperationOptions, Version, Wait, WriteContext};
+use crate::replication::value::CrdtUpdate;
+use crate::replication::{
+    Answer, ClientMessage, Copy, Incarnation, OperationOptions, Revision, Version, Wait, WriteContext,
+};
 use crate::sim::{ClientId, Content, EventId, FileId, NodeId, OperationId, ServerId, Time};
 
 /// How many finished operations are kept for the view. The events cover all of them.
@@ -23,6 +26,15 @@ impl From<ClientId> for Requester {
     fn from(client: ClientId) -> Self {
         Self { client, options: OperationOptions::default() }
     }
+}
+
+/// An edit whose client is still reading the file.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct WaitingEdit {
+    pub write: OperationId,
+    pub target: Target,
+    /// The sibling that it changes, if the protocol keeps siblings.
+    pub sibling: Option<Revision>,
 }
 
 /// One operation of a client.
@@ -58,8 +70,10 @@ pub(crate) struct Operation {
     pub floors: Vec<(OperationId, Version)>,
     /// One of those that it missed.
     pub missed: Option<Version>,
-    /// The edit that waits for this read, and where its write goes.
-    pub edit: Option<(OperationId, Target)>,
+    /// The edit that waits for this read.
+    pub edit: Option<WaitingEdit>,
+    /// For a change of a CRDT in a world with backups, the update that a site has logged.
+    pub crdt_update: Option<Arc<dyn CrdtUpdate>>,
 }
 
 /// How far an operation got.

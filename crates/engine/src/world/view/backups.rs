@@ -113,7 +113,10 @@ impl World {
     /// The restore that brings back the most recently deleted file, or else the newest state. None if no restore can start.
     #[must_use]
     pub fn suggested_restore(&self) -> Option<Command> {
-        let (index, _) = self.best_restore(Some(self.now)).ok().filter(|_| !self.is_restoring())?;
+        if self.is_restoring() {
+            return None;
+        }
+        let (index, _) = self.best_restore(Some(self.now)).ok()?;
         let journal = &self.backups.journal;
         let values = self.history.files().filter_map(|file| journal.value(file, journal.len()));
         let deleted =

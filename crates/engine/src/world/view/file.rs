@@ -92,7 +92,7 @@ impl World {
             HolderView {
                 server,
                 is_member: status.as_ref().map_or(place.is_some(), |status| status.servers().any(|one| one == server)),
-                shard: place.filter(|_| has_shards).and_then(|place| u8::try_from(place).ok()),
+                shard: if has_shards { place.and_then(|place| u8::try_from(place).ok()) } else { None },
                 health,
                 copies: held(server)[shown..].to_vec(),
                 hints: instance.map(|instance| instance.hints(file).to_vec()).unwrap_or_default(),

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::check::{Acknowledged, Oracle as _};
 use crate::client::Client;
 use crate::replication::{GroupPlacement, ProtocolKind, Version};
-use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
+use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId};
 use crate::world::engine::World;
 
 impl World {
@@ -71,6 +71,12 @@ impl World {
     #[must_use]
     pub fn cuts_of(&self, node: NodeId) -> usize {
         self.network.cuts().filter(|(from, to)| *from == node || *to == node).count()
+    }
+
+    /// The contents of a write that is pending or ended recently.
+    #[must_use]
+    pub fn written_content(&self, write: OperationId) -> Option<&Content> {
+        self.operations.get(write)?.content.as_ref()
     }
 
     /// Whether the link between two nodes is cut in at least one direction.

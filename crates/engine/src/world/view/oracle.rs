@@ -4,9 +4,9 @@ use crate::check::{ByteCounts, Oracle};
 use crate::client::Outcome;
 use crate::replication::{
     ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
-    Incarnation, Instance, Membership, OperationOptions, Revision, Version, intact_shards,
+    Incarnation, Instance, Membership, OperationOptions, Revision, Version, intact_shards, majority,
 };
-use crate::sim::{Content, FileId, GroupId, OperationId, ServerId};
+use crate::sim::{Content, FileId, GroupId, NodeId, OperationId, ServerId};
 use crate::world::engine::World;
 
 impl World {
@@ -87,6 +87,24 @@ impl Oracle for World {
         self.catalogue.members(group).iter().copied().filter(exists).collect()
     }
 
+    fn is_working_primary(&self, server: ServerId, group: GroupId) -> bool {
+        let leads =
+            |instance: &Instance| instance.rank().is_some_and(|rank| rank.is_primary) && !instance.has_stepped_down();
+        if !self.servers.is_up(server) || !self.servers.instance(server, group).is_some_and(leads) {
+            return false;
+        }
+        if self.elects_leader(group) {
+            return self.reaches_most_voters(server, group);
+        }
+        let nodes = self.coordinators.ids().map(NodeId::Coordinator);
+        let reached = nodes.filter(|node| !self.network.is_cut(server.into(), *node)).count();
+        reached >= majority(self.coordinators.ids().count())
+    }
+
+    fn is_unused(&self, group: GroupId) -> bool {
+        self.catalogue.len() > 0 && self.catalogue.entries().all(|(_, entry)| entry.group != group)
+    }
+
     fn is_up(&self, server: ServerId) -> bool {
         self.servers.is_up(server)
     }
@@ -139,6 +157,11 @@ impl Oracle for World {
         let clock = self.servers.get(server)?.clock.reading(self.now);
         let instance = self.servers.instance(server, group).filter(|instance| instance.answers_reads(clock))?;
         Some(instance.rank()?.epoch)
+    }
+
+    fn writes_corrupt_data(&self, operation: OperationId) -> bool {
+        let content = self.operations.get(operation).and_then(|found| found.content.as_ref());
+        content.is_some_and(crate::sim::Content::is_corrupt)
     }
 
     fn was_refused(&self, operation: OperationId) -> bool {

@@ -137,7 +137,9 @@ impl View {
         }
         let mut acked = replicas.to_vec();
         let is_unanswered = step != RippleStep::Done || of.outcome == OutcomeView::Unknown;
-        if let Some(waiting) = self.waiting_at(primary).filter(|_| is_unanswered) {
+        if let Some(waiting) = self.waiting_at(primary)
+            && is_unanswered
+        {
             acked.retain(|server| !waiting.missing.contains(server));
             // Otherwise some are not missing only because the primary doesn't wait for them.
             if acked.len() == waiting.acks {

@@ -212,7 +212,7 @@ impl World {
         Some(GroupView {
             id,
             epoch: status.epoch,
-            primary: status.leader.filter(|_| !electing),
+            primary: if electing { None } else { status.leader },
             in_sync: status.members,
             joining: status.joining,
             electing,

@@ -1,6 +1,6 @@
 //! Where single writes are: on which servers, in which messages, and under which version vectors.
 
-use crate::replication::{Copy, Packet, VersionedCopy};
+use crate::replication::{Copy, MessageKind, Packet, VersionedCopy};
 use crate::sim::{FileId, MessageId, OperationId, ServerId};
 use crate::world::engine::World;
 
@@ -12,14 +12,22 @@ impl World {
         let group = self.catalogue.group(file).filter(|group| !self.description(*group).splits_files());
         // A log keeps the write when its server appends the next one.
         let logged = self.history.frontier(file).iter().find(|revision| revision.write.operation == write);
-        let logged = logged.filter(|_| group.is_some_and(|group| self.catalogue.has_single_log(group)));
-        let follows =
-            |copy: &Copy| logged.is_some_and(|logged| self.history.descends_from(file, copy.revision(), *logged));
+        let has_log = group.is_some_and(|group| self.catalogue.has_single_log(group));
+        let follows = |copy: &Copy| {
+            has_log && logged.is_some_and(|logged| self.history.descends_from(file, copy.revision(), *logged))
+        };
         let is_it = |copy: &Copy| (copy.write.operation == write || follows(copy)) && !copy.is_corrupt();
         group.and_then(|group| self.servers.instance(server, group)).is_some_and(|instance| {
             instance.held_on_disk(file).all().iter().any(is_it)
                 || instance.copies().and_then(|copies| copies.get(file)).is_some_and(is_it)
         })
+    }
+
+    /// Whether a message in flight carries several updates, of any files.
+    #[must_use]
+    pub fn is_batch(&self, message: MessageId) -> bool {
+        let cargo = self.network.flights().find(|flight| flight.id == message).map(|flight| flight.message.cargo);
+        cargo.is_some_and(|cargo| cargo.kind == MessageKind::Update && cargo.count > 1)
     }
 
     /// The operation that a message asks for, or the writes that it carries to another server.

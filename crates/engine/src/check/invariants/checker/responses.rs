@@ -1,4 +1,4 @@
-//! The checks of what clients are told: acknowledgements, refusals and the results of reads.
+//! The checks of the answers to clients: acknowledgements, refusals and the results of reads.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -90,7 +90,7 @@ impl Checker {
             }
             return;
         };
-        let complaint = (was_lost && state.durability.promised_of(world, group, file).next().is_some()).then(|| {
+        let violation = (was_lost && state.durability.promised_of(world, group, file).next().is_some()).then(|| {
             let name = world.file_name(file);
             format!(
                 "the write of {name} {version} was acknowledged, but does not include an earlier acknowledged write"
@@ -108,8 +108,8 @@ impl Checker {
         if !is_covered {
             state.durability.give_up(file, revision);
         }
-        if let Some(complaint) = complaint {
-            self.report(world, group, Invariant::AcknowledgedIsKept, event, complaint);
+        if let Some(violation) = violation {
+            self.report(world, group, Invariant::AcknowledgedIsKept, event, violation);
         }
         self.check_kept(world, event, group, file);
     }
@@ -157,7 +157,8 @@ impl Checker {
         let state = self.group(world, group);
         let is_corrupt_served = corrupt && state.served_unchecked.is_none_or(|last| operation > last);
         let is_excused = answered_by.is_some_and(|(_, server)| state.is_answer_of_former_tail(server, operation));
-        let shown = state.reads.on_ended(operation, file, world.version_found(operation).filter(|_| !is_excused));
+        let found = if is_excused { None } else { world.version_found(operation) };
+        let shown = state.reads.on_ended(operation, file, found);
         let name = world.file_name(file);
         if is_corrupt_served {
             self.report(

@@ -72,7 +72,8 @@ fn an_ack_means_what_the_policy_says_and_no_more() {
 fn on_disk_acks_require_the_write_on_the_disk_of_the_primary() {
     for (ack_when, expected) in [(AckWhen::InMemory, NOTHING), (AckWhen::OnDisk, FAULT)] {
         let mut world = with_policy(|policy| {
-            (policy.primary_replica.acks, policy.primary_replica.ack_when) = (Acks::None, ack_when);
+            policy.primary_replica.acks = Acks::None;
+            policy.primary_replica.ack_when = ack_when;
         });
         world.logged(1, &[]);
         world.memories.insert(S1, Some(copy(1)));

@@ -160,7 +160,7 @@ fn late_news_of_an_earlier_primary_is_no_promotion() {
 }
 
 #[test]
-fn the_complaint_says_who_took_over_and_why_that_is_wrong() {
+fn the_violation_says_who_took_over_and_why_that_is_wrong() {
     let mut world = with_acks(Acks::All);
     world.policy.control.failover = Failover::Manual;
     for kind in [leads(S1, 1), killed(S1), searched(2), leads(S1, 2)] {

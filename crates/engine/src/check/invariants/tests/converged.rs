@@ -8,18 +8,18 @@ use crate::replication::{Acks, Copy};
 use crate::sim::{Content, Span, Time};
 
 /// The first violation after applying `change` to three servers with the same copy.
-fn complaint(change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
-    complaint_about(with_acks(Acks::All), change)
+fn violation(change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
+    violation_about(with_acks(Acks::All), change)
 }
 
-/// Like `complaint`, for an unmanaged group.
-fn complaint_of_peers(change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
+/// Like `violation`, for an unmanaged group.
+fn violation_of_peers(change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
     let mut world = with_acks(Acks::All);
     world.fixed_members = vec![S1, S2, S3];
-    complaint_about(world, change)
+    violation_about(world, change)
 }
 
-fn complaint_about(mut world: FakeWorld, change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
+fn violation_about(mut world: FakeWorld, change: impl FnOnce(&mut FakeWorld)) -> Option<String> {
     world.logged(1, &[S1, S2, S3]);
     change(&mut world);
     let violations = check_converged(&world, Time::ZERO);
@@ -32,17 +32,17 @@ fn corrupt(copy: Copy) -> Copy {
 }
 
 #[track_caller]
-fn assert_says(complaint: Option<String>, expected: &str) {
-    let complaint = complaint.unwrap_or_default();
-    assert!(complaint.contains(expected), "{complaint:?} instead of {expected:?}");
+fn assert_says(violation: Option<String>, expected: &str) {
+    let violation = violation.unwrap_or_default();
+    assert!(violation.contains(expected), "{violation:?} instead of {expected:?}");
 }
 
 #[test]
 fn each_difference_is_reported() {
-    assert_eq!(complaint(|_| ()), None);
-    assert_says(complaint(|world| world.membership.primary = None), "no running primary");
-    assert_says(complaint(|world| world.down = BTreeSet::from([S1])), "no running primary");
-    assert_says(complaint(|world| world.membership.joining = BTreeSet::from([S3])), "has not caught up");
+    assert_eq!(violation(|_| ()), None);
+    assert_says(violation(|world| world.membership.primary = None), "no running primary");
+    assert_says(violation(|world| world.down = BTreeSet::from([S1])), "no running primary");
+    assert_says(violation(|world| world.membership.joining = BTreeSet::from([S3])), "has not caught up");
 }
 
 #[test]
@@ -68,16 +68,16 @@ fn managed_and_unmanaged_groups_are_compared_alike() {
             "the copy of notes.txt on S3 is corrupt",
         ),
     ];
-    assert_eq!(complaint_of_peers(|_| ()), None);
+    assert_eq!(violation_of_peers(|_| ()), None);
     for (change, expected) in cases {
-        assert_eq!(complaint(change), Some(expected.replace("{}", "the primary S1")));
-        assert_eq!(complaint_of_peers(change), Some(expected.replace("{}", "S1")));
+        assert_eq!(violation(change), Some(expected.replace("{}", "the primary S1")));
+        assert_eq!(violation_of_peers(change), Some(expected.replace("{}", "S1")));
     }
 }
 
 #[test]
 fn copies_are_the_same_if_their_write_version_and_bytes_are() {
-    let differs = |other: Copy| complaint(|world| drop(world.disks.insert(S3, other))).is_some();
+    let differs = |other: Copy| violation(|world| drop(world.disks.insert(S3, other))).is_some();
     assert!(!differs(copy(1)));
     assert!(differs(Copy { write: write(2), ..copy(1) }));
     assert!(differs(Copy { version: copy(2).version, ..copy(1) }));
@@ -87,7 +87,7 @@ fn copies_are_the_same_if_their_write_version_and_bytes_are() {
 #[test]
 fn remaining_corruption_is_a_violation_only_with_checksums_and_scrubbing() {
     for (checksums, scrubs, expected) in [(true, true, true), (true, false, false), (false, true, false)] {
-        let found = complaint(|world| {
+        let found = violation(|world| {
             world.policy.control.checksums = checksums;
             world.policy.control.scrub_every = scrubs.then_some(Span::from_millis(10));
             world.disks.insert(S3, corrupt(copy(1)));
@@ -95,12 +95,12 @@ fn remaining_corruption_is_a_violation_only_with_checksums_and_scrubbing() {
         assert_eq!(found.is_some_and(|sentence| sentence.contains("corrupt")), expected);
     }
     // A file that is corrupt everywhere can't be repaired.
-    let everywhere = complaint(|world| {
+    let everywhere = violation(|world| {
         world.policy.control.scrub_every = Some(Span::from_millis(10));
         world.disks.extend([S1, S2, S3].map(|server| (server, corrupt(copy(1)))));
     });
     assert_eq!(everywhere, None);
     // The primary's own copy may be the corrupt one.
-    let at_primary = complaint(|world| drop(world.disks.insert(S1, corrupt(copy(1)))));
+    let at_primary = violation(|world| drop(world.disks.insert(S1, corrupt(copy(1)))));
     assert_eq!(at_primary, None);
 }

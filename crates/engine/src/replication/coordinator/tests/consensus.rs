@@ -173,7 +173,8 @@ fn random_faults_leave_one_leader_per_term_and_lose_no_decision() {
             let ticks = all.stream.below(30);
             all.run(ticks * 5);
         }
-        (all.cut_off, all.loss_percent) = (None, 0);
+        all.cut_off = None;
+        all.loss_percent = 0;
         for id in NODES {
             all.start(id);
         }

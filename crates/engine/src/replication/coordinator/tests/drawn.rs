@@ -91,7 +91,9 @@ fn settle(lab: &mut Lab) {
     // Give every server the most up-to-date log.
     let last = lab.servers.values().map(|server| server.last).max().unwrap_or_default();
     for server in lab.servers.values_mut() {
-        (server.is_heard, server.promises, server.last) = (true, true, last);
+        server.is_heard = true;
+        server.promises = true;
+        server.last = last;
     }
     lab.run(500);
     if lab.node.waits_for_operator(GROUP) {

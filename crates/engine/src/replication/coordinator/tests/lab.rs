@@ -274,7 +274,7 @@ impl Lab {
     }
 
     pub fn primary(&self) -> Option<ServerId> {
-        self.membership().primary.filter(|_| !self.node.is_electing(GROUP))
+        if self.node.is_electing(GROUP) { None } else { self.membership().primary }
     }
 
     /// How many replica acks a write to the group needs.
@@ -328,6 +328,6 @@ impl Lab {
     }
 
     pub fn has_note(&self, note: &CoordinatorNote) -> bool {
-        self.count_notes(|told| told == note) > 0
+        self.count_notes(|other| other == note) > 0
     }
 }

@@ -17,7 +17,7 @@ fn add_group(lab: &mut Lab, number: u16, servers: &[ServerId]) -> GroupId {
 }
 
 fn primary_of(lab: &Lab, group: GroupId) -> Option<ServerId> {
-    lab.membership_of(group).primary.filter(|_| !lab.node.is_electing(group))
+    if lab.node.is_electing(group) { None } else { lab.membership_of(group).primary }
 }
 
 #[test]

@@ -106,7 +106,8 @@ impl Chain {
     fn recheck_entering(&mut self, now: Time, number_before: u64, out: &mut ChainOut) {
         let last_index = self.store.last().index;
         let Some(entering) = self.head.as_mut().and_then(|head| head.entering.as_mut()) else { return };
-        (entering.has_all, entering.from_index) = (false, last_index);
+        entering.has_all = false;
+        entering.from_index = last_index;
         if self.route.number == number_before {
             self.route = Arc::new(Route { number: number_before + 1, ..(*self.route).clone() });
             self.probe_as_head(now, out);
@@ -139,7 +140,8 @@ impl Chain {
         let learner = head.learner.filter(|learner| membership.joining.contains(learner));
         let learner = if entering.is_some() { None } else { learner.or_else(|| membership.joining.first().copied()) };
         if learner != head.learner {
-            (head.learner, head.learner_heard) = (learner, now);
+            head.learner = learner;
+            head.learner_heard = now;
         }
         let disk_of = |server: &ServerId| match entering {
             Some((entering, disk)) if entering == *server => disk,
@@ -232,7 +234,7 @@ impl Chain {
             return false;
         }
         let Some(AskedChange { client, write, file, change }) = head.queue.pop() else { return false };
-        if self.refuses_edit((client, write.operation), file, &change, out) {
+        if self.refuse_edit_if_corrupt((client, write.operation), file, &change, out) {
             return true;
         }
         let position = Position { epoch: self.epoch, index: previous.index + 1 };
@@ -324,7 +326,8 @@ impl Chain {
             // Try the next joining server, which may be reachable.
             let joining = &self.membership.joining;
             let next = joining.iter().find(|server| **server > silent).or_else(|| joining.first());
-            (head.learner, head.learner_heard) = (next.copied(), now);
+            head.learner = next.copied();
+            head.learner_heard = now;
             self.renew_route(now, out);
         } else if head.entering.is_some_and(|entering| entering.server == silent && !entering.has_all) {
             // It has not been reported as caught up yet, so the coordinator need not be involved.
@@ -349,7 +352,7 @@ impl Chain {
         self.offer_hand_over(now, out);
         // Every member has all acknowledged updates, but a leaving one may hold the last good copy of a file that is
         // corrupt here.
-        if has_leavers && self.mend_all(out).is_empty() {
+        if has_leavers && self.repair_all_copies(out).is_empty() {
             let epoch = self.epoch;
             let membership = self.membership.number;
             for replica in self.membership.leaving.iter().chain(&self.membership.departed).copied() {

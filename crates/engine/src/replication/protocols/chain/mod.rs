@@ -40,13 +40,13 @@
 
 mod fact;
 mod head;
+mod invariants;
 mod member;
 mod message;
 mod observed;
 mod rot;
 mod route;
 mod settings;
-mod sound;
 #[cfg(test)]
 mod tests;
 
@@ -296,7 +296,8 @@ impl Protocol for Chain {
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: Settings) {
-        (self.identity.control, self.identity.settings) = (control, settings);
+        self.identity.control = control;
+        self.identity.settings = settings;
     }
 
     fn on_message(&mut self, now: Time, from: ServerId, message: Message, out: &mut ChainOut) {

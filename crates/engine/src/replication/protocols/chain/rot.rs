@@ -3,7 +3,7 @@
 use super::{Chain, ChainOut, Message, Query, Settings};
 use crate::replication::log_disk::LogRecord;
 use crate::replication::rot_repair::RotRepair;
-use crate::replication::store::mend;
+use crate::replication::store::repair_copy;
 use crate::replication::{Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, ServerId};
 
@@ -35,7 +35,7 @@ impl Chain {
 
     /// Whether a full copy may be sent: nothing in it is corrupt, or the wait for a repair is over.
     pub(super) fn may_send_full_copy(&mut self, out: &mut ChainOut) -> bool {
-        let is_corrupt = !self.mend_all(out).is_empty();
+        let is_corrupt = !self.repair_all_copies(out).is_empty();
         self.postponed_copies = if is_corrupt { (self.postponed_copies + 1) % POSTPONE_LIMIT } else { 0 };
         self.postponed_copies == 0
     }
@@ -67,8 +67,8 @@ impl RotRepair for Chain {
         }
     }
 
-    fn mend(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut ChainOut) -> bool {
-        if !mend(&mut self.store, &mut self.visible, file, copy) {
+    fn repair_copy(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut ChainOut) -> bool {
+        if !repair_copy(&mut self.store, &mut self.visible, file, copy) {
             return false;
         }
         out.note(Note::RotRepaired { file, from });

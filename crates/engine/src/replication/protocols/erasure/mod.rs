@@ -16,6 +16,7 @@ mod contract;
 mod disk;
 mod fact;
 mod holder;
+mod invariants;
 mod message;
 mod offered;
 mod read;
@@ -23,7 +24,6 @@ mod rebuild;
 mod remedy;
 mod settings;
 mod shards;
-mod sound;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -246,7 +246,8 @@ impl Protocol for Erasure {
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: Settings) {
-        (self.control, self.settings) = (control, settings);
+        self.control = control;
+        self.settings = settings;
     }
 
     fn on_policy_changed(&mut self, _: Time, out: &mut Out<Self>) {

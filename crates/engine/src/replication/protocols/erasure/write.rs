@@ -131,7 +131,8 @@ impl Erasure {
     fn enter(&mut self, place: usize, phase: Phase, out: &mut Out<Self>) {
         let request = self.last_request.advance();
         let write = &mut self.writes[place];
-        (write.request, write.phase) = (request, phase);
+        write.request = request;
+        write.phase = phase;
         write.replies.clear();
         self.resend_write(request, out);
     }
@@ -267,7 +268,9 @@ impl Erasure {
         let request = self.last_request.advance();
         let wait = self.jitter(self.settings.straggler_wait) + self.settings.straggler_wait;
         let write = &mut self.writes[place];
-        (write.request, write.phase, write.ballot.round) = (request, Phase::BackingOff, round);
+        write.request = request;
+        write.phase = Phase::BackingOff;
+        write.ballot.round = round;
         out.fact(Fact::Preempted { file: write.file });
         out.set_timer(wait, Timer::Retry(request));
     }

@@ -11,14 +11,15 @@ mod contract;
 mod crdt;
 mod fact;
 mod file;
+mod invariants;
 mod log;
+mod merge;
 mod message;
 mod offered;
 mod remedy;
 mod replica;
 mod settings;
 mod site;
-mod sound;
 mod update;
 mod vector;
 
@@ -30,9 +31,11 @@ pub use remedy::Remedy;
 pub use replica::{Record, Replica};
 pub use settings::{Resolution, SettingChange, Settings};
 
+use self::merge::AcceptedUpdate;
 use self::message::ClientWrite;
 use self::update::SiteUpdate;
 use self::vector::Origin;
+use crate::replication::value::CrdtUpdate;
 use crate::replication::{
     AfterSync, Answer, ControlPolicy, Copy, Description, FileMap, Identity, Inquiry, Layout, Note, Observed, Out,
     Promises, Property, Protocol, Request, Scrubber, Sites, Startup, Stored as _, Version, VersionedCopy, Wait,
@@ -153,7 +156,8 @@ impl Protocol for MultiPrimary {
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: Settings) {
-        (self.control, self.settings) = (control, settings);
+        self.control = control;
+        self.settings = settings;
     }
 
     fn on_policy_changed(&mut self, _: Time, out: &mut Out<Self>) {
@@ -261,7 +265,10 @@ impl Observed for MultiPrimary {
 
     fn version_vectors(&self, file: FileId) -> Vec<VersionedCopy> {
         let keeps_siblings = matches!(self.settings.resolution, Resolution::Siblings | Resolution::HomeSite);
-        let Some(state) = self.replica.files.get(&file).filter(|_| keeps_siblings) else { return Vec::new() };
+        if !keeps_siblings {
+            return Vec::new();
+        }
+        let Some(state) = self.replica.files.get(&file) else { return Vec::new() };
         let mut values: Vec<VersionedCopy> = Vec::new();
         for head in &state.heads {
             let mut vector = head.past.clone();
@@ -276,6 +283,11 @@ impl Observed for MultiPrimary {
 
     fn increment_of(&self, operation: OperationId) -> Option<i64> {
         if let Some(crdt::Delta::Counter(by)) = self.replica.update_of(operation)?.delta { Some(by) } else { None }
+    }
+
+    fn crdt_update(&self, file: FileId) -> Option<Arc<dyn CrdtUpdate>> {
+        self.settings.resolution.data_type()?;
+        Some(Arc::new(AcceptedUpdate { file, log: self.replica.log.clone(), settings: self.settings }))
     }
 
     fn has_applied(&self, operation: OperationId) -> bool {

@@ -95,7 +95,7 @@ impl Replica {
         }
     }
 
-    fn apply(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
+    pub(super) fn apply(&mut self, update: &Arc<SiteUpdate>, settings: Settings, report: &mut dyn FnMut(Report)) {
         // A client that retries through another site makes a second update. Every site lets the same one count.
         let known = if settings.duplicate_detection { self.writes.get(&update.write) } else { None };
         let (counted, repeated) = match known {
@@ -131,7 +131,7 @@ impl Replica {
     fn change<T>(&mut self, file: FileId, change: impl FnOnce(&mut FileState) -> T) -> T {
         let state = self.files.get_or_insert_default(&file);
         let result = change(state);
-        if let Some(newest) = state.copies.iter().max_by_key(|copy| (copy.content.is_some(), copy.revision())) {
+        if let Some(newest) = Copy::newest(&state.copies) {
             self.newest.insert(file, newest.clone());
         }
         result

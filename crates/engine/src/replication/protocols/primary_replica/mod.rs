@@ -33,6 +33,7 @@
 mod acks;
 mod epochs;
 mod fact;
+mod invariants;
 mod levels;
 mod message;
 mod observed;
@@ -44,7 +45,6 @@ mod replica;
 mod rot;
 mod rule;
 mod settings;
-mod sound;
 mod stand_aside;
 mod stream;
 mod timeouts;

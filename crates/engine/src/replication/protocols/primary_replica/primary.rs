@@ -248,7 +248,7 @@ impl PrimaryReplica {
         }
         let Some(AskedChange { client, write, file, change }) = leadership.queue.pop() else { return false };
         let options = leadership.queued_options.remove(&write).unwrap_or_default();
-        if self.refuses_edit((client, write.operation), file, &change, out) {
+        if self.refuse_edit_if_corrupt((client, write.operation), file, &change, out) {
             return true;
         }
         let Some(leadership) = &mut self.leadership else { return false };

@@ -104,7 +104,7 @@ impl PrimaryReplica {
         out.note(Note::TookFullCopy { files: snapshot.files.len() });
         self.store.install(snapshot.clone());
         // The primary found no good copy of any corrupt file in it, but a server that returns may have one.
-        self.mend_all(out);
+        self.repair_all_copies(out);
         self.unapplied.clear();
         self.visible = self.store.file_map().clone();
         self.received_index = index;

@@ -3,7 +3,7 @@
 use super::{LogRecord, Message, PrimaryReplica, RecordOut, Settings};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::rot_repair::RotRepair;
-use crate::replication::store::mend;
+use crate::replication::store::repair_copy;
 use crate::replication::{Copy, FileMap, Identity, Note};
 use crate::sim::{FileId, NodeId, OperationId, ServerId};
 
@@ -25,7 +25,7 @@ impl PrimaryReplica {
     /// whose updates are in the log or in flight are repaired at once, and the rest are requested from the other
     /// members.
     pub(super) fn held_up_by(&mut self, server: ServerId, out: &mut RecordOut) -> Option<FileId> {
-        let corrupt = self.mend_all(out);
+        let corrupt = self.repair_all_copies(out);
         let peer = self.peer(server)?;
         corrupt.into_iter().find(|file| !peer.lacks_good_copy.contains(file) && !broken(Mutation::SendCorrupt))
     }
@@ -67,8 +67,8 @@ impl RotRepair for PrimaryReplica {
         }
     }
 
-    fn mend(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut RecordOut) -> bool {
-        if !mend(&mut self.store, &mut self.visible, file, copy) {
+    fn repair_copy(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut RecordOut) -> bool {
+        if !repair_copy(&mut self.store, &mut self.visible, file, copy) {
             return false;
         }
         out.note(Note::RotRepaired { file, from });

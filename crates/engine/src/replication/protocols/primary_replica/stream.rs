@@ -324,7 +324,7 @@ impl PrimaryReplica {
         let epoch = self.epoch;
         let membership = self.membership.number;
         if self.leadership.is_some() && !self.membership.leaving.is_empty() {
-            self.mend_all(out);
+            self.repair_all_copies(out);
         }
         let Some(leadership) = &mut self.leadership else { return };
         // The reports of which servers may leave may have been lost.

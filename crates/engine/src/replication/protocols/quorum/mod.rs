@@ -12,6 +12,7 @@ mod coordinator;
 mod disk;
 mod fact;
 mod handoff;
+mod invariants;
 mod merkle;
 mod message;
 mod offered;
@@ -20,7 +21,6 @@ mod remedy;
 mod replica;
 mod settings;
 mod siblings;
-mod sound;
 
 use std::collections::BTreeMap;
 
@@ -235,7 +235,8 @@ impl Protocol for Quorum {
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: Settings) {
-        (self.control, self.settings) = (control, settings);
+        self.control = control;
+        self.settings = settings;
     }
 
     fn on_policy_changed(&mut self, _: Time, out: &mut Out<Self>) {
@@ -366,8 +367,10 @@ impl Observed for Quorum {
     }
 
     fn version_vectors(&self, file: FileId) -> Vec<VersionedCopy> {
-        let entry = self.entries.all.get(&file).filter(|_| self.settings.conflicts == Conflicts::VersionVectors);
-        let Some(entry) = entry else { return Vec::new() };
+        if self.settings.conflicts != Conflicts::VersionVectors {
+            return Vec::new();
+        }
+        let Some(entry) = self.entries.all.get(&file) else { return Vec::new() };
         let values = entry.siblings.iter().map(|(copy, clock)| {
             let counters = clock.vector.entries().iter().map(|(client, version)| (NodeId::Client(*client), version.0));
             (copy.clone(), counters.collect())

@@ -40,9 +40,8 @@ impl Siblings {
         self.copies.iter().zip(&self.clocks)
     }
 
-    /// The one that stands for the file: the newest value, or else the newest tombstone.
     pub(super) fn newest(&self) -> Option<&Copy> {
-        self.copies.iter().max_by_key(|copy| (copy.content.is_some(), copy.version))
+        Copy::newest(&self.copies)
     }
 
     pub(super) fn size_bytes(&self) -> u64 {

@@ -58,7 +58,7 @@ impl Raft {
                 return out.answer(client, operation, Answer::Done { version: update.version });
             }
             Seen::InLog(update) => Arc::clone(update),
-            Seen::Never if self.refuses_edit((client, operation), file, &change, out) => return,
+            Seen::Never if self.refuse_edit_if_corrupt((client, operation), file, &change, out) => return,
             Seen::Never => {
                 let update = Update::of(self.log.files().get(&file), self.next_position(), file, change, write);
                 out.note(Note::Logged(update.clone()));

@@ -70,7 +70,8 @@ impl Durable for Disk {
 
     fn apply(&mut self, record: Record) {
         if let Record::Term(term, voted_for) = record {
-            (self.term, self.voted_for) = (term, voted_for);
+            self.term = term;
+            self.voted_for = voted_for;
         }
         record.apply_to(&mut self.log);
     }

@@ -56,7 +56,8 @@ impl Raft {
             return self.request_votes(now, campaign, out);
         }
         self.role = Role::Candidate;
-        (self.term, self.voted_for) = (self.term.next(), Some(self.identity.server));
+        self.term = self.term.next();
+        self.voted_for = Some(self.identity.server);
         out.note(Note::BecameCandidate(self.term));
         self.persist_term_and_vote(out);
         self.after_sync.put_off(Deferred::RequestVotes(self.term, campaign));

@@ -10,7 +10,8 @@ impl Raft {
         if !matches!(self.role, Role::Follower) {
             self.become_follower(now, self.term, out);
         }
-        (self.leader, self.heard_leader_at) = (Some(leader), Some(now));
+        self.leader = Some(leader);
+        self.heard_leader_at = Some(now);
         self.reset_election_timer(now, out);
     }
 

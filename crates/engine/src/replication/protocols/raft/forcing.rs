@@ -55,7 +55,8 @@ impl Raft {
         self.persist(Record::NewCluster(cluster_id, leader), out);
         self.restore_snapshot();
         self.strangers.clear();
-        (self.term, self.voted_for) = (term, None);
+        self.term = term;
+        self.voted_for = None;
         self.persist_term_and_vote(out);
     }
 }

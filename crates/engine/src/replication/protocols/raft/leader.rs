@@ -10,7 +10,8 @@ impl Raft {
         // A candidate's log is on disk before it asks for votes.
         let stored_index = self.log.last().index;
         self.role = Role::Leader(Box::new(Leadership { stored_index, ..Leadership::default() }));
-        (self.leader, self.timer) = (Some(self.identity.server), None);
+        self.leader = Some(self.identity.server);
+        self.timer = None;
         self.timer_number += 1;
         out.note(Note::BecamePrimary(self.term));
         self.update_peers();
@@ -145,7 +146,8 @@ impl Raft {
         let last_index = self.log.last().index;
         let Some(peer) = self.peer_at(place) else { return };
         let before = *peer;
-        (peer.round, peer.silent_intervals) = (peer.round.max(round), 0);
+        peer.round = peer.round.max(round);
+        peer.silent_intervals = 0;
         match result {
             AppendResult::Matched { index, .. } => {
                 peer.match_index = peer.match_index.max(index.min(last_index));
@@ -189,7 +191,9 @@ impl Raft {
             index = index.saturating_sub(1);
         }
         if let Some(peer) = self.peer_at(place) {
-            (peer.next_index, peer.match_index, peer.is_probing) = (index + 1, peer.match_index.min(index), true);
+            peer.next_index = index + 1;
+            peer.match_index = peer.match_index.min(index);
+            peer.is_probing = true;
         }
         self.send_entries(place, out);
     }

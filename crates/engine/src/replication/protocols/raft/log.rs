@@ -156,7 +156,8 @@ impl Log {
 
     pub(super) fn enter_cluster(&mut self, cluster_id: u32, voter: Voter) {
         debug_assert!(self.entries.is_empty(), "no entry passes from one cluster to another");
-        (self.cluster_id, self.snapshot_voters) = (cluster_id, Arc::new([voter]));
+        self.cluster_id = cluster_id;
+        self.snapshot_voters = Arc::new([voter]);
     }
 
     pub(super) fn append(&mut self, entry: Entry) {

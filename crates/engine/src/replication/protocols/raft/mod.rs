@@ -175,7 +175,8 @@ impl Raft {
         self.votes.clear();
         self.leader = None;
         if term > self.term {
-            (self.term, self.voted_for) = (term, None);
+            self.term = term;
+            self.voted_for = None;
             self.persist_term_and_vote(out);
         }
     }
@@ -282,7 +283,8 @@ impl Protocol for Raft {
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: Settings) {
-        (self.identity.control, self.identity.settings) = (control, settings);
+        self.identity.control = control;
+        self.identity.settings = settings;
     }
 
     fn on_policy_changed(&mut self, _: Time, out: &mut RaftOut) {

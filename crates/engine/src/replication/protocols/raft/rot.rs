@@ -11,7 +11,7 @@ impl Raft {
     /// Answers a read from the state machine.
     pub(super) fn read_applied(&mut self, caller: Caller, file: FileId, out: &mut RaftOut) {
         if !self.serve(caller, file, self.applied.get(&file).cloned(), out) {
-            self.mend_from_log(file, out);
+            self.repair_from_log(file, out);
         }
     }
 
@@ -50,7 +50,7 @@ impl RotRepair for Raft {
         }
     }
 
-    fn mend(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut RaftOut) -> bool {
+    fn repair_copy(&mut self, from: ServerId, file: FileId, copy: &Copy, out: &mut RaftOut) -> bool {
         let is_needed = self.log.files().get(&file).is_some_and(|own| own.write == copy.write && !own.is_sound());
         if !is_needed || !copy.is_sound() {
             return false;

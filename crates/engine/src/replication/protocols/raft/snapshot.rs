@@ -16,11 +16,12 @@ impl Raft {
     }
 
     pub(super) fn send_snapshot(&mut self, place: usize, out: &mut RaftOut) {
-        self.mend_all(out);
+        self.repair_all_copies(out);
         let snapshot = Box::new(self.log.read_snapshot());
         let Some(round) = self.leadership().map(|leadership| leadership.round) else { return };
         let Some(peer) = self.peer_at(place) else { return };
-        (peer.next_index, peer.is_probing) = (snapshot.state.position.index + 1, true);
+        peer.next_index = snapshot.state.position.index + 1;
+        peer.is_probing = true;
         let replica = peer.voter.server;
         out.note(Note::FullCopySent { replica });
         out.send(replica, self.message(Rpc::InstallSnapshot { snapshot, round }));

@@ -7,10 +7,10 @@
 mod disk;
 mod effects;
 mod fact;
+mod invariants;
 mod json;
 mod message;
 mod settings;
-mod sound;
 
 use std::sync::Arc;
 

@@ -56,7 +56,7 @@ pub struct Service {
 }
 
 impl Service {
-    /// The same instance in another mode.
+    /// This instance in another mode.
     #[must_use]
     pub fn in_mode(self, mode: ServiceMode) -> Self {
         Self { mode, ..self }

@@ -85,7 +85,8 @@ impl Protocol for Toy {
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: ToySettings) {
-        (self.identity.control, self.identity.settings) = (control, settings);
+        self.identity.control = control;
+        self.identity.settings = settings;
     }
 
     fn on_message(&mut self, _: Time, from: ServerId, Tally(count): Tally, out: &mut Out<Self>) {

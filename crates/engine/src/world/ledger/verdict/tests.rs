@@ -74,18 +74,12 @@ fn a_reason_names_the_servers_that_matter() {
         (vec![up(Fresh), up(Stale), down(Fresh)], "v2 is on S1, and on the disk of S3, which is down."),
         (vec![up(Fresh), up(Stale)], "v2 is only on S1. Losing that disk would lose it."),
         (vec![up(Corrupt), up(Fresh)], "The copy on the primary S1 is corrupt, but v2 is intact on S2."),
-        (
-            vec![up(Stale), up(Fresh)],
-            "The primary S1 does not have v2. S2 has it, but must discard it to match the primary.",
-        ),
-        (
-            vec![up(Missing), up(Fresh), up(Fresh)],
-            "The primary S1 does not have v2. S2 and S3 have it, but must discard it to match the primary.",
-        ),
+        (vec![up(Stale), up(Fresh)], "The primary S1 does not have v2, which is only on S2."),
+        (vec![up(Missing), up(Fresh), up(Fresh)], "The primary S1 does not have v2, which is only on S2 and S3."),
         (vec![down(Fresh), up(Stale)], "v2 is only on the disk of S1, which is down."),
         (vec![down(Fresh), down(Fresh)], "v2 is only on the disks of S1 and S2, which are down."),
         (vec![down(Fresh), up(Fresh)], "No primary serves it, but v2 is intact on S1 and S2."),
-        (vec![up(Stale), up(Stale)], "v2 was acknowledged, but only a stale copy is left on S1 and S2."),
+        (vec![up(Stale), up(Stale)], "v2 was acknowledged, but only stale copies are left on S1 and S2."),
         (vec![up(Stale), up(Corrupt)], "v2 was acknowledged, but only a corrupt copy is left on S2."),
         (vec![up(Missing)], "v2 was acknowledged, but no copy is left on any disk."),
     ];
@@ -156,12 +150,12 @@ fn a_file_survives_while_enough_distinct_shards_are_left() {
         (
             vec![shard(true, 0), shard(true, 1), shard(true, 2)],
             Verdict::Safe,
-            "Copies of v2 are on S1, S2 and S3, and any one server can fail.",
+            "Copies of v2 are on S1, S2 and S3. Reads survive the failure of any one server.",
         ),
         (
             vec![shard(true, 0), shard(true, 1), lost.clone()],
             Verdict::AtRisk,
-            "Copies of v2 are on S1 and S2, but one more failure would be too many.",
+            "Copies of v2 are on S1 and S2, but one more failure could make it unreadable.",
         ),
         (
             vec![shard(true, 0), shard(false, 1), lost.clone()],
@@ -277,7 +271,7 @@ fn the_headline_reports_the_worst_verdict() {
         (Verdict::LostAcknowledged, "Lost: c, d. Intact, but unavailable: x."),
         (Verdict::Unavailable, "Intact, but unavailable: c, d."),
         (Verdict::AtRisk, "At risk: c, d."),
-        (Verdict::Safe, "Every acknowledged file can survive the loss of one more server."),
+        (Verdict::Safe, "No acknowledged file depends on a single disk."),
     ];
     for (place, (worst, expected)) in worst_first.into_iter().enumerate() {
         let others = worst_first[place + 1..].iter().map(|(verdict, _)| row("x", *verdict));

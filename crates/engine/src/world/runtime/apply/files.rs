@@ -1,8 +1,8 @@
 //! Clients write, read and delete files, and call services.
 
 use super::{ADJUSTABLE_FILES_LIMIT, CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
-use crate::client::{ReadTarget, Target};
-use crate::event::MAIN_GROUP;
+use crate::client::{Outcome, ReadTarget, Refusal, Target};
+use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::{Change, Copy, CopyCount, Edit, OperationOptions, Property, Request};
 use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
@@ -106,6 +106,18 @@ impl World {
                 "{name} is a {is}, but this edit is for a {needed}; use another edit or another CRDT"
             ));
         }
+        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        // A write that is still in flight may put a number there first.
+        if matches!(edit, Edit::Increment(_))
+            && self.history.is_text(file)
+            && !self.files_under_way().any(|other| other == file)
+        {
+            // The request fails, but the command stays valid, because stored runs may contain it.
+            let operation = self.begin_operation(by, OperationKind::Write, file, target);
+            self.record_request(operation, file, &Change::Edit(edit));
+            self.end_operation(by.client, operation, Outcome::Refused(Refusal::NotANumber));
+            return Ok(operation);
+        }
         // Every update keeps the whole result.
         let copies = self
             .servers
@@ -118,7 +130,6 @@ impl World {
             return Err(CommandError::TooBig { size_bytes });
         }
         self.reserve_bytes(size_bytes)?;
-        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
         Ok(if description.has(Property::AppliesEdits) || description.has(Property::ResolvesWrites) {
             self.start_change(by, file, Change::Edit(edit), target, true)
         } else {

@@ -131,7 +131,7 @@ impl World {
             rate_per_second_hundredths: rate_per_second_hundredths.unwrap_or(before.rate_per_second_hundredths),
             read_percent: read_percent.unwrap_or(before.read_percent),
             // Setting a rate removes the end time, which may already have passed.
-            until: before.until.filter(|_| rate_per_second_hundredths.is_none()),
+            until: if rate_per_second_hundredths.is_some() { None } else { before.until },
             ..before
         };
         if workload == before {

@@ -1,11 +1,14 @@
-//! Every acknowledged change, in the order of the acknowledgements.
+//! Every acknowledged change, in the order of the acknowledgements, with the
+//! [value](crate::replication::value) of its file after it.
 
 use core::cmp::Reverse;
 use core::ops::Range;
+use std::sync::Arc;
 
 use rpds::VectorSync;
 
-use crate::replication::Version;
+use crate::replication::value::{CrdtState, CrdtUpdate};
+use crate::replication::{Copy, Revision, Version};
 use crate::sim::{Content, FileId, OperationId, SharedMap, Time};
 
 #[derive(Clone, Debug)]
@@ -18,8 +21,8 @@ pub(crate) struct Entry {
     pub operation: OperationId,
     /// The client's operation that first wrote this content. It differs from `operation` if a restore wrote it back.
     pub origin: Option<OperationId>,
-    /// The number of acknowledged writes that are concurrent with it.
-    pub siblings: u64,
+    /// None for a late ack of a change that another acknowledged change has replaced.
+    pub revision: Option<Revision>,
     /// Whether the cluster lost a write of the file before this one, so that no log leads here.
     pub follows_loss: bool,
 }
@@ -31,6 +34,31 @@ impl Entry {
 
     pub fn is_from_client(&self) -> bool {
         self.origin == Some(self.operation)
+    }
+
+    fn copy(&self) -> Option<Copy> {
+        let Revision { version, epoch, write } = self.revision?;
+        Some(Copy { version, epoch, write, content: self.content.clone() })
+    }
+}
+
+/// A file after one entry.
+#[derive(Clone, Debug)]
+struct FileValue {
+    /// The newest head, which a restore writes back. For a CRDT, its content is the merged value.
+    newest: Entry,
+    other_heads: Vec<Entry>,
+    is_merged: bool,
+}
+
+impl FileValue {
+    fn heads(&self) -> impl Iterator<Item = &Entry> {
+        self.other_heads.iter().chain([&self.newest])
+    }
+
+    /// The heads that `newest` leaves out.
+    fn siblings(&self) -> &[Entry] {
+        if self.is_merged { &[] } else { &self.other_heads }
     }
 }
 
@@ -44,16 +72,36 @@ pub(crate) struct Point {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Journal {
     entries: VectorSync<Entry>,
-    /// The entries that became their file's value, newest first. A late ack of an overwritten write is not among them.
-    values: SharedMap<(FileId, Reverse<usize>), ()>,
+    /// By file and by the index of the entry, newest first.
+    values: SharedMap<(FileId, Reverse<usize>), FileValue>,
+    /// For each CRDT, the merge of its acknowledged updates.
+    crdts: SharedMap<FileId, Arc<dyn CrdtState>>,
     /// For each file, the number of its lost writes at its last entry.
     losses: SharedMap<FileId, usize>,
 }
 
 impl Journal {
-    pub fn push(&mut self, entry: Entry, is_value: bool, losses: usize) {
-        if is_value {
-            self.values.insert((entry.file, Reverse(self.len())), ());
+    /// `frontier` has the file's acknowledged changes that no other one replaces, after this entry.
+    pub fn push(&mut self, entry: Entry, frontier: &[Revision], crdt_update: Option<&dyn CrdtUpdate>, losses: usize) {
+        let file = entry.file;
+        if let Some(update) = crdt_update {
+            // A restore starts afresh, because the cluster may have lost some of the earlier updates.
+            let earlier = if entry.is_from_client() { self.crdts.get(&file).map(Arc::as_ref) } else { None };
+            self.crdts.insert(file, update.merged_into(earlier));
+        }
+        let earlier = self.file_value(file, self.len()).into_iter().flat_map(FileValue::heads);
+        let is_head = |head: &&Entry| head.revision.is_some_and(|revision| frontier.contains(&revision));
+        let mut heads: Vec<Entry> = earlier.chain([&entry]).filter(is_head).cloned().collect();
+        heads.sort_by_key(|head| head.copy().map(|copy| copy.precedence()));
+        if let Some(mut newest) = heads.pop() {
+            let crdt = self.crdts.get(&file);
+            if let Some(crdt) = crdt
+                && newest.content.is_some()
+            {
+                newest.content = Some(crdt.value());
+            }
+            let value = FileValue { newest, other_heads: heads, is_merged: crdt.is_some() };
+            self.values.insert((file, Reverse(self.len())), value);
         }
         self.losses.insert(entry.file, losses);
         self.entries.push_back_mut(entry);
@@ -71,22 +119,57 @@ impl Journal {
         range.filter_map(|index| self.entries.get(index))
     }
 
-    /// The values of a file among the first `length` entries, newest first.
-    pub fn values(&self, file: FileId, length: usize) -> impl Iterator<Item = &Entry> {
-        let indexes = self.values.range((file, Reverse(length))..=(file, Reverse(0))).map(|((_, index), ())| index.0);
-        indexes.filter(move |index| *index < length).filter_map(|index| self.entries.get(index))
+    /// The indexes of a file's entries among the first `length`, newest first, each with the value after it.
+    fn history(&self, file: FileId, length: usize) -> impl Iterator<Item = (usize, &FileValue)> {
+        let values = self.values.range((file, Reverse(length))..=(file, Reverse(0)));
+        values.map(|((_, Reverse(index)), value)| (*index, value)).filter(move |(index, _)| *index < length)
     }
 
+    fn file_value(&self, file: FileId, length: usize) -> Option<&FileValue> {
+        self.history(file, length).next().map(|(_, value)| value)
+    }
+
+    /// What a restore of the first `length` entries writes to a file.
     pub fn value(&self, file: FileId, length: usize) -> Option<&Entry> {
-        self.values(file, length).next()
+        self.file_value(file, length).map(|value| &value.newest)
+    }
+
+    /// The operations whose content a restore of the first `length` entries brings back.
+    pub fn restored_operations(&self, file: FileId, length: usize) -> Vec<OperationId> {
+        let origins: Vec<Option<OperationId>> = match self.file_value(file, length) {
+            Some(value) => value.heads().skip(value.siblings().len()).map(|head| head.origin).collect(),
+            None => vec![None],
+        };
+        let entries = self.history(file, self.len()).map(|(index, _)| &self.entries[index]);
+        entries.filter(|entry| origins.contains(&entry.origin)).map(|entry| entry.operation).collect()
+    }
+
+    /// The concurrent writes that a restore of the first `length` entries drops, because it writes only one value.
+    pub fn dropped_siblings(&self, file: FileId, length: usize) -> impl Iterator<Item = &Entry> {
+        let siblings = self.file_value(file, length).into_iter().flat_map(FileValue::siblings);
+        siblings.filter(|sibling| sibling.content.is_some())
+    }
+
+    /// The clients' writes of a file after a point and up to `to`, oldest first. A restore of that point loses them.
+    pub fn later_writes(&self, file: FileId, point: Point, to: Option<Time>) -> impl Iterator<Item = &Entry> {
+        let length = to.map_or(self.len(), |to| self.point_at(to).length);
+        let indexes = self.history(file, length).map(|(index, _)| index);
+        let later: Vec<usize> = indexes.take_while(|index| *index >= point.length).collect();
+        let entries = later.into_iter().rev().map(|index| &self.entries[index]);
+        // A write that the restored state has already replaced is no loss, however late its ack came.
+        entries
+            .skip_while(|entry| entry.revision.is_none())
+            .filter(|entry| entry.is_from_client() && entry.content.is_some())
+    }
+
+    /// Every file that has an entry.
+    pub fn file_ids(&self) -> impl Iterator<Item = FileId> {
+        self.losses.iter().map(|(file, _)| *file)
     }
 
     /// The files that exist after the first `length` entries.
     pub fn files(&self, length: usize) -> impl Iterator<Item = &Entry> {
-        self.losses
-            .iter()
-            .filter_map(move |(file, _)| self.value(*file, length))
-            .filter(|entry| entry.content.is_some())
+        self.file_ids().filter_map(move |file| self.value(file, length)).filter(|entry| entry.content.is_some())
     }
 
     pub fn point_at(&self, at: Time) -> Point {

@@ -56,7 +56,7 @@ impl Recovery {
     /// The result, in a few sentences.
     #[must_use]
     pub fn sentence(&self) -> String {
-        let restore = format!("The restore from {} to {}", self.backup, Time::ZERO + self.point);
+        let restore = format!("The restore from {}, using its data from {},", self.backup, Time::ZERO + self.point);
         let took = match (self.time_to_recover(), self.failure) {
             (Some(took), _) => shown(took),
             (None, Some(failure)) => return format!("{restore} failed because {failure}."),
@@ -64,6 +64,7 @@ impl Recovery {
         };
         let lost = match self.lost_writes {
             0 => "no acknowledged writes".to_owned(),
+            count if self.lost_span == Span::ZERO => counted(count, "acknowledged write"),
             count => format!("{} ({} of data)", counted(count, "acknowledged write"), shown(self.lost_span)),
         };
         let rolled_back = match self.rolled_back {
@@ -75,16 +76,15 @@ impl Recovery {
 
     pub(crate) fn count_losses(&mut self, journal: &Journal, restore: &Restore) {
         let Restore { point, to, .. } = *restore;
-        // A backup has one value of each file.
-        self.lost_writes = journal.files(point.length).map(|entry| entry.siblings).sum();
-        self.rolled_back = 0;
-        for entry in journal.entries(point.length..journal.len()).filter(|entry| entry.is_from_client()) {
-            if entry.content.is_some() && to.is_none_or(|to| entry.at <= to) {
+        self.lost_writes = 0;
+        for file in journal.file_ids() {
+            for lost in journal.dropped_siblings(file, point.length).chain(journal.later_writes(file, point, to)) {
                 self.lost_writes += 1;
-                self.lost_span = entry.at.since(point.at);
-            } else {
-                self.rolled_back += 1;
+                self.lost_span = self.lost_span.max(lost.at.max(point.at).since(point.at));
             }
         }
+        let later = journal.entries(point.length..journal.len()).filter(|entry| entry.is_from_client());
+        let rolled_back = later.filter(|entry| entry.content.is_none() || to.is_some_and(|to| entry.at > to));
+        self.rolled_back = rolled_back.count() as u64;
     }
 }
