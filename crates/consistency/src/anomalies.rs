@@ -70,8 +70,12 @@ pub(crate) fn find(history: &History, problem: &Problem) -> Vec<Anomaly> {
             }
             ended += 1;
         }
+        let session = sessions[clients[index]];
         let Some(sources) = finder.sources[index] else {
             finder.unwritten(index, state, failed[state.index()]);
+            if state == State::ABSENT {
+                finder.missing_value(index, session);
+            }
             continue;
         };
         let first_newer = actions.partition_point(|other| other.start <= sources.last_end);
@@ -79,13 +83,14 @@ pub(crate) fn find(history: &History, problem: &Problem) -> Vec<Anomaly> {
         if versions_behind > 0 {
             finder.stale(index, by_end[first_ended], versions_behind);
         }
-        let session = sessions[clients[index]];
         if let Some(write) = session.newest_write.filter(|&write| write >= first_newer) {
             finder.contradiction(AnomalyKind::ReadYourWrites, index, &[write]);
         }
         if let Some((_, read)) = session.newest_read.filter(|&(start, _)| start > sources.last_end) {
             finder.contradiction(AnomalyKind::MonotonicReads, index, &[read]);
-        } else if let Some(reads) = repeated[index].filter(|_| sources.count == 1) {
+        } else if let Some(reads) = repeated[index]
+            && sources.count == 1
+        {
             finder.contradiction(AnomalyKind::MonotonicReads, index, &reads);
         }
         finder.rolled_back(index, sources, last_read.unwrap_or(index));
@@ -163,10 +168,20 @@ impl<'a> Finder<'a> {
         self.add(kind, read, earlier, after(self.operation(read), self.operation(earlier[0])) + ".");
     }
 
+    /// Without a deletion, having no value is older than every value, including the initial one.
+    fn missing_value(&mut self, read: usize, session: Session) {
+        if let Some(write) = session.newest_write {
+            self.contradiction(AnomalyKind::ReadYourWrites, read, &[write]);
+        }
+        if let Some((_, earlier)) = session.newest_read {
+            self.contradiction(AnomalyKind::MonotonicReads, read, &[earlier]);
+        }
+    }
+
     fn stale(&mut self, read: usize, write: usize, versions_behind: usize) {
         let reader = self.operation(read);
         let writer = self.operation(write);
-        let acknowledged = writer.outcome.moment().filter(|_| self.history.unit() == TimeUnit::Microseconds);
+        let acknowledged = if self.history.unit() == TimeUnit::Microseconds { writer.outcome.moment() } else { None };
         let microseconds_behind = acknowledged.map(|at| reader.invoked.time - at.time);
         let delay = microseconds_behind.map(|time| duration(time) + " ").unwrap_or_default();
         let event = past(reader);

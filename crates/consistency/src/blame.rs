@@ -34,13 +34,14 @@ pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], mini
         } else {
             format!("these {}", count(operations.len(), "operation"))
         };
-        let named = operations
-            .iter()
-            .map(|&id| &history.operations()[id])
-            .filter(|_| core.len() > 1 && operations.len() <= NAMED_LIMIT);
-        let named: Vec<String> =
-            named.map(|operation| format!("{} {}", shown(&operation.client), label(operation))).collect();
-        let list = if named.is_empty() { String::new() } else { format!(" ({})", named.join("; ")) };
+        let list = if core.len() > 1 && (1..=NAMED_LIMIT).contains(&operations.len()) {
+            let named = operations.iter().map(|&id| &history.operations()[id]);
+            let names: Vec<String> =
+                named.map(|operation| format!("{} {}", shown(&operation.client), label(operation))).collect();
+            format!(" ({})", names.join("; "))
+        } else {
+            String::new()
+        };
         (BlameKind::NoValidOrder, format!("No order of {subject}{list} explains why {event}."))
     });
     Blame { kind, core: core.iter().map(|action| action.id).collect(), operations, minimal, sentence }
@@ -48,7 +49,10 @@ pub(crate) fn explain(history: &History, problem: &Problem, core: &[usize], mini
 
 /// Marks the writes of the value that `observer` saw.
 fn include_writes(history: &History, problem: &Problem, observer: Action, included: &mut [bool]) {
-    let Some(state) = observer.effect.required().filter(|_| !observer.optional) else { return };
+    if observer.optional {
+        return;
+    }
+    let Some(state) = observer.effect.required() else { return };
     let operation = &history.operations()[observer.id];
     let text = match (&operation.call, &operation.outcome) {
         (Call::CompareAndSet { from: seen, .. }, _) | (_, Outcome::Read(_, seen)) => seen.as_ref(),
@@ -61,7 +65,10 @@ fn include_writes(history: &History, problem: &Problem, observer: Action, includ
             if in_time || (best.is_none() && state != problem.initial) {
                 best = Some(index);
             }
-        } else if let Some(text) = text.filter(|_| problem.register.has_appends && in_time) {
+        } else if let Some(text) = text
+            && problem.register.has_appends
+            && in_time
+        {
             included[index] |= match &history.operations()[action.id].call {
                 Call::Append(part) => text.identity().contains(part.identity()),
                 Call::Write(part) | Call::CompareAndSet { to: part, .. } => {
@@ -134,11 +141,12 @@ fn pattern(history: &History, problem: &Problem, core: &[Action]) -> Option<(Bla
 /// order, and the earlier one is stale.
 fn missed_write<'a>(problem: &'a Problem, earlier: &Action, later: &Action) -> Option<&'a Action> {
     let (Effect::Read(old), Effect::Read(new)) = (earlier.effect, later.effect) else { return None };
+    if old == new || problem.register.has_appends {
+        return None;
+    }
     let writes_of = |state| problem.actions.iter().filter(move |action| action.effect.written() == Some(state));
     let last_old_write = writes_of(old).map(|write| write.end).max();
-    writes_of(new)
-        .find(|write| !write.optional && write.end < earlier.start && last_old_write < Some(write.start))
-        .filter(|_| old != new && !problem.register.has_appends)
+    writes_of(new).find(|write| !write.optional && write.end < earlier.start && last_old_write < Some(write.start))
 }
 
 /// The write that the later of two reads saw, if it overlapped the write that the earlier one saw, and ended before both.

@@ -17,7 +17,7 @@ impl Value {
         Self { identity: identity.into().into(), label: None }
     }
 
-    /// The same value, shown as `label`.
+    /// Sets the label by which the value is shown.
     #[must_use]
     pub fn with_label(self, label: impl Into<String>) -> Self {
         Self { label: Some(label.into()), ..self }
@@ -207,13 +207,13 @@ impl Operation {
         Self { client, key, call, invoked, outcome, reference: None, rolled_back: false }
     }
 
-    /// The same operation with a reference.
+    /// Sets the operation's reference.
     #[must_use]
     pub fn with_reference(self, reference: u64) -> Self {
         Self { reference: Some(reference), ..self }
     }
 
-    /// The same operation, marked as later rolled back or not.
+    /// Sets whether the operation was later rolled back.
     #[must_use]
     pub fn with_rolled_back(self, rolled_back: bool) -> Self {
         Self { rolled_back, ..self }

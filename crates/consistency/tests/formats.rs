@@ -4,7 +4,9 @@
 #[path = "formats/jepsen.rs"]
 mod jepsen;
 
-use replicarium_consistency::formats::{BYTES_MAX, ENTRY_BYTES_MAX, Format, OPERATIONS_MAX, read, write_json_lines};
+use replicarium_consistency::formats::{
+    BYTES_LIMIT, ENTRY_BYTES_LIMIT, Format, OPERATIONS_LIMIT, read, write_json_lines,
+};
 use replicarium_consistency::json::ConsistencyReport;
 use replicarium_consistency::{Answer, Level, Outcome, check};
 
@@ -145,9 +147,9 @@ fn damaged_files_name_the_line_and_the_problem() {
         (format!("{EDN}{{:process 1"), Some(6), "incomplete"),
         (format!("[{EDN}"), Some(6), "closing ]"),
         (format!("{EDN}\0"), Some(6), "UTF-8"),
-        (format!("{EDN}{{:value \"{}\"}}", "x".repeat(ENTRY_BYTES_MAX)), Some(6), "longer than"),
-        (" ".repeat(BYTES_MAX + 1), None, "larger than"),
-        ("0 :invoke :read 0\n".repeat(2 * OPERATIONS_MAX + 1), Some(2 * OPERATIONS_MAX + 1), "more than"),
+        (format!("{EDN}{{:value \"{}\"}}", "x".repeat(ENTRY_BYTES_LIMIT)), Some(6), "longer than"),
+        (" ".repeat(BYTES_LIMIT + 1), None, "larger than"),
+        ("0 :invoke :read 0\n".repeat(2 * OPERATIONS_LIMIT + 1), Some(2 * OPERATIONS_LIMIT + 1), "more than"),
     ] {
         let error = read(text.as_bytes()).unwrap_err();
         assert!(error.line == line && error.message.contains(words), "{words}: {error}");

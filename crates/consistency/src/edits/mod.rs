@@ -77,7 +77,7 @@ impl Key<'_> {
 
     /// A read that is behind, and an operation that had ended before it.
     fn stale(&self, read: &Operation, missed: &Operation, versions_behind: usize) -> AnomalyKind {
-        let ended = missed.outcome.moment().filter(|_| self.history.unit() == TimeUnit::Microseconds);
+        let ended = if self.history.unit() == TimeUnit::Microseconds { missed.outcome.moment() } else { None };
         let microseconds_behind = ended.map(|at| read.invoked.time.saturating_sub(at.time));
         AnomalyKind::StaleRead { versions_behind, microseconds_behind }
     }

@@ -63,9 +63,12 @@ pub(super) fn anomalies(key: &Key<'_>) -> Option<Vec<Anomaly>> {
                 (true, is_repeated) => is_repeated.then_some((AnomalyKind::Doubled, "more than once")),
             };
             item.known = if is_added { earlier(item.known, (end, id)) } else { item.known };
-            if let Some((kind, how)) = problem.filter(|_| !std::mem::replace(&mut item.is_reported, true)) {
+            if let Some((kind, how)) = problem
+                && !item.is_reported
+            {
+                item.is_reported = true;
                 let fact = format!("{}'s read has {}", shown(&read.client), shown(line));
-                let failed = key.rolled_back(id, end, &Edit::Add(line.into()), &fact).filter(|_| !is_added);
+                let failed = if is_added { None } else { key.rolled_back(id, end, &Edit::Add(line.into()), &fact) };
                 found.push(failed.unwrap_or(anomaly(
                     kind,
                     id,

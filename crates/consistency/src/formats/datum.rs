@@ -44,7 +44,7 @@ impl Datum {
         }
     }
 
-    /// The same, but a string has no quotes.
+    /// The datum as text, without quotes around a string.
     pub fn plain(&self) -> String {
         if let Self::Text(text) = self { text.clone() } else { self.edn() }
     }

@@ -8,7 +8,7 @@ use super::datum::Datum;
 use super::entry::{Entry, Event, Function, Kind};
 use super::error::ReadError;
 use super::file::{HistoryFile, Notation};
-use super::input::{OPERATIONS_MAX, Size, no_operations, push, too_many};
+use super::input::{OPERATIONS_LIMIT, Size, no_operations, push, too_many};
 use super::models;
 use crate::history::{Call, History, Moment, Operation, Outcome, TimeUnit, Value};
 use crate::wording::count;
@@ -38,7 +38,7 @@ impl Events {
                 "The operation needs a value. Use nil, or null in JSON, for an absent one.",
             ));
         }
-        if self.list.len() == 2 * OPERATIONS_MAX {
+        if self.list.len() == 2 * OPERATIONS_LIMIT {
             return Err(too_many(line));
         }
         let datum = |form| Datum::new(form).map_err(|problem| ReadError::at(line, problem));

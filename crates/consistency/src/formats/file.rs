@@ -4,7 +4,7 @@ use super::additions::Additions;
 use super::datum::Datum;
 use super::edn::{self, Form};
 use super::error::ReadError;
-use super::input::{ENTRY_BYTES_MAX, Window};
+use super::input::{ENTRY_BYTES_LIMIT, Window};
 use super::{Format, json};
 use crate::history::{Call, History, Outcome, Value};
 use crate::wording::{count, shown};
@@ -88,8 +88,11 @@ impl HistoryFile {
                 shown(text)
             )
         };
-        if text.len() > ENTRY_BYTES_MAX {
-            return Err(format!("The initial value is longer than {} KiB. Use a shorter one.", ENTRY_BYTES_MAX >> 10));
+        if text.len() > ENTRY_BYTES_LIMIT {
+            return Err(format!(
+                "The initial value is longer than {} KiB. Use a shorter one.",
+                ENTRY_BYTES_LIMIT >> 10
+            ));
         }
         let as_json = (self.format == Format::JepsenJson).then(|| json::parse(Window { text, line: 1, is_last: true }));
         let parsed = as_json.and_then(Result::ok).or_else(|| edn::parse(text).ok());

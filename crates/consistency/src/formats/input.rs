@@ -4,11 +4,18 @@ use super::error::ReadError;
 use crate::history::{History, Operation};
 
 /// The most bytes of operations in a file. Of Jepsen's files, only the clients' keys and values count.
-pub const BYTES_MAX: usize = 32 << 20;
+pub const BYTES_LIMIT: usize = 32 << 20;
 /// The most operations in a file.
-pub const OPERATIONS_MAX: usize = 100_000;
+pub const OPERATIONS_LIMIT: usize = 100_000;
 /// The size of the largest line or map that holds an operation.
-pub const ENTRY_BYTES_MAX: usize = 256 << 10;
+pub const ENTRY_BYTES_LIMIT: usize = 256 << 10;
+
+/// An older name of [`BYTES_LIMIT`].
+pub const BYTES_MAX: usize = BYTES_LIMIT;
+/// An older name of [`OPERATIONS_LIMIT`].
+pub const OPERATIONS_MAX: usize = OPERATIONS_LIMIT;
+/// An older name of [`ENTRY_BYTES_LIMIT`].
+pub const ENTRY_BYTES_MAX: usize = ENTRY_BYTES_LIMIT;
 
 /// The unread text, or as much of it as the largest entry needs.
 #[derive(Clone, Copy)]
@@ -27,15 +34,15 @@ impl<'a> Window<'a> {
     }
 }
 
-/// Counts bytes towards [`BYTES_MAX`].
+/// Counts bytes towards [`BYTES_LIMIT`].
 #[derive(Default)]
 pub(super) struct Size(usize);
 
 impl Size {
     pub fn add(&mut self, bytes: usize) -> Result<(), ReadError> {
         self.0 += bytes;
-        if self.0 > BYTES_MAX {
-            let limit = BYTES_MAX >> 20;
+        if self.0 > BYTES_LIMIT {
+            let limit = BYTES_LIMIT >> 20;
             return Err(ReadError::whole(format!("The history is larger than {limit} MiB. Split it by key.")));
         }
         Ok(())
@@ -49,7 +56,7 @@ pub(super) fn no_operations() -> ReadError {
 }
 
 pub(super) fn too_long(line: usize) -> ReadError {
-    let limit = ENTRY_BYTES_MAX >> 10;
+    let limit = ENTRY_BYTES_LIMIT >> 10;
     ReadError::at(
         line,
         format!("This entry is longer than {limit} KiB. Write one operation per line, with shorter values."),
@@ -57,12 +64,12 @@ pub(super) fn too_long(line: usize) -> ReadError {
 }
 
 pub(super) fn too_many(line: usize) -> ReadError {
-    ReadError::at(line, format!("The file has more than {OPERATIONS_MAX} operations. Split it by key."))
+    ReadError::at(line, format!("The file has more than {OPERATIONS_LIMIT} operations. Split it by key."))
 }
 
 /// Adds an operation with its line as the reference.
 pub(super) fn push(history: &mut History, operation: Operation, line: usize) -> Result<(), ReadError> {
-    if history.operations().len() == OPERATIONS_MAX {
+    if history.operations().len() == OPERATIONS_LIMIT {
         return Err(too_many(line));
     }
     history.set_reference_name("line");

@@ -9,7 +9,7 @@ use super::Format;
 use super::decoder::INVALID;
 use super::error::ReadError;
 use super::file::{HistoryFile, Notation};
-use super::input::{NOT_TEXT, OPERATIONS_MAX, Size, Window, push, too_long, too_many};
+use super::input::{NOT_TEXT, OPERATIONS_LIMIT, Size, Window, push, too_long, too_many};
 use super::json::reason;
 use crate::history::{Call, Edit, History, Moment, Operation, Outcome, TimeUnit, Value};
 use crate::wording::shown;
@@ -95,7 +95,7 @@ impl JsonLines {
             self.history = header(line).map_err(error)?;
         } else if line.initial.is_some() {
             let (key, value) = initial_value(line).map_err(error)?;
-            if self.initial.len() == OPERATIONS_MAX {
+            if self.initial.len() == OPERATIONS_LIMIT {
                 return Err(too_many(number));
             }
             if self.initial.insert(key, value).is_some() {

@@ -85,7 +85,9 @@ impl Log {
         if !self.is_jepsen {
             return Err(self.not_recognized());
         }
-        if let Some(line) = self.first_stray_line.filter(|_| self.context != Context::Log) {
+        if let Some(line) = self.first_stray_line
+            && self.context != Context::Log
+        {
             return Err(damaged(line));
         }
         if self.events.is_empty() && self.other_lines > 0 {

@@ -3,14 +3,14 @@
 use super::decoder::Decoder;
 use super::error::ReadError;
 use super::file::HistoryFile;
-use super::input::{ENTRY_BYTES_MAX, Size, Window, no_operations};
+use super::input::{ENTRY_BYTES_LIMIT, Size, Window, no_operations};
 use super::json_lines::JsonLines;
 use super::log::Log;
 use super::maps::{Maps, Syntax, leading_blanks};
 use super::{edn, json};
 
 /// The largest entry and its line end.
-const WINDOW_BYTES: usize = ENTRY_BYTES_MAX + 2;
+const WINDOW_BYTES: usize = ENTRY_BYTES_LIMIT + 2;
 
 /// Reads a history from pieces of any size. It keeps only the operations, so a log can be larger than memory.
 ///

@@ -32,7 +32,7 @@ pub(super) struct Search {
     previous_equal: Vec<Option<usize>>,
     /// For each state, whether an unknown action can build on it.
     continued: Vec<bool>,
-    /// The same for the states that only edits lead to.
+    /// Whether an unknown action can build on the states that only edits lead to.
     has_unknown_appends: bool,
     /// Whether only a read can depend on an unknown action.
     commutes: bool,

@@ -1,5 +1,7 @@
 //! A picture as a standalone SVG file.
 
+use html_escape::encode_double_quoted_attribute as escape;
+
 use super::model::{Bar, Picture, Row, Status};
 use crate::report::Answer;
 
@@ -44,7 +46,8 @@ impl Picture {
         ];
         let legend: Vec<&str> = legend.iter().filter(|(shown, _)| *shown).map(|(_, text)| *text).collect();
         canvas.paragraph("legend", &legend.join(" "));
-        let (width, height) = (canvas.right + MARGIN, canvas.y + MARGIN);
+        let width = canvas.right + MARGIN;
+        let height = canvas.y + MARGIN;
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
              viewBox=\"0 0 {width} {height}\" role=\"img\">\n<title>{}</title>\n<desc>{}</desc>\n\
@@ -92,7 +95,7 @@ impl Canvas {
         }
     }
 
-    /// Assigns lanes anew, since a label can be wider than its bar.
+    /// Assigns lanes again, since a label can be wider than its bar.
     fn row(&mut self, row: &Row) {
         let top = self.y;
         let end = self.left + self.span;
@@ -144,9 +147,4 @@ impl Canvas {
 /// East Asian characters and emoji are about twice as wide as others.
 fn text_width(text: &str) -> usize {
     text.chars().map(|character| if character >= '\u{2e80}' { 2 * CHARACTER_WIDTH } else { CHARACTER_WIDTH }).sum()
-}
-
-/// For element content. Outside text never goes into an attribute.
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

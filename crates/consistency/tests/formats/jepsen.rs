@@ -1,7 +1,7 @@
 //! Files as Jepsen really writes them, and what the user may add to them.
 
 use replicarium_consistency::formats::{
-    BYTES_MAX, ENTRY_BYTES_MAX, Format, HistoryFile, InitialSearch, ReadError, Reader, read,
+    BYTES_LIMIT, ENTRY_BYTES_LIMIT, Format, HistoryFile, InitialSearch, ReadError, Reader, read,
 };
 use replicarium_consistency::{Answer, Budget, Level, Outcome, check};
 
@@ -106,9 +106,9 @@ fn only_an_error_may_continue_on_the_next_line_of_history_txt() {
 
 #[test]
 fn only_operations_count_towards_the_limits() {
-    let long = "x".repeat(ENTRY_BYTES_MAX);
+    let long = "x".repeat(ENTRY_BYTES_LIMIT);
     let mut reader = Reader::default().feed(WHOLE_LOG.as_bytes()).unwrap();
-    for _ in 0..=BYTES_MAX / ENTRY_BYTES_MAX {
+    for _ in 0..=BYTES_LIMIT / ENTRY_BYTES_LIMIT {
         reader = reader.feed(long.as_bytes()).unwrap();
     }
     let last = format!("\n1 :invoke :read nil\n1 :fail :read nil {long}\n");
@@ -116,9 +116,9 @@ fn only_operations_count_towards_the_limits() {
     assert_eq!((operations.len(), operations[2].reference), (3, Some(19)));
 
     assert!(refusal(&format!("0 :invoke :write {long}")).message.contains("longer than"));
-    let half = &long[ENTRY_BYTES_MAX / 2..];
+    let half = &long[ENTRY_BYTES_LIMIT / 2..];
     let large =
-        format!("0 :invoke :write \"{half}\"\n0 :ok :write \"{half}\"\n").repeat(BYTES_MAX / ENTRY_BYTES_MAX + 1);
+        format!("0 :invoke :write \"{half}\"\n0 :ok :write \"{half}\"\n").repeat(BYTES_LIMIT / ENTRY_BYTES_LIMIT + 1);
     assert!(read(large.as_bytes()).unwrap_err().message.contains("larger than"));
 }
 
@@ -229,7 +229,7 @@ fn other_models_are_named_and_refused() {
     }
     assert!(refusal(r#"[{"type":"invoke","value":[["r",1,null]]}]"#).message.contains("transactions"));
     assert!(
-        refusal(&format!("0 :invoke :add 1\n0 :ok :read [{}", "1 ".repeat(ENTRY_BYTES_MAX)))
+        refusal(&format!("0 :invoke :add 1\n0 :ok :read [{}", "1 ".repeat(ENTRY_BYTES_LIMIT)))
             .message
             .contains("longer than")
     );

@@ -79,6 +79,19 @@ fn a_dirty_read_is_a_rolled_back_read() {
 }
 
 #[test]
+fn a_missing_value_violates_the_session_guarantees_of_a_client_that_knew_it() {
+    for (client, expected) in
+        [("C1", [Answer::No, Answer::Yes]), ("C2", [Answer::Yes, Answer::No]), ("C3", [Answer::Yes, Answer::Yes])]
+    {
+        let not_found = Operation::new(client, "x", Call::Read, 20, Outcome::read(25, None));
+        let mut history = history(&[read("C2", "v1", 10), not_found]);
+        history.set_initial("x", "v0".into());
+        let report = check(&history);
+        assert_eq!([Level::ReadYourWrites, Level::MonotonicReads].map(|level| report.holds(level)), expected);
+    }
+}
+
+#[test]
 fn equal_moments_are_concurrent_unless_a_sequence_orders_them() {
     let mut operations = [write("v2", 10, Outcome::ok(20)), read("C2", "v1", 20)];
     assert_eq!(check(&history(&operations)).holds(Level::Linearizable), Answer::Yes);

@@ -8,7 +8,7 @@ use replicarium_consistency::{Call, History, Operation, Outcome, TimeUnit, Value
 pub enum Workload {
     /// Reads and writes of unique values.
     Unique,
-    /// The same with deletions.
+    /// Reads, writes of unique values, and deletions.
     Deletes,
     /// Reads, writes and compare-and-sets of five values.
     Cas,
@@ -99,7 +99,9 @@ fn call(workload: Workload, number: usize, below: &mut impl FnMut(usize) -> usiz
         (Workload::Deletes, 6..8) | (Workload::Appends, 4) => Call::Delete,
         (Workload::Appends, 5..9) => Call::Append(value()),
         (Workload::Cas, 4..8) | (Workload::Appends, 9) => {
-            Call::CompareAndSet { from: Some(value()).filter(|_| !number.is_multiple_of(7)), to: value() }
+            let expected = value();
+            let from = if number.is_multiple_of(7) { None } else { Some(expected) };
+            Call::CompareAndSet { from, to: value() }
         }
         _ => Call::Write(value()),
     }

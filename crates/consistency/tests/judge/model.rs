@@ -63,9 +63,9 @@ pub fn linearizable(history: &History, ids: impl Iterator<Item = usize>) -> bool
     events.sort_unstable();
     let mut tester = LinearizabilityTester::new(initial(history));
     for (_, returns, id) in events {
-        match reply(&all[id]).filter(|_| returns) {
-            Some(reply) => tester.on_return(id, reply),
-            None => tester.on_invoke(id, all[id].call.clone()),
+        match reply(&all[id]) {
+            Some(reply) if returns => tester.on_return(id, reply),
+            _ => tester.on_invoke(id, all[id].call.clone()),
         }
         .expect("a well-formed history");
     }
@@ -141,6 +141,13 @@ pub fn session_guarantee_possible(history: &History, after_writes: bool) -> bool
     let versions: Vec<usize> = (0..all.len()).filter(|&id| may_write(&all[id])).collect();
     let mut reads: Vec<&Operation> = all.iter().filter(|read| !sources(history, read).is_empty()).collect();
     reads.sort_by_key(|read| read.invoked);
+    let known = if after_writes { versions.iter().map(|&id| &all[id]).collect() } else { reads.clone() };
+    for read in all {
+        let is_lost = matches!(read.outcome, Outcome::Read(_, None)) && sources(history, read).is_empty();
+        if is_lost && known.iter().any(|other| other.client == read.client && precedes(other, read)) {
+            return false;
+        }
+    }
     any_order(all, &mut Vec::new(), &versions, &|order| {
         let rank = |source: Option<usize>| order.iter().position(|&id| Some(id) == source);
         // The oldest source that fits is never a worse choice than a newer one.
@@ -152,7 +159,9 @@ pub fn session_guarantee_possible(history: &History, after_writes: bool) -> bool
             let earlier = chosen.iter().filter(|(other, _)| other.client == read.client && precedes(other, read));
             let floor = earlier.map(|(_, rank)| *rank).max().flatten();
             let oldest = sources(history, read).into_iter().map(rank).filter(|&rank| rank >= floor).min();
-            chosen.extend(oldest.filter(|_| !after_writes).map(|rank| (*read, rank)));
+            if !after_writes {
+                chosen.extend(oldest.map(|rank| (*read, rank)));
+            }
             oldest.is_some()
         })
     })
