@@ -1,6 +1,8 @@
 //! The values of one system's settings.
 
-use std::fmt::{self, Write as _};
+use std::fmt;
+
+use toml_writer::{ToTomlValue as _, TomlStringBuilder};
 
 use crate::setting::{Kind, Setting, Source};
 use crate::system::System;
@@ -14,11 +16,13 @@ pub struct SettingError {
     pub name: String,
     /// The problem and its cure. It includes the name, and never an invalid value.
     pub message: String,
+    /// The other settings in a conflict.
+    pub(crate) related: Vec<&'static str>,
 }
 
 impl SettingError {
     pub(crate) fn new(name: &str, message: impl Into<String>) -> Self {
-        Self { name: name.to_owned(), message: message.into() }
+        Self { name: name.to_owned(), message: message.into(), related: Vec::new() }
     }
 }
 
@@ -36,15 +40,27 @@ impl std::error::Error for SettingError {}
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Configuration {
     system: System,
-    values: Vec<(&'static str, Value)>,
+    values: Vec<Entry>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Entry {
+    name: &'static str,
+    value: Value,
+}
+
+impl Entry {
+    fn with_default(setting: &Setting) -> Self {
+        let value = Value::parse(setting, setting.default).expect("the catalog's defaults are valid");
+        Self { name: setting.name, value }
+    }
 }
 
 impl Configuration {
     /// The system with its defaults.
     #[must_use]
     pub fn new(system: System) -> Self {
-        let default = |setting: &Setting| Some((setting.name, Value::parse(setting, setting.default).ok()?));
-        Self { system, values: system.undescribed().iter().filter_map(default).collect() }
+        Self { system, values: system.undescribed().iter().map(Entry::with_default).collect() }
     }
 
     /// The system.
@@ -61,14 +77,14 @@ impl Configuration {
         let setting = self.system.find(name).ok_or_else(|| self.unknown(name))?;
         let value = Value::parse(setting, text)
             .map_err(|expected| SettingError::new(setting.name, format!("`{name}` must be {expected}")))?;
-        if let Some(entry) = self.values.iter_mut().find(|entry| entry.0 == setting.name) {
-            entry.1 = value;
+        if let Some(entry) = self.values.iter_mut().find(|entry| entry.name == setting.name) {
+            entry.value = value;
         }
         Ok(())
     }
 
     fn unknown(&self, name: &str) -> SettingError {
-        let names: Vec<&str> = self.values.iter().map(|entry| entry.0).collect();
+        let names: Vec<&str> = self.values.iter().map(|entry| entry.name).collect();
         let cure = match self.system.similar_name(name) {
             Some(similar) => format!("did you mean `{similar}`?"),
             None => format!("it has {}", names.join(", ")),
@@ -79,7 +95,7 @@ impl Configuration {
 
     fn value(&self, name: &str) -> Option<&Value> {
         let name = self.system.find(name)?.name;
-        self.values.iter().find(|entry| entry.0 == name).map(|entry| &entry.1)
+        self.values.iter().find(|entry| entry.name == name).map(|entry| &entry.value)
     }
 
     /// A value in canonical form, which [`Self::set`] accepts.
@@ -147,22 +163,27 @@ impl Configuration {
             Source::Broker | Source::Producer => format!("{name}={text}"),
             Source::Redis if text.is_empty() => format!("{name} \"\""),
             Source::Redis => format!("{name} {text}"),
-            Source::Sentinel if name == "quorum" => format!("sentinel monitor mymaster HOST 6379 {text}"),
-            Source::Sentinel => format!("sentinel {name} mymaster {text}"),
+            Source::Sentinel if name == "quorum" => format!("sentinel monitor NAME HOST PORT {text}"),
+            Source::Sentinel => format!("sentinel {name} NAME {text}"),
         }
     }
 
     /// The `[system]` table of a scenario, with the settings that differ from the defaults.
     #[must_use]
     pub fn to_toml(&self) -> String {
-        let mut toml = format!("[system]\nname = \"{}\"\n", self.system.name());
-        for (name, text) in self.changed() {
-            let _ = if text.parse::<i64>().is_ok() {
-                writeln!(toml, "{name} = {text}")
+        let line = |(name, text): (&str, &str)| {
+            if text.parse::<i64>().is_ok() {
+                format!("{name} = {text}\n")
             } else {
-                writeln!(toml, "{name} = \"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
-            };
-        }
+                format!("{name} = {}\n", toml_string(text))
+            }
+        };
+        let mut toml = format!("[system]\nname = {}\n", toml_string(self.system.name()));
+        toml.extend(self.changed().into_iter().map(line));
         toml
     }
+}
+
+pub(crate) fn toml_string(text: &str) -> String {
+    TomlStringBuilder::new(text).as_basic().to_toml_value()
 }

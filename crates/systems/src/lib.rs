@@ -16,6 +16,7 @@ mod advice;
 mod catalog;
 mod configuration;
 mod constraints;
+mod cost;
 #[cfg(feature = "files")]
 mod files;
 mod manager;
@@ -29,7 +30,7 @@ mod value;
 
 pub use configuration::{Configuration, SettingError};
 #[cfg(feature = "files")]
-pub use files::{FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
+pub use files::{FILE_BYTES_LIMIT, FileError, Gap, Key, MAX_FILE_BYTES, Origin, Reading, read_files};
 pub use preset::{Preset, Words};
 pub use safeguards::Safeguard;
 pub use setting::{Kind, Setting, Source, Support};

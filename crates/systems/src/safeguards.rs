@@ -1,11 +1,18 @@
 //! The changes that may prevent a loss. Only a search shows whether they do.
 
-use crate::advice::{self, SERVER_COUNTS};
+use crate::advice::{REPLICATION_FACTORS, SERVER_COUNTS, enables_semi_sync};
 use crate::configuration::Configuration;
+use crate::cost::brief_cost;
 use crate::setting::Support;
 use crate::system::System;
 
-type Change = Vec<(&'static str, Target)>;
+type Change = Vec<Assignment>;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Assignment {
+    name: &'static str,
+    target: Target,
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Target {
@@ -17,8 +24,8 @@ enum Target {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Safeguard {
     system: System,
-    first: (&'static str, Target),
-    second: Option<(&'static str, Target)>,
+    first: Assignment,
+    second: Option<Assignment>,
     kind: Kind,
 }
 
@@ -33,7 +40,7 @@ enum Kind {
 impl Safeguard {
     /// The names and their new values.
     pub fn settings(self) -> impl Iterator<Item = (&'static str, String)> {
-        std::iter::once(self.first).chain(self.second).map(|(name, target)| match target {
+        std::iter::once(self.first).chain(self.second).map(|Assignment { name, target }| match target {
             Target::Word(word) => (name, word.to_owned()),
             Target::Number(number) => (name, number.to_string()),
         })
@@ -44,7 +51,10 @@ impl Safeguard {
     pub fn instructions(self) -> Vec<String> {
         let mut changed = Configuration::new(self.system);
         self.settings()
-            .filter_map(|(name, value)| changed.set(name, &value).ok().map(|()| changed.instruction(name)))
+            .map(|(name, value)| match changed.set(name, &value) {
+                Ok(()) => changed.instruction(name),
+                Err(error) => error.message,
+            })
             .collect()
     }
 
@@ -63,33 +73,28 @@ impl Safeguard {
     /// What its first setting does, in one sentence.
     #[must_use]
     pub fn about(self) -> &'static str {
-        self.system.setting(self.first.0).map_or("", |setting| setting.about)
+        self.system.setting(self.first.name).map_or("", |setting| setting.about)
     }
 
     /// Whether it adds servers or copies.
     #[must_use]
     pub fn adds_copies(self) -> bool {
-        SERVER_COUNTS.contains(&self.first.0) || self.first.0.ends_with("factor")
+        SERVER_COUNTS.contains(&self.first.name) || REPLICATION_FACTORS.contains(&self.first.name)
     }
 
     /// Whether it makes a write wait for a replica, which it doesn't do yet.
     #[must_use]
     pub fn makes_synchronous(self) -> bool {
-        matches!(
-            self.first,
-            ("wait", Target::Number(1))
-                | (
-                    "acks"
-                        | "write_consistency"
-                        | "synchronous_commit"
-                        | "synchronous_mode"
-                        | "synchronous_standby_names"
-                        | "w"
-                        | "rpl_semi_sync_source_enabled"
-                        | "rpl_semi_sync_master_enabled",
-                    _
-                )
-        )
+        match self.first.name {
+            "wait" => self.first.target == Target::Number(1),
+            "acks"
+            | "write_consistency"
+            | "synchronous_commit"
+            | "synchronous_mode"
+            | "synchronous_standby_names"
+            | "w" => true,
+            name => enables_semi_sync(name),
+        }
     }
 
     /// Whether it adds replicas, or makes writes wait for more of them.
@@ -98,14 +103,14 @@ impl Safeguard {
         let waits =
             ["w", "wait", "min.insync.replicas", "write_consistency", "synchronous_standby_names", "zones", "machines"];
         self.adds_copies()
-            || waits.contains(&self.first.0)
-            || ["synchronous_mode", "rpl_semi_sync"].iter().any(|start| self.first.0.starts_with(start))
+            || waits.contains(&self.first.name)
+            || ["synchronous_mode", "rpl_semi_sync"].iter().any(|start| self.first.name.starts_with(start))
     }
 
     /// What it costs, in words.
     #[must_use]
     pub fn cost(self) -> &'static str {
-        advice::cost(self.first.0)
+        brief_cost(self.first.name)
     }
 }
 
@@ -176,13 +181,13 @@ impl Configuration {
             for value in indices.clone().flat_map(at).map(|index| &setting.choices[index]) {
                 let mut changed = self.clone();
                 if changed.set(setting.name, value).is_ok() && changed != *self {
-                    let undoes = |one: &Safeguard| one.first.0 == setting.name && !safeguards.contains(one);
+                    let undoes = |one: &Safeguard| one.first.name == setting.name && !safeguards.contains(one);
                     let is_weaker = changed.safeguards().iter().any(undoes)
                         || changed.servers_required(setting.name) < self.servers_required(setting.name);
                     let kind = if is_weaker { Kind::Weaker } else { Kind::Alternative };
                     alternatives.push(Safeguard {
                         system,
-                        first: (setting.name, Target::Word(value)),
+                        first: Assignment { name: setting.name, target: Target::Word(value) },
                         second: None,
                         kind,
                     });
@@ -190,6 +195,54 @@ impl Configuration {
             }
         }
         alternatives
+    }
+
+    /// PostgreSQL's log archive with the shortest timeout, for writes that the recommended minute would miss.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn most_frequent_archive(&self) -> Option<Safeguard> {
+        let system = self.system();
+        if !matches!(system, System::PostgreSql | System::Patroni)
+            || !self.flag("backups")
+            || self.number("archive_timeout") == 1
+        {
+            return None;
+        }
+        let change = [self.one_of("archive_mode", &["on", "always"]), self.one_of("archive_timeout", &["1s"])].concat();
+        Some(Safeguard { system, first: *change.first()?, second: change.get(1).copied(), kind: Kind::Alternative })
+    }
+
+    /// The configuration with these changes, or none if a value is invalid.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_safeguards(&self, safeguards: impl Iterator<Item = Safeguard>) -> Option<Self> {
+        let mut changed = self.clone();
+        for (name, value) in safeguards.flat_map(Safeguard::settings) {
+            changed.set(name, &value).ok()?;
+        }
+        // The largest WAIT means every replica, so it also applies without the safeguard that adds one.
+        let replicas = changed.number("replicas");
+        if replicas > 0 && changed.number("wait") > replicas {
+            changed.set("wait", &replicas.to_string()).ok()?;
+        }
+        Some(changed)
+    }
+
+    /// The settings with which a write can depend on every replica. Only a run shows whether it does.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn settings_that_need_every_replica(&self) -> Vec<&'static str> {
+        let servers = self.count_of_servers();
+        let needs_all = |name: &&str| match *name {
+            "min-replicas-to-write" => self.flag("min-replicas-max-lag") && self.number(name) == servers - 1,
+            "min.insync.replicas" => self.number(name) >= servers,
+            "synchronous_mode_strict" | "rpl_semi_sync_master_enabled" => self.flag(name) && servers == 2,
+            "wait" | "synchronous_standby_names" | "rpl_semi_sync_source_wait_for_replica_count" => {
+                self.servers_required(name) == servers - 1
+            }
+            _ => false,
+        };
+        self.system().undescribed().iter().map(|setting| setting.name).filter(needs_all).collect()
     }
 
     /// How many servers a setting requires for an operation; 0 if it is about something else.
@@ -241,8 +294,10 @@ impl Configuration {
     }
 
     fn mysql_safeguards(&self) -> Vec<Change> {
-        let [enabled, timeout, waits] = ["enabled", "timeout", "wait_no_slave"]
-            .map(|end| self.system().setting_name(&format!("rpl_semi_sync_master_{end}")).unwrap_or_default());
+        let own_name = |alias| self.system().setting_name(alias).unwrap_or(alias);
+        let enabled = own_name("rpl_semi_sync_master_enabled");
+        let timeout = own_name("rpl_semi_sync_master_timeout");
+        let waits = own_name("rpl_semi_sync_master_wait_no_slave");
         vec![
             self.one_of("innodb_flush_log_at_trx_commit", &["1", "3"]),
             self.one_of("sync_binlog", &["1"]),
@@ -254,18 +309,22 @@ impl Configuration {
 
     /// Sets the first of the values, unless the setting has one of them.
     fn one_of(&self, name: &'static str, values: &[&'static str]) -> Change {
-        if values.contains(&self.text(name)) { Vec::new() } else { vec![(name, Target::Word(values[0]))] }
+        if values.contains(&self.text(name)) {
+            Vec::new()
+        } else {
+            vec![Assignment { name, target: Target::Word(values[0]) }]
+        }
     }
 
     fn switched(&self, name: &'static str, is_on: bool) -> Change {
         if self.flag(name) == is_on {
             Vec::new()
         } else {
-            vec![(name, Target::Word(if is_on { "true" } else { "false" }))]
+            vec![Assignment { name, target: Target::Word(if is_on { "true" } else { "false" }) }]
         }
     }
 
     fn at_least(&self, name: &'static str, least: i64) -> Change {
-        if self.number(name) >= least { Vec::new() } else { vec![(name, Target::Number(least))] }
+        if self.number(name) >= least { Vec::new() } else { vec![Assignment { name, target: Target::Number(least) }] }
     }
 }

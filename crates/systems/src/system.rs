@@ -21,7 +21,7 @@ pub enum System {
     Cassandra,
     /// MySQL with asynchronous or semi-synchronous replication, and manual failover.
     MySql,
-    /// The same for MariaDB.
+    /// MariaDB with asynchronous or semi-synchronous replication, and manual failover.
     MariaDb,
     /// A replica set of MongoDB, or a single server.
     MongoDb,

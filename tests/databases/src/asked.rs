@@ -67,6 +67,8 @@ impl Asked {
         let reading = read_files(&[("", output)], None)?;
         let is_whole = reading.gaps.is_empty() && reading.observed_version.is_some();
         ensure!(is_whole && reading.configuration.system() == system.model(), "{reading:?}");
+        let shows_lag = !matches!(system, System::Mysql | System::Mariadb);
+        ensure!(reading.unknown_lag.is_none() == shows_lag, "the lag is unknown for {:?}", reading.unknown_lag);
         for (name, value) in &self.observed {
             let found = reading.configuration.text(name);
             let origin = reading.origin(name).name();

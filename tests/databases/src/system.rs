@@ -15,7 +15,7 @@ pub enum System {
     Patroni,
     /// MySQL with manual failover.
     Mysql,
-    /// The same for MariaDB.
+    /// MariaDB with manual failover.
     Mariadb,
     /// A replica set of MongoDB.
     Mongodb,

@@ -61,8 +61,8 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .setting("delivery.timeout.ms", millis(0, INT), "120000", &["60000", "120000"])
         .about("How long the producer tries in all."),
     Deployment
-        .setting("version", Kind::Choice, "4.1", &["3", "4.1"])
-        .about("The version: 3 stands for any before 4.1, which has no eligible leader replicas.")
+        .setting("version", Kind::Choice, "4.1", &["3.6", "3", "4.1"])
+        .about("The version: 3.6 stands for any before 3.7, and 3 for 3.7 to 4.0, which have no eligible leader replicas either.")
         .approximated("The defaults remain those of 4.1. Before 3.0, a producer's default was acks=1."),
     MACHINES,
     ZONES,

@@ -30,7 +30,7 @@ const MACHINES: Setting = Source::Deployment
     .about("Whether each server has a machine of its own, or all share one, as the containers of a Compose file do.")
     .approximated("It only decides what the loss of a machine destroys.");
 
-/// The same settings without `about` and `reason`.
+/// Copies the settings without `about` and `reason`.
 pub(crate) const fn undescribed<const COUNT: usize>(settings: &[Setting]) -> [Setting; COUNT] {
     let mut all = [ZONES; COUNT];
     let mut index = 0;

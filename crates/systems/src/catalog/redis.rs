@@ -19,7 +19,7 @@ pub(crate) const SETTINGS: &[Setting] = &[
     BACKUPS,
     Deployment
         .setting("sentinels", number(0, 7), "3", &["0", "1", "3", "5"])
-        .about("The number of Sentinels, or 0 for manual failover.").approximated("Three Sentinels are simulated if one may fail, and otherwise one."),
+        .about("The number of Sentinels, or 0 for manual failover."),
     Deployment
         .setting("wait", number(0, 8), "0", &["0", "1", "2"])
         .about("The number of replicas that the application awaits with WAIT after each write.").approximated("A write that WAIT does not confirm within a second counts as not acknowledged."),
@@ -33,8 +33,7 @@ pub(crate) const SETTINGS: &[Setting] = &[
         .about("How many seconds a silent replica still counts for min-replicas-to-write."),
     Sentinel
         .setting("quorum", number(1, INT), "2", &["1", "2", "3"])
-        .about("How many Sentinels must agree that the master is down.")
-        .approximated("It only decides whether a failover is possible, and whether one Sentinel may fail."),
+        .about("How many Sentinels must agree that the master is down."),
     Sentinel
         .setting("down-after-milliseconds", millis(1, INT), "30000", &["5000", "30000"])
         .about("How long the master must be silent before a Sentinel considers it down."),

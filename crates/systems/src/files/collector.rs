@@ -1,5 +1,7 @@
 //! Collects the keys of all files, and decides which values are in effect.
 
+use std::collections::BTreeMap;
+
 use super::file::{File, Place, Priority};
 use super::ignored;
 use super::reading::{FileError, Gap, Key, Origin, Reading};
@@ -9,18 +11,54 @@ use crate::system::System;
 
 const KEYS_LIMIT: usize = 5_000;
 
-/// Decides between two lines that set the same key.
+/// The kinds of line that override each other within a system. Later variants override earlier ones.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Rank {
+    Base,
+    PatroniDynamic,
+    PatroniLocal,
+    /// PostgreSQL's `ALTER SYSTEM`, its command line and its status.
+    AlterSystem,
+    KafkaController,
+    KafkaTopic,
+    /// A producer's key with a framework's prefix. A higher number is more specific.
+    KafkaPrefix(usize),
+}
+
+/// Decides between two lines that set the same key: first by rank, and then by priority.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Precedence {
+    pub rank: Rank,
+    pub priority: Priority,
+}
+
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Layer {
-    /// The higher rank wins.
-    pub rank: (u8, Priority),
+    pub precedence: Precedence,
     /// The file that holds or includes the line. Within it the last line wins, and two such files must agree.
     pub root: usize,
 }
 
 impl Layer {
-    pub fn of(file: &File, rank: u8) -> Self {
-        Self { rank: (rank, file.priority), root: file.index }
+    pub fn base(file: &File) -> Self {
+        Self::of(file, Rank::Base)
+    }
+
+    pub fn of(file: &File, rank: Rank) -> Self {
+        Self { precedence: Precedence { rank, priority: file.priority }, root: file.index }
+    }
+}
+
+/// A line of a given file.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Position {
+    file: usize,
+    line: usize,
+}
+
+impl Position {
+    fn of(place: Place) -> Self {
+        Self { file: place.source.origin, line: place.line }
     }
 }
 
@@ -35,12 +73,15 @@ pub(super) struct Entry<'a> {
 pub(super) struct Collector<'a> {
     pub configuration: Configuration,
     pub entries: Vec<Entry<'a>>,
-    /// Keys that are no entries, by the index of their file.
-    keys: Vec<(usize, Key)>,
+    /// What the server's status can't show.
+    pub limits: Vec<&'static str>,
+    keys: BTreeMap<Position, Vec<Key>>,
     notes: Vec<String>,
+    differences: Vec<String>,
     gaps: Vec<Gap>,
+    gap_positions: Vec<Position>,
     /// The settings that are given by something other than an entry.
-    given: Vec<(&'static str, Origin)>,
+    given: BTreeMap<&'static str, Origin>,
     /// The settings that have a value from something other than an entry, even if that is a guess.
     estimated: Vec<&'static str>,
     seen: usize,
@@ -48,9 +89,19 @@ pub(super) struct Collector<'a> {
 
 impl<'a> Collector<'a> {
     pub fn new(system: System) -> Self {
-        let configuration = Configuration::new(system);
-        let (entries, keys, notes, gaps, given, estimated) = Default::default();
-        Self { configuration, entries, keys, notes, gaps, given, estimated, seen: 0 }
+        Self {
+            configuration: Configuration::new(system),
+            entries: Vec::new(),
+            limits: Vec::new(),
+            keys: BTreeMap::new(),
+            notes: Vec::new(),
+            differences: Vec::new(),
+            gaps: Vec::new(),
+            gap_positions: Vec::new(),
+            given: BTreeMap::new(),
+            estimated: Vec::new(),
+            seen: 0,
+        }
     }
 
     pub fn system(&self) -> System {
@@ -69,7 +120,7 @@ impl<'a> Collector<'a> {
             return Err(place.error(format!("the files have more than the limit of {KEYS_LIMIT} keys")));
         }
         let known =
-            self.setting(key).map(|setting| setting.name).or_else(|| Some(ignored::find(self.system(), key)?.0));
+            self.setting(key).map(|setting| setting.name).or_else(|| Some(ignored::find(self.system(), key)?.name));
         match known {
             Some(name) => self.entries.push(Entry { place, name, value: value.to_owned(), layer }),
             None => self.report_near_miss(place, key),
@@ -100,25 +151,50 @@ impl<'a> Collector<'a> {
     }
 
     /// Warns of input that may change the answer, but was not used. A value for `setting` makes up for it.
-    pub fn gap(&mut self, place: impl std::fmt::Display, sentence: &str, setting: Option<&'static str>) {
-        let note = format!("{place}: {sentence}");
-        if !self.notes.contains(&note) {
-            self.notes.push(note.clone());
-            self.gaps.push(Gap { note, setting });
+    pub fn gap(&mut self, place: Place, sentence: &str, setting: Option<&'static str>) {
+        self.gap_positions.push(Position::of(place));
+        self.add_gap(format!("{place}: {sentence}"), setting);
+    }
+
+    /// Warns that a failover which works in the simulation would not happen.
+    pub fn failover_gap(&mut self, place: Place, sentence: &str, setting: &'static str) {
+        let known = self.gaps.len();
+        self.gap(place, sentence, Some(setting));
+        if let Some(added) = self.gaps.get_mut(known) {
+            added.affects_only_failover = true;
         }
     }
 
-    /// The keys that are listed for a line, and whether a gap is reported there.
-    pub fn reported_at(&self, place: Place) -> (Vec<&'static str>, bool) {
-        let keys = self.keys.iter().filter(|(index, key)| *index == place.source.origin && key.line == place.line);
-        let start = format!("{place}: ");
-        (keys.map(|(_, key)| key.key).collect(), self.gaps.iter().any(|gap| gap.note.starts_with(&start)))
+    /// Reports a gap that concerns a whole file.
+    pub fn file_gap(&mut self, file: &File, sentence: &str, setting: Option<&'static str>) {
+        self.add_gap(format!("{}: {sentence}", file.name), setting);
+    }
+
+    fn add_gap(&mut self, note: String, setting: Option<&'static str>) {
+        if !self.notes.contains(&note) {
+            self.notes.push(note.clone());
+            self.gaps.push(Gap { note, setting, affects_only_failover: false, is_derived: false });
+        }
+    }
+
+    /// Reports what a server does, where its settings suggest otherwise.
+    pub fn difference(&mut self, sentence: &str) {
+        self.differences.push(sentence.to_owned());
+        self.note(sentence.to_owned());
+    }
+
+    pub fn has_gap_at(&self, place: Place) -> bool {
+        self.gap_positions.contains(&Position::of(place))
+    }
+
+    pub fn keys_at(&self, place: Place) -> &[Key] {
+        self.keys.get(&Position::of(place)).map_or(&[], Vec::as_slice)
     }
 
     fn list(&mut self, place: Place, key: &'static str, value: Option<String>, support: Support, reason: &str) {
-        let file = place.source.name.clone();
-        let reason = reason.to_owned();
-        self.keys.push((place.source.origin, Key { file, line: place.line, key, value, support, reason }));
+        let key =
+            Key { file: place.source.name.clone(), line: place.line, key, value, support, reason: reason.to_owned() };
+        self.keys.entry(Position::of(place)).or_default().push(key);
     }
 
     pub fn ignore(&mut self, place: Place, name: &'static str, reason: &str) {
@@ -138,7 +214,7 @@ impl<'a> Collector<'a> {
 
     /// The entry that is in effect for a key.
     pub fn get(&self, name: &str) -> Option<&Entry<'a>> {
-        self.entries.iter().filter(|entry| entry.name == name).max_by_key(|entry| entry.layer.rank)
+        self.entries.iter().filter(|entry| entry.name == name).max_by_key(|entry| entry.layer.precedence)
     }
 
     /// An error at the line of a key.
@@ -169,7 +245,7 @@ impl<'a> Collector<'a> {
         let origin = place.file.priority.origin();
         // A client's own concern overrides the server's default.
         let winner = if matches!(name, "w" | "j" | "readConcernLevel") { Origin::File } else { Origin::Observed };
-        if origin != winner && self.given.contains(&(name, winner)) {
+        if origin != winner && self.given.get(name) == Some(&winner) {
             return Ok(());
         }
         self.configuration
@@ -180,7 +256,7 @@ impl<'a> Collector<'a> {
             Some(setting) if key == name => self.list(place, key, value, setting.support, setting.reason),
             _ => self.list(place, key, value, Support::Approximated, &format!("It gives the setting {name}.")),
         }
-        self.given.push((name, origin));
+        self.given.insert(name, origin);
         self.estimated.push(name);
         Ok(())
     }
@@ -195,12 +271,20 @@ impl<'a> Collector<'a> {
     }
 
     pub fn is_given(&self, name: &str) -> bool {
-        self.given.iter().any(|(given, _)| *given == name)
+        self.given.contains_key(name)
     }
 
-    /// Whether one of these keys, which are separated by spaces, has a value.
-    pub fn has_any(&self, keys: &str) -> bool {
-        keys.split(' ').any(|key| self.get(key).is_some_and(|entry| !entry.value.is_empty()))
+    pub fn is_observed(&self, name: &str) -> bool {
+        self.given.get(name) == Some(&Origin::Observed)
+    }
+
+    /// The entry that is in effect for a key, unless its value is empty.
+    pub fn non_empty(&self, key: &str) -> Option<&Entry<'a>> {
+        self.get(key).filter(|entry| !entry.value.is_empty())
+    }
+
+    pub fn has_any(&self, keys: &[&str]) -> bool {
+        keys.iter().any(|key| self.non_empty(key).is_some())
     }
 
     /// Checks the entries that are in effect, and puts their values into the configuration.
@@ -212,9 +296,8 @@ impl<'a> Collector<'a> {
                 continue;
             }
             let mut roots = vec![winner.layer.root];
-            for other in
-                self.entries.iter().rev().filter(|other| other.name == name && other.layer.rank == winner.layer.rank)
-            {
+            let is_rival = |other: &&Entry| other.name == name && other.layer.precedence == winner.layer.precedence;
+            for other in self.entries.iter().rev().filter(is_rival) {
                 if !roots.contains(&other.layer.root) && self.validate(other.place, name, &other.value)? != value {
                     let cure = "give the files of one server, with the file that includes them";
                     return Err(winner.place.error(format!("`{name}` has another value in {}; {cure}", other.place)));
@@ -231,49 +314,44 @@ impl<'a> Collector<'a> {
         let mut roots = roots.iter().filter(|file| file.priority == Priority::File);
         if let (Some(first), Some(second)) = (roots.next(), roots.next()) {
             let cure = "Give the file that includes both. If they belong to different servers, check each alone.";
-            self.gap(
-                second.at(1),
-                &format!("This file and {} were merged. {cure}", first.at(1)).replace(", line 1 ", " "),
-                None,
-            );
+            let start = first.at(1);
+            let name = if start.line == 1 { start.source.name.clone() } else { start.to_string() };
+            self.gap(second.at(1), &format!("This file and {name} were merged. {cure}"), None);
         }
     }
 
     /// Checks that the settings fit together, and lists the entries.
     pub fn list_entries(&mut self) -> Result<(), FileError> {
         if let Err(error) = self.configuration.check() {
-            let written = error.message.split('`').find(|name| self.get(name).is_some());
-            return Err(self.error(written.unwrap_or_default(), &error.message));
+            let mut involved = std::iter::once(error.name.as_str()).chain(error.related.iter().copied());
+            let written = involved.find(|name| self.get(name).is_some());
+            return Err(self.error(written.unwrap_or(&error.name), &error.message));
         }
-        for index in 0..self.entries.len() {
-            let entry = &self.entries[index];
-            let place = entry.place;
-            let name = entry.name;
-            match (self.get(name).filter(|winner| !std::ptr::eq(*winner, entry)), self.setting(name)) {
-                (_, None) => self.ignore(place, name, ignored::find(self.system(), name).unwrap_or_default().1),
-                (Some(winner), _) => {
-                    let reason = format!("Overridden by {}.", winner.place);
-                    let is_invalid = self.validate(place, name, &entry.value).is_err();
-                    self.ignore(place, name, &reason);
-                    if is_invalid {
-                        self.gap(
-                            place,
-                            "This value is invalid, and can stop the server although another line overrides it.",
-                            None,
-                        );
-                    }
-                }
-                (_, Some(setting)) if setting.support == Support::Ignored => {
-                    if self.validate(place, name, &entry.value)? != setting.default {
-                        self.warn(place, &format!("`{name}` is changed but not simulated. {}", setting.reason));
-                    }
-                    self.ignore(place, name, setting.reason);
-                }
-                (_, Some(setting)) => {
-                    let value = self.configuration.text(name).to_owned();
-                    self.list(place, name, Some(value), setting.support, setting.reason);
-                }
+        (0..self.entries.len()).try_for_each(|index| self.list_entry(index))
+    }
+
+    fn list_entry(&mut self, index: usize) -> Result<(), FileError> {
+        let entry = &self.entries[index];
+        let Entry { place, name, .. } = *entry;
+        let Some(setting) = self.setting(name) else {
+            self.ignore(place, name, ignored::find(self.system(), name).map_or("", |key| key.reason));
+            return Ok(());
+        };
+        let value = self.validate(place, name, &entry.value);
+        if let Some(winner) = self.get(name).filter(|winner| !std::ptr::eq(*winner, entry)) {
+            self.ignore(place, name, &format!("Overridden by {}.", winner.place));
+            if value.is_err() {
+                let sentence = "This value is invalid, and can stop the server although another line overrides it.";
+                self.gap(place, sentence, None);
             }
+        } else if setting.support == Support::Ignored {
+            if value? != setting.default {
+                self.warn(place, &format!("`{name}` is changed but not simulated."));
+            }
+            self.ignore(place, name, setting.reason);
+        } else {
+            let in_effect = self.configuration.text(name).to_owned();
+            self.list(place, name, Some(in_effect), setting.support, setting.reason);
         }
         Ok(())
     }
@@ -289,12 +367,12 @@ impl<'a> Collector<'a> {
         let is_empty =
             file.text.lines().map(str::trim_ascii).all(|line| line.is_empty() || line.starts_with(['#', ';']));
         if is_empty {
-            self.gap(&file.name, "It is empty, or has only comments.", None);
-        } else if self.keys.iter().all(|(index, _)| *index != file.index) {
+            self.file_gap(file, "It is empty, or has only comments.", None);
+        } else if self.keys.keys().all(|position| position.file != file.index) {
             if is_recognized {
                 self.note(format!("No setting was taken from {}.", file.name));
             } else {
-                self.gap(&file.name, &format!("Nothing in it is a setting of {}.", self.system().title()), None);
+                self.file_gap(file, &format!("Nothing in it is a setting of {}.", self.system().title()), None);
             }
         }
     }
@@ -309,15 +387,19 @@ impl<'a> Collector<'a> {
         let assumed = self.system().settings().iter().filter(is_assumed).map(|setting| setting.name).collect();
         let written = self.system().settings().iter().filter_map(|setting| self.get(setting.name));
         let written = written.map(|entry| (entry.name, entry.place.file.priority.origin()));
-        let origins = self.given.iter().copied().chain(written).collect();
+        let origins = self.given.clone().into_iter().chain(written).collect();
         let lacks_binary_log = self.system() == System::MariaDb && !self.configuration.flag("log_bin");
-        let mut keys = self.keys;
-        keys.sort_by_key(|(file, key)| (*file, key.line));
-        let keys = keys.into_iter().map(|(_, key)| key).collect();
-        let notes = self.notes;
-        let gaps = self.gaps;
-        let mut reading =
-            Reading { keys, notes, assumed, gaps, origins, lacks_binary_log, ..self.configuration.into() };
+        let mut reading = Reading {
+            keys: self.keys.into_values().flatten().collect(),
+            notes: self.notes,
+            assumed,
+            gaps: self.gaps,
+            differences: self.differences,
+            status_limits: self.limits,
+            origins,
+            lacks_binary_log,
+            ..self.configuration.into()
+        };
         reading.check_binary_log();
         reading
     }

@@ -2,7 +2,7 @@
 
 use super::collector::Collector;
 use super::file::{File, Priority};
-use super::forms::{Unit, storage};
+use super::forms::{Extract, storage};
 use super::{Origin, read_files};
 use crate::configuration::Configuration;
 use crate::safeguards::Safeguard;
@@ -18,9 +18,10 @@ fn is_for_server(file: &File) -> bool {
 }
 
 /// Reports a server's file that was applied, although the container doesn't load it.
-pub(super) fn report_unloaded(files: &[&File], units: &[Unit], collector: &mut Collector) {
-    let container = units.iter().find_map(|unit| Some(unit.file.at(unit.loads_no_file?)));
-    if let (Some(place), Some(file)) = (container, files.iter().find(|file| is_for_server(file)))
+pub(super) fn report_unloaded(files: &[&File], extracts: &[Extract], collector: &mut Collector) {
+    let container = extracts.iter().find_map(|extract| Some(extract.file.at(extract.loads_no_file?)));
+    if let Some(place) = container
+        && let Some(file) = files.iter().find(|file| is_for_server(file))
         && collector.system() != System::Patroni
     {
         collector.gap(place, &format!("Nothing here makes the server load the settings in {}.", file.name), None);
@@ -43,8 +44,12 @@ pub(super) fn report_temporary_folders(files: &[&File], collector: &mut Collecto
 pub(super) fn report_drift(given: &[File], status: &File, collector: &mut Collector) {
     let system = collector.system();
     let others = given.iter().filter(|file| file.index != status.index && is_for_server(file));
-    let others: Vec<(&str, &str)> = others.map(|file| (file.name.as_str(), file.text)).collect();
-    let Ok(written) = read_files(&others, Some(system)) else { return };
+    let Some(first) = others.clone().next() else { return };
+    let texts: Vec<_> = others.map(|file| (if file.is_pasted { "" } else { file.name.as_str() }, file.text)).collect();
+    let written = match read_files(&texts, Some(system)) {
+        Ok(written) => written,
+        Err(error) => return collector.note(format!("The files were not compared with the running server: {error}.")),
+    };
     let weak = |configuration: &Configuration| -> Vec<&str> {
         configuration.safeguards().into_iter().flat_map(Safeguard::settings).map(|(name, _)| name).collect()
     };
@@ -55,7 +60,7 @@ pub(super) fn report_drift(given: &[File], status: &File, collector: &mut Collec
         if is_stated && system.find(name).is_some_and(|setting| setting.source != Source::Deployment) {
             let sentence =
                 format!("Here `{name}` is weaker than on the running server, and a restart may bring that back.");
-            collector.gap(others[0].0, &sentence, Some(name));
+            collector.file_gap(first, &sentence, Some(name));
         }
     }
 }

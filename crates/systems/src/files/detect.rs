@@ -1,10 +1,15 @@
 //! Recognizes the system that files belong to.
 
+use std::collections::BTreeMap;
+
 use super::file::File;
+use super::names::Names;
 use super::reading::FileError;
 use super::{ignored, kafka};
 use crate::setting::Source;
 use crate::system::System;
+
+const LINES_LIMIT: usize = 2_000;
 
 /// Finds the format of each file, and the system of all.
 pub(super) fn system(files: &mut [File], wanted: Option<System>) -> Result<System, FileError> {
@@ -52,58 +57,83 @@ pub(super) fn format_of(file: &File) -> Option<System> {
 }
 
 fn by_name(name: &str) -> Option<System> {
-    let names: [(System, &[&str], &[&str]); 9] = [
-        (System::Patroni, &["patroni"], &[".yml", ".yaml", ".json"]),
-        (System::PostgreSql, &["postgres", "recovery"], &[".conf"]),
-        (System::Kafka, &["server", "broker", "kafka", "producer", "topic"], &[".properties"]),
-        (System::Redis, &["redis", "sentinel"], &[".conf"]),
-        (System::Etcd, &["etcd"], &[".yml", ".yaml", ".conf"]),
-        (System::Cassandra, &["cassandra"], &[".yml", ".yaml"]),
-        (System::MariaDb, &["maria"], &[".cnf"]),
-        (System::MySql, &["my", "server"], &[".cnf", "my.ini"]),
-        (System::MongoDb, &["mongo"], &[".conf", ".cfg"]),
-    ];
     let has = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
-    names.into_iter().find(|(_, words, endings)| has(words) && has(endings)).map(|found| found.0)
+    let is_yaml = has(&[".yml", ".yaml"]);
+    let is_conf = has(&[".conf"]);
+    if has(&["patroni"]) && (is_yaml || has(&[".json"])) {
+        Some(System::Patroni)
+    } else if has(&["postgres", "recovery"]) && is_conf {
+        Some(System::PostgreSql)
+    } else if has(&["server", "broker", "kafka", "producer", "topic"]) && has(&[".properties"]) {
+        Some(System::Kafka)
+    } else if has(&["redis", "sentinel"]) && is_conf {
+        Some(System::Redis)
+    } else if has(&["etcd"]) && (is_yaml || is_conf) {
+        Some(System::Etcd)
+    } else if has(&["cassandra"]) && is_yaml {
+        Some(System::Cassandra)
+    } else if has(&["maria"]) && has(&[".cnf"]) {
+        Some(System::MariaDb)
+    } else if has(&["my", "server"]) && has(&[".cnf", "my.ini"]) {
+        Some(System::MySql)
+    } else if has(&["mongo"]) && (is_conf || has(&[".cfg"])) {
+        Some(System::MongoDb)
+    } else {
+        None
+    }
 }
 
-/// The system that knows far more of the keys than the others together.
+/// The system that knows over three times as many of the keys as the others together.
 fn by_content(text: &str) -> Option<System> {
-    let distinct = System::LIST.iter().filter(|system| **system != System::MariaDb);
-    let mut counts: Vec<(usize, System)> = distinct.map(|system| (0, *system)).collect();
+    let mut counts: BTreeMap<System, usize> = BTreeMap::new();
     let lines = text.split(['\n', '\r']).map(|line| line.trim_start_matches([' ', '\t', '{', '"', '\'']));
-    for line in lines.filter(|line| line.starts_with(|first: char| first.is_ascii_alphabetic())).take(2_000) {
+    for line in lines.filter(|line| line.starts_with(|first: char| first.is_ascii_alphabetic())).take(LINES_LIMIT) {
         let (key, rest) = line.split_at(line.find([' ', '\t', '=', ':', '"', '\'']).unwrap_or(line.len()));
+        let key = key.to_ascii_lowercase();
         let has_colon = rest.trim_start_matches([' ', '"', '\'']).starts_with(':');
-        for (count, system) in &mut counts {
-            *count += usize::from(knows(*system, &key.to_ascii_lowercase(), has_colon));
+        for &system in System::LIST {
+            if knows(system, &key, has_colon) {
+                *counts.entry(system).or_default() += 1;
+            }
         }
     }
-    let total: usize = counts.iter().map(|(count, _)| count).sum();
-    counts.into_iter().find(|(count, _)| 4 * count > 3 * total).map(|found| found.1)
+    let total: usize = counts.values().sum();
+    counts.into_iter().find(|(_, count)| 4 * count > 3 * total).map(|(system, _)| system)
 }
 
 fn knows(system: System, key: &str, has_colon: bool) -> bool {
-    let (fits, key, common): (bool, &str, &[&str]) = match system {
-        System::PostgreSql => {
-            (!has_colon, key, &["shared_buffers listen_addresses work_mem data_directory include_dir"])
-        }
-        System::Patroni => (has_colon, key, &["scope restapi bootstrap postgresql"]),
-        System::Kafka if key == "topic" => return has_colon,
-        System::Kafka => {
-            (!has_colon || key.contains('.'), kafka::without_prefix(key), &[kafka::BROKER_KEYS, kafka::CLIENT_KEYS])
-        }
-        System::Redis => (!has_colon, key, &["sentinel requirepass dbfilename protected-mode maxmemory daemonize"]),
-        System::Etcd => (has_colon, key, &["initial-cluster listen-peer-urls listen-client-urls data-dir"]),
-        System::Cassandra => {
-            (has_colon, key.trim_end_matches("_in_ms"), &["seed_provider partitioner commitlog_directory"])
-        }
-        System::MySql | System::MariaDb => (!has_colon, key, &["innodb_buffer_pool_size datadir"]),
-        System::MongoDb => {
-            (has_colon, key, &["dbpath systemlog replsetname bindip processmanagement oplogsizemb wiredtiger"])
-        }
+    let is_known = |key, common: Names| {
+        common.contains(key)
+            || system.setting(key).is_some_and(|setting| setting.source != Source::Deployment)
+            || ignored::find(system, key).is_some()
     };
-    fits && (common.iter().any(|keys| ignored::among(keys, key).is_some())
-        || system.setting(key).is_some_and(|setting| setting.source != Source::Deployment)
-        || ignored::find(system, key).is_some())
+    match system {
+        System::PostgreSql => {
+            !has_colon && is_known(key, Names("shared_buffers listen_addresses work_mem data_directory include_dir"))
+        }
+        System::Patroni => has_colon && is_known(key, Names("scope restapi bootstrap postgresql")),
+        System::Kafka if key == "topic" => has_colon,
+        System::Kafka => {
+            let bare = kafka::without_prefix(key);
+            (!has_colon || key.contains('.'))
+                && (is_known(bare, kafka::BROKER_KEYS) || kafka::CLIENT_KEYS.contains(bare))
+        }
+        System::Redis => {
+            !has_colon && is_known(key, Names("sentinel requirepass dbfilename protected-mode maxmemory daemonize"))
+        }
+        System::Etcd => {
+            has_colon && is_known(key, Names("initial-cluster listen-peer-urls listen-client-urls data-dir"))
+        }
+        System::Cassandra => {
+            has_colon
+                && is_known(key.trim_end_matches("_in_ms"), Names("seed_provider partitioner commitlog_directory"))
+        }
+        System::MySql => !has_colon && is_known(key, Names("innodb_buffer_pool_size datadir")),
+        // Its keys count for MySQL.
+        System::MariaDb => false,
+        System::MongoDb if has_colon => {
+            is_known(key, Names("dbpath systemlog replsetname bindip processmanagement oplogsizemb wiredtiger"))
+        }
+        System::MongoDb => Names("dbpath replset logpath bind_ip").contains(key),
+    }
 }

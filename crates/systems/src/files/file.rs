@@ -13,12 +13,14 @@ pub(super) struct File<'a> {
     pub index: usize,
     /// The index of the given file that it was taken from, or its own.
     pub origin: usize,
-    /// The line there of each of its own lines. Empty for a given file.
+    /// For each of its lines, the line of the given file that it came from. Empty for a given file.
     pub lines: &'a [usize],
     /// The given files whose lines it joins. Empty unless there are several.
     pub segments: &'a [Segment<'a>],
     pub priority: Priority,
     pub name: String,
+    /// Whether it was given without a name.
+    pub is_pasted: bool,
     /// The name without folders, in lower case.
     pub base_name: String,
     /// The text without a byte order mark.
@@ -34,7 +36,7 @@ pub(super) struct Segment<'a> {
     pub lines_before: usize,
 }
 
-/// Of two values that the system would take, the later kind is in effect.
+/// Where a value was written. Later variants override earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Priority {
     File,
@@ -53,17 +55,18 @@ impl Priority {
 #[derive(Clone, Copy)]
 pub(super) struct Place<'a> {
     pub file: &'a File<'a>,
-    /// Has the name and the origin of the given file, also if `file` joins several.
+    /// The file to name in messages. It differs from `file` if that joins several.
     pub source: &'a File<'a>,
-    /// In the given file.
+    /// The line in the given file.
     pub line: usize,
-    /// In the text of `file`.
+    /// The line in the text of `file`.
     row: usize,
 }
 
 impl<'a> File<'a> {
     pub fn new(index: usize, name: &str, text: &'a str) -> Result<Self, FileError> {
-        let name = if name.is_empty() { "pasted text" } else { name }.replace(char::is_control, "?");
+        let is_pasted = name.is_empty();
+        let name = if is_pasted { "pasted text" } else { name }.replace(char::is_control, "?");
         let base_name = name.rsplit(['/', '\\']).next().unwrap_or_default().to_ascii_lowercase();
         let bare = text.strip_prefix('\u{feff}');
         let file = Self {
@@ -73,6 +76,7 @@ impl<'a> File<'a> {
             segments: &[],
             priority: Priority::File,
             name,
+            is_pasted,
             base_name,
             text: bare.unwrap_or(text),
             has_byte_order_mark: bare.is_some(),
@@ -111,19 +115,22 @@ impl<'a> File<'a> {
     }
 
     pub fn error(&self, message: impl Into<String>) -> FileError {
-        FileError { file: self.name.clone(), line: None, message: message.into() }
+        FileError { file: self.name.clone(), ..FileError::general(message) }
     }
 }
 
 impl Place<'_> {
+    /// An error that rendering a template would not cure.
+    pub fn refusal(self, message: impl Into<String>) -> FileError {
+        FileError { line: Some(self.line), ..self.source.error(message) }
+    }
+
+    /// An error in the line's text, unless a template's placeholder explains it.
     pub fn error(self, message: impl Into<String>) -> FileError {
         let line = self.file.text.lines().nth(self.row.saturating_sub(1)).unwrap_or_default();
         let code = line.split('#').next().unwrap_or_default();
         let is_template = PLACEHOLDERS.iter().any(|mark| code.contains(mark));
-        FileError {
-            line: Some(self.line),
-            ..self.source.error(if is_template { TEMPLATE.into() } else { message.into() })
-        }
+        if is_template { self.refusal(TEMPLATE) } else { self.refusal(message) }
     }
 }
 

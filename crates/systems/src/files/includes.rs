@@ -19,7 +19,10 @@ pub(super) struct Directive<'a> {
 }
 
 /// A file that no other includes, with all its lines. An include directive comes after the lines that it includes.
-pub(super) type Root<'a> = (&'a File<'a>, Vec<Directive<'a>>);
+pub(super) struct Root<'a> {
+    pub file: &'a File<'a>,
+    pub directives: Vec<Directive<'a>>,
+}
 
 /// Splits a line into a key and its arguments.
 type Lexer = fn(&str) -> Result<Vec<String>, &'static str>;
@@ -37,7 +40,7 @@ pub(super) fn expand<'a>(
         let mut lines = Vec::new();
         append(&parsed, index, 0, &mut lines)?;
         if !included.contains(&index) {
-            roots.push((*file, lines));
+            roots.push(Root { file, directives: lines });
         }
     }
     Ok(roots)

@@ -1,5 +1,9 @@
 //! Reads the systems' own configuration files.
 //!
+//! A status, a Compose file or a manifest is first reduced to an [`Extract`]: the lines that its server would read, and
+//! findings such as the number of replicas. Each system's reader passes those lines, and the system's own files, to the
+//! [`Collector`], which decides the values in effect.
+//!
 //! Files hold passwords. Only valid values of settings that the simulation uses leave this module, so no message may
 //! quote a file.
 
@@ -15,6 +19,7 @@ mod includes;
 mod kafka;
 mod mongodb;
 mod mysql;
+mod names;
 mod patroni;
 mod postgresql;
 mod reading;
@@ -24,18 +29,28 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 mod unapplied;
+mod version;
 
 pub use reading::{FileError, Gap, Key, Origin, Reading};
 
+use crate::manager::Manager;
 use crate::system::System;
 use collector::Collector;
 use file::File;
-use forms::{Layers, Unit};
+use forms::{Extract, Layers};
 
 /// The most bytes that [`read_files`] takes, in all files together.
-pub const MAX_FILE_BYTES: usize = 1 << 20;
+pub const FILE_BYTES_LIMIT: usize = 1 << 20;
+
+/// An older name for [`FILE_BYTES_LIMIT`].
+pub const MAX_FILE_BYTES: usize = FILE_BYTES_LIMIT;
 
 const FILES_LIMIT: usize = 64;
+
+// The largest clusters that the models have. A larger one is simulated at this size.
+const REPLICAS_LIMIT: usize = 8;
+const NODES_LIMIT: usize = 9;
+const SENTINELS_LIMIT: usize = 7;
 
 /// Reads the output of [`System::status_command`], or the files of one server and its client, as pairs of name and text.
 ///
@@ -45,10 +60,62 @@ const FILES_LIMIT: usize = 64;
 /// # Errors
 /// If the system is unclear, it would reject a file, the files contradict each other, or they are too large.
 pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Reading, FileError> {
+    check_size(files, system)?;
+    let files = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
+    let given = files.collect::<Result<Vec<File>, FileError>>()?;
+    let layers = Layers::of(&given)?;
+    let inputs = layers.replace_in(&given);
+    let mut own = Vec::new();
+    let mut extracts = Vec::new();
+    for file in &inputs {
+        match forms::extracts(file, &given, system, status::extract)? {
+            Some(found) => {
+                file.refuse_lone_returns()?;
+                extracts.extend(found);
+            }
+            None => own.push(file.clone()),
+        }
+    }
+    let wanted = forms::choose(&mut extracts, &own, system)?;
+    own.extend(extracts.iter().flat_map(Extract::files).zip(given.len()..).map(|(file, index)| File { index, ..file }));
+    own.iter().try_for_each(File::refuse_template)?;
+    let system = detect::system(&mut own, wanted)?;
+    let files: Vec<&File> = own.iter().collect();
+    forms::refuse_second_status(&extracts)?;
+    let mut collector = Collector::new(system);
+    let status = extracts.iter().find(|extract| extract.observed_version.is_some());
+    extracts.iter().try_for_each(|extract| extract.report(status.is_some(), &mut collector))?;
+    read_own_files(&files, &mut collector)?;
+    collector.list_entries()?;
+    cross_checks::report_unloaded(&files, &extracts, &mut collector);
+    if extracts.is_empty() {
+        cross_checks::report_temporary_folders(&files, &mut collector);
+    }
+    if let Some(status) = status {
+        cross_checks::report_drift(&given, status.file, &mut collector);
+    }
+    for file in &inputs {
+        report_unused(file, &own, &extracts, &mut collector);
+    }
+    let mut reading = collector.finish();
+    // Files show more exactly than a server what starts it.
+    reading.manager = extracts
+        .iter()
+        .filter(|extract| !extract.is_live())
+        .chain(&extracts)
+        .find_map(|extract| extract.manager)
+        .map(Manager::name);
+    reading.observed_version = status.and_then(|extract| extract.observed_version.clone());
+    reading.image_version = extracts.iter().find_map(|extract| extract.image_version);
+    reading.unknown_lag = extracts.iter().find_map(|extract| extract.unknown_lag);
+    Ok(reading)
+}
+
+fn check_size(files: &[(&str, &str)], system: Option<System>) -> Result<(), FileError> {
     if !(1..=FILES_LIMIT).contains(&files.len()) {
         return Err(FileError::general(format!("give 1 to {FILES_LIMIT} configuration files")));
     }
-    if files.iter().map(|(_, text)| text.len()).sum::<usize>() > MAX_FILE_BYTES {
+    if files.iter().map(|(_, text)| text.len()).sum::<usize>() > FILE_BYTES_LIMIT {
         return Err(FileError::general("the configuration is larger than the limit of 1 MiB"));
     }
     if system.is_none() && files.iter().all(|(_, text)| text.trim_ascii().is_empty()) {
@@ -56,60 +123,37 @@ pub fn read_files(files: &[(&str, &str)], system: Option<System>) -> Result<Read
             "the input is empty; if it is a command's output, check that the command can connect",
         ));
     }
-    let files = files.iter().enumerate().map(|(index, (name, text))| File::new(index, name, text));
-    let given = files.collect::<Result<Vec<File>, FileError>>()?;
-    let layers = Layers::of(&given)?;
-    let inputs = layers.replace_in(&given);
-    let mut own = Vec::new();
-    let mut units = Vec::new();
-    for file in &inputs {
-        match forms::units(file, &given, system, status::unit)? {
-            Some(found) => file.refuse_lone_returns().map(|()| units.extend(found))?,
-            None => own.push(file.clone()),
+    Ok(())
+}
+
+fn read_own_files<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
+    match collector.system() {
+        System::PostgreSql => postgresql::read(files, collector),
+        System::Patroni => patroni::read(files, collector),
+        System::Kafka => kafka::read(files, collector),
+        System::Redis => redis::read(files, collector),
+        System::Etcd => etcd::read(files, collector),
+        System::Cassandra => cassandra::read(files, collector),
+        System::MySql | System::MariaDb => mysql::read(files, collector),
+        System::MongoDb => mongodb::read(files, collector),
+    }
+}
+
+/// Reports a given file, or lines in it, from which nothing was taken.
+fn report_unused(file: &File, own: &[File], extracts: &[Extract], collector: &mut Collector) {
+    let system = collector.system();
+    let has_status = extracts.iter().any(|extract| extract.observed_version.is_some());
+    match extracts.iter().find(|extract| extract.file.index == file.index) {
+        Some(extract) if extract.is_live() => collector.check_used(file, true),
+        Some(_) if has_status => {}
+        Some(extract) => unapplied::report(file, Some(&extract.used_lines), collector),
+        None => {
+            if system == System::Kafka && !has_status {
+                unapplied::report(file, None, collector);
+            }
+            let has_format = own.iter().any(|own| own.index == file.index && own.format.is_some());
+            let has_only_groups = matches!(system, System::MySql | System::MariaDb) && mysql::has_only_groups(file);
+            collector.check_used(file, has_format || has_only_groups);
         }
     }
-    let wanted = forms::choose(&mut units, &own, system)?;
-    own.extend(units.iter().flat_map(Unit::files).zip(given.len()..).map(|(file, index)| File { index, ..file }));
-    own.iter().try_for_each(File::refuse_template)?;
-    let system = detect::system(&mut own, wanted)?;
-    let files: Vec<&File> = own.iter().collect();
-    forms::refuse_second_status(&units)?;
-    let mut collector = Collector::new(system);
-    let status = units.iter().find(|unit| unit.observed_version.is_some());
-    units.iter().try_for_each(|unit| unit.report(status.is_some(), &mut collector))?;
-    match system {
-        System::PostgreSql => postgresql::read(&files, &mut collector),
-        System::Patroni => patroni::read(&files, &mut collector),
-        System::Kafka => kafka::read(&files, &mut collector),
-        System::Redis => redis::read(&files, &mut collector),
-        System::Etcd => etcd::read(&files, &mut collector),
-        System::Cassandra => cassandra::read(&files, &mut collector),
-        System::MySql | System::MariaDb => mysql::read(&files, &mut collector),
-        System::MongoDb => mongodb::read(&files, &mut collector),
-    }?;
-    collector.list_entries()?;
-    cross_checks::report_unloaded(&files, &units, &mut collector);
-    if units.is_empty() {
-        cross_checks::report_temporary_folders(&files, &mut collector);
-    }
-    if let Some(status) = status {
-        cross_checks::report_drift(&given, status.file, &mut collector);
-    }
-    for file in &inputs {
-        let unit = units.iter().find(|unit| unit.file.index == file.index);
-        let is_recognized = own.iter().any(|own| own.index == file.index && own.format.is_some())
-            || (matches!(system, System::MySql | System::MariaDb) && mysql::has_only_groups(file));
-        if status.is_none() && unit.map_or(system == System::Kafka, |unit| !unit.is_live()) {
-            unapplied::report(file, unit.map(|unit| &unit.used_lines[..]), &mut collector);
-        }
-        if unit.is_none_or(Unit::is_live) {
-            collector.check_used(file, unit.is_some() || is_recognized);
-        }
-    }
-    let mut reading = collector.finish();
-    // Files tell more exactly than a server what starts it.
-    reading.manager = units.iter().filter(|unit| !unit.is_live()).chain(&units).find_map(|unit| unit.manager);
-    reading.observed_version = status.and_then(|unit| unit.observed_version.clone());
-    reading.differences = units.iter().flat_map(Unit::differences).collect();
-    Ok(reading)
 }

@@ -3,17 +3,18 @@
 use super::collector::{Collector, Layer};
 use super::file::File;
 use super::reading::FileError;
-use super::syntax::yaml;
+use super::syntax::{listing, yaml};
 
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
     for file in files {
+        refuse_old_format(file)?;
         for pair in yaml::pairs(file)? {
             let place = pair.place;
             let text = pair.text().unwrap_or_default();
             // `storage.journal.enabled: false` is the same as the nested keys.
             match (format!("{}{}", pair.section, pair.key).replace('/', ".").as_str(), text) {
                 ("storage.journal.commitIntervalMs", _) => {
-                    collector.add(place, Layer::of(file, 0), "commitIntervalMs", text)?;
+                    collector.add(place, Layer::base(file), "commitIntervalMs", text)?;
                 }
                 ("storage.journal.enabled", "false") | ("storage.engine", "inMemory" | "ephemeralForTest") => {
                     return Err(
@@ -44,4 +45,16 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     collector.report_merged(files);
     collector.estimate("members", 1)?;
     collector.apply()
+}
+
+fn refuse_old_format(file: &File) -> Result<(), FileError> {
+    let first = listing::lines(file).into_iter().find(|line| !line.text.is_empty());
+    if let Some(row) = first.and_then(|line| line.row("="))
+        && !row.key.contains([':', '#'])
+    {
+        let message = "this is mongod's old format of key=value lines, which is not read; \
+                       give the YAML that `mongod --config FILE --outputConfig` prints";
+        return Err(file.at(row.line).refusal(message).or_ask_server());
+    }
+    Ok(())
 }

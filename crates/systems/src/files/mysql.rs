@@ -2,16 +2,20 @@
 
 use super::collector::{Collector, Layer};
 use super::file::{File, Place, Priority};
-use super::ignored::among;
 use super::includes::{self, DEPTH_LIMIT, INCLUDES_LIMIT};
+use super::names::Names;
 use super::reading::FileError;
-use crate::setting::{Kind, Source};
+use super::syntax::mysql::OptionLine;
+use crate::setting::{Kind, Setting, Source};
 use crate::system::System;
 
-const FILTERS: &str = "binlog_do_db binlog_ignore_db replicate_do_db replicate_ignore_db replicate_do_table \
-                       replicate_ignore_table replicate_wild_do_table replicate_wild_ignore_table";
+const FILTERS: Names = Names(
+    "binlog_do_db binlog_ignore_db replicate_do_db replicate_ignore_db replicate_do_table replicate_ignore_table \
+     replicate_wild_do_table replicate_wild_ignore_table",
+);
 /// Keys that are no settings, but may change one.
-const UNREAD: &str = "init_file defaults_file defaults_extra_file defaults_group_suffix innodb_read_only debug_no_sync";
+const UNREAD: Names =
+    Names("init_file defaults_file defaults_extra_file defaults_group_suffix innodb_read_only debug_no_sync");
 
 /// Whether the server reads a group's lines.
 #[derive(Clone, Copy, PartialEq)]
@@ -35,26 +39,38 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
         (0..).zip(files).filter(|(index, _)| !included.contains(index)).map(|(_, file)| *file).collect();
     // A cycle has no root.
     for root in if roots.is_empty() { files } else { &roots } {
-        Reader { files, layer: Layer::of(root, 0), includes: 0, collector }.file(root, 0)?;
+        Reader { files, layer: Layer::base(root), includes: 0, collector }.file(root, 0)?;
     }
     collector.report_merged(&roots);
-    refuse_groups(collector)?;
+    refuse_multi_primary(collector)?;
     collector.apply()?;
-    let configuration = &collector.configuration;
     let is_live = files.iter().any(|file| file.priority == Priority::Live);
-    let awaited = configuration.number("rpl_semi_sync_master_wait_for_slave_count").clamp(1, 8);
-    let follows =
-        !is_live && collector.has_any("relay_log report_host replicate_do_db") && configuration.flag("log_bin");
-    let waits = configuration.flag("rpl_semi_sync_master_enabled");
-    let has_log = configuration.flag("log_bin");
-    collector.estimate("replicas", if waits && has_log { awaited } else { follows.into() })?;
-    if let Some(entry) = collector.get(enabled(collector)).filter(|_| waits && !has_log).cloned() {
-        collector.warn(entry.place, "Without `log_bin` nothing is replicated, and commits don't wait.");
+    estimate_replicas(is_live, collector)?;
+    report_unsafe_values(collector);
+    if !is_live {
+        collector.note("SET GLOBAL, SET PERSIST and command-line options override these files.".into());
     }
+    Ok(())
+}
+
+fn estimate_replicas(is_live: bool, collector: &mut Collector) -> Result<(), FileError> {
+    let waits = collector.configuration.flag(semi_sync_switch(collector));
+    if !collector.configuration.flag("log_bin") {
+        if waits && let Some(entry) = collector.get(semi_sync_switch(collector)) {
+            collector.warn(entry.place, "Without `log_bin` nothing is replicated, and commits don't wait.");
+        }
+        return collector.estimate("replicas", 0);
+    }
+    let awaited = collector.configuration.number("rpl_semi_sync_master_wait_for_slave_count").clamp(1, 8);
+    let has_replica_keys = !is_live && collector.has_any(&["relay_log", "report_host", "replicate_do_db"]);
+    collector.estimate("replicas", if waits { awaited } else { has_replica_keys.into() })
+}
+
+fn report_unsafe_values(collector: &mut Collector) {
     for entry in collector.entries.clone() {
         let is_unsafe = match (entry.name, entry.value.to_ascii_lowercase().as_str()) {
             ("innodb_flush_method", value) => value == "nosync",
-            ("innodb_doublewrite", value) => among("on 1 true fast detect_and_recover", value).is_none(),
+            ("innodb_doublewrite", value) => !matches!(value, "on" | "1" | "true" | "fast" | "detect_and_recover"),
             ("innodb_flush_log_at_timeout", value) => {
                 value != "1" && collector.configuration.number("innodb_flush_log_at_trx_commit") != 1
             }
@@ -67,21 +83,17 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
                 &format!("This value of `{}` is not simulated, and a power cut can lose more.", entry.name),
                 None,
             );
-        } else if FILTERS.split(' ').any(|key| key == entry.name) && !entry.value.is_empty() {
+        } else if FILTERS.contains(entry.name) && !entry.value.is_empty() {
             collector.warn(entry.place, "The answer holds only for the tables that this filter lets through.");
         }
     }
-    if !is_live {
-        collector.note("SET GLOBAL, SET PERSIST and command-line options override these files.".into());
-    }
-    Ok(())
 }
 
 pub(super) fn has_only_groups(file: &File) -> bool {
     file.text.lines().map(str::trim_ascii).all(|line| line.is_empty() || line.starts_with(['#', ';', '[']))
 }
 
-fn enabled(collector: &Collector) -> &'static str {
+fn semi_sync_switch(collector: &Collector) -> &'static str {
     collector.system().setting_name("rpl_semi_sync_master_enabled").unwrap_or_default()
 }
 
@@ -112,8 +124,8 @@ impl<'a> Reader<'_, 'a> {
             let place = file.at(index + 1);
             let line = line.trim_ascii();
             if let Some(name) = line.strip_prefix('[') {
-                let name =
-                    name.split_once(']').ok_or_else(|| place.error("the name of this group has no closing ]"))?.0;
+                let (name, _) =
+                    name.split_once(']').ok_or_else(|| place.error("the name of this group has no closing ]"))?;
                 group = self.group(&name.trim_ascii_end().to_ascii_lowercase());
             } else if let Some(included) = include(place, line, self.files)? {
                 self.includes += included.len().max(1);
@@ -143,91 +155,79 @@ impl<'a> Reader<'_, 'a> {
     }
 
     fn line(&mut self, place: Place<'a>, line: &str, group: Group) -> Result<(), FileError> {
-        let line = line.split('#').next().unwrap_or_default();
-        let (key, value) = line.split_once('=').map_or((line, None), |(key, value)| (key, Some(value.trim_ascii())));
-        let unquoted = |value: &'_ str, quote| Some(value.strip_prefix(quote)?.strip_suffix(quote)?.to_owned());
-        let value = value.map(|value| unquoted(value, '"').or(unquoted(value, '\'')).unwrap_or(value.to_owned()));
-        let written = key.trim_ascii().to_ascii_lowercase().replace('-', "_");
-        if !written.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"_.".contains(&letter)) {
-            return Err(place.error("expected NAME, NAME = VALUE or [GROUP]"));
-        }
-        let key = written.strip_prefix("loose_").unwrap_or(&written);
-        let is_loose = key != written;
-        let modified = ["skip_", "disable_", "enable_"].iter().find_map(|prefix| key.strip_prefix(prefix));
-        let name = modified.unwrap_or(key);
-        let collector = &mut *self.collector;
-        let is_misspelled = name.starts_with("maximum_")
-            || line.split('=').next().is_some_and(|key| key.contains(|letter: char| letter.is_ascii_uppercase()));
-        if is_misspelled && group != Group::Client && collector.setting(name.trim_start_matches("maximum_")).is_some() {
-            collector.gap(place, "A server may not accept this spelling. Write only the name, in lower case.", None);
+        let option = OptionLine::parse(line).map_err(|message| place.error(message))?;
+        let name = option.name.as_str();
+        let is_misspelled = name.starts_with("maximum_") || option.has_uppercase;
+        if is_misspelled
+            && group != Group::Client
+            && self.collector.setting(name.trim_start_matches("maximum_")).is_some()
+        {
+            let sentence = "A server may not accept this spelling. Write only the name, in lower case.";
+            self.collector.gap(place, sentence, None);
             return Ok(());
         }
-        let Some(setting) = collector.setting(name) else {
+        let Some(setting) = self.collector.setting(name) else {
             if group != Group::Client {
-                self.other_key(place, name, is_loose);
+                self.other_key(place, name, option.is_loose);
             }
             // Galera's group counts once Galera is on.
             if group == Group::Server || name.starts_with("wsrep_") {
-                self.collector.add(
-                    place,
-                    self.layer,
-                    name,
-                    if name.len() < key.len() && !key.starts_with('e') {
-                        "OFF"
-                    } else {
-                        value.as_deref().unwrap_or("ON")
-                    },
-                )?;
+                self.collector.add(place, self.layer, name, option.implied_value())?;
             }
             return Ok(());
         };
-        let value = match (group, value.as_deref(), modified) {
-            (Group::Client, ..) => {
-                collector.no_effect(place, setting.name, "It belongs in the group [mysqld].");
-                return Ok(());
-            }
-            (Group::Unknown, ..) => {
+        match group {
+            Group::Client => self.collector.no_effect(place, setting.name, "It belongs in the group [mysqld]."),
+            Group::Unknown => {
                 let sentence = "Not every server reads this line's group, so it was not applied. If yours does, set the value yourself.";
-                collector.gap(place, sentence, Some(setting.name));
-                return Ok(());
+                self.collector.gap(place, sentence, Some(setting.name));
             }
-            (_, None, _) if setting.kind != Kind::Flag => {
-                return Err(place.error(format!("`{}` needs a value", setting.name)));
+            Group::Server => {
+                let value = self.value(place, &option, setting)?;
+                if option.is_loose && setting.name == semi_sync_switch(self.collector) && !self.has_plugin() {
+                    let sentence = "Nothing here loads the plugin. Unless it was installed, the server skips this line and is asynchronous.";
+                    self.collector.gap(place, sentence, Some(setting.name));
+                }
+                self.collector.add(place, self.layer, name, value)?;
             }
-            (_, Some(_), Some(_)) => return Err(place.error("a key with skip, disable or enable takes no value")),
-            (_, None, Some(_)) if !key.starts_with("enable_") => "OFF",
-            // In a file, its value is the name of the log.
-            (_, Some(_), _) if name == "log_bin" && place.file.priority != Priority::Live => "ON",
-            (_, Some(value), _)
-                if setting.kind == Kind::Flag
-                    && among("on off true false 1 0", &value.to_ascii_lowercase()).is_none()
-                    && !value.contains(['$', '{']) =>
-            {
-                collector.warn(
-                    place,
-                    &format!("The server doesn't know this value, and turns `{}` off. Write ON.", setting.name),
-                );
-                "OFF"
-            }
-            // All such timeouts outlast any run.
-            (_, Some(value), _)
-                if name.ends_with("timeout") && value.parse::<u64>().is_ok_and(|number| number > u32::MAX.into()) =>
-            {
-                "4294967295"
-            }
-            (_, value, _) => value.unwrap_or("ON"),
-        };
-        let loads_plugin = |file: &&File| {
-            file.text.lines().any(|line| line.contains("semisync_") && !line.trim_ascii_start().starts_with(['#', ';']))
-        };
-        if is_loose
-            && collector.system() == System::MySql
-            && setting.name == enabled(collector)
-            && !self.files.iter().any(loads_plugin)
-        {
-            collector.gap(place, "Nothing here loads the plugin. Unless it was installed, the server skips this line and is asynchronous.", Some(setting.name));
         }
-        collector.add(place, self.layer, name, value)
+        Ok(())
+    }
+
+    /// The value that the server takes from an option.
+    fn value<'t>(&mut self, place: Place, option: &OptionLine<'t>, setting: &Setting) -> Result<&'t str, FileError> {
+        let name = setting.name;
+        let is_flag = setting.kind == Kind::Flag;
+        let value = match option.value {
+            None if is_flag => return Ok(option.implied_value()),
+            None => return Err(place.error(format!("`{name}` needs a value"))),
+            Some(_) if option.modifier.is_some() => {
+                return Err(place.error("a key with skip, disable or enable takes no value"));
+            }
+            Some(value) => value,
+        };
+        // In a file, its value is the name of the log.
+        if name == "log_bin" && place.file.priority != Priority::Live {
+            return Ok("ON");
+        }
+        let is_boolean = matches!(&*value.to_ascii_lowercase(), "on" | "off" | "true" | "false" | "1" | "0");
+        let is_placeholder = value.contains(['$', '{']);
+        if is_flag && !is_boolean && !is_placeholder {
+            self.collector
+                .warn(place, &format!("The server doesn't know this value, and turns `{name}` off. Write ON."));
+            return Ok("OFF");
+        }
+        // All such timeouts outlast any run.
+        if name.ends_with("timeout") && value.parse::<u64>().is_ok_and(|number| number > u32::MAX.into()) {
+            return Ok("4294967295");
+        }
+        Ok(value)
+    }
+
+    /// Whether semi-synchronous replication is built in, or a file loads its plugin.
+    fn has_plugin(&self) -> bool {
+        let loads_plugin = |line: &str| line.contains("semisync_") && !line.trim_ascii_start().starts_with(['#', ';']);
+        self.collector.system() == System::MariaDb || self.files.iter().any(|file| file.text.lines().any(loads_plugin))
     }
 
     /// Reports a key that is no setting, but may change one or stop the server.
@@ -240,7 +240,7 @@ impl<'a> Reader<'_, 'a> {
             None if !is_loose && System::MySql.setting(key).is_some_and(|setting| setting.source == Source::MySql) => {
                 "This is a setting of MySQL, and stops MariaDB."
             }
-            None if among(UNREAD, key).is_some() => "This may change any setting. Ask the server instead.",
+            None if UNREAD.contains(key) => "This may change any setting. Ask the server instead.",
             None => return,
         };
         self.collector.gap(place, sentence, shortened);
@@ -248,19 +248,16 @@ impl<'a> Reader<'_, 'a> {
 }
 
 /// These replicate in another way, so an answer for them would be wrong.
-fn refuse_groups(collector: &Collector) -> Result<(), FileError> {
+fn refuse_multi_primary(collector: &Collector) -> Result<(), FileError> {
     let given = |key| {
         collector
             .get(key)
             .filter(|entry| !matches!(&*entry.value.to_ascii_lowercase(), "" | "none" | "off" | "0" | "false"))
     };
     let galera = if collector.get("wsrep_on").is_some() { given("wsrep_on") } else { given("wsrep_provider") };
-    let found = galera
-        .map(|entry| (entry, "Galera"))
-        .or(given("group_replication_group_name").map(|entry| (entry, "Group Replication")));
-    found.map_or(Ok(()), |(entry, name)| {
-        Err(entry.place.error(format!(
-            "this is {name}, which has no model; only asynchronous and semi-synchronous replication have one"
-        )))
-    })
+    let Some(entry) = galera.or(given("group_replication_group_name")) else { return Ok(()) };
+    let name = if galera.is_some() { "Galera" } else { "Group Replication" };
+    let message =
+        format!("this is {name}, which has no model; only asynchronous and semi-synchronous replication have one");
+    Err(entry.place.error(message))
 }

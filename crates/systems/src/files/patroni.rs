@@ -1,16 +1,19 @@
 //! Patroni's local file and its dynamic configuration.
 
-use super::collector::{Collector, Layer};
+use super::collector::{Collector, Layer, Rank};
 use super::file::{File, Priority};
+use super::names::Names;
+use super::postgresql;
 use super::reading::FileError;
 use super::syntax::yaml::{self, Pair};
-use super::{ignored, postgresql};
-use crate::setting::Source;
+use crate::setting::{Setting, Source};
 use crate::system::System;
 use crate::value;
 
+pub(super) const DYNAMIC_FILE: &str = "dynamic.yml";
+
 /// Top-level keys that the output of `patronictl show-config` never has.
-const LOCAL_KEYS: &str = "scope restapi bootstrap etcd etcd3 consul zookeeper kubernetes raft tags watchdog";
+const LOCAL_KEYS: Names = Names("scope restapi bootstrap etcd etcd3 consul zookeeper kubernetes raft tags watchdog");
 
 /// Patroni passes these on PostgreSQL's command line, from the dynamic configuration only.
 const COMMAND_LINE: [&str; 3] = ["wal_level", "hot_standby", "max_wal_senders"];
@@ -24,38 +27,50 @@ enum Scope {
     Superseded,
 }
 
+impl Scope {
+    fn rank(self) -> Rank {
+        if self == Self::Local { Rank::PatroniLocal } else { Rank::PatroniDynamic }
+    }
+}
+
+/// The section in which Patroni looks for a setting.
+struct Section {
+    path: &'static str,
+    advice: &'static str,
+}
+
+impl Section {
+    fn of(setting: &Setting) -> Self {
+        match setting.name {
+            "recovery_min_apply_delay" => {
+                Self { path: "postgresql/recovery_conf/", advice: "It belongs under postgresql.recovery_conf." }
+            }
+            "use_pg_rewind" => Self { path: "postgresql/", advice: "It belongs directly under postgresql." },
+            _ if setting.source == Source::PostgreSql => {
+                Self { path: "postgresql/parameters/", advice: "It belongs under postgresql.parameters." }
+            }
+            _ => Self {
+                path: "",
+                advice: "It belongs directly under bootstrap.dcs, or at the top of the dynamic configuration.",
+            },
+        }
+    }
+}
+
 pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
     let is_conf =
         |file: &&File| file.format.map_or(file.base_name.contains(".conf"), |format| format == System::PostgreSql);
     let (confs, documents): (Vec<&File>, Vec<&File>) = files.iter().copied().partition(is_conf);
     postgresql::collect(&confs, collector)?;
     let is_live = confs.iter().any(|file| file.priority == Priority::Live);
-    for name in COMMAND_LINE.into_iter().filter(|_| !is_live) {
-        for entry in collector.take(name) {
-            collector.ignore(entry.place, name, ONLY_DYNAMIC);
+    if !is_live {
+        for name in COMMAND_LINE {
+            for entry in collector.take(name) {
+                collector.ignore(entry.place, name, ONLY_DYNAMIC);
+            }
         }
     }
-    let parsed = documents.iter().map(|file| yaml::pairs(file)).collect::<Result<Vec<_>, _>>()?;
-    let has_dynamic = parsed.iter().any(|pairs| !pairs.is_empty() && !is_local(pairs));
-    let mut by_scope = [Vec::new(), Vec::new()];
-    for (file, pairs) in documents.iter().zip(&parsed) {
-        let is_local = is_local(pairs);
-        by_scope[usize::from(is_local)].push(*file);
-        for pair in pairs {
-            let (scope, section) = match pair.section.strip_prefix("bootstrap/dcs/") {
-                Some(section) => (if has_dynamic { Scope::Superseded } else { Scope::Dynamic }, section),
-                None => (if is_local { Scope::Local } else { Scope::Dynamic }, pair.section.as_str()),
-            };
-            add(pair, scope, section, collector)?;
-        }
-    }
-    for files in by_scope {
-        collector.report_merged(&files);
-    }
-    if !has_dynamic {
-        let advice = "Add the output of `patronictl show-config` for the current values.";
-        collector.note(format!("Patroni reads bootstrap.dcs only when it creates the cluster. {advice}"));
-    }
+    read_documents(&documents, collector)?;
     let is_synchronous = match collector.get("synchronous_mode") {
         Some(entry) => collector.validate(entry.place, entry.name, &entry.value)? != "off",
         None => false,
@@ -76,63 +91,88 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     postgresql::conclude(collector, least)
 }
 
+fn read_documents<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) -> Result<(), FileError> {
+    let parsed = files.iter().map(|file| yaml::pairs(file)).collect::<Result<Vec<_>, _>>()?;
+    let has_dynamic = parsed.iter().any(|pairs| !pairs.is_empty() && !is_local(pairs));
+    let bootstrap_scope = if has_dynamic { Scope::Superseded } else { Scope::Dynamic };
+    let mut dynamic_files = Vec::new();
+    let mut local_files = Vec::new();
+    for (file, pairs) in files.iter().zip(&parsed) {
+        let scope = if is_local(pairs) {
+            local_files.push(*file);
+            Scope::Local
+        } else {
+            dynamic_files.push(*file);
+            Scope::Dynamic
+        };
+        for pair in pairs {
+            match pair.section.strip_prefix("bootstrap/dcs/") {
+                Some(section) => add(pair, bootstrap_scope, section, collector)?,
+                None => add(pair, scope, &pair.section, collector)?,
+            }
+        }
+    }
+    collector.report_merged(&dynamic_files);
+    collector.report_merged(&local_files);
+    if !has_dynamic {
+        let advice = "Add the output of `patronictl show-config` for the current values.";
+        collector.note(format!("Patroni reads bootstrap.dcs only when it creates the cluster. {advice}"));
+    }
+    Ok(())
+}
+
 fn is_local(pairs: &[Pair]) -> bool {
     pairs.iter().any(|pair| match pair.section.as_str() {
-        "" => pair.key == "name" || ignored::among(LOCAL_KEYS, &pair.key).is_some(),
+        "" => pair.key == "name" || LOCAL_KEYS.contains(&pair.key),
         "postgresql/" => matches!(pair.key.as_str(), "data_dir" | "listen" | "authentication"),
         _ => false,
     })
 }
 
-fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collector<'a>) -> Result<(), FileError> {
+/// Takes a key that is no setting of the model.
+fn add_other<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collector<'a>) -> Result<(), FileError> {
     let place = pair.place;
     let key = pair.key.as_str();
-    let layer = Layer::of(place.file, if scope == Scope::Local { 2 } else { 1 });
-    let Some(setting) = collector.setting(key) else {
-        let text = pair.text().unwrap_or_default();
-        let has_conf = |collector: &Collector| {
-            collector.entries.iter().any(|entry| entry.place.file.format == Some(System::PostgreSql))
-        };
-        match (section, key) {
-            ("", "bootstrap" | "postgresql") | ("bootstrap/", "dcs") | ("postgresql/", "parameters") => {
-                pair.require_mapping()?;
-            }
-            _ if scope == Scope::Superseded => return Ok(()),
-            ("standby_cluster/", "host" | "port" | "restore_command")
-                if scope == Scope::Dynamic && !text.is_empty() =>
-            {
-                return Err(
-                    place.error("a standby cluster takes no writes; give the configuration of the primary cluster")
-                );
-            }
-            ("", "pause") | ("tags/", "nofailover" | "nosync" | "nostream")
-                if value::flag(Source::Patroni, text) == Some(true) =>
-            {
-                collector.gap(
-                    place,
-                    &format!("`{key}` is not simulated. The real cluster may not fail over or replicate as shown."),
-                    None,
-                );
-            }
-            ("postgresql/", "custom_conf") if !has_conf(collector) => {
-                collector.gap(place, "`custom_conf` names a file that may change any setting. Give it too.", None);
-            }
-            (_, "archive_command" | "archive_library") if section != "postgresql/parameters/" => return Ok(()),
-            _ => {}
+
+    let text = pair.text().unwrap_or_default();
+    let has_conf = |collector: &Collector| {
+        collector.entries.iter().any(|entry| entry.place.file.format == Some(System::PostgreSql))
+    };
+    match (section, key) {
+        ("", "bootstrap" | "postgresql") | ("bootstrap/", "dcs") | ("postgresql/", "parameters") => {
+            pair.require_mapping()?;
         }
-        return collector.add(place, layer, key, text);
-    };
+        _ if scope == Scope::Superseded => return Ok(()),
+        ("standby_cluster/", "host" | "port" | "restore_command") if scope == Scope::Dynamic && !text.is_empty() => {
+            return Err(place.error("a standby cluster takes no writes; give the configuration of the primary cluster"));
+        }
+        ("", "pause") | ("tags/", "nofailover" | "nosync" | "nostream")
+            if value::flag(Source::Patroni, text) == Some(true) =>
+        {
+            collector.gap(
+                place,
+                &format!("`{key}` is not simulated. The real cluster may not fail over or replicate as shown."),
+                None,
+            );
+        }
+        ("postgresql/", "custom_conf") if !has_conf(collector) => {
+            collector.gap(place, "`custom_conf` names a file that may change any setting. Give it too.", None);
+        }
+        (_, "archive_command" | "archive_library") if section != "postgresql/parameters/" => return Ok(()),
+        _ => {}
+    }
+    collector.add(place, Layer::of(place.file, scope.rank()), key, text)
+}
+
+fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collector<'a>) -> Result<(), FileError> {
+    let Some(setting) = collector.setting(&pair.key) else { return add_other(pair, scope, section, collector) };
+    let place = pair.place;
     let name = setting.name;
-    let (home, advice) = match (setting.source, name) {
-        (_, "recovery_min_apply_delay") => ("postgresql/recovery_conf/", "It belongs under postgresql.recovery_conf."),
-        (Source::PostgreSql, _) => ("postgresql/parameters/", "It belongs under postgresql.parameters."),
-        (_, "use_pg_rewind") => ("postgresql/", "It belongs directly under postgresql."),
-        _ => ("", "It belongs directly under bootstrap.dcs, or at the top of the dynamic configuration."),
-    };
+    let expected = Section::of(setting);
     if scope == Scope::Superseded {
         collector.ignore(place, name, "The dynamic configuration has replaced bootstrap.dcs.");
-    } else if section != home || (scope == Scope::Local && home.is_empty()) {
-        collector.no_effect(place, name, advice);
+    } else if section != expected.path || (scope == Scope::Local && expected.path.is_empty()) {
+        collector.no_effect(place, name, expected.advice);
     } else if scope == Scope::Local && COMMAND_LINE.contains(&name) {
         collector.no_effect(place, name, ONLY_DYNAMIC);
     } else if let Some(text) = pair.scalar()? {
@@ -141,8 +181,8 @@ fn add<'a>(pair: &Pair<'a>, scope: Scope, section: &str, collector: &mut Collect
             collector.warn(place, &format!("Patroni does not allow this value of `{name}`, and uses {value}."));
         }
         // The current name wins over master_start_timeout, in any order.
-        let layer = if key.starts_with("master_") { Layer::of(place.file, 0) } else { layer };
-        collector.add(place, layer, name, replacement.unwrap_or(text))?;
+        let rank = if pair.key.starts_with("master_") { Rank::Base } else { scope.rank() };
+        collector.add(place, Layer::of(place.file, rank), name, replacement.unwrap_or(text))?;
     } else {
         collector.no_effect(place, name, "It has no value.");
     }

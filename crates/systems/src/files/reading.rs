@@ -1,5 +1,6 @@
 //! The result of reading files.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::configuration::{Configuration, SettingError};
@@ -29,8 +30,13 @@ pub struct Reading {
     pub differences: Vec<String>,
     /// The version of the server, if the input has the output of [`System::status_command`].
     pub observed_version: Option<String>,
+    /// The major version in the tag of the server's image, if it is not the one that is modelled.
+    pub image_version: Option<u8>,
+    /// Why the server's status doesn't show how far the replicas are behind. A failover may then lose any amount.
+    pub unknown_lag: Option<&'static str>,
+    pub(super) status_limits: Vec<&'static str>,
     /// The settings that are not assumed.
-    pub(super) origins: Vec<(&'static str, Origin)>,
+    pub(super) origins: BTreeMap<&'static str, Origin>,
     /// Whether the files show that no binary log is written.
     pub(super) lacks_binary_log: bool,
 }
@@ -70,6 +76,10 @@ pub struct Gap {
     pub note: String,
     /// The setting that it is about, if there is only one.
     pub setting: Option<&'static str>,
+    /// Whether it can only prevent a failover, and so lengthen an outage but hide no loss.
+    pub affects_only_failover: bool,
+    /// Whether it follows from the settings, and so must be checked again when one changes.
+    pub(super) is_derived: bool,
 }
 
 /// Without files, every default that describes the deployment is an assumption.
@@ -80,23 +90,31 @@ impl From<Configuration> for Reading {
         let assumed = settings.filter(|one| is_assumed(one.source) && configuration.text(one.name) == one.default);
         let assumed = assumed.map(|setting| setting.name).collect();
         let origins = configuration.changed().into_iter().map(|(name, _)| (name, Origin::Given)).collect();
-        let (keys, notes, gaps, manager, differences, observed_version, lacks_binary_log) = Default::default();
         Self {
             configuration,
-            keys,
-            notes,
+            keys: Vec::new(),
+            notes: Vec::new(),
             assumed,
-            gaps,
-            manager,
-            differences,
-            observed_version,
+            gaps: Vec::new(),
+            manager: None,
+            differences: Vec::new(),
+            observed_version: None,
+            image_version: None,
+            unknown_lag: None,
+            status_limits: Vec::new(),
             origins,
-            lacks_binary_log,
+            lacks_binary_log: false,
         }
     }
 }
 
 impl Reading {
+    /// Whether input that was not used could cause a loss that the simulation doesn't show.
+    #[must_use]
+    pub fn may_hide_a_loss(&self) -> bool {
+        self.gaps.iter().any(|gap| !gap.affects_only_failover)
+    }
+
     /// Changes a setting. It is then no longer assumed, and the gaps about it are closed.
     ///
     /// # Errors
@@ -106,7 +124,7 @@ impl Reading {
         let name = self.configuration.system().setting_name(name);
         self.assumed.retain(|assumed| Some(*assumed) != name);
         self.origins.extend(name.map(|name| (name, Origin::Given)));
-        for gap in self.gaps.extract_if(.., |gap| gap.setting == name || gap.note == NO_BINARY_LOG) {
+        for gap in self.gaps.extract_if(.., |gap| gap.setting == name || gap.is_derived) {
             self.notes.retain(|note| *note != gap.note);
         }
         self.check_binary_log();
@@ -117,7 +135,12 @@ impl Reading {
     pub(super) fn check_binary_log(&mut self) {
         if self.lacks_binary_log && self.configuration.flag("replicas") && !self.configuration.flag("log_bin") {
             self.notes.push(NO_BINARY_LOG.to_owned());
-            self.gaps.push(Gap { note: NO_BINARY_LOG.to_owned(), setting: Some("log_bin") });
+            self.gaps.push(Gap {
+                note: NO_BINARY_LOG.to_owned(),
+                setting: Some("log_bin"),
+                affects_only_failover: false,
+                is_derived: true,
+            });
         }
     }
 
@@ -125,7 +148,7 @@ impl Reading {
     #[must_use]
     pub fn origin(&self, name: &str) -> Origin {
         let name = self.configuration.system().setting_name(name);
-        self.origins.iter().rfind(|(known, _)| Some(*known) == name).map_or(Origin::Assumed, |(_, origin)| *origin)
+        name.and_then(|name| self.origins.get(name)).copied().unwrap_or(Origin::Assumed)
     }
 
     /// The assumptions that an answer rests on most, each in a few words.
@@ -134,18 +157,59 @@ impl Reading {
         let configuration = &self.configuration;
         let system = self.configuration.system();
         let is_versioned = system.setting("version").is_some_and(|version| !self.assumed.contains(&version.name));
-        let version = (!is_versioned && self.observed_version.is_none())
-            .then(|| format!("{} {}", system.title(), configuration.version()));
-        let needs_acks = self.observed_version.is_none()
-            && configuration.flag("replicas")
-            && configuration.flag("rpl_semi_sync_master_enabled");
-        let is_manual = matches!(system, System::PostgreSql | System::MySql | System::MariaDb)
+        let is_observed = self.observed_version.is_some();
+        let mut assumptions = Vec::new();
+        if !is_versioned && !is_observed {
+            let prefix = if self.image_version.is_some() { "the defaults of " } else { "" };
+            assumptions.push(format!("{prefix}{} {}", system.title(), configuration.version()));
+        }
+        assumptions.extend(self.assumed.iter().filter_map(|name| configuration.assumption(name)));
+        if !is_observed && configuration.flag("replicas") && configuration.flag("rpl_semi_sync_master_enabled") {
+            assumptions.push("semi-synchronous replicas".to_owned());
+        }
+        if self.unknown_lag.is_some() && self.is_asynchronous() {
+            assumptions.push("less than a second of lag".to_owned());
+        }
+        let has_no_failover = matches!(system, System::PostgreSql | System::MySql | System::MariaDb)
             && (configuration.flag("standbys") || configuration.flag("replicas"));
-        let is_manual = is_manual || (1..configuration.number("quorum")).contains(&configuration.number("sentinels"));
-        let settings = self.assumed.iter().filter_map(|name| configuration.assumption(name));
-        let others = [(needs_acks, "semi-synchronous replicas"), (is_manual, "manual failover")];
-        let others = others.into_iter().filter(|(holds, _)| *holds).map(|(_, words)| words.to_owned());
-        version.into_iter().chain(settings).chain(others).collect()
+        let lacks_quorum = (1..configuration.number("quorum")).contains(&configuration.number("sentinels"));
+        if has_no_failover || lacks_quorum {
+            assumptions.push("manual failover".to_owned());
+        }
+        assumptions
+    }
+
+    /// What the server's status can't show, as sentences. Show them with the limits of the model.
+    #[must_use]
+    pub fn limits(&self) -> Vec<&'static str> {
+        let mut limits = self.status_limits.clone();
+        if self.is_asynchronous() {
+            limits.extend(self.unknown_lag);
+        }
+        limits
+    }
+
+    /// Whether there are replicas, and a write is acknowledged without waiting for any of them.
+    #[must_use]
+    pub fn is_asynchronous(&self) -> bool {
+        let settings = &self.configuration;
+        match settings.system() {
+            System::PostgreSql | System::Patroni => {
+                let names_standbys = settings.standby_names().is_some() || settings.flag("synchronous_mode");
+                let commits_locally = matches!(settings.text("synchronous_commit"), "off" | "local");
+                settings.flag("standbys") && (commits_locally || !names_standbys)
+            }
+            System::MySql | System::MariaDb => {
+                settings.flag("replicas") && !settings.flag("rpl_semi_sync_master_enabled")
+            }
+            System::Redis => settings.flag("replicas") && !settings.flag("wait"),
+            System::MongoDb => settings.number("members") > 1 && matches!(settings.write_concern(), "0" | "1"),
+            System::Kafka => settings.number("replication.factor") > 1 && settings.text("acks") != "all",
+            System::Cassandra => {
+                settings.number("replication_factor") > 1 && matches!(settings.text("write_consistency"), "ANY" | "ONE")
+            }
+            System::Etcd => false,
+        }
     }
 }
 
@@ -177,17 +241,23 @@ pub struct FileError {
     pub line: Option<usize>,
     /// The problem and its cure. It never quotes the file.
     pub message: String,
+    /// Whether the cure that it offers is the output of [`System::status_command`].
+    pub suggests_status: bool,
 }
 
 impl FileError {
     pub(super) fn general(message: impl Into<String>) -> Self {
-        Self { file: String::new(), line: None, message: message.into() }
+        Self { file: String::new(), line: None, message: message.into(), suggests_status: false }
+    }
+
+    pub(super) fn or_ask_server(self) -> Self {
+        Self { message: format!("{}, or ask the server", self.message), suggests_status: true, ..self }
     }
 }
 
 impl fmt::Display for FileError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { file, line, message } = self;
+        let Self { file, line, message, .. } = self;
         match line {
             Some(line) => write!(formatter, "{file}, line {line}: {message}"),
             None if file.is_empty() => formatter.write_str(message),

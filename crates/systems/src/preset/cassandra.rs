@@ -39,6 +39,7 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     }
     let attempt = timeout + timeout / 10;
     preset.client.time("attempt_time_out", attempt).time("time_out", 3 * attempt).set("attempts", 3);
-    (preset.failover_micros, preset.longest_timer_micros) = (attempt, timeout + 10 * SECOND);
+    preset.failover_micros = attempt;
+    preset.longest_timer_micros = timeout + 10 * SECOND;
     Ok(preset)
 }

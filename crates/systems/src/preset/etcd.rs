@@ -26,6 +26,7 @@ pub(super) fn preset(configuration: &Configuration) -> Preset {
         preset.client.word("read_from", "any");
     }
     // This allows for one split vote.
-    (preset.failover_micros, preset.longest_timer_micros) = (4 * election, 2 * election);
+    preset.failover_micros = 4 * election;
+    preset.longest_timer_micros = 2 * election;
     preset
 }

@@ -10,6 +10,18 @@ const WORDS: Words =
 /// The default of `linger.ms`.
 const LINGER: u64 = 5 * MILLISECOND;
 
+impl Configuration {
+    /// Whether Kafka lowers `min.insync.replicas` to the replication factor, as it does from 3.7 on.
+    pub(crate) fn caps_min_in_sync(&self) -> bool {
+        self.text("version") != "3.6"
+    }
+
+    /// Whether Kafka has eligible leader replicas, as new clusters do from 4.1 on.
+    pub(super) fn has_eligible_leaders(&self) -> bool {
+        self.text("version") == "4.1"
+    }
+}
+
 pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingError> {
     let replicas = configuration.count("default.replication.factor");
     let mut preset = Preset::new(configuration, WORDS, "broker", replicas);
@@ -23,17 +35,16 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
         ));
     }
     preset.fail_over_automatically(configuration.micros(heartbeat), configuration.micros(session));
-    preset.policy.word("successor", "first in sync").set("keep_min_in_sync", configuration.text("version") != "3");
+    preset.policy.word("successor", "first in sync").set("keep_min_in_sync", configuration.has_eligible_leaders());
     preset.policy.set("unclean_election", configuration.flag("unclean.leader.election.enable"));
     if configuration.number("log.flush.interval.messages") > 1 {
         preset.sync_every(WRITEBACK);
     }
     let acks = configuration.text("acks");
     if acks == "all" {
-        preset
-            .protocol
-            .word("acks", "all")
-            .set("min_in_sync", configuration.count("min.insync.replicas").min(replicas));
+        // Any higher minimum refuses every write too.
+        let limit = if configuration.caps_min_in_sync() { replicas } else { replicas + 1 };
+        preset.protocol.word("acks", "all").set("min_in_sync", configuration.count("min.insync.replicas").min(limit));
     } else {
         preset.protocol.word("acks", "none");
     }

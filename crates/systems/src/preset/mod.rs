@@ -71,6 +71,8 @@ pub struct Preset {
     pub failover_caveat: &'static str,
     /// How the real system differs after a replica has been cut off for long, in a sentence or not at all.
     pub lag_caveat: &'static str,
+    /// Why a real failover may not happen when the leader's machine fails, in sentences or not at all.
+    pub outage_caveat: &'static str,
     /// What the simulation leaves out, in sentences.
     pub left_out: Vec<&'static str>,
     /// How the preset was checked.
@@ -111,20 +113,26 @@ impl Configuration {
     #[doc(hidden)]
     #[must_use]
     pub fn while_machines_run(&self) -> Option<Self> {
-        let (name, value) = match self.system() {
+        match self.system() {
             // The binary log is in the page cache, which outlives the process.
             System::MySql | System::MariaDb if self.number("innodb_flush_log_at_trx_commit") == 0 => {
-                ("sync_binlog", "1")
+                Some(self.with_constant("sync_binlog", "1"))
             }
             // An operator can have the current segment archived.
-            _ if self.flag("archive_mode") && !self.flag("archive_timeout") => ("archive_timeout", "1min"),
-            _ => return None,
-        };
-        let mut changed = self.clone();
-        changed.set(name, value).ok().map(|()| changed)
+            _ if self.flag("archive_mode") && !self.flag("archive_timeout") => {
+                Some(self.with_constant("archive_timeout", "1min"))
+            }
+            _ => None,
+        }
     }
 
-    fn count(&self, name: &str) -> usize {
+    fn with_constant(&self, name: &'static str, value: &'static str) -> Self {
+        let mut changed = self.clone();
+        changed.set(name, value).expect("the constant is valid for this system");
+        changed
+    }
+
+    pub(crate) fn count(&self, name: &str) -> usize {
         usize::try_from(self.number(name)).unwrap_or(usize::MAX)
     }
 }
@@ -142,10 +150,15 @@ fn check_enough(name: &str, needed: usize, available: usize, cure: &str) -> Resu
 impl Preset {
     fn new(configuration: &Configuration, words: Words, prefix: &str, servers: usize) -> Self {
         let schedule = configuration.text("backups");
-        let schedules = [("hourly", HOUR), ("nightly", DAY), ("weekly", 7 * DAY)];
-        let backups = schedules.into_iter().filter(|(name, _)| *name == schedule).map(|(name, every)| {
+        let interval = match schedule {
+            "hourly" => Some(HOUR),
+            "nightly" => Some(DAY),
+            "weekly" => Some(7 * DAY),
+            _ => None,
+        };
+        let backup = interval.map(|every| {
             let mut backup = Table::default();
-            backup.word("name", name).lifetime("every", every);
+            backup.word("name", schedule).lifetime("every", every);
             backup
         });
         Self {
@@ -165,13 +178,14 @@ impl Preset {
             zone_takes_coordinator: configuration.count("zones") < 3,
             failover_caveat: "",
             lag_caveat: "",
+            outage_caveat: "",
             left_out: Vec::new(),
             checked: "",
             cluster: Table::default(),
             protocol: Table::default(),
             policy: Table::default(),
             client: Table::default(),
-            backups: backups.collect(),
+            backups: Vec::from_iter(backup),
         }
     }
 
@@ -195,7 +209,9 @@ impl Preset {
     fn fail_over_manually(&mut self) {
         self.policy.time("heartbeat_every", SECOND).timeout("detector", 10 * SECOND);
         self.policy.word("failover", "manual").set("keep_old_primary", true);
-        (self.is_failover_manual, self.failover_micros, self.words.coordinator) = (true, 3 * SECOND, "operator");
+        self.is_failover_manual = true;
+        self.failover_micros = 3 * SECOND;
+        self.words.coordinator = "operator";
     }
 
     /// Writes are acknowledged before they are synced. An interval of more than a day counts as never.

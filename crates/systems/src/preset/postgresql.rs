@@ -26,7 +26,8 @@ pub(super) fn without_failover(configuration: &Configuration) -> Preset {
     preset.protocol.word("acks", "none");
     if configuration.text("synchronous_commit") == "off" {
         preset.protocol.word("ack_when", "in memory");
-        (preset.unsynced_micros, preset.write_delay_micros) = (write_delay, write_delay);
+        preset.unsynced_micros = write_delay;
+        preset.write_delay_micros = write_delay;
     }
     if !configuration.flag("fsync") || !configuration.flag("full_page_writes") {
         // A power cut can corrupt any part of the database.
@@ -102,7 +103,10 @@ fn is_server_name(name: &str) -> bool {
 fn add_backups(configuration: &Configuration, preset: &mut Preset) {
     // An archive needs a base backup. Without a timeout, nothing bounds how long a segment takes to fill.
     let timeout = configuration.micros("archive_timeout");
-    if let Some(backup) = preset.backups.first_mut().filter(|_| configuration.flag("archive_mode") && timeout > 0) {
+    if configuration.flag("archive_mode")
+        && timeout > 0
+        && let Some(backup) = preset.backups.first_mut()
+    {
         backup.time("log_archive", timeout);
     }
     let delay = configuration.micros("recovery_min_apply_delay");

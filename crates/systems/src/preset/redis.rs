@@ -1,4 +1,4 @@
-//! Redis with replicas. The coordinator stands for the Sentinels.
+//! Redis with replicas. Each node of the coordinator is a Sentinel.
 
 use super::table::{DAY, MILLISECOND, SECOND};
 use super::{Preset, WRITEBACK, Words, check_enough};
@@ -29,6 +29,13 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     Ok(preset)
 }
 
+impl Configuration {
+    /// A failover needs the quorum, and also a majority of the known Sentinels.
+    pub(crate) fn sentinels_needed(&self, known: usize) -> usize {
+        self.count("quorum").max(known / 2 + 1)
+    }
+}
+
 fn persist(configuration: &Configuration, preset: &mut Preset) {
     match (configuration.flag("appendonly"), configuration.text("appendfsync")) {
         (true, _) if configuration.flag("no-appendfsync-on-rewrite") => preset.sync_every(WRITEBACK),
@@ -56,7 +63,9 @@ fn watch(configuration: &Configuration, preset: &mut Preset) {
     }
     let down_after = configuration.micros("down-after-milliseconds").max(100 * MILLISECOND);
     preset.fail_over_automatically((down_after / 5).min(2 * SECOND), down_after);
-    let survives_one = sentinels >= 3 && quorum < sentinels;
-    preset.zone_takes_coordinator |= !survives_one;
-    preset.cluster.set("coordinators", if survives_one { 3 } else { 1 });
+    preset.cluster.set("coordinators", sentinels);
+    preset.policy.set("suspicion_quorum", quorum);
+    let needed = configuration.sentinels_needed(sentinels);
+    let in_largest_zone = sentinels.div_ceil(preset.zones);
+    preset.zone_takes_coordinator = sentinels - in_largest_zone < needed;
 }

@@ -2,6 +2,8 @@
 
 use std::fmt::{self, Display};
 
+use crate::configuration::toml_string;
+
 pub(super) const MILLISECOND: u64 = 1_000;
 pub(super) const SECOND: u64 = 1_000 * MILLISECOND;
 pub(super) const HOUR: u64 = 3_600 * SECOND;
@@ -9,17 +11,25 @@ pub(super) const DAY: u64 = 24 * HOUR;
 
 /// Keys with their values in TOML. A later value replaces an earlier one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Table(Vec<(&'static str, String)>);
+pub(super) struct Table {
+    entries: Vec<Entry>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Entry {
+    key: &'static str,
+    value: String,
+}
 
 impl Table {
     pub fn set(&mut self, key: &'static str, value: impl Display) -> &mut Self {
-        self.0.retain(|(other, _)| *other != key);
-        self.0.push((key, value.to_string()));
+        self.entries.retain(|entry| entry.key != key);
+        self.entries.push(Entry { key, value: value.to_string() });
         self
     }
 
     pub fn word(&mut self, key: &'static str, word: &str) -> &mut Self {
-        self.set(key, format!("\"{word}\""))
+        self.set(key, toml_string(word))
     }
 
     /// A scenario's timers last at most a day, which no run reaches.
@@ -42,17 +52,20 @@ impl Table {
 
 impl Display for Table {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|(key, value)| writeln!(formatter, "{key} = {value}"))
+        self.entries.iter().try_for_each(|Entry { key, value }| writeln!(formatter, "{key} = {value}"))
     }
 }
 
 fn time(micros: u64) -> String {
     let micros = micros.max(MILLISECOND);
-    let (unit, name) = if micros.is_multiple_of(SECOND) { (SECOND, "s") } else { (MILLISECOND, "ms") };
-    format!("\"{} {name}\"", micros / unit)
+    if micros.is_multiple_of(SECOND) {
+        toml_string(&format!("{} s", micros / SECOND))
+    } else {
+        toml_string(&format!("{} ms", micros / MILLISECOND))
+    }
 }
 
-/// A list of words that need no escapes.
 pub(super) fn list(words: &[String]) -> String {
-    format!("[\"{}\"]", words.join("\", \""))
+    let items: Vec<String> = words.iter().map(|word| toml_string(word)).collect();
+    format!("[{}]", items.join(", "))
 }

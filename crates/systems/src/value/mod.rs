@@ -70,13 +70,36 @@ pub(crate) fn flag(source: Source, text: &str) -> Option<bool> {
         .map(|index| index % 2 == 0)
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Version {
+    pub major: u8,
+    pub minor: u8,
+}
+
+impl Version {
+    /// A major version alone stands for its last release.
+    fn parse(text: &str) -> Option<Self> {
+        let mut numbers = text.split('.').map(str::parse::<u8>);
+        let major = numbers.next()?.ok()?;
+        let minor = numbers.next().unwrap_or(Ok(u8::MAX)).ok()?;
+        Some(Self { major, minor })
+    }
+}
+
+/// The last choice stands for all later versions too, the first for all earlier ones, and any other for those between.
+fn version_choice(setting: &Setting, version: Version) -> Option<&'static str> {
+    let (newest, older) = setting.choices.split_last()?;
+    let first_of_newest = Version::parse(&format!("{newest}.0"))?;
+    if version >= first_of_newest {
+        return Some(newest);
+    }
+    let covers = |choice: &&&str| Version::parse(choice).is_some_and(|last| version <= last);
+    older.iter().find(covers).or(older.last()).copied()
+}
+
 fn choice(setting: &Setting, text: &str) -> Option<&'static str> {
     if setting.name == "version" {
-        // Each choice stands for the versions up to the next.
-        let mut numbers = text.split('.').map(str::parse::<u8>);
-        let version = (numbers.next()?.ok()?, numbers.next().unwrap_or(Ok(u8::MAX)).ok()?);
-        let first_of_latest = if setting.default == "5" { (5, 0) } else { (4, 1) };
-        return setting.choices.get(usize::from(version >= first_of_latest)).copied();
+        return version_choice(setting, Version::parse(text)?);
     }
     let lower = text.to_ascii_lowercase();
     let word = match (setting.source, lower.as_str()) {

@@ -114,8 +114,10 @@ pub fn run(system: System, driver: &dyn Driver, cluster: &mut Cluster, asked: &A
     let mut output = String::new();
     let replicas: Vec<Node> = cluster.case.data_nodes().skip(1).collect();
     let mut prepare = |cluster: &mut Cluster| {
-        let stopped = replicas.last().copied().filter(|_| asked.is_degraded);
-        stopped.inspect(|node| cluster.kill(*node));
+        let stopped = if asked.is_degraded { replicas.last().copied() } else { None };
+        if let Some(node) = stopped {
+            cluster.kill(node);
+        }
         if let Some(statement) = &asked.on_replicas {
             replicas.iter().try_for_each(|node| execute(system, cluster, *node, statement))?;
             driver.write(cluster, Node::FIRST, "first", None)?.finish()?.success()?;

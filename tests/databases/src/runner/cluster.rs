@@ -72,7 +72,7 @@ impl<'a> Cluster<'a> {
         self.spawn_on(node, self.port(node), server)
     }
 
-    /// The same for another of its ports.
+    /// Like [`Self::spawn`], but waits for this port.
     pub fn spawn_on(&mut self, node: Node, port: Port, server: &mut Command) -> Result<()> {
         let log = File::options().create(true).append(true).open(self.log_path(node))?;
         server.current_dir(self.folder(node)).env("HOME", self.folder(node));

@@ -132,7 +132,8 @@ pub fn main() -> Result<ExitCode> {
             let is_consistent = shared().all(is_chosen) || !shared().any(is_chosen);
             ensure!(!is_recording || is_consistent, "record all of {} with the new version", system.name());
         }
-        (cases.versions, rows.versions) = (versions.clone(), versions);
+        cases.versions.clone_from(&versions);
+        rows.versions = versions;
         recordings.insert(system.name(), (cases, rows));
         jobs.extend(all.into_iter().filter(is_chosen));
     }
@@ -192,7 +193,7 @@ fn compare<T: Display + PartialEq>(recorded: Option<&T>, outcome: &T) -> Result<
 /// Calls `report` on this thread with each result and its duration in seconds.
 fn run_all(programs: &Programs, jobs: &[Job], mut report: impl FnMut(&Job, Result<Ended>, u64)) -> Result<()> {
     let queue = Mutex::new(jobs.iter());
-    let next = || queue.lock().ok()?.next().filter(|_| wait::check_signals().is_ok());
+    let next = || if wait::check_signals().is_ok() { queue.lock().ok()?.next() } else { None };
     let (sender, results) = mpsc::channel();
     thread::scope(|scope| {
         let supervisor = scope.spawn(move || -> Result<()> {

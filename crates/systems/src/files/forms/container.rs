@@ -1,37 +1,86 @@
 //! A container of Compose or Kubernetes: whether it is a server, of which system, and in which role.
 
+use super::command_line::Word;
 use super::image::Image;
 use super::mount::Mount;
-use crate::files::ignored::among;
-use crate::files::syntax::shell;
+use crate::files::names::Names;
 use crate::files::syntax::yaml::Item;
 use crate::system::System;
 
-/// The last parts of images' names, and the servers' programs.
-pub(super) const SERVERS: [(System, &str, &str); 9] = [
-    (System::Patroni, "patroni spilo", "patroni"),
-    (
-        System::PostgreSql,
-        "postgres postgresql postgis timescaledb timescaledb-ha pgvector postgresql-repmgr",
-        "postgres",
-    ),
-    (System::MySql, "mysql mysql-server percona percona-server percona-xtradb-cluster", "mysqld"),
-    (System::MariaDb, "mariadb mariadb-galera", "mariadbd mysqld"),
-    (System::MongoDb, "mongo mongodb mongodb-community-server percona-server-mongodb", "mongod"),
-    (System::Redis, "redis redis-stack redis-stack-server redis-sentinel redis-cluster", "redis-server redis-sentinel"),
-    (
-        System::Kafka,
-        "kafka kafka-native cp-kafka cp-server cp-enterprise-kafka confluent-local",
-        "kafka-server-start.sh kafka-server-start run run.sh",
-    ),
-    (System::Etcd, "etcd", "etcd"),
-    (System::Cassandra, "cassandra", "cassandra"),
+/// How a system's servers are recognized.
+pub(super) struct ServerKind {
+    pub system: System,
+    /// The last parts of its images' names.
+    images: Names<'static>,
+    pub programs: Names<'static>,
+}
+
+pub(super) const SERVERS: [ServerKind; 9] = [
+    ServerKind { system: System::Patroni, images: Names("patroni spilo"), programs: Names("patroni") },
+    ServerKind {
+        system: System::PostgreSql,
+        images: Names("postgres postgresql postgis timescaledb timescaledb-ha pgvector postgresql-repmgr"),
+        programs: Names("postgres"),
+    },
+    ServerKind {
+        system: System::MySql,
+        images: Names("mysql mysql-server percona percona-server percona-xtradb-cluster"),
+        programs: Names("mysqld"),
+    },
+    ServerKind { system: System::MariaDb, images: Names("mariadb mariadb-galera"), programs: Names("mariadbd mysqld") },
+    ServerKind {
+        system: System::MongoDb,
+        images: Names("mongo mongodb mongodb-community-server percona-server-mongodb"),
+        programs: Names("mongod"),
+    },
+    ServerKind {
+        system: System::Redis,
+        images: Names("redis redis-stack redis-stack-server redis-sentinel redis-cluster"),
+        programs: Names("redis-server redis-sentinel"),
+    },
+    ServerKind {
+        system: System::Kafka,
+        images: Names("kafka kafka-native cp-kafka cp-server cp-enterprise-kafka confluent-local"),
+        programs: Names("kafka-server-start.sh kafka-server-start run run.sh"),
+    },
+    ServerKind { system: System::Etcd, images: Names("etcd"), programs: Names("etcd") },
+    ServerKind { system: System::Cassandra, images: Names("cassandra"), programs: Names("cassandra") },
 ];
 /// A container that runs one of these and no server only has the server's image.
-const CLIENTS: &str = "psql pg_dump pg_dumpall pg_isready redis-cli mysql mariadb mysqldump mongo mongosh mongos mongodump mongorestore \
-                       mongoimport etcdctl cqlsh cub kafka-topics kafka-topics.sh kafka-configs kafka-configs.sh sleep tail haproxy pgbouncer";
+const CLIENTS: Names = Names(
+    "psql pg_dump pg_dumpall pg_isready redis-cli mysql mariadb mysqldump mongo mongosh mongos mongodump \
+     mongorestore mongoimport etcdctl cqlsh cub kafka-topics kafka-topics.sh kafka-configs kafka-configs.sh sleep \
+     tail haproxy pgbouncer",
+);
 
 pub(super) const REPLICA_WORDS: &[&str] = &["replica", "slave", "standby", "secondary", "follower"];
+
+const SHELLS: Names = Names("sh bash ash");
+/// These start a program without changing its settings.
+const WRAPPERS: Names = Names("sh bash ash -c -ec exec docker-entrypoint.sh ;");
+/// A program's name follows one of these. After others, as in `-U postgres` or `chown postgres`, it names a user.
+const BEFORE_PROGRAM: Names = Names("; exec -c -ec then else do postgres redis");
+
+#[derive(Clone, Copy)]
+pub(super) struct Variable<'n> {
+    pub line: usize,
+    pub name: &'n str,
+    /// None if it comes from elsewhere.
+    pub value: Option<&'n str>,
+}
+
+/// Something that a container does, and that can't be read.
+pub(super) struct Unread {
+    pub line: usize,
+    pub sentence: &'static str,
+}
+
+/// How a container's command starts its server.
+pub(super) struct Invocation<'c> {
+    pub arguments: &'c [Word],
+    /// Whether the command does nothing else.
+    pub is_plain: bool,
+}
 
 pub(super) struct Container<'n> {
     pub name: &'n str,
@@ -39,16 +88,14 @@ pub(super) struct Container<'n> {
     pub alias: &'n str,
     pub line: usize,
     pub image: Image<'n>,
-    /// The words of its command, each with the line on which its value begins.
-    pub words: Vec<(usize, String)>,
-    /// A value is none if it comes from elsewhere.
-    pub variables: Vec<(usize, &'n str, Option<&'n str>)>,
+    /// The words of its command.
+    pub words: Vec<Word>,
+    pub variables: Vec<Variable<'n>>,
     /// The line that adds variables from elsewhere.
     pub more_variables: Option<usize>,
     pub copies: Option<Item<'n>>,
     pub mounts: Vec<Mount<'n>>,
-    /// What it does that can't be read.
-    pub gaps: Vec<(usize, &'static str)>,
+    pub unread: Vec<Unread>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -64,86 +111,99 @@ pub(super) enum Role {
 impl<'n> Container<'n> {
     /// `commands` are the keys whose values, in order, are its command line.
     pub fn new(name: &'n str, item: Item<'n>, commands: [&str; 2]) -> Self {
-        let mut words: Vec<(usize, String)> = Vec::new();
+        let mut words = Vec::new();
         for value in commands.map(|key| item.get(key)) {
-            let split = shell::words(value.text()).into_iter().filter(|word| word != ";");
-            words.extend(
-                split.map(|word| (value.line, word)).chain(value.items().map(|one| (one.line, one.text().to_owned()))),
-            );
+            words.extend(Word::split(value.line, value.text()).into_iter().filter(|word| !word.is_separator()));
+            words.extend(value.items().map(Word::from_item));
         }
-        if words.iter().take(3).any(|(_, word)| among("sh bash ash", program(word)).is_some()) {
-            words = words
-                .iter()
-                .flat_map(|(line, script)| shell::words(script).into_iter().map(|word| (*line, word)))
-                .collect();
+        if words.iter().take(3).any(|word| SHELLS.contains(program(&word.text))) {
+            words = words.iter().flat_map(|script| Word::split(script.line, &script.text)).collect();
         }
-        let (alias, variables, more_variables, copies, mounts, gaps) = Default::default();
         Self {
             name,
-            alias,
-            mounts,
+            alias: "",
             line: item.line,
             image: Image::new(item.get("image").text()),
             words,
-            variables,
-            more_variables,
-            copies,
-            gaps,
+            variables: Vec::new(),
+            more_variables: None,
+            copies: None,
+            mounts: Vec::new(),
+            unread: Vec::new(),
         }
     }
 
-    /// Reports each key of an item that is neither read nor among the `harmless`.
-    pub fn report_other_keys(&mut self, item: Item, harmless: &'static str) {
-        let others = item.members().filter(|(key, _)| !matches_any(harmless, key));
-        self.gaps.extend(
-            others.map(|(_, value)| (value.line, "This key was not read, and may change how the server runs.")),
-        );
+    pub fn report_other_keys(&mut self, item: Item, known: Names) {
+        let sentence = "This key was not read, and may change how the server runs.";
+        let others = item.members().filter(|(key, _)| !known.matches(key));
+        self.unread.extend(others.map(|(_, value)| Unread { line: value.line, sentence }));
     }
 
-    /// The variable whose name ends like this.
-    pub fn variable(&self, end: &str) -> Option<(usize, &'n str)> {
-        self.variables
-            .iter()
-            .rfind(|(_, name, _)| name.ends_with(end))
-            .map(|(line, _, value)| (*line, value.unwrap_or_default()))
+    /// The last variable whose name has this suffix.
+    pub fn variable(&self, suffix: &str) -> Option<Variable<'n>> {
+        self.variables.iter().copied().rfind(|variable| variable.name.ends_with(suffix))
     }
 
-    fn runs(&self, programs: &'static str) -> Option<usize> {
-        let is_program = |index: &usize| {
-            // `-U postgres` names a user, and `chown postgres` too.
-            let before = index.checked_sub(1).map_or(";", |before| program(&self.words[before].1));
-            among(programs, program(&self.words[*index].1)).is_some()
-                && (among("; exec -c -ec then else do postgres redis", before).is_some()
-                    || before.contains("entrypoint"))
-        };
-        (0..self.words.len()).rfind(is_program)
+    /// The value of [`Self::variable`]. It is empty if it comes from elsewhere.
+    pub fn value(&self, suffix: &str) -> Option<&'n str> {
+        self.variable(suffix).map(|variable| variable.value.unwrap_or_default())
     }
 
+    /// The index of the last word that starts one of these programs.
+    fn find_program(&self, programs: Names) -> Option<usize> {
+        (0..self.words.len()).rfind(|&index| {
+            let before = self.words[..index].last().map_or(";", |word| program(&word.text));
+            programs.contains(program(&self.words[index].text))
+                && (BEFORE_PROGRAM.contains(before) || before.contains("entrypoint"))
+        })
+    }
+
+    fn runs(&self, programs: Names) -> bool {
+        self.find_program(programs).is_some()
+    }
+
+    /// None unless it is a server.
     pub fn system(&self) -> Option<System> {
-        let first_word = self
-            .name
-            .split(['-', '_', '.'])
-            .next()
-            .unwrap_or_default()
-            .trim_end_matches(|last: char| last.is_ascii_digit());
-        let is_patroni = self.variable("PATRONI_SCOPE").is_some() || self.runs("patroni").is_some();
-        let by_image = SERVERS.iter().find(|(_, images, _)| is_patroni || among(images, self.image.name()).is_some());
-        let by_command =
-            || SERVERS.iter().find(|(system, _, programs)| *system != System::Kafka && self.runs(programs).is_some());
-        let by_name =
-            || SERVERS.iter().find(|(_, images, _)| self.image.is_missing() && among(images, first_word).is_some());
-        // An image of its own, such as `redis-follower`.
-        let is_named =
-            |(system, ..): &&(System, _, _)| self.image.name().contains(system.name()) && self.is_named(REPLICA_WORDS);
-        let is_built = self.image.is_missing() && self.has_word("-c") && self.variable("POSTGRES_PASSWORD").is_some();
-        let by_guess = || SERVERS.iter().find(is_named).or(is_built.then_some(&SERVERS[1]));
-        // Patroni's image also has etcd.
-        let by_image = by_image.filter(|(system, ..)| *system != System::Patroni || self.runs("etcd").is_none());
-        let (system, _, programs) = by_image.or_else(by_command).or_else(by_name).or_else(by_guess)?;
+        let kind = self.kind_by_image().or_else(|| self.kind_by_command()).or_else(|| self.guess_kind())?;
         let is_client =
-            self.words.iter().any(|(_, word)| among(CLIENTS, program(word)).is_some()) && self.runs(programs).is_none();
-        let is_standby = self.has_word("pg_basebackup") || self.variable("LISTENERS").is_some();
-        (!is_client || is_standby).then_some(*system)
+            self.words.iter().any(|word| CLIENTS.contains(program(&word.text))) && !self.runs(kind.programs);
+        let becomes_server = self.has_word("pg_basebackup") || self.variable("LISTENERS").is_some();
+        if is_client && !becomes_server { None } else { Some(kind.system) }
+    }
+
+    fn kind_by_image(&self) -> Option<&'static ServerKind> {
+        let is_patroni = self.variable("PATRONI_SCOPE").is_some() || self.runs(Names("patroni"));
+        let kind = SERVERS.iter().find(|kind| {
+            if is_patroni { kind.system == System::Patroni } else { kind.images.contains(self.image.name()) }
+        })?;
+        // Patroni's image also has etcd.
+        if kind.system == System::Patroni && self.runs(Names("etcd")) { None } else { Some(kind) }
+    }
+
+    fn kind_by_command(&self) -> Option<&'static ServerKind> {
+        // Kafka's programs have names such as `run`, which any image may have.
+        SERVERS.iter().find(|kind| kind.system != System::Kafka && self.runs(kind.programs))
+    }
+
+    /// Recognizes an image that the file builds, or a custom one such as `redis-follower`.
+    fn guess_kind(&self) -> Option<&'static ServerKind> {
+        if !self.image.is_missing() {
+            return SERVERS
+                .iter()
+                .find(|kind| self.image.name().contains(kind.system.name()) && self.is_named(REPLICA_WORDS));
+        }
+        let first_word = self.name.split(['-', '_', '.']).next().unwrap_or_default();
+        let stem = first_word.trim_end_matches(|last: char| last.is_ascii_digit());
+        let by_name = SERVERS.iter().find(|kind| kind.images.contains(stem));
+        if by_name.is_none() && self.has_word("-c") && self.variable("POSTGRES_PASSWORD").is_some() {
+            return SERVERS.iter().find(|kind| kind.system == System::PostgreSql);
+        }
+        by_name
+    }
+
+    /// Whether it is a controller of Kafka that is no broker.
+    pub fn is_only_controller(&self) -> bool {
+        self.value("PROCESS_ROLES").is_some_and(|roles| !roles.contains("broker"))
     }
 
     pub fn is_named(&self, words: &[&str]) -> bool {
@@ -155,22 +215,21 @@ impl<'n> Container<'n> {
         let mut texts = self
             .words
             .iter()
-            .map(|(_, word)| word.as_str())
-            .chain(self.variables.iter().filter_map(|variable| variable.2));
+            .map(|word| word.text.as_str())
+            .chain(self.variables.iter().filter_map(|variable| variable.value));
         texts.any(|text| [other.name, other.alias].iter().any(|name| !name.is_empty() && text.contains(name)))
     }
 
     pub fn has_word(&self, start: &str) -> bool {
-        self.words.iter().any(|(_, word)| word.starts_with(start))
+        self.words.iter().any(|word| word.text.starts_with(start))
     }
 
     pub fn role(&self, system: System) -> Role {
-        let mode = self.variable("REPLICATION_MODE").or(self.variable("REPLICA_SET_MODE"));
-        let mode = mode.filter(|_| self.image.is_bitnami()).map_or("", |found| found.1);
+        let mode = self.value("REPLICATION_MODE").or(self.value("REPLICA_SET_MODE"));
+        let mode = if self.image.is_bitnami() { mode.unwrap_or_default() } else { "" };
         let is_named = |words| self.is_named(words);
-        let is_sentinel = self.image.name() == "redis-sentinel"
-            || self.has_word("--sentinel")
-            || self.runs("redis-sentinel").is_some();
+        let is_sentinel =
+            self.image.name() == "redis-sentinel" || self.has_word("--sentinel") || self.runs(Names("redis-sentinel"));
         match system {
             System::Redis if is_sentinel || is_named(&["sentinel"]) => Role::Voter,
             System::MongoDb if mode == "arbiter" || is_named(&["arb"]) => Role::Voter,
@@ -188,38 +247,46 @@ impl<'n> Container<'n> {
 
     /// The replica set of a member of MongoDB.
     pub fn replica_set(&self) -> Option<&str> {
-        let at = self.words.iter().position(|(_, word)| word.starts_with("--replSet"));
-        let named = at.and_then(|at| {
-            self.words[at]
-                .1
-                .split_once(['=', ' '])
-                .map(|(_, name)| name)
-                .or(self.words.get(at + 1).map(|next| &*next.1))
-        });
-        named.or(self.variable("REPLICA_SET_MODE").map(|_| self.variable("REPLICA_SET_NAME").map_or("", |name| name.1)))
+        let mut words = self.words.iter().map(|word| word.text.as_str());
+        if let Some(option) = words.find(|word| word.starts_with("--replSet"))
+            && let Some(name) = option.split_once(['=', ' ']).map(|(_, name)| name).or(words.next())
+        {
+            return Some(name);
+        }
+        self.variable("REPLICA_SET_MODE")?;
+        Some(self.value("REPLICA_SET_NAME").unwrap_or_default())
     }
 
-    /// The arguments of the server's program, and whether its command does nothing else.
-    pub fn arguments(&self, programs: &'static str) -> (&[(usize, String)], bool) {
-        let start = match self.runs(programs) {
-            Some(at) => at + 1,
-            None if self.words.first().is_none_or(|(_, word)| word.starts_with('-') || word.contains(".conf")) => 0,
-            None => return (&[], false),
+    pub fn invocation(&self, programs: Names) -> Invocation<'_> {
+        let start = match self.find_program(programs) {
+            Some(index) => index + 1,
+            None if self.words.first().is_none_or(|word| word.text.starts_with('-') || word.text.contains(".conf")) => {
+                0
+            }
+            None => return Invocation { arguments: &[], is_plain: false },
         };
-        let arguments = self.words[start..].split(|(_, word)| word == ";").next().unwrap_or_default();
-        let is_wrapper = |word: &str| among("sh bash ash -c -ec exec docker-entrypoint.sh ;", program(word)).is_some();
+        let arguments = self.words[start..].split(Word::is_separator).next().unwrap_or_default();
         let before = &self.words[..start.saturating_sub(1)];
         let after = &self.words[start + arguments.len()..];
-        (arguments, before.iter().all(|(_, word)| is_wrapper(word)) && after.iter().all(|(_, word)| word == ";"))
+        let is_plain =
+            before.iter().all(|word| WRAPPERS.contains(program(&word.text))) && after.iter().all(Word::is_separator);
+        Invocation { arguments, is_plain }
     }
 }
 
-/// The patterns are separated by spaces, and may begin or end with `*`.
-pub(super) fn matches_any(patterns: &str, key: &str) -> bool {
-    patterns.split_ascii_whitespace().any(|pattern| match pattern.split_once('*') {
-        Some((start, end)) => key.starts_with(start) && key.ends_with(end),
-        None => key == pattern,
-    })
+/// What the names of a system's containers often contain, even if they are abbreviated.
+pub(super) fn name_stem(system: System) -> &'static str {
+    match system {
+        System::PostgreSql => "post",
+        System::Patroni => "patr",
+        System::MySql => "mysq",
+        System::MariaDb => "mari",
+        System::MongoDb => "mong",
+        System::Redis => "redi",
+        System::Kafka => "kafk",
+        System::Etcd => "etcd",
+        System::Cassandra => "cass",
+    }
 }
 
 pub(super) fn program(path: &str) -> &str {

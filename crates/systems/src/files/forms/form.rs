@@ -1,8 +1,8 @@
 //! Tells a file's form from its top-level keys.
 
-use super::container::matches_any;
 use super::helm;
 use crate::files::file::File;
+use crate::files::names::Names;
 use crate::files::syntax::yaml::{self, Item};
 use crate::system::System;
 
@@ -22,24 +22,24 @@ pub(super) enum Form {
 impl Form {
     pub fn of(file: &File) -> Self {
         let keys: Vec<&str> =
-            file.text.lines().filter_map(|line| Some(line.split_once(':')?.0.trim_matches('"'))).collect();
-        let has = |wanted| keys.iter().any(|key| matches_any(wanted, key));
+            file.text.lines().filter_map(|line| line.split_once(':')).map(|(key, _)| key.trim_matches('"')).collect();
+        let has = |wanted: Names| keys.iter().any(|key| wanted.contains(key));
         let is_json = file.text.trim_ascii_start().starts_with('{');
-        let may_nest_chart = has("replication") || keys.iter().any(|key| System::from_name(key).is_some());
-        if has("apiVersion kind") || (is_json && file.text.contains("\"apiVersion\"")) {
+        let may_nest_chart = has(Names("replication")) || keys.iter().any(|key| System::from_name(key).is_some());
+        if has(Names("apiVersion kind")) || (is_json && file.text.contains("\"apiVersion\"")) {
             Self::Manifest
-        } else if has("services") {
+        } else if has(Names("services")) {
             Self::Compose
-        } else if has("spring") {
+        } else if has(Names("spring")) {
             Self::Spring
-        } else if has("scope restapi bootstrap ttl loop_wait") {
+        } else if has(Names("scope restapi bootstrap ttl loop_wait")) {
             // Patroni has the keys `postgresql` and `etcd` too.
             Self::Other
         } else if has(helm::CHART_KEYS) || (may_nest_chart && has_chart(file)) {
             Self::HelmValues
-        } else if keys.iter().any(|key| is_variable(key)) || has("kafka redis mysql mariadb mongodb cassandra") {
+        } else if keys.iter().any(|key| is_variable(key)) || has(Names("kafka redis mysql mariadb mongodb cassandra")) {
             Self::Variables
-        } else if has("volumes networks include") {
+        } else if has(Names("volumes networks include")) {
             Self::ComposeFragment
         } else {
             Self::Other

@@ -1,30 +1,87 @@
 //! The images whose start-up is known, and the versions in their tags.
 
-use super::unit::Unit;
-use crate::files::ignored::among;
+use super::extract::Extract;
+use crate::files::names::Names;
 use crate::system::System;
+use crate::value::Version;
 
-/// A system, its images' repositories, their folder for data, and the paths from which they load settings.
-const KNOWN: [(System, &str, &str, &str); 9] = [
-    (System::PostgreSql, "postgres postgis/postgis pgvector/pgvector timescale/timescaledb", POSTGRESQL_DATA, ""),
-    (
-        System::MySql,
-        "mysql percona/percona-server",
-        "/var/lib/mysql",
-        "/etc/my.cnf /etc/mysql/my.cnf /etc/mysql/conf.d",
-    ),
-    (System::MariaDb, "mariadb", "/var/lib/mysql", "/etc/mysql/my.cnf /etc/mysql/conf.d /etc/mysql/mariadb.conf.d"),
-    (System::MongoDb, "mongo mongodb/mongodb-community-server percona/percona-server-mongodb", "/data/db", ""),
-    (System::Redis, "redis redis/redis-stack redis/redis-stack-server", "/data", ""),
-    (System::Kafka, "confluentinc/cp-kafka confluentinc/cp-server", "/var/lib/kafka/data", ""),
-    (System::Kafka, "apache/kafka apache/kafka-native", "/tmp/kafka-logs", ""),
-    (System::Etcd, "coreos/etcd etcd-development/etcd", "/default.etcd", ""),
-    (System::Cassandra, "cassandra", "/var/lib/cassandra", "/etc/cassandra/cassandra.yaml"),
+struct KnownImage {
+    system: System,
+    repositories: Names<'static>,
+    data_folder: &'static str,
+    /// The files and folders from which its server loads settings by default.
+    loads: Names<'static>,
+}
+
+/// Where an image keeps its data by default.
+pub(super) struct DataFolders {
+    pub current: String,
+    /// The folder of older versions, if the tag may stand for one.
+    pub older: Option<&'static str>,
+    /// Where the image mounts an anonymous volume.
+    pub own_volume: Option<&'static str>,
+}
+
+const KNOWN: [KnownImage; 9] = [
+    KnownImage {
+        system: System::PostgreSql,
+        repositories: Names("postgres postgis/postgis pgvector/pgvector timescale/timescaledb"),
+        data_folder: POSTGRESQL_DATA,
+        loads: Names(""),
+    },
+    KnownImage {
+        system: System::MySql,
+        repositories: Names("mysql percona/percona-server"),
+        data_folder: "/var/lib/mysql",
+        loads: Names("/etc/my.cnf /etc/mysql/my.cnf /etc/mysql/conf.d"),
+    },
+    KnownImage {
+        system: System::MariaDb,
+        repositories: Names("mariadb"),
+        data_folder: "/var/lib/mysql",
+        loads: Names("/etc/mysql/my.cnf /etc/mysql/conf.d /etc/mysql/mariadb.conf.d"),
+    },
+    KnownImage {
+        system: System::MongoDb,
+        repositories: Names("mongo mongodb/mongodb-community-server percona/percona-server-mongodb"),
+        data_folder: "/data/db",
+        loads: Names(""),
+    },
+    KnownImage {
+        system: System::Redis,
+        repositories: Names("redis redis/redis-stack redis/redis-stack-server"),
+        data_folder: "/data",
+        loads: Names(""),
+    },
+    KnownImage {
+        system: System::Kafka,
+        repositories: Names("confluentinc/cp-kafka confluentinc/cp-server"),
+        data_folder: "/var/lib/kafka/data",
+        loads: Names(""),
+    },
+    KnownImage {
+        system: System::Kafka,
+        repositories: Names("apache/kafka apache/kafka-native"),
+        data_folder: "/tmp/kafka-logs",
+        loads: Names(""),
+    },
+    KnownImage {
+        system: System::Etcd,
+        repositories: Names("coreos/etcd etcd-development/etcd"),
+        data_folder: "/default.etcd",
+        loads: Names(""),
+    },
+    KnownImage {
+        system: System::Cassandra,
+        repositories: Names("cassandra"),
+        data_folder: "/var/lib/cassandra",
+        loads: Names("/etc/cassandra/cassandra.yaml"),
+    },
 ];
 const POSTGRESQL_DATA: &str = "/var/lib/postgresql/data";
 const REGISTRIES: [&str; 5] = ["docker.io/", "quay.io/", "gcr.io/", "public.ecr.aws/docker/", "library/"];
 /// These follow the current release.
-const CURRENT_TAGS: &str = "latest alpine bookworm trixie noble lts innovation oracle";
+const CURRENT_TAGS: Names = Names("latest alpine bookworm trixie noble lts innovation oracle");
 
 #[derive(Clone, Copy)]
 pub(super) struct Image<'n> {
@@ -38,7 +95,9 @@ impl<'n> Image<'n> {
         // The default of a variable still tells the system.
         let full = text.strip_prefix("${").and_then(|rest| rest.split_once(":-")).map_or(text, |(_, default)| default);
         let full = REGISTRIES.iter().fold(full, |rest, start| rest.strip_prefix(start).unwrap_or(rest));
-        let (named, untagged) = full.split_once('@').map_or((full, "latest"), |(named, _)| (named, "?"));
+        let named = full.split('@').next().unwrap_or_default();
+        // A digest alone doesn't show the version.
+        let untagged = if full.contains('@') { "" } else { "latest" };
         let start = named.rfind('/').unwrap_or(0);
         let end = named[start..].find([':', '}']).map_or(named.len(), |end| start + end);
         Self { text, repository: &named[..end], tag: named.get(end + 1..).unwrap_or(untagged) }
@@ -58,70 +117,73 @@ impl<'n> Image<'n> {
         self.repository.starts_with("bitnami/") || self.repository.starts_with("bitnamilegacy/")
     }
 
-    fn known(self) -> Option<&'static (System, &'static str, &'static str, &'static str)> {
-        KNOWN.iter().find(|(_, repositories, ..)| among(repositories, self.repository).is_some())
+    fn known(self) -> Option<&'static KnownImage> {
+        KNOWN.iter().find(|known| known.repositories.contains(self.repository))
     }
 
     pub fn is_known(self, system: System) -> bool {
         let is_own = self.is_bitnami() && self.name().trim_end_matches("-sentinel") == system.name();
-        is_own || self.known().is_some_and(|known| known.0 == system)
+        is_own || self.known().is_some_and(|known| known.system == system)
     }
 
     /// Whether its server loads a mount at this path without being told to.
     pub fn loads(self, path: &str) -> bool {
-        let folder = path.strip_suffix(".cnf").and_then(|path| path.rsplit_once('/')).map_or("?", |(folder, _)| folder);
-        self.known().is_some_and(|known| among(known.3, path).or(among(known.3, folder)).is_some())
+        let Some(known) = self.known() else { return false };
+        let parent = path.strip_suffix(".cnf").and_then(|path| path.rsplit_once('/'));
+        known.loads.contains(path) || parent.is_some_and(|(folder, _)| known.loads.contains(folder))
     }
 
-    /// The folders of which one must be kept, and the path at which the image mounts a volume of its own.
-    pub fn data(self, system: System) -> (Vec<String>, &'static str) {
-        let old = self.known().map_or("", |known| known.2);
-        let new = || "/var/lib/postgresql/18/docker".to_owned();
-        match self.numbers() {
-            _ if self.is_bitnami() => (vec![format!("/bitnami/{}/data", system.name())], ""),
-            Some((18.., _)) if old == POSTGRESQL_DATA => (vec![new()], ""),
-            // Version 18 refuses to start with a volume at the old path.
-            None if old == POSTGRESQL_DATA => (vec![new(), old.to_owned()], ""),
-            _ => (vec![old.to_owned()], old),
+    pub fn data(self, system: System) -> DataFolders {
+        if self.is_bitnami() {
+            return DataFolders { current: format!("/bitnami/{}/data", system.name()), older: None, own_volume: None };
         }
+        let folder = self.known().map(|known| known.data_folder);
+        if folder == Some(POSTGRESQL_DATA) && self.version().is_none_or(|version| version.major >= 18) {
+            // Version 18 refuses to start with a volume at the old path.
+            let older = if self.version().is_none() { folder } else { None };
+            return DataFolders { current: "/var/lib/postgresql/18/docker".to_owned(), older, own_volume: None };
+        }
+        DataFolders { current: folder.unwrap_or_default().to_owned(), older: None, own_volume: folder }
     }
 
-    /// The major and the minor version. A tag without the latter follows the newest.
-    fn numbers(self) -> Option<(u8, u8)> {
-        let tag = self.tag.split_once("pg").map_or(self.tag.trim_start_matches('v'), |(_, rest)| rest);
-        let mut numbers = tag.split('-').next()?.split('.').map(str::parse);
-        Some((numbers.next()?.ok()?, numbers.next().and_then(Result::ok).unwrap_or(u8::MAX)))
+    fn version(self) -> Option<Version> {
+        Version::from_tag(self.tag.split_once("pg").map_or(self.tag.trim_start_matches('v'), |(_, rest)| rest))
     }
 
     /// Takes the version from the tag, and reports an image or a tag that is not known.
-    pub fn read(self, line: usize, unit: &mut Unit) {
-        let system = unit.system;
-        let line = unit.locate(line, self.text);
+    pub fn read(self, line: usize, extract: &mut Extract) {
+        let system = extract.system;
+        let line = extract.locate(line, self.text);
         let version = system.setting_name("version");
         if self.text.contains('$') {
-            return unit.gap(
+            return extract.gap(
                 line,
                 "This image depends on a variable. Give the output of `docker compose config`.",
                 None,
             );
         }
         if !self.is_known(system) {
-            return unit.gap(
+            return extract.gap(
                 line,
                 "This image is not known. It may change any setting, and keep its data anywhere.",
                 None,
             );
         }
-        let Some((major, minor)) = self.numbers() else {
-            if among(CURRENT_TAGS, self.tag).is_none() {
-                unit.gap(line, "This tag doesn't tell the version, and older ones can lose more.", version);
+        let Some(Version { major, minor }) = self.version() else {
+            if !CURRENT_TAGS.contains(self.tag) {
+                extract.gap(line, "This tag doesn't tell the version, and older ones can lose more.", version);
             }
             return;
         };
         // Confluent 8.0 is Kafka 4.0.
-        let major = major.saturating_sub(if self.repository.starts_with("confluentinc/") { 4 } else { 0 });
+        let is_confluent = self.repository.starts_with("confluentinc/");
+        let major = major.saturating_sub(if is_confluent { 4 } else { 0 });
         if version.is_some() {
-            unit.give(line, "version", "version", format!("{major}.{minor}").as_str());
+            extract.give(line, "version", "version", Version { major, minor });
+        }
+        let is_modelled = Version::from_tag(system.version()).is_some_and(|modelled| modelled.major == major);
+        if !is_modelled && !is_confluent {
+            extract.image_version.get_or_insert(major);
         }
         match (system, major) {
             (System::Kafka | System::MongoDb, ..5) => {}
@@ -129,10 +191,10 @@ impl<'n> Image<'n> {
             | (System::PostgreSql | System::MariaDb, ..10)
             | (System::Redis | System::Etcd, ..3) => {
                 let setting = system.setting_name("sync_binlog");
-                unit.gap(line, "This version is so old that its defaults differ, and can lose more.", setting);
+                extract.gap(line, "This version is so old that its defaults differ, and can lose more.", setting);
             }
-            _ if !system.version().starts_with(&major.to_string()) => {
-                unit.warn(
+            _ if !is_modelled => {
+                extract.warn(
                     line,
                     &format!("This is version {major}, and the model has the defaults of {}.", system.version()),
                 );

@@ -1,146 +1,129 @@
 //! Listings of a running server's settings, and files of environment variables.
 
-use super::unit::Unit;
+use super::extract::Extract;
 use super::{environment, replica_set};
 use crate::files::file::File;
+use crate::files::kafka::{BROKER_FILE, TOPIC_FILE};
 use crate::files::reading::FileError;
+use crate::files::syntax::listing::{self, Line, Row};
 use crate::system::System;
 
-/// A line's number, and the name and value that it gives.
-pub(in crate::files) type Row<'t> = (usize, &'t str, &'t str);
-
 /// None if the text has none of these forms.
-pub(super) fn unit<'a>(file: &'a File<'a>, wanted: Option<System>) -> Result<Option<Unit<'a>>, FileError> {
-    let lines = lines(file);
-    let live = |system, name: &str, rows: &[Row]| {
-        let mut unit = Unit::live(file, system);
-        for (line, key, value) in rows {
-            unit.write(name, *line, key, value);
-        }
-        unit
-    };
-    if let Some(rows) = table(&lines, "name", "setting") {
-        let rows: Vec<Row> = rows.into_iter().filter(|(_, _, value)| *value != "(disabled)").collect();
-        return Ok(Some(partial(
-            live(System::PostgreSql, "live", &rows),
-            &rows,
-            "fsync synchronous_commit synchronous_standby_names",
-        )));
+pub(in crate::files) fn extract<'a>(
+    file: &'a File<'a>,
+    wanted: Option<System>,
+) -> Result<Option<Extract<'a>>, FileError> {
+    let lines = listing::lines(file);
+    if let Some(extract) =
+        postgresql(file, &lines).or_else(|| mysql(file, &lines, wanted)).or_else(|| redis(file, &lines))
+    {
+        return Ok(Some(extract));
     }
-    if let Some(rows) = table(&lines, "Variable_name", "Value") {
-        let is_mariadb = file.text.contains("MariaDB") || rows.iter().any(|(_, key, _)| key.starts_with("aria_"));
-        let system = if is_mariadb || wanted == Some(System::MariaDb) { System::MariaDb } else { System::MySql };
-        let mut unit = partial(live(system, "live", &rows), &rows, "sync_binlog innodb_flush_log_at_trx_commit");
-        if let Some((line, ..)) = rows.iter().find(|(_, key, _)| key.starts_with("Rpl_semi_sync")) {
-            unit.gap(*line, "This state was not read. Give the status command's output unchanged.", None);
-        }
-        return Ok(Some(unit));
-    }
-    if let Some(rows) = redis(&lines) {
-        return Ok(Some(partial(live(System::Redis, "live", &rows), &rows, "appendonly appendfsync save")));
-    }
-    let headers: Vec<&(usize, &str)> =
-        lines.iter().filter(|(_, line)| line.contains("onfigs for ") && line.contains(" are")).collect();
-    if let Some((_, header)) = headers.first() {
-        if let Some((line, _)) = headers.get(1) {
-            return Err(file.at(*line).error("this describes a second topic or broker; choose one with --entity-name"));
-        }
-        let settings = lines.iter().flat_map(|&(line, text)| {
-            let text = text
-                .split_once(" are")
-                .filter(|_| text == *header)
-                .map_or(text, |(_, rest)| rest.trim_start_matches([':', ' ']));
-            text.split(' ')
-                .next()
-                .unwrap_or_default()
-                .split(',')
-                .filter_map(move |pair| pair.split_once('=').map(|(key, value)| (line, key, value)))
-        });
-        let rows: Vec<Row> = settings.filter(|(_, _, value)| *value != "null").collect();
-        return Ok(Some(live(
-            System::Kafka,
-            if header.contains("topic") { "topic.properties" } else { "server.properties" },
-            &rows,
-        )));
-    }
-    Ok(replica_set::unit(file).or_else(|| variables(file, &lines)))
+    Ok(kafka(file, &lines)?.or_else(|| replica_set::extract(file)).or_else(|| variables(file, &lines)))
 }
 
-/// The lines that are no comments, with their numbers.
-pub(in crate::files) fn lines<'a>(file: &File<'a>) -> Vec<(usize, &'a str)> {
-    (1..).zip(file.text.lines().map(str::trim_ascii)).filter(|(_, line)| !line.starts_with('#')).collect()
+/// The output of `SHOW ALL`.
+fn postgresql<'a>(file: &'a File<'a>, lines: &[Line]) -> Option<Extract<'a>> {
+    let mut rows = listing::table(lines, "name", "setting")?;
+    rows.retain(|row| row.value != "(disabled)");
+    let mut extract = Extract::live(file, System::PostgreSql);
+    extract.set_all(&rows);
+    extract.require(&rows, &["fsync", "synchronous_commit", "synchronous_standby_names"]);
+    Some(extract)
 }
 
-/// Reports a listing that lacks one of the settings that decide most.
-pub(in crate::files) fn partial<'a>(mut unit: Unit<'a>, rows: &[Row], needed: &'static str) -> Unit<'a> {
-    for name in needed.split(' ').filter(|name| rows.iter().all(|(_, key, _)| key != name)) {
-        unit.gap(1, &format!("The listing lacks `{name}`, so its default was used. Give all settings."), Some(name));
+/// The output of `SHOW VARIABLES`.
+fn mysql<'a>(file: &'a File<'a>, lines: &[Line], wanted: Option<System>) -> Option<Extract<'a>> {
+    let rows = listing::table(lines, "Variable_name", "Value")?;
+    let is_mariadb = wanted == Some(System::MariaDb)
+        || file.text.contains("MariaDB")
+        || rows.iter().any(|row| row.key.starts_with("aria_"));
+    let mut extract = Extract::live(file, if is_mariadb { System::MariaDb } else { System::MySql });
+    extract.set_all(&rows);
+    extract.require(&rows, &["sync_binlog", "innodb_flush_log_at_trx_commit"]);
+    if let Some(row) = rows.iter().find(|row| row.key.starts_with("Rpl_semi_sync")) {
+        extract.gap(row.line, "This state was not read. Give the status command's output unchanged.", None);
     }
-    unit
-}
-
-/// The rows of a table with these two columns, as psql and mysql print it: aligned, unaligned or as CSV.
-pub(in crate::files) fn table<'t>(lines: &[(usize, &'t str)], names: &str, values: &str) -> Option<Vec<Row<'t>>> {
-    let cells = |line: &'t str, separator| -> Vec<&'t str> {
-        let cells = if let Some(rest) = line.strip_prefix(separator) { rest } else { line }.split(separator);
-        cells.map(|cell| cell.trim_ascii().trim_matches('"')).collect()
-    };
-    let (start, separator, name, value) = lines.iter().take(20).enumerate().find_map(|(index, (_, line))| {
-        let separator = ['|', '\t', ','].into_iter().find(|separator| line.contains(*separator))?;
-        let column = |wanted: &str| cells(line, separator).iter().position(|cell| cell.eq_ignore_ascii_case(wanted));
-        Some((index + 1, separator, column(names)?, column(values)?))
-    })?;
-    let row = |&(number, line): &(usize, &'t str)| {
-        let mut cells = cells(line, separator);
-        // A list of standbys has commas of its own, and so stands in quotes.
-        if separator == ','
-            && value == 1
-            && let Some((_, rest)) = line.split_once(',').filter(|(_, rest)| rest.starts_with('"'))
-        {
-            cells[1] = rest[1..].split("\",").next().unwrap_or_default().trim_end_matches('"');
-        }
-        Some((number, *cells.get(name)?, cells.get(value).copied().unwrap_or_default()))
-    };
-    Some(lines[start..].iter().filter_map(row).collect())
+    Some(extract)
 }
 
 /// The reply to `CONFIG GET`: names and values on alternate lines, or both on one in RESP3.
-fn redis<'t>(lines: &[(usize, &'t str)]) -> Option<Vec<Row<'t>>> {
-    let item = |line: &'t str, mark| {
-        line.split_once(mark).filter(|(number, _)| number.parse::<u32>().is_ok()).map(|(_, text)| text)
-    };
-    let bare = |text: &'t str| text.trim_matches('"');
-    let pairs = lines.iter().filter_map(|(number, line)| {
-        item(line, "# ")?.split_once(" => ").map(|(key, value)| (*number, bare(key), bare(value)))
-    });
-    let mut rows: Vec<Row> = pairs.collect();
-    let mut items: Vec<(usize, &str)> =
-        lines.iter().filter_map(|(number, line)| Some((*number, bare(item(line, ") ")?)))).collect();
+fn redis<'a>(file: &'a File<'a>, lines: &[Line]) -> Option<Extract<'a>> {
+    let mut rows: Vec<Row> = lines.iter().filter_map(|line| numbered_item(*line, "# ")?.row(" => ")).collect();
+    let mut items: Vec<Line> = lines.iter().filter_map(|line| numbered_item(*line, ") ")).collect();
+    // Raw output has no numbers, so a known key shows which lines are keys.
     if items.is_empty()
-        && let Some(known) = lines.iter().position(|(_, line)| matches!(*line, "appendonly" | "appendfsync"))
+        && let Some(known) = lines.iter().position(|line| matches!(line.text, "appendonly" | "appendfsync"))
     {
         items = lines[known % 2..].to_vec();
     }
-    rows.extend(items.chunks(2).map(|pair| (pair[0].0, pair[0].1, pair.get(1).map_or("", |value| value.1))));
-    rows.iter().any(|(_, key, _)| System::Redis.setting_name(key).is_some()).then_some(rows)
+    let mut items = items.into_iter();
+    while let Some(key) = items.next() {
+        rows.push(Row { line: key.number, key: key.text, value: items.next().map_or("", |value| value.text) });
+    }
+    for row in &mut rows {
+        row.key = row.key.trim_matches('"');
+        row.value = row.value.trim_matches('"');
+    }
+    if rows.iter().all(|row| System::Redis.setting_name(row.key).is_none()) {
+        return None;
+    }
+    let mut extract = Extract::live(file, System::Redis);
+    extract.set_all(&rows);
+    extract.require(&rows, &["appendonly", "appendfsync", "save"]);
+    Some(extract)
+}
+
+/// A line such as `1) "save"` without its number.
+fn numbered_item<'t>(line: Line<'t>, mark: &str) -> Option<Line<'t>> {
+    let (number, text) = line.text.split_once(mark)?;
+    number.parse::<u32>().is_ok().then_some(Line { text, ..line })
+}
+
+/// The output of `kafka-configs.sh --describe`.
+fn kafka<'a>(file: &'a File<'a>, lines: &[Line]) -> Result<Option<Extract<'a>>, FileError> {
+    let mut headers = lines.iter().filter(|line| line.text.contains("onfigs for ") && line.text.contains(" are"));
+    let Some(header) = headers.next() else { return Ok(None) };
+    if let Some(second) = headers.next() {
+        let message = "this describes a second topic or broker; add `--entity-name NAME` to `kafka-configs.sh`";
+        return Err(file.at(second.number).error(message));
+    }
+    let name = if header.text.contains("topic") { TOPIC_FILE } else { BROKER_FILE };
+    let mut extract = Extract::live(file, System::Kafka);
+    for line in lines {
+        // Old versions list the settings in the header.
+        let text = match line.text.split_once(" are") {
+            Some((_, rest)) if line.number == header.number => rest.trim_start_matches([':', ' ']),
+            _ => line.text,
+        };
+        for pair in text.split(' ').next().unwrap_or_default().split(',') {
+            if let Some((key, value)) = pair.split_once('=')
+                && value != "null"
+            {
+                extract.write(name, line.number, key, value);
+            }
+        }
+    }
+    Ok(Some(extract))
 }
 
 /// A file such as `/etc/default/etcd`, in which every line sets a variable.
-fn variables<'a>(file: &'a File<'a>, lines: &[(usize, &str)]) -> Option<Unit<'a>> {
-    let assignments =
-        lines.iter().filter(|(_, line)| !line.is_empty() && !line.starts_with('[')).map(|(number, line)| {
-            let (name, value) = line.trim_start_matches("export ").split_once('=')?;
-            (!name.contains(|letter: char| letter.is_ascii_lowercase()))
-                .then(|| (*number, name, value.trim_matches(['"', '\''])))
-        });
-    let rows: Vec<Row> = assignments.collect::<Option<_>>()?;
-    let systems = [("ETCD_", System::Etcd), ("KAFKA_", System::Kafka)];
-    let (_, system) = systems.into_iter().find(|(start, _)| rows.iter().any(|(_, name, _)| name.starts_with(start)))?;
-    let mut unit = Unit::new(file, system, None);
-    for (line, name, value) in rows {
-        if let Some(key) = environment::key_of(line, name, &mut unit) {
-            unit.set(line, &key, value);
+fn variables<'a>(file: &'a File<'a>, lines: &[Line]) -> Option<Extract<'a>> {
+    let mut rows = Vec::new();
+    for line in lines.iter().filter(|line| !line.text.is_empty() && !line.text.starts_with('[')) {
+        let (key, value) = line.text.trim_start_matches("export ").split_once('=')?;
+        if key.contains(|letter: char| letter.is_ascii_lowercase()) {
+            return None;
+        }
+        rows.push(Row { line: line.number, key, value: value.trim_matches(['"', '\'']) });
+    }
+    let is_named = |system: &System| rows.iter().any(|row| environment::system_of(row.key) == Some(*system));
+    let system = [System::Etcd, System::Kafka].into_iter().find(is_named)?;
+    let mut extract = Extract::new(file, system, None);
+    for row in rows {
+        if let Some(key) = environment::key_of(row.line, row.key, &mut extract) {
+            extract.set(row.line, &key, row.value);
         }
     }
-    Some(unit)
+    Some(extract)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::unit::Unit;
+use super::extract::Extract;
 use crate::files::syntax::yaml::{Item, Member, Node};
 use crate::system::System;
 
@@ -11,7 +11,7 @@ pub(super) enum Rule {
     Replace,
     /// Mappings are merged by key, and anything else is replaced.
     Merge,
-    /// The same, but a null value changes nothing.
+    /// Like `Merge`, but a null value changes nothing.
     MergeUnlessNull,
     /// Each value is a mapping, or a list of `NAME=VALUE`.
     Variables,
@@ -88,12 +88,12 @@ impl Merger {
         }
     }
 
-    /// Tells the unit the order of its files, and the lines that no longer count.
-    pub fn report(&self, unit: &mut Unit) {
-        let file = unit.file;
+    /// Reports the order of the files, and marks the lines that no longer count.
+    pub fn report(&self, extract: &mut Extract) {
+        let file = extract.file;
         for (earlier, later) in file.segments.iter().zip(file.segments.iter().skip(1)) {
             let line = later.lines_before + 1;
-            unit.warn(
+            extract.warn(
                 line,
                 &format!(
                     "This file is merged after {}, and overrides it. Change a setting in the last file that has it.",
@@ -101,7 +101,11 @@ impl Merger {
                 ),
             );
             if later.file.is_base_layer() && !self.overridden.is_empty() {
-                unit.gap(line, "A file with this name usually comes first. Give the files in the order of `-f`.", None);
+                extract.gap(
+                    line,
+                    "A file with this name usually comes first. Give the files in the order of `-f`.",
+                    None,
+                );
             }
         }
         let mut is_overridden = false;
@@ -112,10 +116,10 @@ impl Merger {
             if !is_overridden {
                 continue;
             }
-            unit.used_lines.push(line);
+            extract.used_lines.push(line);
             // Connection strings are taken from the text, not from the merged values.
-            if unit.system == System::MongoDb && text.contains("mongodb") && text.contains('?') {
-                unit.gap(line, "This connection string is overridden, so its options may not hold.", None);
+            if extract.system == System::MongoDb && text.contains("mongodb") && text.contains('?') {
+                extract.gap(line, "This connection string is overridden, so its options may not hold.", None);
             }
         }
     }

@@ -18,13 +18,16 @@ pub(super) struct Mount<'n> {
 }
 
 impl Volume {
-    /// That of a path on the host.
+    /// The kind of storage at a path on the host.
     pub fn at(path: &str) -> Self {
-        match ["/dev/shm", "/run", "/var/run", "/tmp"].iter().position(|folder| is_inside(path, folder)) {
-            _ if path.contains('$') && !path.contains("PWD") && !path.contains("HOME") => Self::Unknown,
-            Some(..3) => Self::Memory,
-            Some(_) => Self::Temporary,
-            None => Self::Lasting,
+        if path.contains('$') && !path.contains("PWD") && !path.contains("HOME") {
+            Self::Unknown
+        } else if ["/dev/shm", "/run", "/var/run"].iter().any(|folder| is_inside(path, folder)) {
+            Self::Memory
+        } else if is_inside(path, "/tmp") {
+            Self::Temporary
+        } else {
+            Self::Lasting
         }
     }
 }

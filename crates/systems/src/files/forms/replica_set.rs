@@ -1,33 +1,50 @@
 //! The output of MongoDB's `rs.conf()`, and connection strings.
 
-use super::unit::Unit;
+use std::collections::BTreeMap;
+
+use super::extract::Extract;
 use crate::files::file::File;
 use crate::files::syntax::yaml::{self, Item, Node};
 use crate::system::System;
 
-/// None if the text is neither.
-pub(super) fn unit<'a>(file: &'a File<'a>) -> Option<Unit<'a>> {
+/// The hosts of the voting members.
+pub(in crate::files) struct Voters<'n> {
+    pub with_data: Vec<&'n str>,
+    pub arbiters: Vec<&'n str>,
+}
+
+impl Voters<'_> {
+    pub fn count(&self) -> usize {
+        self.with_data.len() + self.arbiters.len()
+    }
+}
+
+/// None if the text is neither a replica set's configuration nor a connection string.
+pub(super) fn extract<'a>(file: &'a File<'a>) -> Option<Extract<'a>> {
     if file.text.trim_ascii_start().starts_with("mongodb") && file.text.contains("://") {
-        let mut unit = Unit::new(file, System::MongoDb, None);
-        connection_strings(&mut unit);
-        return Some(unit);
+        let mut extract = Extract::new(file, System::MongoDb, None);
+        connection_strings(&mut extract);
+        return Some(extract);
     }
     let object = object(file, "members")?;
     let root = Item::root(&object);
-    let mut unit = Unit::live(file, System::MongoDb);
-    read(root.any("config").unwrap_or(root), &mut unit).map(|_| unit)
+    let mut extract = Extract::live(file, System::MongoDb);
+    read(root.find("config").unwrap_or(root), &mut extract)?;
+    Some(extract)
 }
 
-/// The JavaScript object in a text that has this word.
+/// The JavaScript object in a text that has this word. None if it is no such object, and so of another form.
 pub(in crate::files) fn object(file: &File, word: &str) -> Option<Node> {
-    let start =
-        file.text.find(&format!("{{\"{word}\"")).or(file.text.find('{')).filter(|_| file.text.contains(word))?;
+    if !file.text.contains(word) {
+        return None;
+    }
+    let start = file.text.find(&format!("{{\"{word}\"")).or(file.text.find('{'))?;
     let text = "\n".repeat(file.text[..start].matches('\n').count()) + &as_yaml(&file.text[start..]);
     yaml::documents(&File { text: &text, ..file.clone() }).ok()?.into_iter().next()
 }
 
-/// Reads the configuration of a replica set, and returns its voting members with data and its arbiters.
-pub(in crate::files) fn read<'n>(root: Item<'n>, unit: &mut Unit) -> Option<[Vec<Item<'n>>; 2]> {
+/// Reads the configuration of a replica set. None if it lists no members.
+pub(in crate::files) fn read<'n>(root: Item<'n>, extract: &mut Extract) -> Option<Voters<'n>> {
     let members = root.get("members");
     if members.items().next().is_none_or(|member| !member.get("host").exists()) {
         return None;
@@ -36,32 +53,34 @@ pub(in crate::files) fn read<'n>(root: Item<'n>, unit: &mut Unit) -> Option<[Vec
         .items()
         .filter(|member| number(member.get("votes")) != "0")
         .partition(|member| member.get("arbiterOnly").text() == "true");
-    unit.give(members.line, "members", "members", voters.len());
-    unit.give(members.line, "members", "arbiters", arbiters.len());
+    extract.give(members.line, "members", "members", voters.len());
+    extract.give(members.line, "members", "arbiters", arbiters.len());
     let is_special = |member: &&Item| {
         number(member.get("priority")) == "0"
-            || member.any("secondaryDelaySecs slaveDelay").is_some_and(|delay| number(delay) != "0")
+            || member.first_of(&["secondaryDelaySecs", "slaveDelay"]).is_some_and(|delay| number(delay) != "0")
     };
     if let Some(member) = voters.iter().find(is_special) {
-        unit.gap(member.line, "This member votes but can't become the primary, which is not simulated.", None);
+        extract.gap(member.line, "This member votes but can't become the primary, which is not simulated.", None);
     }
-    for (path, name) in [
-        ("settings/electionTimeoutMillis", "electionTimeoutMillis"),
-        ("writeConcernMajorityJournalDefault", "writeConcernMajorityJournalDefault"),
-    ] {
-        root.any(path).into_iter().for_each(|item| unit.give(item.line, name, name, number(item)));
-    }
-    if let Some(w) = root.any("settings/getLastErrorDefaults/w").filter(|w| number(*w) != "1") {
-        unit.gap(
+    let mut read_setting = |section: Item, name| {
+        if let Some(item) = section.find(name) {
+            extract.give(item.line, name, name, number(item));
+        }
+    };
+    read_setting(root.get("settings"), "electionTimeoutMillis");
+    read_setting(root, "writeConcernMajorityJournalDefault");
+    if let Some(w) = root.find("settings/getLastErrorDefaults/w").filter(|w| number(*w) != "1") {
+        extract.gap(
             w.line,
             "This default is used only before version 5.0, and was not applied. Set `w` if it holds for you.",
             Some("w"),
         );
     }
-    if let Some(item) = members.items().find_map(|member| member.any("slaveDelay")) {
-        unit.give(item.line, "slaveDelay", "version", 4);
+    if let Some(item) = members.items().find_map(|member| member.find("slaveDelay")) {
+        extract.give(item.line, "slaveDelay", "version", 4);
     }
-    Some([voters, arbiters])
+    let hosts = |members: &[Item<'n>]| members.iter().map(|member| member.get("host").text()).collect();
+    Some(Voters { with_data: hosts(&voters), arbiters: hosts(&arbiters) })
 }
 
 /// A value without a wrapper such as `NumberLong("…")` or `{"$numberLong": "…"}`.
@@ -78,27 +97,33 @@ fn as_yaml(text: &str) -> String {
     let mut letters = text.chars();
     while let Some(letter) = letters.next() {
         yaml.push(if letter == '\t' { ' ' } else { letter });
-        match (letter, quote) {
-            (_, Some(open)) => quote = quote.filter(|_| letter != open),
-            ('"' | '\'', _) => quote = Some(letter),
-            (':' | '\n', _) => yaml.push(' '),
-            ('/', _) if letters.as_str().starts_with('/') => {
+        if quote.is_some() {
+            if quote == Some(letter) {
+                quote = None;
+            }
+            continue;
+        }
+        match letter {
+            '"' | '\'' => quote = Some(letter),
+            ':' | '\n' => yaml.push(' '),
+            '/' if letters.as_str().starts_with('/') => {
                 letters.find(|letter| *letter == '\n');
                 yaml.replace_range(yaml.len() - 1.., "\n ");
             }
-            ('{', _) => depth += 1,
-            ('}', _) if depth == 1 => break,
-            ('}', _) => depth -= 1,
+            '{' => depth += 1,
+            '}' if depth == 1 => break,
+            '}' => depth -= 1,
             _ => {}
         }
     }
     yaml
 }
 
-/// Takes the write concern from the connection strings anywhere in a unit's file.
-pub(super) fn connection_strings(unit: &mut Unit) {
-    let mut found: Vec<(&str, &str)> = Vec::new();
-    for (line, text) in (1..).zip(unit.file.text.lines()).filter(|(_, text)| !text.trim_ascii_start().starts_with('#'))
+/// Takes the write concern from the connection strings anywhere in an extract's file.
+pub(super) fn connection_strings(extract: &mut Extract) {
+    let mut first_values = BTreeMap::new();
+    for (line, text) in
+        (1..).zip(extract.file.text.lines()).filter(|(_, text)| !text.trim_ascii_start().starts_with('#'))
     {
         let uri = text.split_once("mongodb://").or(text.split_once("mongodb+srv://")).map_or("", |(_, rest)| rest);
         let query =
@@ -110,18 +135,18 @@ pub(super) fn connection_strings(unit: &mut Unit) {
                 "journal" | "j" => "j",
                 _ => continue,
             };
-            match found.iter().find(|(known, _)| *known == name) {
-                None => unit.give(line, name, name, value),
-                Some((_, first)) if *first == value => {}
+            match first_values.get(name) {
+                None => extract.give(line, name, name, value),
+                Some(first) if *first == value => {}
                 Some(_) => {
-                    unit.gap(
+                    extract.gap(
                         line,
                         &format!("This connection has another `{name}`, which was not applied."),
                         Some(name),
                     );
                 }
             }
-            found.push((name, value));
+            first_values.entry(name).or_insert(value);
         }
     }
 }

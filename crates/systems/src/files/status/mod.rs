@@ -1,19 +1,27 @@
 //! For each system, a command that asks a running server for its status, and the reader of its output.
 
 mod cassandra;
+mod client_errors;
 mod etcd;
 mod kafka;
+mod lag;
 mod mongodb;
 mod mysql;
+mod patroni;
 mod postgresql;
 mod redis;
 
 use super::file::File;
-use super::forms::{Unit, live};
+use super::forms::{Extract, live};
+use super::reading::FileError;
+use super::syntax::listing;
 use crate::system::System;
 
-type Lines<'t> = [(usize, &'t str)];
-
+const SERVERS_LIMIT: usize = 100;
+const VERSION_BYTES_LIMIT: usize = 12;
+/// Stands for the address of the server that was asked.
+const OWN_HOST: &str = "localhost";
+const NEVER_TRIED: &str = "The reader of this status was never tried against a running server.";
 const INCOMPLETE: &str = "This output is incomplete. Give all of it, and check that the command reports no error.";
 
 impl System {
@@ -23,7 +31,7 @@ impl System {
     pub fn status_command(self) -> String {
         match self {
             Self::PostgreSql => postgresql::COMMAND.to_owned(),
-            Self::Patroni => format!("({} && {})", postgresql::PATRONI_COMMAND, postgresql::COMMAND),
+            Self::Patroni => format!("({} && {})", patroni::COMMAND, postgresql::COMMAND),
             Self::MySql => mysql::command("mysql", "SHOW REPLICAS"),
             Self::MariaDb => mysql::command("mariadb", "SHOW REPLICA HOSTS"),
             Self::Redis => redis::COMMAND.to_owned(),
@@ -38,7 +46,7 @@ impl System {
     #[must_use]
     pub const fn status_server(self) -> &'static str {
         match self {
-            Self::PostgreSql | Self::Patroni | Self::MariaDb => "the primary",
+            Self::PostgreSql | Self::Patroni | Self::MariaDb | Self::MongoDb => "the primary",
             Self::MySql => "the source",
             Self::Redis => "the master",
             _ => "any server",
@@ -46,21 +54,31 @@ impl System {
     }
 }
 
-/// None if the text is no server's status.
-pub(super) fn unit<'a>(file: &'a File<'a>, wanted: Option<System>) -> Option<Unit<'a>> {
-    let lines = live::lines(file);
-    let readers = [mysql::unit, redis::unit, mongodb::unit, etcd::unit, kafka::unit, cassandra::unit];
-    postgresql::unit(file, &lines, wanted).or_else(|| readers.iter().find_map(|read| read(file, &lines)))
+/// Reads what a client has printed: a status, or else a listing of settings. None if the text is neither.
+pub(super) fn extract<'a>(file: &'a File<'a>, wanted: Option<System>) -> Result<Option<Extract<'a>>, FileError> {
+    let lines = listing::lines(file);
+    let readers = [mysql::extract, redis::extract, mongodb::extract, etcd::extract, kafka::extract, cassandra::extract];
+    let status =
+        postgresql::extract(file, &lines, wanted).or_else(|| readers.iter().find_map(|read| read(file, &lines)));
+    if status.is_some() {
+        return Ok(status);
+    }
+    let settings = live::extract(file, wanted)?;
+    if settings.is_none() {
+        client_errors::refuse(file)?;
+    }
+    Ok(settings)
 }
 
 /// Keeps only the version's number, since the rest is free text.
-fn observe_version(text: &str, unit: &mut Unit) {
+fn observe_version(text: &str, extract: &mut Extract) {
     let number = text.split(|letter: char| !letter.is_ascii_digit() && letter != '.').next().unwrap_or_default();
-    let number = number.trim_end_matches('.').get(..12).unwrap_or(number.trim_end_matches('.'));
+    let number = number.trim_end_matches('.');
+    let number = number.get(..VERSION_BYTES_LIMIT).unwrap_or(number);
     if number.is_empty() {
-        unit.gap(1, INCOMPLETE, None);
+        extract.gap(1, INCOMPLETE, None);
     }
-    unit.observed_version = Some(if number.is_empty() { unit.system.version() } else { number }.to_owned());
+    extract.observed_version = Some(if number.is_empty() { extract.system.version() } else { number }.to_owned());
 }
 
 /// The host of a URL or an address, with one name for all of loopback.
@@ -70,17 +88,17 @@ fn host(address: &str) -> &str {
         .rsplit_once(':')
         .filter(|(host, _)| !host.contains(':') || host.ends_with(']'))
         .map_or(address, |(host, _)| host);
-    if host.starts_with("127.") || matches!(host, "" | "::1" | "[::1]") { "localhost" } else { host }
+    if host.starts_with("127.") || matches!(host, "" | "::1" | "[::1]") { OWN_HOST } else { host }
 }
 
 /// Takes the addresses of all servers. Different ones prove nothing, since containers on one machine have those too.
-fn observe_machines<'t>(line: usize, addresses: impl Iterator<Item = &'t str>, unit: &mut Unit) {
-    let hosts: Vec<&str> = addresses.map(host).take(100).collect();
+fn observe_machines<'t>(line: usize, addresses: impl Iterator<Item = &'t str>, extract: &mut Extract) {
+    let hosts: Vec<&str> = addresses.map(host).take(SERVERS_LIMIT).collect();
     if hosts.len() > 1 && hosts.iter().all(|host| *host == hosts[0]) {
-        unit.give(line, "address", "machines", "one");
-        unit.warn(line, "Servers with one address count as one machine. If that address is a proxy's, `machines` should be separate.");
+        extract.give(line, "address", "machines", "one");
+        extract.warn(line, "Servers with one address count as one machine. If that address is a proxy's, `machines` should be separate.");
     } else if (1..hosts.len()).any(|index| hosts[..index].contains(&hosts[index])) {
-        unit.gap(
+        extract.gap(
             line,
             "Some servers have the same address. Set `machines` to one, or to separate if that is a proxy's.",
             Some("machines"),
@@ -89,9 +107,9 @@ fn observe_machines<'t>(line: usize, addresses: impl Iterator<Item = &'t str>, u
 }
 
 /// Reports a state that the model can't start from. The answer is then for the cluster once it is repaired.
-fn report_stalled(line: usize, problem: &str, unit: &mut Unit) {
-    unit.differ(&format!("{problem}."));
-    unit.gap(
+fn report_stalled(line: usize, problem: &str, extract: &mut Extract) {
+    extract.difference(&format!("{problem}."));
+    extract.gap(
         line,
         "The server's present state is not simulated, so the answer is for the cluster once it is repaired.",
         None,
@@ -99,12 +117,11 @@ fn report_stalled(line: usize, problem: &str, unit: &mut Unit) {
 }
 
 /// Reports voters that are down. The model counts only the others, which is exact if they need the same majority.
-fn report_voters(line: usize, up: usize, all: usize, unit: &mut Unit) {
-    let problem = format!("Only {up} of the {all} voting members are up");
+fn report_voters(line: usize, up: usize, all: usize, extract: &mut Extract) {
     if up / 2 != all / 2 {
-        unit.gap(line, "The members that are down still count for a majority, which is not simulated.", None);
+        extract.gap(line, "The members that are down still count for a majority, which is not simulated.", None);
     }
     if up < all {
-        unit.differ(&format!("{problem}, so the answer counts only those."));
+        extract.difference(&format!("Only {up} of the {all} voting members are up, so the answer counts only those."));
     }
 }

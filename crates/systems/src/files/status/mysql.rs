@@ -1,8 +1,10 @@
 //! The status of MySQL or MariaDB.
 
-use super::{INCOMPLETE, Lines, observe_machines, observe_version, report_stalled};
+use super::{INCOMPLETE, OWN_HOST, observe_machines, observe_version, report_stalled};
+use crate::files::REPLICAS_LIMIT;
 use crate::files::file::File;
-use crate::files::forms::{Unit, live};
+use crate::files::forms::Extract;
+use crate::files::syntax::listing::{Line, Row};
 use crate::system::System;
 
 /// A timeout from this many milliseconds on outlasts any incident.
@@ -20,81 +22,121 @@ pub(super) fn command(client: &str, replicas: &str) -> String {
     )
 }
 
-pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>> {
-    // A terminal turns tabs into spaces.
-    let row = |&(number, line): &(usize, &'a str)| {
-        let (name, value) = line.rsplit_once(['\t', ' ']).unwrap_or((line, ""));
-        (number, name.trim_ascii_end(), value)
-    };
-    let rows: Vec<live::Row> = lines.iter().map(row).collect();
-    let get = |name: &str| {
-        rows.iter().find(|row| row.1.replace("_source_", "_master_").replace("_replica_c", "_slave_c") == name)
-    };
-    let version = get("Status of")?.2;
-    let mut unit = Unit::live(file, if version.contains("MariaDB") { System::MariaDb } else { System::MySql });
-    observe_version(version, &mut unit);
-    match get("Tables without InnoDB") {
-        None => unit.gap(
-            1,
-            &format!("{INCOMPLETE} It needs the privileges PROCESS and those for SHOW REPLICA STATUS."),
-            None,
-        ),
-        Some((_, _, "0")) => {}
-        Some((line, _, "NULL")) => unit.gap(
-            *line,
-            "This user sees no table, so their engines are not known. Connect as one that sees all.",
-            None,
-        ),
-        Some((line, ..)) => unit.gap(*line, "Some tables don't use InnoDB. A crash can lose more of those.", None),
+const ENABLED: &str = "rpl_semi_sync_master_enabled";
+
+struct Status<'t> {
+    rows: Vec<Row<'t>>,
+}
+
+impl<'t> Status<'t> {
+    fn new(lines: &[Line<'t>]) -> Self {
+        let row = |line: &Line<'t>| {
+            // A terminal turns tabs into spaces.
+            let (key, value) = line.text.rsplit_once(['\t', ' ']).unwrap_or((line.text, ""));
+            Row { line: line.number, key: key.trim_ascii_end(), value }
+        };
+        Self { rows: lines.iter().map(row).collect() }
     }
-    let follows = get("Replica_IO_State").or(get("Slave_IO_State"));
-    if let Some((line, ..)) = get("read_only").filter(|row| row.2 != "OFF") {
-        unit.refuse(*line, "this server is read-only; run the command on the one that takes the writes");
-    } else if let Some((line, ..)) = follows {
-        unit.gap(*line, "This server is a replica too. If another one takes the writes, run the command there.", None);
+
+    /// Finds a row by MariaDB's name for it, which is MySQL's older one.
+    fn get(&self, key: &str) -> Option<Row<'t>> {
+        let old_name = |row: &Row| row.key.replace("_source_", "_master_").replace("_replica_c", "_slave_c");
+        self.rows.iter().copied().find(|row| old_name(row) == key)
     }
-    let senders: Vec<&live::Row> = rows.iter().filter(|row| row.1 == "Sends to").collect();
-    let line = senders.first().map_or(1, |row| row.0);
-    observe_machines(line, senders.iter().map(|row| row.2).chain([""]), &mut unit);
-    // Programs that only read the binary log have a sender too, but most don't register.
-    let mut replicas = rows.iter().filter(|row| row.1.parse::<u32>().is_ok()).count().min(senders.len());
-    let number = |name| get(name).and_then(|row| row.2.parse::<u64>().ok());
-    let acking = number("Rpl_semi_sync_master_clients").and_then(|count| usize::try_from(count).ok()).unwrap_or(0);
-    let awaited =
-        number("rpl_semi_sync_master_wait_for_slave_count").and_then(|count| usize::try_from(count).ok()).unwrap_or(1);
-    let enabled = get("rpl_semi_sync_master_enabled");
-    let mut waits = enabled.is_some_and(|row| row.2 == "ON");
-    let is_active = get("Rpl_semi_sync_master_status").is_some_and(|row| row.2 == "ON");
-    if waits && is_active && acking < awaited && number("rpl_semi_sync_master_timeout") >= Some(DAY) {
-        report_stalled(
-            line,
-            &format!("Commits hang, because they wait for {awaited} of the replicas and {acking} can answer"),
-            &mut unit,
+
+    fn is_on(&self, key: &str) -> bool {
+        self.get(key).is_some_and(|row| row.value == "ON")
+    }
+}
+
+/// The replication that is happening, whatever the settings say.
+struct Replication {
+    replicas: usize,
+    is_semi_synchronous: bool,
+}
+
+pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extract<'a>> {
+    let status = Status::new(lines);
+    let version = status.get("Status of")?.value;
+    let mut extract = Extract::live(file, if version.contains("MariaDB") { System::MariaDb } else { System::MySql });
+    observe_version(version, &mut extract);
+    check_engines(&status, &mut extract);
+    check_role(&status, &mut extract);
+
+    let senders: Vec<&Row> = status.rows.iter().filter(|row| row.key == "Sends to").collect();
+    let line = senders.first().map_or(1, |row| row.line);
+    observe_machines(line, senders.iter().map(|row| row.value).chain([OWN_HOST]), &mut extract);
+    // Programs that only read the binary log have a sender too, but most don't register with a server ID.
+    let registered = status.rows.iter().filter(|row| row.key.parse::<u32>().is_ok()).count();
+    let Replication { replicas, is_semi_synchronous } =
+        replication(&status, line, registered.min(senders.len()), &mut extract);
+
+    let enabled = status.get(ENABLED);
+    extract.set(enabled.map_or(1, |row| row.line), ENABLED, if is_semi_synchronous { "ON" } else { "OFF" });
+    for row in &status.rows {
+        let is_variable = row.key.starts_with(|first: char| first.is_ascii_lowercase());
+        if is_variable && Some(*row) != enabled {
+            extract.set(row.line, row.key, row.value);
+        }
+    }
+    extract.give(line, "Binlog Dump", "replicas", replicas.min(REPLICAS_LIMIT));
+    if replicas > 0 {
+        extract.unknown_lag = Some(
+            "This server doesn't know how far its replicas are behind. `SHOW REPLICA STATUS` shows that on each replica.",
         );
-        replicas = replicas.max(awaited);
-    } else if waits && (!is_active || acking < awaited) {
-        unit.differ("Semi-synchronous replication is enabled, but has fallen back to asynchronous, or will at the next commit. The answer is for that state.");
-        waits = false;
-    } else if waits && acking < replicas {
-        unit.differ(&format!(
-            "Only {acking} of the {replicas} replicas are semi-synchronous, so the answer counts only those."
+        extract.warn(line, "This assumes that no filter such as `binlog_do_db` leaves out a table, and that the replicas apply all that they receive.");
+    }
+    extract.require(&status.rows, &["sync_binlog", "innodb_flush_log_at_trx_commit", "log_bin"]);
+    Some(extract)
+}
+
+fn check_engines(status: &Status, extract: &mut Extract) {
+    let Some(row) = status.get("Tables without InnoDB") else {
+        let sentence = format!("{INCOMPLETE} It needs the privileges PROCESS and those for SHOW REPLICA STATUS.");
+        return extract.gap(1, &sentence, None);
+    };
+    let sentence = match row.value {
+        "0" => return,
+        "NULL" => "This user sees no table, so their engines are not known. Connect as one that sees all.",
+        _ => "Some tables don't use InnoDB. A crash can lose more of those.",
+    };
+    extract.gap(row.line, sentence, None);
+}
+
+fn check_role(status: &Status, extract: &mut Extract) {
+    if let Some(row) = status.get("read_only").filter(|row| row.value != "OFF") {
+        extract.refuse(row.line, "this server is read-only; run the command on the one that takes the writes");
+    } else if let Some(row) = status.get("Replica_IO_State").or(status.get("Slave_IO_State")) {
+        extract.gap(
+            row.line,
+            "This server is a replica too. If another one takes the writes, run the command there.",
+            None,
+        );
+    }
+}
+
+fn replication(status: &Status, line: usize, connected: usize, extract: &mut Extract) -> Replication {
+    let asynchronous = Replication { replicas: connected, is_semi_synchronous: false };
+    if !status.is_on(ENABLED) {
+        return asynchronous;
+    }
+    let acking: usize = extract.parse(status.get("Rpl_semi_sync_master_clients")).unwrap_or(0);
+    let awaited: usize = extract.parse(status.get("rpl_semi_sync_master_wait_for_slave_count")).unwrap_or(1);
+    let never_times_out = extract.parse(status.get("rpl_semi_sync_master_timeout")) >= Some(DAY);
+    if !status.is_on("Rpl_semi_sync_master_status") || (acking < awaited && !never_times_out) {
+        extract.difference("Semi-synchronous replication is enabled, but has fallen back to asynchronous, or will at the next commit. The answer is for that state.");
+        return asynchronous;
+    }
+    let mut replicas = connected;
+    if acking < awaited {
+        let problem = format!("Commits hang, because they wait for {awaited} of the replicas and {acking} can answer");
+        report_stalled(line, &problem, extract);
+        replicas = connected.max(awaited);
+    } else if acking < connected {
+        extract.difference(&format!(
+            "Only {acking} of the {connected} replicas are semi-synchronous, so the answer counts only those."
         ));
         replicas = acking;
     }
-    unit.write(
-        "live",
-        enabled.map_or(1, |row| row.0),
-        "rpl_semi_sync_master_enabled",
-        if waits { "ON" } else { "OFF" },
-    );
-    for (line, key, value) in
-        rows.iter().filter(|row| Some(*row) != enabled && row.1.starts_with(|first: char| first.is_ascii_lowercase()))
-    {
-        unit.write("live", *line, key, value);
-    }
-    unit.give(line, "Binlog Dump", "replicas", replicas.min(8));
-    if replicas > 0 {
-        unit.warn(line, "This assumes that no filter such as `binlog_do_db` leaves out a table, and that the replicas apply all that they receive.");
-    }
-    Some(live::partial(unit, &rows, "sync_binlog innodb_flush_log_at_trx_commit log_bin"))
+    Replication { replicas, is_semi_synchronous: true }
 }

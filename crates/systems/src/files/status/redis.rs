@@ -1,90 +1,169 @@
 //! The status of Redis.
 
-use super::{INCOMPLETE, Lines, observe_machines, observe_version, report_stalled};
+use super::lag::{self, Lag};
+use super::{INCOMPLETE, OWN_HOST, observe_machines, observe_version, report_stalled};
 use crate::files::file::File;
-use crate::files::forms::{Unit, live};
-use crate::manager::COMMAND_LINE;
+use crate::files::forms::Extract;
+use crate::files::syntax::listing::{self, Line, Row};
+use crate::files::{REPLICAS_LIMIT, SENTINELS_LIMIT};
+use crate::manager::Manager;
 use crate::system::System;
 
-/// Each Sentinel subscribes to its channel on the master.
+/// Each Sentinel subscribes to its channel on the master. Replicas report their positions only once a second, so the
+/// pause must be longer than that.
 pub(super) const COMMAND: &str = "(printf 'CONFIG GET %s\\n' appendonly appendfsync no-appendfsync-on-rewrite save min-replicas-to-write \
-    min-replicas-max-lag maxmemory-policy; printf 'PUBSUB NUMSUB __sentinel__:hello\\nINFO\\n') | redis-cli --raw";
-const SETTINGS: &str = "appendonly appendfsync no-appendfsync-on-rewrite save min-replicas-to-write";
+    min-replicas-max-lag maxmemory-policy; printf 'PUBSUB NUMSUB __sentinel__:hello\\nINFO replication\\n'; \
+    sleep 1.5; echo INFO) | redis-cli --raw";
+const SETTINGS: &[&str] = &["appendonly", "appendfsync", "no-appendfsync-on-rewrite", "save", "min-replicas-to-write"];
 
-pub(super) fn unit<'a>(file: &'a File<'a>, lines: &Lines<'a>) -> Option<Unit<'a>> {
-    let field = |name: &str| {
-        lines.iter().find_map(|(number, line)| Some((*number, line.strip_prefix(name)?.strip_prefix(':')?)))
-    };
-    let (start, version) = field("redis_version").filter(|_| field("redis_mode").or(field("server_mode")).is_some())?;
-    let mut unit = Unit::live(file, System::Redis);
-    observe_version(version, &mut unit);
-    let replies = lines.windows(2).take_while(|pair| pair[0].0 < start);
-    let rows: Vec<live::Row> = replies.map(|pair| (pair[0].0, pair[0].1, pair[1].1)).collect();
-    for (line, key, value) in &rows {
-        unit.write("live", *line, key, value);
+struct Status<'t> {
+    /// The replies to `CONFIG GET` and `PUBSUB`.
+    replies: Vec<Row<'t>>,
+    /// The fields of both replies to `INFO`.
+    fields: Vec<Row<'t>>,
+}
+
+impl<'t> Status<'t> {
+    fn reply(&self, key: &str) -> Option<Row<'t>> {
+        listing::find(&self.replies, key)
     }
-    let number =
-        |name| rows.iter().find(|row| row.1 == name).and_then(|row| Some((row.0, row.2.parse::<usize>().ok()?)));
-    match field("cluster_enabled") {
-        Some((line, value)) => unit.write("live", line, "cluster-enabled", if value == "0" { "no" } else { "yes" }),
-        None => unit.gap(1, INCOMPLETE, None),
+
+    /// The latest value of a field.
+    fn field(&self, key: &str) -> Option<Row<'t>> {
+        self.fields.iter().copied().rfind(|row| row.key == key)
     }
-    let (line, role) = field("role").unwrap_or((1, "master"));
-    if role != "master" {
-        unit.refuse(line, "this server is a replica; run the command on the master");
+
+    fn has(&self, key: &str, value: &str) -> bool {
+        self.field(key).is_some_and(|row| row.value == value)
     }
-    if field("config_file").is_some_and(|(_, path)| path.is_empty()) {
-        unit.manager = Some(COMMAND_LINE);
-    }
-    let part =
-        |text: &'a str, name: &str| text.split([':', ',']).find_map(|part| part.strip_prefix(name)).unwrap_or_default();
-    let replicas =
-        lines.iter().map(|(_, text)| *text).filter(|text| text.starts_with("slave") && text.contains(":ip="));
-    let (online, others): (Vec<&str>, Vec<&str>) =
-        replicas.partition(|text| part(text, "state=") == "online" && matches!(part(text, "lag="), "0" | "1" | "2"));
-    if !others.is_empty() {
-        unit.differ("A replica is connected but silent or still syncing, so it doesn't count.");
-    }
-    let address =
-        |text: &&'a str| text.split_once("ip=").and_then(|(_, rest)| rest.split(',').next()).unwrap_or_default();
-    observe_machines(line, online.iter().map(address).chain([""]), &mut unit);
-    let needed = number("min-replicas-to-write")
-        .filter(|_| number("min-replicas-max-lag").is_none_or(|lag| lag.1 > 0))
-        .map_or(0, |found| found.1);
-    if online.len() < needed {
-        report_stalled(
-            line,
-            "Writes are refused, because fewer replicas are connected than `min-replicas-to-write`",
-            &mut unit,
+}
+
+struct Replica<'t> {
+    address: &'t str,
+    is_online: bool,
+    lag: Lag,
+}
+
+pub(super) fn extract<'a>(file: &'a File<'a>, lines: &[Line<'a>]) -> Option<Extract<'a>> {
+    let fields: Vec<Row> = lines.iter().filter_map(|line| line.row(":")).collect();
+    let version = listing::find(&fields, "redis_version")?;
+    let mode = listing::find(&fields, "redis_mode").or(listing::find(&fields, "server_mode"))?;
+    let replies =
+        lines.iter().zip(&lines[1..]).map(|(key, value)| Row { line: key.number, key: key.text, value: value.text });
+    let status = Status { replies: replies.take_while(|row| row.line < version.line).collect(), fields };
+
+    let mut extract = Extract::live(file, System::Redis);
+    observe_version(version.value, &mut extract);
+    let role = status.field("role");
+    let line = role.map_or(1, |role| role.line);
+    if mode.value == "sentinel" {
+        extract.refuse(
+            mode.line,
+            "this server is a Sentinel; run the command on the master, whose address `INFO sentinel` shows",
         );
+    } else if role.is_some_and(|role| role.value != "master") {
+        extract.refuse(line, "this server is a replica; run the command on the master");
     }
-    unit.give(line, "connected_slaves", "replicas", online.len().max(needed).min(8));
-    if let Some((line, sentinels)) = number("__sentinel__:hello") {
-        unit.give(line, "PUBSUB NUMSUB", "sentinels", sentinels.min(7));
-        unit.suggest(line, "quorum", sentinels.min(7) / 2 + 1);
+    if status.has("config_file", "") {
+        extract.manager = Some(Manager::CommandLine);
     }
-    let count = |name| field(name).and_then(|(_, value)| value.parse::<u64>().ok()).unwrap_or(0);
-    if (1..=count("used_memory")).contains(&count("maxmemory"))
-        && field("maxmemory_policy").is_some_and(|(_, policy)| policy == "noeviction")
-    {
-        report_stalled(line, "Writes are refused, because the server has reached `maxmemory`", &mut unit);
+    let settings = settings(&status, &mut extract);
+    extract.set_all(&settings);
+    count_replicas(&status, line, &mut extract);
+    count_sentinels(&status, &mut extract);
+    check_storage(&status, line, &mut extract);
+    extract.require(&settings, SETTINGS);
+    Some(extract)
+}
+
+/// The replies to `CONFIG GET`, completed from `INFO`.
+fn settings<'t>(status: &Status<'t>, extract: &mut Extract) -> Vec<Row<'t>> {
+    let flag = |key, row: Row| Row { line: row.line, key, value: if row.value == "0" { "no" } else { "yes" } };
+    let mut settings = status.replies.clone();
+    match status.field("cluster_enabled") {
+        Some(row) => settings.push(flag("cluster-enabled", row)),
+        None => extract.gap(1, INCOMPLETE, None),
     }
-    if count("aof_rewrite_in_progress") + count("aof_rewrite_scheduled") > 0
-        && field("aof_last_rewrite_time_sec").is_some_and(|(_, time)| time == "-1")
-    {
-        unit.gap(line, "The append-only file may not be complete yet. Ask again once its rewrite has ended.", None);
-    }
-    if rows.iter().all(|row| row.1 != "appendonly") {
-        unit.warn(
+    if status.reply("appendonly").is_none() {
+        extract.warn(
             1,
             "The server has refused CONFIG GET. Connect as a user that may run it, or set the values yourself.",
         );
+        settings.extend(status.field("aof_enabled").map(|row| flag("appendonly", row)));
+        settings.extend(status.field("maxmemory_policy").map(|row| Row { key: "maxmemory-policy", ..row }));
     }
-    unit.warn(1, "A restart undoes a CONFIG SET that was not saved. Give the server's file too, to check that.");
-    for name in ["aof_last_write_status", "rdb_last_bgsave_status"] {
-        if let Some((line, _)) = field(name).filter(|(_, status)| *status != "ok") {
-            report_stalled(line, "The last write to disk has failed, so a crash can lose more", &mut unit);
+    settings
+}
+
+/// The replicas that are listed below the last `role` line.
+fn replicas<'t>(status: &Status<'t>, role_line: usize, extract: &mut Extract) -> Vec<Replica<'t>> {
+    let first_offset = listing::find(&status.fields, "master_repl_offset");
+    // Without a pause between two replies, a healthy replica's last report may be a little behind.
+    let has_paused = first_offset.is_some_and(|row| row.line < role_line);
+    let master_offset: Option<u64> = extract.parse(first_offset);
+    let replica = |row: &Row<'t>| {
+        let part = |label| row.value.split(',').find_map(|part| part.strip_prefix(label)).unwrap_or_default();
+        let lag = match (part("offset=").parse::<u64>(), master_offset) {
+            (Ok(offset), Some(master_offset)) if offset >= master_offset => Lag::UpToDate,
+            (Ok(_), Some(_)) if has_paused => Lag::Behind,
+            _ => Lag::Unknown,
+        };
+        let has_replied = matches!(part("lag="), "0" | "1" | "2");
+        Replica { address: part("ip="), is_online: part("state=") == "online" && has_replied, lag }
+    };
+    let is_replica = |row: &&Row| row.line > role_line && row.key.starts_with("slave") && row.value.starts_with("ip=");
+    status.fields.iter().filter(is_replica).map(replica).collect()
+}
+
+fn count_replicas(status: &Status, line: usize, extract: &mut Extract) {
+    let mut replicas = replicas(status, line, extract);
+    if replicas.iter().any(|replica| !replica.is_online) {
+        extract.difference("A replica is connected but silent or still syncing, so it doesn't count.");
+        replicas.retain(|replica| replica.is_online);
+    }
+    let online = replicas.len();
+    let lags: Vec<Lag> = replicas.iter().map(|replica| replica.lag).collect();
+    if lag::report(line, &lags, "replica", extract) {
+        lag::report_left_out("replica", extract);
+        replicas.retain(|replica| replica.lag != Lag::Behind);
+    }
+    observe_machines(line, replicas.iter().map(|replica| replica.address).chain([OWN_HOST]), extract);
+    let is_checked = extract.parse::<u64>(status.reply("min-replicas-max-lag")) != Some(0);
+    let needed = if is_checked { extract.parse(status.reply("min-replicas-to-write")).unwrap_or(0) } else { 0 };
+    if online < needed {
+        report_stalled(
+            line,
+            "Writes are refused, because fewer replicas are connected than `min-replicas-to-write`",
+            extract,
+        );
+    } else if replicas.len() < needed {
+        report_stalled(line, "`min-replicas-to-write` is met only by counting a replica that lags", extract);
+    }
+    extract.give(line, "connected_slaves", "replicas", replicas.len().max(needed).min(REPLICAS_LIMIT));
+}
+
+fn count_sentinels(status: &Status, extract: &mut Extract) {
+    let Some(row) = status.reply("__sentinel__:hello") else { return };
+    let Some(subscribers) = extract.parse::<usize>(Some(row)) else { return };
+    let sentinels = subscribers.min(SENTINELS_LIMIT);
+    extract.give(row.line, "PUBSUB NUMSUB", "sentinels", sentinels);
+    extract.suggest(row.line, "quorum", sentinels / 2 + 1);
+}
+
+fn check_storage(status: &Status, line: usize, extract: &mut Extract) {
+    let used: u64 = extract.parse(status.field("used_memory")).unwrap_or(0);
+    let limit: u64 = extract.parse(status.field("maxmemory")).unwrap_or(0);
+    if limit > 0 && used >= limit && status.has("maxmemory_policy", "noeviction") {
+        report_stalled(line, "Writes are refused, because the server has reached `maxmemory`", extract);
+    }
+    let is_rewriting = status.has("aof_rewrite_in_progress", "1") || status.has("aof_rewrite_scheduled", "1");
+    if is_rewriting && status.has("aof_last_rewrite_time_sec", "-1") {
+        extract.gap(line, "The append-only file may not be complete yet. Ask again once its rewrite has ended.", None);
+    }
+    extract.warn(1, "A restart undoes a CONFIG SET that was not saved. Give the server's file too, to check that.");
+    for key in ["aof_last_write_status", "rdb_last_bgsave_status"] {
+        if let Some(row) = status.field(key).filter(|row| row.value != "ok") {
+            report_stalled(row.line, "The last write to disk has failed, so a crash can lose more", extract);
         }
     }
-    Some(live::partial(unit, &rows, SETTINGS))
 }

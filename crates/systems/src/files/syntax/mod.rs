@@ -1,5 +1,7 @@
 //! The file formats, without the meaning of their keys.
 
+pub(super) mod listing;
+pub(super) mod mysql;
 pub(super) mod postgresql;
 pub(super) mod properties;
 pub(super) mod redis;

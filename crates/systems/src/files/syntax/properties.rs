@@ -27,20 +27,22 @@ pub(in crate::files) fn parse<'a>(file: &'a File<'a>) -> Result<Vec<Property<'a>
         }
         while (line.len() - line.trim_end_matches('\\').len()) % 2 == 1 {
             whole.push_str(&line[..line.len() - 1]);
-            line = lines.next().map_or("", |next| next.1);
+            line = lines.next().map_or("", |(_, next)| next);
         }
         whole.push_str(line);
-        let (key, value) =
-            split(&whole).ok_or_else(|| place.error("\\u needs four hexadecimal digits; write a backslash as \\\\"))?;
-        properties.push(Property { place, key, value });
+        let property = property(place, &whole)
+            .ok_or_else(|| place.error("\\u needs four hexadecimal digits; write a backslash as \\\\"))?;
+        properties.push(property);
     }
     Ok(properties)
 }
 
-fn split(line: &str) -> Option<(String, String)> {
+fn property<'a>(place: Place<'a>, line: &str) -> Option<Property<'a>> {
     let (key, rest) = unescape(line, &['=', ':', ' ', '\t', '\x0c'])?;
     let rest = rest.trim_start_matches(SPACE);
-    Some((key, unescape(rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start_matches(SPACE), &[])?.0))
+    let rest = rest.strip_prefix(['=', ':']).unwrap_or(rest);
+    let (value, _) = unescape(rest.trim_start_matches(SPACE), &[])?;
+    Some(Property { place, key, value })
 }
 
 /// The text up to the first of `ends` that is not escaped, and the rest.

@@ -9,10 +9,18 @@ pub(in crate::files) fn words(text: &str) -> Vec<String> {
     while let Some(letter) = letters.next() {
         match (letter, quote) {
             ('\\', None | Some('"')) => match letters.next() {
-                Some('\n' | ' ') | None => words.extend(word.take_if(|_| quote.is_none())),
+                Some('\n' | ' ') | None => {
+                    if quote.is_none() {
+                        words.extend(word.take());
+                    }
+                }
                 Some(next) => word.get_or_insert_default().push(next),
             },
-            ('"' | '\'', None) => (quote, _) = (Some(letter), word.get_or_insert_default()),
+            ('"' | '\'', None) => {
+                quote = Some(letter);
+                // Empty quotes are a word too.
+                word.get_or_insert_default();
+            }
             (_, Some(open)) if letter == open => quote = None,
             ('#', None) if word.is_none() => {
                 letters.find(|letter| *letter == '\n');

@@ -90,13 +90,18 @@ impl<'n> Item<'n> {
     /// The node under keys that are separated by slashes.
     pub fn get(self, path: &str) -> Self {
         path.split('/').fold(self, |item, key| {
-            item.members().find(|(name, _)| *name == key).map_or(Self { node: None, ..item }, |found| found.1)
+            item.members().find(|(name, _)| *name == key).map_or(Self { node: None, ..item }, |(_, value)| value)
         })
     }
 
-    /// The first of these paths, separated by spaces, that exists.
-    pub fn any(self, paths: &str) -> Option<Self> {
-        paths.split(' ').map(|path| self.get(path)).find(|item| item.exists())
+    /// The node at a path, if it exists.
+    pub fn find(self, path: &str) -> Option<Self> {
+        Some(self.get(path)).filter(|item| item.exists())
+    }
+
+    /// The node at the first of these paths that exists.
+    pub fn first_of(self, paths: &[&str]) -> Option<Self> {
+        paths.iter().find_map(|path| self.find(path))
     }
 
     pub fn exists(self) -> bool {
@@ -144,7 +149,9 @@ pub(in crate::files) fn documents(file: &File) -> Result<Vec<Node>, FileError> {
     let mut documents = Vec::new();
     while let Some(document) = loader.node(0)? {
         loader.keys += 1;
-        documents.extend(Some(document).filter(|document| !matches!(document, Node::Null)));
+        if !matches!(document, Node::Null) {
+            documents.push(document);
+        }
     }
     Ok(documents)
 }
@@ -181,11 +188,18 @@ fn flatten<'a>(file: &'a File<'a>, node: &Node, section: &str, pairs: &mut Vec<P
     }
 }
 
+/// An anchored node, with the keys and bytes that each alias of it adds.
+struct Anchor {
+    id: usize,
+    node: Node,
+    keys: usize,
+    bytes: usize,
+}
+
 struct Loader<'a> {
     file: &'a File<'a>,
     parser: Parser<'a, StrInput<'a>>,
-    /// The number of each anchor, its node, and the keys and bytes that an alias of it adds.
-    anchors: Vec<(usize, Node, usize, usize)>,
+    anchors: Vec<Anchor>,
     line: usize,
     /// The keys and list items so far.
     keys: usize,
@@ -224,13 +238,13 @@ impl<'a> Loader<'a> {
                 self.bytes += text.len();
                 (anchor, tagged(node, tag.as_deref()))
             }
-            Some(Event::Alias(anchor)) => {
-                let found = self.anchors.iter().find(|entry| entry.0 == anchor).cloned();
-                let (_, node, keys, bytes) =
-                    found.ok_or_else(|| self.error("an alias must not be inside its own anchor"))?;
-                self.keys += keys;
-                self.bytes += bytes;
-                (0, node)
+            Some(Event::Alias(id)) => {
+                let Some(anchor) = self.anchors.iter().find(|anchor| anchor.id == id) else {
+                    return Err(self.error("an alias must not be inside its own anchor"));
+                };
+                self.keys += anchor.keys;
+                self.bytes += anchor.bytes;
+                return Ok(Some(anchor.node.clone()));
             }
             Some(Event::SequenceStart(anchor, tag)) => {
                 let mut items = Vec::new();
@@ -244,7 +258,12 @@ impl<'a> Loader<'a> {
             _ => return Ok(None),
         };
         if anchor != 0 {
-            self.anchors.push((anchor, node.clone(), self.keys - keys, self.bytes - bytes));
+            self.anchors.push(Anchor {
+                id: anchor,
+                node: node.clone(),
+                keys: self.keys - keys,
+                bytes: self.bytes - bytes,
+            });
         }
         Ok(Some(node))
     }

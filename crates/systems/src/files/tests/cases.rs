@@ -18,6 +18,11 @@ fn compose_files_are_merged_as_compose_merges_them() {
     check(include_str!("compose.txt"));
 }
 
+#[test]
+fn a_status_is_read_for_the_replication_that_is_happening() {
+    check(include_str!("status.txt"));
+}
+
 fn check(cases: &str) {
     for case in cases.split("\n=== ").skip(1) {
         let mut parts = case.split("\n>>> ");
@@ -32,6 +37,12 @@ fn check(cases: &str) {
         let reading = result.unwrap_or_else(|error| panic!("{case}\n{error}"));
         let is_unread = |words| reading.gaps.iter().any(|gap| gap.note.contains(words));
         assert!(with("unread: ").next().map_or(reading.gaps.is_empty(), is_unread), "{case}\n{:?}", reading.gaps);
+        for words in with("note: ") {
+            assert!(reading.notes.iter().any(|note| note.contains(words)), "{case}\n{:?}", reading.notes);
+        }
+        for words in with("limit: ") {
+            assert!(reading.limits().iter().any(|limit| limit.contains(words)), "{case}\n{:?}", reading.limits());
+        }
         for (name, value) in
             claims.iter().filter(|claim| !claim.contains(": ")).map(|claim| claim.split_once('=').unwrap())
         {

@@ -5,7 +5,7 @@ mod formats;
 mod forms;
 mod status;
 
-use super::{MAX_FILE_BYTES, Reading, read_files};
+use super::{FILE_BYTES_LIMIT, Reading, read_files};
 use crate::configuration::Configuration;
 use crate::setting::{Source, Support};
 use crate::system::System;
@@ -166,7 +166,7 @@ fn near_misses_and_templates_are_reported() {
 #[test]
 fn input_beyond_the_limits_is_refused() {
     assert_error(&[], "1 to 64");
-    assert_error(&[("redis.conf", &"#".repeat(MAX_FILE_BYTES + 1))], "1 MiB");
+    assert_error(&[("redis.conf", &"#".repeat(FILE_BYTES_LIMIT + 1))], "1 MiB");
     let services: Vec<String> = (0..65).map(|number| format!("  s{number}: {{image: redis}}\n")).collect();
     assert_error(&[("", &format!("services:\n{}", services.concat()))], "64 servers");
     assert_error(&[("redis.conf", "s\0a\0")], "UTF-16");

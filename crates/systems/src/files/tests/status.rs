@@ -30,7 +30,7 @@ fn postgresql_counts_only_what_can_take_over_and_the_weakest_commit() {
         ["standbys", "backups", "machines"].map(|name| reading.origin(name)),
         [Origin::Observed, Origin::Given, Origin::Assumed]
     );
-    assert_eq!(reading.assumptions(), ["separate machines", "manual failover"]);
+    assert_eq!(reading.assumptions(), ["separate machines", "less than a second of lag", "manual failover"]);
     for (archiver, mode) in [("true|wal-g", "on"), ("false|wal-g", "off"), ("true|", "off")] {
         assert_value(
             &[("", &postgresql("", &["archive_mode|on|", &format!("archiver|{archiver}")]))],
@@ -116,4 +116,53 @@ fn redis_passes_only_if_it_takes_writes_and_keeps_its_settings_after_a_restart()
     assert_gap(&[("", &status("used_memory:9\nmaxmemory:8\nmaxmemory_policy:noeviction\n"))], "present state");
     assert_gap(&[("", &status("aof_rewrite_in_progress:1\naof_last_rewrite_time_sec:-1\n"))], "may not be complete");
     assert_error(&[("", "\n")], "check that the command can connect");
+}
+
+#[test]
+fn a_standby_counts_only_if_it_has_reached_the_earlier_position_and_replies() {
+    let status =
+        |names, rows: &[&str]| format!("name|bytes|pg_sleep\nwal position|900|\n(1 row)\n{}", postgresql(names, rows));
+    let current = "standby|streaming async 0 10.0.0.2 900 8|a";
+    let reading = read(&[("", &status("", &[current]))]);
+    assert!(reading.gaps.is_empty() && reading.unknown_lag.is_none(), "{reading:?}");
+    for stale in ["standby|streaming async 0 10.0.0.3 899 0|b", "standby|streaming async  10.0.0.3 900 45|b"] {
+        assert_gap(&[("", &status("", &[stale]))], "present state");
+        assert_value(&[("", &status("", &[current, stale]))], "standbys", "1");
+    }
+    let awaited = "standby|streaming quorum 0 10.0.0.2 900 0|a";
+    let slow = "standby|streaming quorum 0 10.0.0.3 899 0|b";
+    let frozen = "standby|streaming quorum 0 10.0.0.3 899 9|b";
+    assert_eq!(read(&[("", &status("ANY 2 (*)", &[awaited, slow]))]).gaps, []);
+    assert_gap(&[("", &status("ANY 2 (*)", &[awaited, frozen]))], "present state");
+}
+
+#[test]
+fn a_secondary_counts_only_if_it_has_reached_the_earlier_position_and_replies() {
+    let status = |behind: i32, silent: i32| {
+        format!(
+            r#"{{"mongodVersion":"8.3.7","engine":"wiredTiger","primary":"a","up":["a","b","c"],
+            "lag":[{{"host":"b","behindMs":{behind},"silentMs":9}},{{"host":"c","behindMs":0,"silentMs":{silent}}}],
+            "config":{{"members":[{{"host":"a"}},{{"host":"b"}},{{"host":"c"}}]}}}}"#
+        )
+    };
+    let reading = read(&[("", &status(-900, 1_900))]);
+    assert!(reading.differences.is_empty() && reading.unknown_lag.is_none(), "{reading:?}");
+    assert_value(&[("", &status(35_000, 9))], "members", "2");
+    assert_gap(&[("", &status(35_000, 8_000))], "present state");
+}
+
+#[test]
+fn a_replica_of_redis_that_replies_can_still_lag() {
+    let info = |replica: u32, master: u32| {
+        format!("role:master\nslave0:ip=10.0.0.2,state=online,offset={replica},lag=0\nmaster_repl_offset:{master}\n")
+    };
+    let status = |earlier: &str, later: &str| {
+        read(&[("", &format!("{earlier}redis_version:8.8.0\nredis_mode:standalone\n{later}"))])
+    };
+    let busy = status(&info(400, 500), &info(600, 700));
+    assert!(busy.differences.is_empty() && busy.unknown_lag.is_none(), "{busy:?}");
+    assert_eq!(busy.configuration.text("replicas"), "1");
+    assert!(status(&info(100, 500), &info(200, 700)).differences[0].contains("Every replica lags"));
+    assert!(status("", &info(600, 700)).unknown_lag.is_some());
+    assert!(status("", &info(700, 700)).unknown_lag.is_none());
 }

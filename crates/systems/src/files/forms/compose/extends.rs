@@ -1,9 +1,9 @@
 //! Services that inherit from others.
 
 use super::NOT_MERGED;
-use crate::files::forms::container::{Container, REPLICA_WORDS};
+use crate::files::forms::container::{Container, REPLICA_WORDS, name_stem};
+use crate::files::forms::extract::Extract;
 use crate::files::forms::merge::Merger;
-use crate::files::forms::unit::Unit;
 use crate::files::syntax::yaml::{Item, Member, Node};
 
 const DEPTH_LIMIT: usize = 10;
@@ -32,7 +32,7 @@ pub(super) fn resolve(document: &Node, merger: &mut Merger) -> Node {
 }
 
 fn base_name(extends: Item<'_>) -> &str {
-    extends.any("service").unwrap_or(extends).text()
+    extends.find("service").unwrap_or(extends).text()
 }
 
 fn inherit(service: &Member, services: &[Member], depth: usize, merger: &mut Merger) -> Node {
@@ -62,12 +62,12 @@ fn without_tags(node: &Node) -> Node {
     }
 }
 
-/// Reports the services that still have `extends`, and that may be servers of the unit's system.
-pub(super) fn report_unresolved(services: Item, containers: &[Container], unit: &mut Unit) {
-    let system = unit.system;
-    let words = [SERVER_WORDS, REPLICA_WORDS, &[&system.name()[..4]]].concat();
+/// Reports the services that still have `extends`, and that may be servers of the extract's system.
+pub(super) fn report_unresolved(services: Item, containers: &[Container], extract: &mut Extract) {
+    let system = extract.system;
+    let words = [SERVER_WORDS, REPLICA_WORDS, &[name_stem(system)]].concat();
     for ((_, service), container) in services.members().zip(containers) {
-        let Some(extends) = service.any("extends") else { continue };
+        let Some(extends) = service.find("extends") else { continue };
         let base = base_name(extends);
         let is_client = CLIENT_WORDS.iter().any(|word| container.name.contains(word));
         let own_name = if is_client { "" } else { container.name };
@@ -76,9 +76,9 @@ pub(super) fn report_unresolved(services: Item, containers: &[Container], unit: 
             || words.iter().any(|word| names.contains(word))
             || containers.iter().any(|other| other.name == base && other.system() == Some(system));
         if container.system() == Some(system) || (container.image.is_missing() && may_be_server) {
-            unit.gap(extends.line, NOT_MERGED, None);
+            extract.gap(extends.line, NOT_MERGED, None);
         } else if container.image.is_missing() {
-            unit.warn(
+            extract.warn(
                 extends.line,
                 "This service inherits from another file, and is assumed not to be a database server.",
             );

@@ -10,28 +10,32 @@ mod redis;
 
 use self::chart::Chart;
 use self::keys::boolean;
-use super::container::{matches_any, program};
+use super::container::program;
+use super::extract::Extract;
 use super::image::Image;
 use super::merge::{Merger, Rule};
-use super::unit::Unit;
 use crate::files::file::File;
+use crate::files::names::Names;
 use crate::files::reading::FileError;
 use crate::files::syntax::yaml::{Item, Node};
-use crate::manager::HELM;
+use crate::manager::Manager;
 use crate::system::System;
 
 /// Keys that no server's own file has at this level.
-pub(super) const CHART_KEYS: &str = "image global architecture auth primary readReplicas master replica secondary sentinel controller \
-    broker arbiter replicaCount persistence commonConfiguration extraConfig overrideConfiguration fullnameOverride nameOverride enabled";
-const CURE: &str = "give the output of `helm template`, or ask the server";
+pub(super) const CHART_KEYS: Names = Names(
+    "image global architecture auth primary readReplicas master replica secondary sentinel controller broker \
+     arbiter replicaCount persistence commonConfiguration extraConfig overrideConfiguration fullnameOverride \
+     nameOverride enabled",
+);
+const CURE: &str = "give the output of `helm template`";
 
 fn systems() -> impl Iterator<Item = System> {
     System::LIST.iter().copied().filter(|system| *system != System::Patroni)
 }
 
 fn is_chart(values: Item) -> bool {
-    values.members().any(|(key, _)| matches_any(CHART_KEYS, key))
-        || values.any("replication/synchronousCommit replication/numSynchronousReplicas").is_some()
+    values.members().any(|(key, _)| CHART_KEYS.contains(key))
+        || values.first_of(&["replication/synchronousCommit", "replication/numSynchronousReplicas"]).is_some()
 }
 
 fn subcharts(root: Item) -> impl Iterator<Item = System> {
@@ -42,11 +46,11 @@ pub(super) fn has_chart(root: Item) -> bool {
     is_chart(root) || subcharts(root).next().is_some()
 }
 
-pub(super) fn units<'a>(
+pub(super) fn extracts<'a>(
     file: &'a File<'a>,
     documents: &[Node],
     wanted: Option<System>,
-) -> Result<Vec<Unit<'a>>, FileError> {
+) -> Result<Vec<Extract<'a>>, FileError> {
     let mut merger = Merger::new(|_| Rule::Merge);
     let merged = merger.merge_all(documents);
     let root = Item::root(&merged);
@@ -55,27 +59,27 @@ pub(super) fn units<'a>(
     if let Some(item) = without_model.into_iter().find(is_enabled) {
         return Err(file.at(item.line).error("these are Helm values for repmgr or Galera, which have no model"));
     }
-    let chart = |system, values| Chart { values, unit: Unit::new(file, system, Some(HELM)) };
+    let chart = |system, values| Chart { values, extract: Extract::new(file, system, Some(Manager::Helm)) };
     let charts = match own_system(file, root, wanted) {
         Some(system) => vec![chart(system, root)],
         None => subcharts(root).map(|system| chart(system, root.get(system.name()))).collect(),
     };
-    let mut units: Vec<Unit> = charts.into_iter().filter(|chart| is_enabled(&chart.values)).map(read).collect();
-    if units.is_empty() {
+    let mut extracts: Vec<Extract> = charts.into_iter().filter(|chart| is_enabled(&chart.values)).map(read).collect();
+    if extracts.is_empty() {
         let problem = "these are Helm values, but they don't show an enabled chart of Bitnami";
-        return Err(file.error(format!("{problem}; name the system, {CURE}")));
+        return Err(file.error(format!("{problem}; name the system, {CURE}")).or_ask_server());
     }
-    for unit in &mut units {
-        merger.report(unit);
+    for extract in &mut extracts {
+        merger.report(extract);
         if documents.len() > file.segments.len().max(1) {
-            unit.gap(
+            extract.gap(
                 1,
                 "Some versions of Helm read only a file's first document. Give each as a file of its own.",
                 None,
             );
         }
     }
-    Ok(units)
+    Ok(extracts)
 }
 
 /// The system whose chart the top level is for.
@@ -92,28 +96,37 @@ fn own_system(file: &File, root: Item, wanted: Option<System>) -> Option<System>
 }
 
 fn has_distinctive_key(values: Item, system: System) -> bool {
-    let paths = match system {
-        System::PostgreSql => {
-            "readReplicas auth/postgresPassword auth/enablePostgresUser global/postgresql postgresqlPassword \
-             primary/extendedConfiguration replication/synchronousCommit"
-        }
-        System::Redis => "master sentinel commonConfiguration global/redis",
+    let paths: &[&str] = match system {
+        System::PostgreSql => &[
+            "readReplicas",
+            "auth/postgresPassword",
+            "auth/enablePostgresUser",
+            "global/postgresql",
+            "postgresqlPassword",
+            "primary/extendedConfiguration",
+            "replication/synchronousCommit",
+        ],
+        System::Redis => &["master", "sentinel", "commonConfiguration", "global/redis"],
         System::MongoDb if values.get("architecture").text() == "replicaset" => return true,
-        System::MongoDb => "arbiter replicaSetName auth/replicaSetKey",
-        System::Kafka => {
-            "kraft controller/controllerOnly listeners/interbroker extraConfigYaml defaultReplicationFactor"
-        }
+        System::MongoDb => &["arbiter", "replicaSetName", "auth/replicaSetKey"],
+        System::Kafka => &[
+            "kraft",
+            "controller/controllerOnly",
+            "listeners/interbroker",
+            "extraConfigYaml",
+            "defaultReplicationFactor",
+        ],
         _ => return false,
     };
-    values.any(paths).is_some()
+    values.first_of(paths).is_some()
 }
 
-fn read<'a>(mut chart: Chart<'_, 'a>) -> Unit<'a> {
+fn read<'a>(mut chart: Chart<'_, 'a>) -> Extract<'a> {
     chart
-        .unit
+        .extract
         .warn(chart.values.line, "These are read as the values of Bitnami's chart, with its defaults for the rest.");
-    read_image(chart.values.get("image"), &mut chart.unit);
-    match chart.unit.system {
+    read_image(chart.values.get("image"), &mut chart.extract);
+    match chart.extract.system {
         System::PostgreSql | System::Patroni => postgresql::read(&mut chart),
         System::MySql | System::MariaDb => mysql::read(&mut chart),
         System::Redis => redis::read(&mut chart),
@@ -122,20 +135,21 @@ fn read<'a>(mut chart: Chart<'_, 'a>) -> Unit<'a> {
         System::Etcd => peers::etcd(&mut chart),
         System::Cassandra => peers::cassandra(&mut chart),
     }
-    chart.unit
+    chart.extract
 }
 
-fn read_image(image: Item, unit: &mut Unit) {
-    let system = unit.system;
-    if let Some(repository) = image.any("repository")
+fn read_image(image: Item, extract: &mut Extract) {
+    let system = extract.system;
+    if let Some(repository) = image.find("repository")
         && !(repository.text().contains("bitnami") && repository.text().ends_with(system.name()))
     {
         let title = system.title();
-        unit.refuse(repository.line, &format!("these are Helm values, but not of Bitnami's chart for {title}; {CURE}"));
+        let message = format!("these are Helm values, but not of Bitnami's chart for {title}; {CURE}");
+        extract.refusal.get_or_insert(extract.file.at(repository.line).refusal(message).or_ask_server());
     }
-    keys::report_unknown(image, "registry repository tag pullPolicy pullSecrets debug", unit);
+    keys::report_unknown(image, &[Names("registry repository tag pullPolicy pullSecrets debug")], extract);
     let tag = image.get("tag");
     if !tag.is_empty() {
-        Image::new(&format!("bitnami/{}:{}", system.name(), tag.text())).read(tag.line, unit);
+        Image::new(&format!("bitnami/{}:{}", system.name(), tag.text())).read(tag.line, extract);
     }
 }

@@ -1,12 +1,14 @@
-//! What one file of another form says about one system.
+//! What was extracted for one system from a file that its server doesn't read, such as a status or a Compose file.
 
-use std::fmt::Write as _;
+use std::str::FromStr;
 
 use crate::files::collector::Collector;
 use crate::files::file::{File, Priority};
 use crate::files::reading::FileError;
+use crate::files::syntax::listing::{self, Row};
 use crate::files::syntax::yaml::Item;
 use crate::files::{ignored, kafka};
+use crate::manager::Manager;
 use crate::system::System;
 
 /// How far below its key a value's words are looked for.
@@ -20,28 +22,48 @@ struct Part {
     lines: Vec<usize>,
 }
 
-enum Finding {
-    /// A key and the value that it gives to a setting.
-    Given(&'static str, &'static str, String),
+struct Finding {
+    line: usize,
+    kind: FindingKind,
+}
+
+enum FindingKind {
+    /// A key gives a value to a setting.
+    Given {
+        key: &'static str,
+        setting: &'static str,
+        value: String,
+    },
     /// A value that the file only suggests.
-    Suggested(&'static str, String),
+    Suggested {
+        setting: &'static str,
+        value: String,
+    },
     Warning(String),
-    Gap(String, Option<&'static str>),
+    Gap {
+        sentence: String,
+        setting: Option<&'static str>,
+    },
     /// A gap that a server's status can't close.
     Storage(String),
     /// What a server does, where its settings suggest otherwise.
     Difference(String),
 }
 
-pub(in crate::files) struct Unit<'a> {
+pub(in crate::files) struct Extract<'a> {
     pub file: &'a File<'a>,
     pub system: System,
     /// What writes the servers' own files.
-    pub manager: Option<&'static str>,
-    /// That of the settings which it writes.
+    pub manager: Option<Manager>,
+    /// The priority of the settings that it writes.
     pub priority: Priority,
     /// Only a server's status has it.
     pub observed_version: Option<String>,
+    pub image_version: Option<u8>,
+    /// Why the status doesn't show the replicas' lag.
+    pub unknown_lag: Option<&'static str>,
+    /// What else limits an answer from this status.
+    pub limits: Vec<&'static str>,
     /// The lines that were read under another name than their setting's.
     pub used_lines: Vec<usize>,
     /// The line of the first container, if it loads no file of settings.
@@ -50,43 +72,40 @@ pub(in crate::files) struct Unit<'a> {
     pub refusal: Option<FileError>,
     given_lines: Vec<&'a str>,
     parts: Vec<Part>,
-    findings: Vec<(usize, Finding)>,
+    findings: Vec<Finding>,
 }
 
-/// The unit of a system, which is added if there is none.
-pub(super) fn unit_of<'u, 'a>(
-    units: &'u mut Vec<Unit<'a>>,
+/// The extract of a system, which is added if there is none.
+pub(super) fn extract_of<'u, 'a>(
+    extracts: &'u mut Vec<Extract<'a>>,
     file: &'a File<'a>,
     system: System,
-    manager: &'static str,
-) -> &'u mut Unit<'a> {
-    let index = units.iter().position(|unit| unit.system == system).unwrap_or_else(|| {
-        units.push(Unit::new(file, system, Some(manager)));
-        units.len() - 1
+    manager: Manager,
+) -> &'u mut Extract<'a> {
+    let index = extracts.iter().position(|extract| extract.system == system).unwrap_or_else(|| {
+        extracts.push(Extract::new(file, system, Some(manager)));
+        extracts.len() - 1
     });
-    &mut units[index]
+    &mut extracts[index]
 }
 
-impl<'a> Unit<'a> {
-    pub fn new(file: &'a File<'a>, system: System, manager: Option<&'static str>) -> Self {
-        let (used_lines, parts, findings) = Default::default();
-        let given_lines = file.text.lines().collect();
-        let priority = Priority::Option;
-        let observed_version = None;
-        let loads_no_file = None;
-        let refusal = None;
+impl<'a> Extract<'a> {
+    pub fn new(file: &'a File<'a>, system: System, manager: Option<Manager>) -> Self {
         Self {
             file,
             system,
             manager,
-            priority,
-            observed_version,
-            used_lines,
-            loads_no_file,
-            refusal,
-            given_lines,
-            parts,
-            findings,
+            priority: Priority::Option,
+            observed_version: None,
+            image_version: None,
+            unknown_lag: None,
+            limits: Vec::new(),
+            used_lines: Vec::new(),
+            loads_no_file: None,
+            refusal: None,
+            given_lines: file.text.lines().collect(),
+            parts: Vec::new(),
+            findings: Vec::new(),
         }
     }
 
@@ -106,34 +125,57 @@ impl<'a> Unit<'a> {
                 self.parts.push(Part { name: name.to_owned(), priority, text: String::new(), lines: Vec::new() });
                 self.parts.len() - 1
             });
-        let _ = writeln!(self.parts[index].text, "{}", text.replace(['\n', '\r'], " "));
-        self.parts[index].lines.push(line);
+        let part = &mut self.parts[index];
+        part.text.push_str(&text.replace(['\n', '\r'], " "));
+        part.text.push('\n');
+        part.lines.push(line);
     }
 
     /// Adds a value that is a whole file.
     pub fn embed(&mut self, name: &str, value: Item) {
-        value
-            .text()
-            .lines()
-            .zip(value.first_line()..)
-            .for_each(|(text, line)| self.push(name, Priority::File, line, text));
+        for (line, text) in (value.first_line()..).zip(value.text().lines()) {
+            self.push(name, Priority::File, line, text);
+        }
     }
 
     /// Whether the system's reader has a use for a key.
     pub fn knows(&self, key: &str) -> bool {
         let key = if self.system == System::Kafka { kafka::without_prefix(key) } else { key };
         let is_plain = key.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"._-".contains(&letter));
-        is_plain
-            && (self.system.setting_name(key).is_some_and(|_| key != "version")
-                || ignored::find(self.system, key).is_some())
+        let is_setting = key != "version" && self.system.setting_name(key).is_some();
+        is_plain && (is_setting || ignored::find(self.system, key).is_some())
     }
 
     /// Adds a setting that overrides the files.
     pub fn set(&mut self, line: usize, key: &str, value: &str) {
-        self.write(if self.system == System::Kafka { "server.properties" } else { "options" }, line, key, value);
+        self.write(if self.system == System::Kafka { kafka::BROKER_FILE } else { "options" }, line, key, value);
     }
 
-    /// The same in the file with this name.
+    pub fn set_all(&mut self, rows: &[Row]) {
+        for row in rows {
+            self.set(row.line, row.key, row.value);
+        }
+    }
+
+    /// Reports a listing that lacks one of the settings that decide most.
+    pub fn require(&mut self, rows: &[Row], settings: &[&'static str]) {
+        for name in settings.iter().filter(|name| listing::find(rows, name).is_none()) {
+            let sentence = format!("The listing lacks `{name}`, so its default was used. Give all settings.");
+            self.gap(1, &sentence, Some(name));
+        }
+    }
+
+    /// The number in a row of a status. Any other value is reported.
+    pub fn parse<T: FromStr>(&mut self, row: Option<Row>) -> Option<T> {
+        let row = row?;
+        let Ok(number) = row.value.parse() else {
+            self.gap(row.line, "A number was expected here. Give the status command's output unchanged.", None);
+            return None;
+        };
+        Some(number)
+    }
+
+    /// Adds a setting to the file with this name, in the system's syntax.
     pub fn write(&mut self, name: &str, line: usize, key: &str, value: &str) {
         if !self.knows(key) && key != "initial-cluster" {
             return;
@@ -160,39 +202,32 @@ impl<'a> Unit<'a> {
     }
 
     pub fn give(&mut self, line: usize, key: &'static str, name: &'static str, value: impl ToString + Copy) {
-        self.findings.push((line, Finding::Given(key, name, value.to_string())));
+        self.findings.push(Finding { line, kind: FindingKind::Given { key, setting: name, value: value.to_string() } });
     }
 
     pub fn suggest(&mut self, line: usize, name: &'static str, value: impl ToString + Copy) {
-        self.findings.push((line, Finding::Suggested(name, value.to_string())));
+        self.findings.push(Finding { line, kind: FindingKind::Suggested { setting: name, value: value.to_string() } });
     }
 
     pub fn warn(&mut self, line: usize, sentence: &str) {
-        self.findings.push((line, Finding::Warning(sentence.to_owned())));
+        self.findings.push(Finding { line, kind: FindingKind::Warning(sentence.to_owned()) });
     }
 
     pub fn gap(&mut self, line: usize, sentence: &str, setting: Option<&'static str>) {
-        self.findings.push((line, Finding::Gap(sentence.to_owned(), setting)));
+        self.findings.push(Finding { line, kind: FindingKind::Gap { sentence: sentence.to_owned(), setting } });
     }
 
     pub fn storage_gap(&mut self, line: usize, sentence: &str) {
-        self.findings.push((line, Finding::Storage(sentence.to_owned())));
+        self.findings.push(Finding { line, kind: FindingKind::Storage(sentence.to_owned()) });
     }
 
-    pub fn differ(&mut self, sentence: &str) {
-        self.findings.push((1, Finding::Difference(sentence.to_owned())));
-    }
-
-    pub fn differences(&self) -> impl Iterator<Item = String> {
-        self.findings.iter().filter_map(|(_, finding)| match finding {
-            Finding::Difference(sentence) => Some(sentence.clone()),
-            _ => None,
-        })
+    pub fn difference(&mut self, sentence: &str) {
+        self.findings.push(Finding { line: 1, kind: FindingKind::Difference(sentence.to_owned()) });
     }
 
     pub fn refuse(&mut self, line: usize, message: &str) {
         let place = self.file.at(line);
-        self.refusal.get_or_insert_with(|| FileError { line: Some(place.line), ..place.source.error(message) });
+        self.refusal.get_or_insert_with(|| place.refusal(message));
     }
 
     /// A number of servers, or `default` if the item doesn't exist.
@@ -227,18 +262,20 @@ impl<'a> Unit<'a> {
     /// `is_observed` tells whether a server's status is among the input.
     pub fn report(&self, is_observed: bool, collector: &mut Collector) -> Result<(), FileError> {
         let file = File { priority: self.priority, ..self.file.clone() };
-        for (line, finding) in &self.findings {
+        collector.limits.extend(&self.limits);
+        for Finding { line, kind } in &self.findings {
             let place = file.at(*line);
-            match finding {
-                Finding::Gap(..) if is_observed && self.manager.is_some() && !self.is_live() => {}
-                Finding::Storage(sentence) => collector.gap(place, sentence, None),
-                Finding::Difference(sentence) => collector.note(sentence.clone()),
-                Finding::Given(key, name, value) => collector.give(place, key, name, value.as_str())?,
-                Finding::Suggested(name, value) => {
-                    collector.estimate(name, value.as_str()).map_err(|error| place.error(error.message))?;
+            match kind {
+                // The status shows the settings that a container or a chart leaves in doubt.
+                FindingKind::Gap { .. } if is_observed && self.manager.is_some() && !self.is_live() => {}
+                FindingKind::Storage(sentence) => collector.gap(place, sentence, None),
+                FindingKind::Difference(sentence) => collector.difference(sentence),
+                FindingKind::Given { key, setting, value } => collector.give(place, key, setting, value.as_str())?,
+                FindingKind::Suggested { setting, value } => {
+                    collector.estimate(setting, value.as_str()).map_err(|error| place.error(error.message))?;
                 }
-                Finding::Warning(sentence) => collector.warn(place, sentence),
-                Finding::Gap(sentence, setting) => collector.gap(place, sentence, *setting),
+                FindingKind::Warning(sentence) => collector.warn(place, sentence),
+                FindingKind::Gap { sentence, setting } => collector.gap(place, sentence, *setting),
             }
         }
         Ok(())
