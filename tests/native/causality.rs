@@ -279,7 +279,7 @@ fn a_synchronous_ack_has_all_replicas_in_its_past() {
     write(&mut session, "two");
     run(&mut session, 200);
     let found = causality(&session).finding(&session, last(&session, is_ok).id);
-    assert_eq!(found.details, ["S2 and S3 had v2 on disk before the ack was sent, in addition to S1."]);
+    assert_eq!(found.details, ["S2 and S3 had v2 on disk before the ack was sent."]);
 }
 
 #[test]

@@ -108,7 +108,8 @@ fn remedy(design: &str, plan: &str) -> Remedy {
 #[test]
 fn a_remedy_says_if_the_same_faults_can_still_lose_a_write() {
     let plan = "files = [{ name = 'a', text = 'one', copies = 'one server S1' }]\nat = [{ time = '1 s', kill = 'S1' }]";
-    let warns = |acks| remedy(&format!("protocol.acks = '{acks}'"), plan).sentence.contains("can still lose a write");
+    let warns =
+        |acks| remedy(&format!("protocol.acks = '{acks}'"), plan).confirmation.contains("can still lose a write");
     assert_eq!([warns("all"), warns("none")], [false, true]);
 }
 

@@ -217,7 +217,7 @@ fn a_loss_that_breaks_no_invariant_is_reported_as_not_guaranteed() {
     let session = run_until(start(ASYNCHRONOUS, &[&LONE_DELETION[..], &[(250, r#"kill = "S1""#)]].concat()), 240);
     assert_eq!(session.ledger().unpromised_loss(), None);
     let clause = run_until(session, 4_000).ledger().unpromised_loss();
-    assert_eq!(clause.unwrap(), "this policy does not guarantee that the deletion of a will survive these faults");
+    assert_eq!(clause.unwrap(), "this policy does not guarantee that the deletion of a survives");
 }
 
 #[test]

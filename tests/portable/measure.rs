@@ -154,11 +154,11 @@ fn failover_time_is_detection_plus_election() {
     let heard = beats.map(|event| event.at).max().expect("S1 sent heartbeats");
     let silence = suspected.since(heard);
     assert!((Span::from_millis(160)..=Span::from_millis(210)).contains(&silence), "{silence:?} of silence");
-    let told = session
+    let first_ack = session
         .events()
         .iter()
         .find(|event| matches!(event.kind, EventKind::OperationDone { .. }) && event.at > crashed);
-    assert_eq!(failover.first_acknowledged, told.map(|event| event.at));
+    assert_eq!(failover.first_acknowledged, first_ack.map(|event| event.at));
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -51,7 +51,11 @@ fn draft(_: u64, pace: Pace, stream: &mut Stream) -> Draft {
     let switches = ["send_after_sync", "visible_before_ack", "serve_unconfirmed", "keep_diverged"]
         .map(|name| format!("{name} = true\n"));
     let times = [format!("write_delay = {}\n", pace.time(50)), format!("step_down_after = {}\n", pace.time(300))];
-    policy.extend(switches.into_iter().chain(times).filter(|_| stream.below(3) == 0));
+    for setting in switches.into_iter().chain(times) {
+        if stream.below(3) == 0 {
+            policy.push_str(&setting);
+        }
+    }
     let sections = format!(
         "[protocol]\nacks = {}\nwindow = 8\nresend_after = {}\ndrop_after = {}\n{policy}sync = {}\n{client}\n{client}\nacks = {}\nack_when = '{}'",
         pick(stream, &acks),

@@ -58,8 +58,10 @@ fn row(configuration: &Configuration, failure: DatabaseFailure) -> Option<Databa
 /// None if it loses one without any fault, as under last writer wins.
 fn searched(session: &Session, kind: SearchFault) -> Option<bool> {
     let mut settings = SearchSettings::default();
-    (settings.goals, settings.kinds) = (vec![SearchGoal::LostWrite], Some(vec![kind, SearchFault::Delay]));
-    (settings.faults, settings.schedules) = (SearchSettings::FAULTS_LIMIT, 1);
+    settings.goals = vec![SearchGoal::LostWrite];
+    settings.kinds = Some(vec![kind, SearchFault::Delay]);
+    settings.faults = SearchSettings::FAULTS_LIMIT;
+    settings.schedules = 1;
     let found = session.search(settings).expect("the settings fit").counterexample;
     found.map_or(Some(false), |found| (found.faults > 0).then_some(true))
 }
@@ -116,8 +118,10 @@ fn the_audit_calls_no_fault_survived_with_which_the_search_loses_a_write() {
         let survived = audited(&session).survived;
         for kind in [SearchFault::DiskLoss, SearchFault::PowerCut] {
             let mut settings = SearchSettings::default();
-            (settings.goals, settings.kinds) = (vec![SearchGoal::LostWrite], Some(vec![kind]));
-            (settings.faults, settings.schedules) = (1, 100);
+            settings.goals = vec![SearchGoal::LostWrite];
+            settings.kinds = Some(vec![kind]);
+            settings.faults = 1;
+            settings.schedules = 100;
             let Some(found) = session.search(settings).expect("the settings fit").counterexample else { continue };
             let commands: Vec<Command> = found.scenario.plan.iter().map(|timed| timed.command.clone()).collect();
             let is_used = |fault: &&Fault| fault.commands_in(&session).iter().all(|command| commands.contains(command));

@@ -131,13 +131,13 @@ fn under_failover_rules() {
 fn dropping_a_copy_before_its_replacement_exists_is_caught() {
     use replicarium::replication::mutation::Mutation;
 
-    use super::mutations::complaint;
+    use super::mutations::violation;
     use super::options::Options;
 
     // Without a ring and without removals, only `SetCopies` makes a copy surplus.
     let is_suited = |run: &Options| run.placement == PLACEMENT && !run.targeted.membership;
     let mut runs = (0..1_000).map(|seed| Options::draw(Family::CopiesDisks, seed)).filter(is_suited);
-    let caught = runs.find(|run| complaint(run, Mutation::TrimEarly) == Some("acknowledged-is-kept"));
+    let caught = runs.find(|run| violation(run, Mutation::TrimEarly) == Some("acknowledged-is-kept"));
     let caught = caught.expect("some run loses a write");
     println!("seed {}", caught.seed);
     super::seeds::passed(&caught);

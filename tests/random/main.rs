@@ -27,6 +27,7 @@ mod leaderless;
 mod linearizable;
 mod links;
 mod majority;
+mod metrics;
 mod model;
 #[cfg(feature = "mutations")]
 mod mutations;

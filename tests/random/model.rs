@@ -345,7 +345,9 @@ impl Model {
         }
         // After a full copy, the model can't know whether the earlier entries are still on this disk.
         let is_sure = log.jumps == 0 || expected.is_some();
-        if let Some((before, _)) = before.filter(|_| is_sure) {
+        if let Some((before, _)) = before
+            && is_sure
+        {
             let known = *self.predecessors.entry(place).or_insert(before);
             if known != before {
                 let detail = format!("before {place:?} comes epoch {known} and on {server} epoch {before}");
@@ -365,8 +367,10 @@ impl Model {
         let is_near = |(other, _): &(u64, Epoch)| index.abs_diff(*other) <= 64;
         // After a full copy, the modelled log may still have entries that the copy replaced.
         let is_in_this_log = |(other, epoch): &(u64, Epoch)| self.epoch_before(place, *other) == Some(*epoch);
-        let again = again.filter(is_near).filter(is_in_this_log).filter(|_| self.has_key(operation));
-        if let Some((other, _)) = again {
+        let again = again.filter(is_near).filter(is_in_this_log);
+        if let Some((other, _)) = again
+            && self.has_key(operation)
+        {
             return failure("a-key-is-done-once", format!("{operation} is at {other} and {index} on {server}"));
         }
         Ok(())
@@ -411,7 +415,7 @@ impl Model {
         version: Version,
     ) -> Result<(), Failure> {
         if !self.versions.get(&(file, version)).is_some_and(|operations| operations.contains(&operation)) {
-            return failure("what-is-told-was-done", format!("{operation} was told to have made {version}"));
+            return failure("what-is-told-was-done", format!("{operation} was acknowledged as {version}"));
         }
         let deletes = kind == OperationKind::Delete;
         let of_group = |group: GroupId| (group, Epoch(0))..=(group, Epoch(u64::MAX));

@@ -40,7 +40,7 @@ const DRAWN: [(Mutation, &str); 21] = [
     (Mutation::FollowReplaced, A_DEBUG_ASSERTION),
     (Mutation::LedgerIgnoresCuts, verdicts::CHECK),
 ];
-/// The same for chains. Only a state machine test shows that a new disk is refused: see `chain/tests.rs`.
+/// The rules of chains that random runs test. Only a state machine test shows that a new disk is refused: see `chain/tests.rs`.
 const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
     (Mutation::SkipFencing, "acknowledged-is-kept"),
     (Mutation::AckBeforeDisk, "ack-means-what-it-says"),
@@ -57,7 +57,7 @@ const DRAWN_OF_CHAINS: [(Mutation, &str); 9] = [
 const A_DEBUG_ASSERTION: &str = "a debug assertion";
 
 /// The check that fails in a run with this mutation.
-pub fn complaint(options: &Options, mutation: Mutation) -> Option<&'static str> {
+pub fn violation(options: &Options, mutation: Mutation) -> Option<&'static str> {
     break_on_purpose(Some(mutation));
     let outcome = std::panic::catch_unwind(|| generate(options).failure);
     break_on_purpose(None);
@@ -70,7 +70,7 @@ fn caught(families: [Family; 3], mutation: Mutation, by: &str) -> Option<(Family
         for family in families {
             let options = Options::draw(family, seed);
             // A run that also fails without the mutation proves nothing.
-            if complaint(&options, mutation) == Some(by) && generate(&options).failure.is_none() {
+            if violation(&options, mutation) == Some(by) && generate(&options).failure.is_none() {
                 return Some((family, seed + 1));
             }
         }
@@ -83,7 +83,7 @@ fn regression_seeds_fail_without_their_rule() {
     let mut wrong = Vec::new();
     for (family, seed, needed) in FAILED {
         let Some((mutation, by)) = needed else { continue };
-        let found = complaint(&Options::draw(family, seed), mutation);
+        let found = violation(&Options::draw(family, seed), mutation);
         if found != Some(by) {
             wrong.push(format!("{} {seed} without {mutation:?}: {found:?} and not {by}", family.name()));
         }
@@ -97,12 +97,12 @@ fn every_directed_run_needs_its_rule() {
     for run in directed::runs() {
         let mutation = run.mutation;
         let noticed_by = run.noticed_by;
-        if let Some(complaint) = run.complaint(None) {
-            wrong.push(format!("{mutation:?}: with the rule in place {complaint:?}"));
+        if let Some(violation) = run.violation(None) {
+            wrong.push(format!("{mutation:?}: with the rule in place {violation:?}"));
         }
-        match run.complaint(Some(mutation)) {
+        match run.violation(Some(mutation)) {
             Some((check, _)) if check == noticed_by => println!("| `{mutation:?}` | `{check}` | directed | 1 |"),
-            complaint => wrong.push(format!("{mutation:?}: {noticed_by} should complain, and not {complaint:?}")),
+            violation => wrong.push(format!("{mutation:?}: {noticed_by} should complain, and not {violation:?}")),
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -23,7 +23,7 @@ pub enum Family {
     Calm,
     /// Any number of crashes, pauses, cuts and bad links, but no lost disks. Only durable policies are drawn.
     Crashes,
-    /// The same, plus one lost disk at a time while the cluster is healthy.
+    /// Like `Crashes`, plus one lost disk at a time while the cluster is healthy.
     Disks,
     /// Any policy and any faults.
     Anything,
@@ -47,7 +47,7 @@ pub enum Family {
     CopiesDisks,
     /// Anything, while the numbers of copies change.
     CopiesAnything,
-    /// The same, with chains.
+    /// Like `CopiesAnything`, with chains.
     CopiesChains,
 }
 
@@ -129,9 +129,9 @@ pub struct Targeted {
 pub enum Operator {
     /// Never promotes. Restarts crashed servers, sometimes with a slow disk.
     Never,
-    /// The same, but promotes the most up-to-date server some time after the primary fails.
+    /// Restarts crashed servers, and promotes the most up-to-date server some time after the primary fails.
     Late,
-    /// The same, but promotes any server at any time.
+    /// Restarts crashed servers, and promotes any server at any time.
     Wrongly,
 }
 
@@ -281,7 +281,9 @@ fn policy(stream: &mut Stream, family: Family, least_copies: usize) -> Policy {
     // Keep the order of these draws, or every seed gives a different run.
     let own = &mut policy.primary_replica;
     let control = &mut policy.control;
-    (own.acks, own.ack_when, own.when_short) = (acks, ack_when, when_short);
+    own.acks = acks;
+    own.ack_when = ack_when;
+    own.when_short = when_short;
     own.window = pick(stream, &[1, 1, 2, 4, 8]);
     own.min_in_sync = if one_in(stream, 4) { least_copies.min(2) } else { 1 };
     control.failover = if any && one_in(stream, 8) { Failover::Manual } else { Failover::Automatic };

@@ -37,7 +37,7 @@ impl Pace {
         format!("\"{}\"", exact_span(self.stretch(Span::from_millis(milliseconds))))
     }
 
-    /// The same for a periodic task, which may never run.
+    /// The interval of a periodic task, which may never run.
     pub fn period(self, milliseconds: Option<u64>) -> String {
         milliseconds.map_or_else(|| "\"never\"".to_owned(), |milliseconds| self.time(milliseconds))
     }

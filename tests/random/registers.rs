@@ -116,9 +116,7 @@ impl Registers {
         }
         let is_refused = |change: &&Operation| matches!(change.response, Some((_, Response::Refused)));
         if promised.refusals_are_final && found.is_some() && sources.iter().all(is_refused) {
-            return Some(format!(
-                "{id} found \"{what}\" in {file}, and whoever asked for that was told that nothing was done"
-            ));
+            return Some(format!("{id} found \"{what}\" in {file}, although that write was refused"));
         }
         let is_current = match request {
             Request::Read => promised.current >= Current::AtPrimary,

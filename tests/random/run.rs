@@ -128,8 +128,8 @@ impl Runner {
                 OutcomeView::Unknown | OutcomeView::Pending => Response::Nothing,
             };
             let promised = self.given.promised(&self.options, self.is_at_rest);
-            if let Some(complaint) = self.registers.on_response(operation.id, response, ended, promised) {
-                return failure("clients-can-rely-on-it", complaint);
+            if let Some(violation) = self.registers.on_response(operation.id, response, ended, promised) {
+                return failure("clients-can-rely-on-it", violation);
             }
         }
         Ok(())
@@ -253,7 +253,8 @@ fn both_phases(
 fn draw_phase_one(runner: &mut Runner, commands: &mut Vec<TimedCommand>) -> Result<(), Failure> {
     let options = runner.options.clone();
     let stream = |number: u64| Streams::new(options.seed).stream(Purpose::Chaos, (number, options.family as u64));
-    let (mut stream, mut operator) = (stream(u64::MAX - 1), stream(u64::MAX - 6));
+    let mut operator = stream(u64::MAX - 6);
+    let mut stream = stream(u64::MAX - 1);
     let files: Vec<String> = FILES.iter().map(|file| (*file).to_owned()).collect();
     let scaled =
         |timed: TimedCommand| TimedCommand { at: Time::ZERO + options.scale.of(timed.at.since(Time::ZERO)), ..timed };

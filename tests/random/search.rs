@@ -13,7 +13,8 @@ fn search(design: &str, goals: &[SearchGoal], lost_disks: usize, schedules: u64)
     let text = format!("version = 2\n{design}\n[[files]]\nname = \"notes.txt\"\ntext = \"one\"\n");
     let scenario = Arc::new(Scenario::parse("design.toml", &text).expect("it is valid"));
     let mut settings = SearchSettings::default();
-    (settings.goals, settings.lost_disks) = (goals.to_vec(), lost_disks);
+    settings.goals = goals.to_vec();
+    settings.lost_disks = lost_disks;
     settings.schedules = schedules * number_from_environment("REPLICARIUM_SEARCH_TIMES").unwrap_or(1);
     Search::new(&Session::new(&scenario, scenario.seed), settings).expect("the settings fit")
 }

@@ -25,7 +25,7 @@ pub fn for_each_seed(family: impl Draw, default_count: u64) {
     inspect_each_seed(family, default_count, |_| {});
 }
 
-/// The same. Unless only one seed or a tally is asked for, `inspect` sees the end of each run.
+/// Runs each seed of a family. Unless only one seed or a tally is asked for, `inspect` sees the end of each run.
 pub fn inspect_each_seed(family: impl Draw, default_count: u64, mut inspect: impl FnMut(&Session)) {
     if let Some(seed) = number_from_environment("REPLICARIUM_SEED") {
         return run(family, seed);

@@ -57,7 +57,9 @@ pub fn phase_two(runner: &mut Runner) -> Result<(), Failure> {
 /// If applying is slow and has a backlog, an update may become visible long after it is in every log.
 fn wait_until_converged(runner: &mut Runner) -> Result<(), Failure> {
     let deadline = runner.session.now() + runner.scaled(PATIENCE);
-    while let Some(violation) = runner.session.check_settled().first().filter(|_| !runner.model.rotted) {
+    while !runner.model.rotted
+        && let Some(violation) = runner.session.check_settled().first()
+    {
         if runner.session.now() >= deadline {
             return super::model::failure(violation.invariant.name(), violation.sentence.clone());
         }
@@ -87,7 +89,8 @@ pub fn heal(runner: &mut Runner, except: &BTreeSet<ServerId>) -> Result<(), Fail
         runner.give(Command::RestartCoordinator { node: node.id })?;
     }
     for server in view.servers.iter().filter(|server| !except.contains(&server.id)) {
-        let (server, zone) = (server.id, server.zone);
+        let zone = server.zone;
+        let server = server.id;
         runner.give(Command::SetDisk { server, condition: DiskCondition::default() })?;
         runner.give(Command::SkewClock { server, offset_us: 0, drift_ppm: 0 })?;
         runner.give(Command::Resume { server })?;

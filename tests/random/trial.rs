@@ -27,13 +27,13 @@ pub trait Trial: Clone + 'static {
     /// Its cluster and initial files, without any commands.
     fn scenario(&self) -> Scenario;
 
-    /// The same as the sections of a scenario file.
+    /// Its design, as the sections of a scenario file.
     fn sections(&self) -> String;
 
     /// Plays and judges the run that its seed gives.
     fn generate(&self) -> Outcome;
 
-    /// The same with other commands. Faults that they leave open are healed before the run is judged.
+    /// Repeats the run with other commands. Faults that they leave open are healed before the run is judged.
     fn replay(&self, commands: &[TimedCommand]) -> (Option<Session>, Option<Failure>);
 
     /// Whether simplified settings can still work.

@@ -59,7 +59,7 @@ impl Claim {
             Verdict::LostAcknowledged if self.has_earlier_loss => false,
             // A former primary may serve a copy that it will have to drop.
             Verdict::LostAcknowledged => {
-                is_acknowledged && !self.lists(CopyHealth::Fresh) && !self.row.reason.contains("discard it")
+                is_acknowledged && !self.lists(CopyHealth::Fresh) && !self.row.reason.contains("which is only on")
             }
             _ => is_acknowledged && !self.row.is_reachable,
         }
@@ -97,10 +97,10 @@ pub fn check(session: &Session) -> Result<(), Failure> {
     };
     let claims: Vec<Claim> = world.ledger().rows.into_iter().map(claim).collect();
     world.silence_clients();
-    let mut look = world.clone();
+    let mut copy = world.clone();
     let until = world.now() + world.settings().timing().units(FIRST_LOOK_UNITS);
-    let mut reads = Reads::start(&mut look, claims.iter());
-    while reads.step(&mut look, until) {}
+    let mut reads = Reads::start(&mut copy, claims.iter());
+    while reads.step(&mut copy, until) {}
     for (place, claim) in claims.iter().enumerate() {
         if reads.contradiction(place, claim).is_some()
             && let Some(contradiction) = examine(world.clone(), claim)
@@ -227,7 +227,7 @@ mod tests {
     use super::*;
 
     /// The check's result at the end of a plan, without and with a mutation of the ledger.
-    fn complaints(plan: &str, mutation: Mutation) -> [Option<String>; 2] {
+    fn violations(plan: &str, mutation: Mutation) -> [Option<String>; 2] {
         let head = "version = 2\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\nuntil = \"3 s\"\n";
         let text = format!("{head}files = [{{ name = \"a\", text = \"one\" }}]\n{plan}");
         let scenario = Scenario::parse("verdicts.toml", &text).unwrap_or_else(|error| panic!("{error}"));
@@ -235,16 +235,16 @@ mod tests {
         session.advance(session.start() + replicarium::sim::Span::from_millis(3_000));
         [None, Some(mutation)].map(|mutation| {
             break_on_purpose(mutation);
-            let complaint = check(&session).err().map(|failure| failure.detail);
+            let violation = check(&session).err().map(|failure| failure.detail);
             break_on_purpose(None);
-            complaint
+            violation
         })
     }
 
     #[test]
     fn a_ledger_that_ignores_cuts_is_caught() {
         let plan = r#"at = [{ time = "100 ms", partition = { side = ["S1"], direction = "into" } }]"#;
-        let [with_rule, without] = complaints(plan, Mutation::LedgerIgnoresCuts);
+        let [with_rule, without] = violations(plan, Mutation::LedgerIgnoresCuts);
         assert_eq!(with_rule, None);
         assert!(without.as_ref().is_some_and(|said| said.ends_with("no client gets an answer")), "{without:?}");
     }
@@ -258,7 +258,7 @@ at = [
   { time = "150 ms", delete = "a" },
   { time = "250 ms", kill = "S1" },
 ]"#;
-        let [with_rule, without] = complaints(plan, Mutation::LedgerIgnoresUndoneDeletions);
+        let [with_rule, without] = violations(plan, Mutation::LedgerIgnoresUndoneDeletions);
         assert_eq!(with_rule, None);
         assert!(without.as_ref().is_some_and(|said| said.ends_with("gets something else")), "{without:?}");
     }

@@ -139,6 +139,13 @@ fn no_fault_is_survived_that_harms_another_client_an_unsynced_write_or_one_in_me
 }
 
 #[test]
+fn a_master_that_restarts_empty_is_the_reason_for_a_loss() {
+    let report = singles(&cluster(&format!("{ONE_FILE}\nsystem = {{ name = 'redis', save = '', sentinels = 0 }}")));
+    let cause = "loses notes.txt because the master then lacks v1, and every server that follows it discards";
+    assert!(report.findings.iter().any(|finding| finding.sentence.contains(cause)), "{:#?}", sentences(&report));
+}
+
+#[test]
 fn a_primary_that_stepped_down_is_the_reason_for_an_outage() {
     let report = singles(&cluster(&format!("{ONE_FILE}\nsystem.name = 'patroni'")));
     let sentence = "Crashing the coordinator blocks reads of notes.txt because pg1 can't serve clients after it lost \
@@ -152,7 +159,7 @@ fn a_loss_says_what_a_restore_does_about_it() {
     let file = "files = [{ name = 'a', text = 'one', copies = 1 }]\ncluster.servers = 1";
     for (place, is_written, outcome) in [
         ("", false, "(a restore from vault brings it back)."),
-        ("", true, "(a restore from vault does not bring back the last write)."),
+        ("", true, "(a restore from vault does not bring back every write)."),
         (", server = 'S1'", false, "(no backup can be restored)."),
     ] {
         let mut session = cluster(&format!("{file}\nbackups = [{{ name = 'vault'{place} }}]"));

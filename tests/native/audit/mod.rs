@@ -3,6 +3,7 @@
 mod clients;
 mod in_flight;
 mod sites;
+mod summary;
 
 use std::sync::Arc;
 
@@ -323,11 +324,11 @@ fn a_stopped_audit_reports_what_it_skipped() {
     assert!(!report.is_complete);
     assert_eq!((report.singles_tried, report.pairs_tried), (2, 0));
     assert_eq!(report.notes.len(), 1);
-    assert!(report.notes[0].contains("The audit tried 10 of about 253 pairs"), "{:?}", report.notes);
+    assert!(report.notes[0].contains("The audit is limited to 10 of about 253 pairs"), "{:?}", report.notes);
     let narrow = AuditSettings { pairs: false, singles_limit: 4, ..AuditSettings::default() };
     let report = audited(&opened("three-copies"), narrow);
     assert_eq!((report.singles_tried, report.notes.len()), (4, 1));
-    assert!(report.notes[0].starts_with("The audit tried 4 of 23 single faults"), "{:?}", report.notes);
+    assert!(report.notes[0].starts_with("The audit is limited to 4 of 23 single faults"), "{:?}", report.notes);
 }
 
 #[test]

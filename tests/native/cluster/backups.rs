@@ -7,7 +7,7 @@ use replicarium::world::{BackupStatus, OutcomeView, RestoreFailure};
 
 use super::{FILE, assert_between, opened, played};
 
-const PROTOCOLS: [&str; 7] = [
+pub(super) const PROTOCOLS: [&str; 9] = [
     "",
     "policy.failover = 'manual'",
     "protocol.name = 'chain'",
@@ -15,11 +15,13 @@ const PROTOCOLS: [&str; 7] = [
     "protocol = { name = 'quorum', conflicts = 'version vectors' }",
     "protocol = { name = 'quorum', conflicts = 'last writer wins' }",
     "protocol = { name = 'erasure', data_shards = 2, parity_shards = 1 }",
+    "protocol = { name = 'multi-primary', resolution = 'siblings' }",
+    "protocol = { name = 'multi-primary', resolution = 'text' }",
 ];
 const DISASTER: &str = "kill S1; kill S2; kill S3; 100; restart S1; restart S2; restart S3";
 
 /// Runs typed commands and waits in milliseconds, separated by semicolons. Returns the first refusal.
-fn try_script(session: &mut Session, script: &str) -> Result<(), String> {
+pub(super) fn try_script(session: &mut Session, script: &str) -> Result<(), String> {
     for line in script.split("; ") {
         match line.parse() {
             Ok(ms) => session.advance(session.now() + Span::from_millis(ms)),
@@ -44,7 +46,7 @@ fn read(session: &mut Session, file: &str) -> Option<String> {
     content.map(|content| String::from_utf8_lossy(content.bytes()).into_owned())
 }
 
-fn assert_ledger(session: &Session, verdict: Verdict, words: &str) {
+pub(super) fn assert_ledger(session: &Session, verdict: Verdict, words: &str) {
     let row = &session.ledger().rows[0];
     assert!(row.verdict == verdict && row.reason.contains(words), "{row:?}\n{}", session.scenario().source);
 }
@@ -234,7 +236,7 @@ fn the_suggested_restore_brings_back_the_newest_version() {
 #[test]
 fn the_example_in_the_manual_meets_its_expectations() {
     let manual = include_str!("../../../docs/backups.md");
-    let example = manual.split("version = 2").nth(1).and_then(|rest| rest.split("```").next());
+    let example = manual.split("version = 2").nth(1).and_then(|rest| rest.split("$ replicarium").next());
     assert_eq!(losses(&played(example.expect("an example"))), (0, 1));
 }
 

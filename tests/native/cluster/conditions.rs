@@ -29,7 +29,7 @@ fn availability_leaves_out_the_initial_files() {
 }
 
 #[test]
-fn a_latency_that_was_never_measured_is_a_dash() {
+fn a_latency_that_was_never_measured_is_left_out() {
     let mut session = opened(FILE);
     for line in ["crash S1", "crash S2", "crash S3", "write a"] {
         let command = command_from_line(line, 0, ClientId(1));
@@ -37,6 +37,6 @@ fn a_latency_that_was_never_measured_is_a_dash() {
     }
     session.advance(session.now() + Span::from_millis(2_000));
     let rows = session.metrics().rows();
-    let median = rows.iter().find(|row| row.label == "Writes: latency, median").expect("a write was tried");
-    assert_eq!(median.value, "–");
+    assert!(rows.iter().any(|row| row.label == "Writes: availability"), "a write was tried");
+    assert!(rows.iter().all(|row| row.label != "Writes: latency, median"), "{rows:?}");
 }

@@ -10,6 +10,7 @@ mod line_ends;
 mod page_cache;
 mod power;
 mod timers;
+mod values;
 
 use std::sync::Arc;
 

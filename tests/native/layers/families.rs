@@ -33,8 +33,8 @@ fn only_the_protocols_and_the_released_views_name_a_family() {
     let sources = project();
     let is_exempt = |module: &[String]| module.first().is_some_and(|layer| layer == "replication");
     let outside = sources.iter().filter(|(module, _)| !is_exempt(module));
-    let complaints: Vec<String> = outside.flat_map(|(module, source)| questions(module, source)).collect();
-    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+    let violations: Vec<String> = outside.flat_map(|(module, source)| questions(module, source)).collect();
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 /// Whether a description has roles, quorums or shards is a question about its family in disguise.

@@ -112,8 +112,8 @@ fn read_project() -> Sources {
 fn there_are_no_import_cycles_and_no_upward_imports() {
     let sources = project();
     let arrows = arrows(sources);
-    let complaints: Vec<String> = arrows.cycles().into_iter().chain(arrows.upwards(&LAYERS)).collect();
-    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+    let violations: Vec<String> = arrows.cycles().into_iter().chain(arrows.upwards(&LAYERS)).collect();
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 #[test]

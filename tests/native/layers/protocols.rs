@@ -45,26 +45,26 @@ fn only_the_registry_names_a_protocol_outside_its_folder() {
     let protocols = listed(sources);
     assert!(protocols.len() >= 3, "only {} protocols were found", protocols.len());
     let all: Vec<_> = uses(sources).collect();
-    let mut complaints: Vec<String> = Vec::new();
+    let mut violations: Vec<String> = Vec::new();
     for Listed { name, settings, folder } in &protocols {
         let may_name =
             |module: &[String]| module.starts_with(folder) || module.starts_with(&REGISTRY.map(str::to_owned));
         let others = all.iter().filter(|one| one.of.starts_with(folder) && !may_name(one.by));
-        complaints.extend(others.map(ToString::to_string));
+        violations.extend(others.map(ToString::to_string));
         // The registry refers to protocols through a macro, so the cycle check would miss a protocol that imports it.
         let knowing =
             all.iter().filter(|one| one.by.starts_with(folder) && one.of.starts_with(&REGISTRY.map(str::to_owned)));
-        complaints.extend(knowing.map(ToString::to_string));
+        violations.extend(knowing.map(ToString::to_string));
         // The registry's enums have a variant for each protocol.
         for (module, source) in sources.iter().filter(|(module, _)| !may_name(module)) {
             let named = source.paths.iter().filter(|path| path[1..].contains(name));
-            complaints.extend(named.map(|path| format!("{} names {}", module.join("::"), path.join("::"))));
+            violations.extend(named.map(|path| format!("{} names {}", module.join("::"), path.join("::"))));
             if source.of_policy.contains(settings) {
-                complaints.push(format!("{} reads the settings of {name}", module.join("::")));
+                violations.push(format!("{} reads the settings of {name}", module.join("::")));
             }
         }
     }
-    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 /// Whether a string names a protocol's setting, and doesn't just use the same word in a sentence. It does if the name
@@ -83,10 +83,10 @@ fn names_setting(text: &str, name: &str) -> bool {
 
 /// A lesson's name, a JSON key and a CSS class that only look like settings, and the students' own code.
 const ALLOWED: [(&str, &str); 4] = [
-    ("course::built_in", "conflicts"),
+    ("course::catalog::built_in", "conflicts"),
     ("nines", "source"),
     ("player::view::examples", "source"),
-    ("course::code", "source"),
+    ("course::submission::code", "source"),
 ];
 
 #[test]
@@ -100,16 +100,16 @@ fn only_the_folder_of_a_protocol_names_its_settings() {
         module.first().is_none_or(|layer| layer != "systems")
             && !folders.iter().any(|folder| module.starts_with(folder))
     };
-    let mut complaints: Vec<String> = Vec::new();
+    let mut violations: Vec<String> = Vec::new();
     for (module, source) in sources.iter().filter(|(module, _)| is_outside(module)) {
         for text in &source.texts {
             let named = names
                 .iter()
                 .filter(|name| names_setting(text, name) && !ALLOWED.contains(&(module.join("::").as_str(), **name)));
-            complaints.extend(named.map(|name| format!("{} names {name}: {text}", module.join("::"))));
+            violations.extend(named.map(|name| format!("{} names {name}: {text}", module.join("::"))));
         }
     }
-    assert!(complaints.is_empty(), "\n{}", complaints.join("\n"));
+    assert!(violations.is_empty(), "\n{}", violations.join("\n"));
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn a_blind_write_creates_a_sibling_and_a_write_after_a_read_replaces_both() {
     assert_eq!(last_siblings(&session), ["mine", "yours"]);
     assert_eq!(
         row(&session).reason,
-        "2 concurrent writes are kept as siblings on S1, S2 and S3. Any one server can fail."
+        "2 concurrent writes are kept as siblings on S1, S2 and S3. Reads survive the failure of any one server."
     );
     let session = played(3, QUORUM, &plan, 1_000);
     assert_eq!(last_siblings(&session), [""; 0]);

@@ -4,6 +4,7 @@ mod behaviour;
 mod real_rows;
 mod real_servers;
 mod section;
+mod sentinel;
 mod settings;
 mod simulated;
 

@@ -97,6 +97,8 @@ fn the_comparison_notices_a_missing_rule() {
         (Postgresql, "any-1-promote-stale", "keep_diverged = false"),
         (Postgresql, "any-1-promoted-without-standby", "serve_unconfirmed = false"),
         (Postgresql, "off-lost-in-crash", "send_after_sync = false"),
+        (Redis, "sentinel-quorum-not-reached", "suspicion_quorum = 0"),
+        (Redis, "sentinel-quorum-above-majority", "suspicion_quorum = 2"),
         (Redis, "wait-times-out", "visible_before_ack = false"),
         (Redis, "sentinel-misses-quick-restart", "after_restart = 'elect'"),
     ] {

@@ -59,7 +59,8 @@ fn errors_name_their_line() {
 #[test]
 fn the_example_in_the_docs_plays_and_survives_variations_links_and_counterexamples() {
     let docs = include_str!("../../../docs/presets.md");
-    let example = docs.split("```toml\nversion = 2\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
+    let example =
+        docs.split("$ cat kafka.toml\nversion = 2\n").nth(1).and_then(|rest| rest.split("\n$ ").next()).unwrap();
     let base = scenario(example);
     let varied = base.varied(Some(1)).unwrap();
     assert_ne!(base.system(), varied.system());

@@ -23,6 +23,8 @@ fn every_protocol_loses_a_write_with_as_many_disks_as_its_contract_says() {
         ("min_in_sync = 3", 3, 3),
         ("acks = 1", 2, 2),
         ("acks = 1\nmin_in_sync = 3", 2, 2),
+        ("acks = 2\n[policy]\nstandbys = { any = ['S4', 'S5'] }", 3, 3),
+        ("acks = 1\n[policy]\nstandbys = { first = ['S5', 'S2'] }", 2, 2),
         ("name = 'chain'", 1, 1),
         ("name = 'raft'", 3, 3),
         ("name = 'quorum'", 2, 2),

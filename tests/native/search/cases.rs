@@ -21,7 +21,8 @@ pub fn session(design: &str) -> Session {
 
 pub fn looking_for(goal: SearchGoal, lost_disks: usize) -> SearchSettings {
     let mut settings = SearchSettings::default();
-    (settings.goals, settings.lost_disks) = (vec![goal], lost_disks);
+    settings.goals = vec![goal];
+    settings.lost_disks = lost_disks;
     settings
 }
 

@@ -262,6 +262,29 @@ fn a_remedy_names_each_cost_once() {
     let answer = DatabaseSearch::new(&configuration).and_then(DatabaseSearch::finish).expect("an answer");
     let remedy = row(&answer, PrimaryDestroyed).remedy.as_ref().expect("a remedy");
     assert_eq!((remedy.lines.len(), remedy.cost.matches("round trip").count()), (2, 1), "{remedy:?}");
+    for remedy in answer.rows.iter().filter_map(|row| row.remedy.as_ref()) {
+        assert_eq!(remedy.cost.matches('.').count(), 1, "{remedy:?}");
+    }
+}
+
+#[test]
+fn the_failures_that_need_a_backup_share_one_remedy() {
+    let configuration = configuration(System::PostgreSql, "standbys=1");
+    let answer = DatabaseSearch::new(&configuration).and_then(DatabaseSearch::finish).expect("an answer");
+    let remedy = |failure| row(&answer, failure).remedy.as_ref().expect("a remedy");
+    assert_eq!(remedy(Deletion).lines, remedy(DatabaseFailure::AllDestroyed).lines);
+    assert_eq!(remedy(Deletion).loss, DataLoss::NotFound);
+}
+
+#[test]
+fn kafka_before_3_7_refuses_every_write_if_the_minimum_is_above_the_factor() {
+    for (settings, is_refused) in
+        [("version=2.8", true), ("version=3.6.2", true), ("version=3.6; acks=1", false), ("version=3.7", false)]
+    {
+        let settings = format!("replication.factor=1; min.insync.replicas=3; {settings}");
+        let answer = rows_of(&configuration(System::Kafka, &settings));
+        assert_eq!(answer.headline == "No write succeeds", is_refused, "{settings}: {}", answer.sentence);
+    }
 }
 
 #[test]
@@ -283,4 +306,30 @@ fn a_machine_that_keeps_running_keeps_its_binary_log_and_its_last_segment() {
     let archived = rows_of(&configuration(System::PostgreSql, "standbys=0; backups=nightly; archive_mode=on"));
     assert_eq!(row(&archived, Deletion).loss, DataLoss::NotFound);
     assert_eq!(row(&archived, PrimaryDestroyed).loss_text, "Up to 24 h of commits");
+}
+
+const REDIS_PAIR: &str = "appendonly=yes; replicas=1; quorum=1; down-after-milliseconds=5000";
+
+#[test]
+fn a_redis_pair_loses_writes_in_a_crash_and_its_remedies_add_no_server() {
+    let pair = configuration(System::Redis, &format!("{REDIS_PAIR}; sentinels=2; min-replicas-to-write=1"));
+    let answer = DatabaseSearch::new(&pair).and_then(DatabaseSearch::finish).expect("an answer");
+    assert_eq!(answer.headline, "The latest writes can be lost if the master's process crashes.");
+    assert!(answer.warnings[0].starts_with("With min-replicas-to-write 1 and only 1 replica"), "{:?}", answer.warnings);
+    let remedy = |failure| row(&answer, failure).remedy.as_ref().expect("a remedy");
+    assert_eq!(remedy(StaleReplica).lines, ["WAIT 1 1000"]);
+    assert_eq!(remedy(PowerCut).lines, ["appendfsync always", "WAIT 1 1000"]);
+    assert!(remedy(PowerCut).place(None).contains("`WAIT 1 1000` (after each write"));
+    assert_eq!(pair.line("quorum"), "sentinel monitor NAME HOST PORT 1");
+}
+
+#[test]
+fn a_failover_that_needs_every_sentinel_has_a_caveat() {
+    let two = rows_of(&configuration(System::Redis, &format!("{REDIS_PAIR}; sentinels=2")));
+    assert!(row(&two, PrimaryDestroyed).caveat.as_ref().is_some_and(|text| text.contains("needs every Sentinel")));
+    assert_eq!(row(&two, ProcessCrash).caveat, None);
+    assert_eq!(two.warnings, ["Losing the master's zone leaves too few Sentinels for a failover."]);
+    let three = rows_of(&configuration(System::Redis, REDIS_PAIR));
+    assert_eq!(row(&three, PrimaryDestroyed).caveat, None);
+    assert!(three.warnings.is_empty(), "{:?}", three.warnings);
 }

@@ -118,8 +118,8 @@ fn the_remedy_is_the_rule_that_was_switched_off() {
         remedies.go_on(|| true);
         let remedy = remedies.remedy().unwrap_or_else(|| panic!("{name}: {}", remedies.sentence()));
         assert_eq!(remedy.settings.iter().map(|one| one.key.as_str()).collect::<Vec<_>>(), [setting], "{name}");
-        let told = found.with_remedy(&remedies).session();
-        assert!(told.steps().last().is_some_and(|step| step.text().starts_with("Remedy: ")));
+        let story = found.with_remedy(&remedies).session();
+        assert!(story.steps().last().is_some_and(|step| step.text().starts_with("Remedy: ")));
     }
 }
 

@@ -37,12 +37,14 @@ fn it_keeps_to_the_chosen_faults() {
     // Both copies must be lost.
     let design = session("protocol.acks = 1\ncluster.servers = 2");
     let mut settings = looking_for(SearchGoal::LostWrite, 2);
-    (settings.kinds, settings.schedules) = (Some(vec![SearchFault::DiskLoss]), 1_000);
+    settings.kinds = Some(vec![SearchFault::DiskLoss]);
+    settings.schedules = 1_000;
     let found = find(&design, settings.clone());
     let faults = found.scenario.plan.iter().filter(|timed| timed.command.is_fault());
     assert_eq!(faults.filter(|timed| matches!(timed.command, Command::Kill { .. } | Command::Wipe { .. })).count(), 2);
     for (faults, lost_disks) in [(1, 2), (10, 1)] {
-        (settings.faults, settings.lost_disks) = (faults, lost_disks);
+        settings.faults = faults;
+        settings.lost_disks = lost_disks;
         assert_eq!(design.search(settings.clone()).expect("it runs").counterexample, None);
     }
 }
@@ -167,18 +169,15 @@ fn one_more_site_is_no_remedy_because_it_only_adds_a_link_to_cut() {
 fn a_lost_write_says_what_a_restore_does_about_it() {
     let design = "protocol.acks = 'none'\nbackups = [{ name = 'vault' }]";
     let found = find(&session(design), looking_for(SearchGoal::LostWrite, 1));
-    assert!(
-        found.why.ends_with("Afterwards, a restore from vault does not bring back the last write."),
-        "{}",
-        found.why
-    );
+    assert!(found.why.ends_with("Afterwards, a restore from vault does not bring back every write."), "{}", found.why);
 }
 
 #[test]
 fn loads_use_a_second_file_unless_one_is_named() {
     let design = session("");
     let mut settings = looking_for(SearchGoal::LostWrite, 0);
-    (settings.kinds, settings.schedules) = (Some(vec![SearchFault::Stall]), 600);
+    settings.kinds = Some(vec![SearchFault::Stall]);
+    settings.schedules = 600;
     let tried = design.search(settings.clone()).expect("it runs");
     assert_eq!((tried.counterexample, tried.coverage.cases), (None, tried.coverage.cases_total.min(30)));
     assert_eq!(tried.coverage.files, ["notes.txt", "other.txt"]);
@@ -190,7 +189,8 @@ fn loads_use_a_second_file_unless_one_is_named() {
 fn faults_that_must_be_apart_come_one_at_a_time() {
     let design = session("protocol.acks = 1\ncluster.servers = 2");
     let mut settings = looking_for(SearchGoal::LostWrite, 2);
-    (settings.kinds, settings.schedules) = (Some(vec![SearchFault::DiskLoss]), 600);
+    settings.kinds = Some(vec![SearchFault::DiskLoss]);
+    settings.schedules = 600;
     assert!(design.search(settings.clone()).expect("it runs").counterexample.is_some(), "two disks at once lose it");
     settings.apart = Some(Span::from_millis(3_000));
     assert_eq!(design.search(settings).expect("it runs").counterexample, None);

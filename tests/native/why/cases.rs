@@ -139,13 +139,13 @@ fn the_causes_are_exactly_the_necessary_faults() {
         assert!(are_alike, "{name}: {found:?}");
     }
     let by_design = why(&case("why-misses-redirect")).causes.expect("they were searched for").sentence;
-    assert_eq!(by_design, "No fault occurred before the failure. The design does this by itself.");
+    assert_eq!(by_design, "No fault occurred before the failure.");
 }
 
 #[test]
 fn the_explanation_uses_the_protocols_own_mechanism() {
     for (name, end) in [
-        ("why-names-wrong-rot", "from the copy on S1. No server verified its checksum."),
+        ("why-names-wrong-rot", "from the copy on S1. Checksums were off."),
         ("why-misses-redirect", "the client asked only S2, which was not the leader and redirected it."),
         ("missing-no-op-misexplained", "can't serve reads before it has committed an entry of its own term."),
         (
@@ -175,7 +175,7 @@ fn remedies_come_from_all_settings_and_are_neither_luck_nor_a_dead_end() {
         let found = remedy(&case(name), "a").remedy;
         assert_eq!(found.as_ref().map(|found| lines(found).join(" ")).as_deref(), expected, "{name}");
         assert!(
-            found.is_none_or(|found| found.sentence.contains("weakens a guarantee") == (name == "lucky-extra-server"))
+            found.is_none_or(|found| found.sentence.contains("a weaker guarantee") == (name == "lucky-extra-server"))
         );
     }
 }

@@ -148,7 +148,9 @@ fn the_kill_of_a_primary_that_was_already_replaced_is_not_named() {
     named_faults(TWO_ASYNCHRONOUS, &plan);
     let found = explained(&run_plan(TWO_ASYNCHRONOUS, plan.iter()), "a");
     assert!(found.summary.ends_with("Then S2 became primary without it."), "{}", found.summary);
-    assert!(found.causes.expect("it is a loss").sentence.ends_with("The run's one other fault is not needed."));
+    assert!(
+        found.causes.expect("it is a loss").sentence.ends_with("It still happens without the run's one other fault.")
+    );
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn opened(design: &str, plan: &str, overrides: &[&str]) -> Session {
     Session::new(&scenario, scenario.seed)
 }
 
-fn played(design: &str, plan: &str) -> Session {
+pub(super) fn played(design: &str, plan: &str) -> Session {
     let mut session = opened(design, plan, &[]);
     session.advance(session.start() + session.scenario().until);
     session
@@ -51,6 +51,11 @@ fn the_summary_names_what_held_the_operation_up() {
             "system.name = 'patroni'",
             "1 s: crash = 'coordinator'; 40 s: WRITE; 90 s",
             "because the primary pg1 has stepped down, and the coordinator is down",
+        ),
+        (
+            "system = { name = 'redis', sentinels = 3, appendonly = 'yes' }",
+            "1 s: crash_coordinator = 'coordinator 2'; 1 s: crash_coordinator = 'coordinator 3'; 3 s: kill = 'S1'; 9 s",
+            "the coordinator has too few running nodes for a majority",
         ),
     ] {
         let summary = played(design, plan).why("a").expect("something is wrong").summary;
@@ -129,7 +134,7 @@ fn a_remedy_that_weakens_a_guarantee_says_so_and_goes_no_further_than_needed() {
     ] {
         let remedy = remedy_by_settings(&played(&format!("system = {{ {system} }}"), plan), "a");
         assert!(
-            remedy.settings[0].to_string() == setting && remedy.sentence.contains("weakens a guarantee"),
+            remedy.settings[0].to_string() == setting && remedy.sentence.contains("a weaker guarantee"),
             "{remedy:#?}"
         );
     }
@@ -141,6 +146,18 @@ fn the_backups_of_a_real_database_are_changed_only_by_its_own_settings() {
     let session = played(design, "1 s: WRITE; 100 s: delete = 'a'; 101 s: restore = { to = '99 s' }; 110 s");
     let settings: Vec<String> = remedy_by_settings(&session, "a").settings.iter().map(ToString::to_string).collect();
     assert_eq!(settings, ["system.archive_mode=on", "system.archive_timeout=1min"]);
+}
+
+#[test]
+fn a_restore_that_misses_the_last_seconds_needs_a_more_frequent_archive() {
+    let design = "system = { name = 'postgresql', backups = 'nightly' }";
+    let plan = "1 s: WRITE; 2 s: write = { file = 'b', text = 'one' }; 6 s: restore = { to = '3 s' }; 9 s";
+    let session = played(design, plan);
+    let settings: Vec<String> = remedy_by_settings(&session, "a").settings.iter().map(ToString::to_string).collect();
+    assert_eq!(settings, ["system.archive_mode=on", "system.archive_timeout=1s"]);
+    let explanation = format!("{:?}", session.why("a"));
+    assert!(explanation.contains("from nightly, using its data from 0.000 s."), "{explanation}");
+    assert!(session.ledger().unpromised_loss().unwrap().ends_with("the 2 lost files survive"));
 }
 
 #[test]

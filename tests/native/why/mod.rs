@@ -9,6 +9,7 @@ mod deletion;
 mod incidents;
 mod outages;
 mod remedies;
+mod statements;
 mod systems;
 mod texts;
 
@@ -477,7 +478,7 @@ fn semi_synchronous_replication_that_degraded() {
     let found = report.remedy.expect("to wait keeps what was acknowledged");
     assert_eq!((found.changes.as_slice(), found.withholds), ([own(Remedy::WaitForAcks)].as_slice(), true));
     assert!(
-        found.sentence.contains("One fewer write or deletion of the file would be acknowledged."),
+        found.sentence.contains("plus one fewer acknowledged write or deletion in this run."),
         "{}",
         found.sentence
     );

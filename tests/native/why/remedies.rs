@@ -106,7 +106,7 @@ fn a_chain_is_not_saved_by_a_server_that_no_fault_names() {
     let plan = [each("100 ms", "crash", &["S1", "S2"]), write_a("1500 ms"), at("3 s", "kill = \"S3\"")];
     let report = remedy(&story("[protocol]\nname = \"chain\"\n", &plan), "a");
     assert_eq!(report.remedy, None);
-    assert!(report.sentence.contains("helped in this run, but not against similar failures"), "{}", report.sentence);
+    assert!(report.sentence.contains("helped in this run, but other seeds or similar failures"), "{}", report.sentence);
 }
 
 #[test]

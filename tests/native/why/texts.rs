@@ -38,12 +38,18 @@ pub(super) fn write_a(time: &str) -> String {
 /// The remedy for a file. Applies its settings as the command line would, and checks that a run with the same seed
 /// matches the evidence.
 pub(super) fn remedy_by_settings(session: &Session, file: &str) -> Remedy {
+    remedy_with_caveat(session, file, "")
+}
+
+/// Like `remedy_by_settings`, for evidence that has a caveat after the ledger's reason.
+pub(super) fn remedy_with_caveat(session: &Session, file: &str, caveat: &str) -> Remedy {
     let found = remedy(session, file).remedy.expect("something saves the file");
-    check_settings(session, file, &found);
+    assert_eq!(found.sentence.split(". ").count(), 2, "what to change, and what that costs: {}", found.sentence);
+    check_settings(session, file, &found, caveat);
     found
 }
 
-fn check_settings(session: &Session, file: &str, found: &Remedy) {
+fn check_settings(session: &Session, file: &str, found: &Remedy, caveat: &str) {
     let trouble = session.why(file).expect("something is wrong with the file").summary;
     assert!(!found.settings.is_empty(), "{found:#?}");
     let scenario = session.scenario();
@@ -59,7 +65,8 @@ fn check_settings(session: &Session, file: &str, found: &Remedy) {
     if found.evidence.sentence.starts_with("With this change, no acknowledged write is lost") {
         assert!(found.withholds && row.verdict.is_intact(), "{found:#?}\n{row:#?}");
     } else {
-        assert!(found.evidence.sentence.ends_with(&row.reason), "{found:#?}\n{row:#?}");
+        let ending = format!("{}{caveat}", row.reason);
+        assert!(found.evidence.sentence.ends_with(&ending), "{found:#?}\n{row:#?}");
     }
     assert_eq!(found.evidence.with.version, row.acknowledged);
     assert_ne!(row.verdict, Verdict::Pending);
@@ -193,7 +200,7 @@ fn a_write_that_stays_pending_does_not_count_as_saved() {
         // If both replicas had to acknowledge, no write would ever succeed.
         assert_ne!(found.changes, [own(Own::AcksOf { replicas: 2 })]);
         assert!(!found.withholds && found.evidence.with.version >= found.evidence.before.version, "{found:#?}");
-        assert!(!found.evidence.sentence.contains("still being written"), "{found:#?}");
+        assert!(!found.evidence.sentence.contains("not acknowledged yet"), "{found:#?}");
     }
 }
 
@@ -231,7 +238,7 @@ fn a_remedy_that_withholds_the_ack_says_so() {
     let found = remedy_by_settings(&session, "a");
     assert_eq!((found.changes.as_slice(), found.withholds), ([own(Own::WaitForAcks)].as_slice(), true));
     assert!(
-        found.sentence.ends_with("One fewer write or deletion of the file would be acknowledged."),
+        found.sentence.ends_with("plus one fewer acknowledged write or deletion in this run."),
         "{}",
         found.sentence
     );

@@ -105,7 +105,7 @@ fn nothing_counts_after_the_time_is_up() {
             Submission::new(&exercise).text().expect("it has one")
         );
         let submission = Submission::read("a.toml", &text).expect("it reads well");
-        let told = grade(&exercise, &submission).expect("it can be graded").refusal.unwrap_or_default();
-        assert_eq!(!told.contains("commands may be given up to 1.000 s here"), is_allowed, "{told}");
+        let refusal = grade(&exercise, &submission).expect("it can be graded").refusal.unwrap_or_default();
+        assert_eq!(!refusal.contains("commands may be given up to 1.000 s here"), is_allowed, "{refusal}");
     }
 }

@@ -15,8 +15,8 @@ fn there_is_no_key_to_copy() {
     for exercise in all().into_iter().filter(|exercise| matches!(exercise.kind, Kind::Diagnose | Kind::Order)) {
         let variants: Vec<Exercise> =
             (100..).take(SEEDS).map(|seed| exercise.drawn(seed).expect("it reads well")).collect();
-        let told = |one: &Exercise| format!("{}{:?}{:?}", one.text, one.questions, one.scenario.plan);
-        let different: BTreeSet<String> = variants.iter().map(told).collect();
+        let wording = |one: &Exercise| format!("{}{:?}{:?}", one.text, one.questions, one.scenario.plan);
+        let different: BTreeSet<String> = variants.iter().map(wording).collect();
         assert!(different.len() > SEEDS * 9 / 10, "{}: {} of {SEEDS} differ", exercise.id, different.len());
         let mut answers: BTreeMap<String, usize> = BTreeMap::new();
         for variant in &variants {

@@ -69,8 +69,8 @@ fn too_few_acks_wait_time_out_or_go_async() {
         assert_eq!(outcome, expected, "{when_short:?}: {}", lab.story());
         let went_async = lab.happened(|kind| matches!(kind, EventKind::WentAsync { .. }));
         assert_eq!(went_async, matches!(when_short, WhenShort::GoAsync { .. }));
-        let told = lab.happened(|kind| matches!(kind, EventKind::UpdateNotConfirmed { .. }));
-        assert_eq!(told, matches!(when_short, WhenShort::TimeOut { .. }));
+        let is_reported = lab.happened(|kind| matches!(kind, EventKind::UpdateNotConfirmed { .. }));
+        assert_eq!(is_reported, matches!(when_short, WhenShort::TimeOut { .. }));
         lab.give(Command::HealAll);
         lab.run(3_000);
         assert_eq!(went_async, lab.happened(|kind| matches!(kind, EventKind::BackInSync { .. })), "{}", lab.story());

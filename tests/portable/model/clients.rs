@@ -87,7 +87,9 @@ fn a_skewed_clock_breaks_a_lease() {
                 written = true;
                 lab.write("a", "second", Placement::EveryServer);
             }
-            if let Some(read) = lab.world.view().servers.first().filter(|_| written) {
+            if let Some(read) = lab.world.view().servers.first()
+                && written
+            {
                 // Whether the old primary would still answer a read.
                 stale |= read.role == Role::Primary && lab.primary() == Some(S2) && lab.world.answers_reads(S1);
             }

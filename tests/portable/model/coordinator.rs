@@ -282,11 +282,11 @@ fn the_in_sync_change_after_a_lost_disk_is_reported_once() {
     lab.run(900);
     lab.give(Command::Restart { server: S1 });
     lab.run(900);
-    let told = lab
+    let notices = lab
         .events
         .iter()
         .filter(|event| matches!(&event.kind, EventKind::InSyncChanged { servers, .. } if *servers == [S2, S3]));
-    assert_eq!(told.count(), 1, "{}", lab.story());
+    assert_eq!(notices.count(), 1, "{}", lab.story());
     assert_eq!(lab.primary(), None, "{}", lab.story());
     lab.give(Command::Promote { server: S2 });
     lab.run(900);

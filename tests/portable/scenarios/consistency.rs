@@ -8,7 +8,7 @@ use replicarium::session::{Fulfilment, HistoryRecorder, Scenario, Session, Troub
 use replicarium::sim::Span;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::{complaint, run};
+use super::{error_message, run};
 
 const DIRTY_READ: &str = include_str!("../../fixtures/consistency/dirty-read.toml");
 
@@ -60,9 +60,9 @@ fn a_missed_expectation_says_what_the_clients_saw() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn a_wrong_condition_is_refused() {
-    assert!(complaint("[[expect]]\nconsistency = \"strong\"\n").contains("linearizable"));
-    assert!(complaint("[[expect]]\nprimaries = 1\nholds = false\n").contains("holds"));
-    assert!(complaint("[[expect]]\nfile = \"b\"\nconsistency = \"linearizable\"\n").contains("\"b\""));
+    assert!(error_message("[[expect]]\nconsistency = \"strong\"\n").contains("linearizable"));
+    assert!(error_message("[[expect]]\nprimaries = 1\nholds = false\n").contains("holds"));
+    assert!(error_message("[[expect]]\nfile = \"b\"\nconsistency = \"linearizable\"\n").contains("\"b\""));
 }
 
 #[wasm_bindgen_test(unsupported = test)]

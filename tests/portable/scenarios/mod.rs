@@ -93,7 +93,7 @@ fn a_workload_begins_when_the_learner_enters() {
 /// The first lines of a scenario. The line numbers in the errors below include them.
 const HEAD: &str = "version = 1\ntitle = \"t\"\nteaches = \"t\"\nstory = \"s\"\ninvitation = \"i\"\n";
 
-fn complaint(rest: &str) -> String {
+fn error_message(rest: &str) -> String {
     let parsed = Scenario::parse("scenarios/x.toml", &format!("{HEAD}{rest}"));
     parsed.expect_err("the scenario is wrong").to_string()
 }
@@ -142,14 +142,17 @@ fn errors_name_the_file_line_and_field() {
         ),
         ("[[expect]]\ncopies = 3\n", "line 7, expect[1].copies: expected a file name"),
         ("[[expect]]\nprimary = \"S1\"\nfile = \"a\"\n", "line 8, expect[1].file: this field does not apply"),
-        ("[cluster]\ncoordinators = 2\n", "line 7, cluster.coordinators: expected 1 or 3, not 2"),
+        (
+            "[cluster]\ncoordinators = 0\n",
+            "line 7, cluster.coordinators: expected at least 1, because this protocol needs a coordinator",
+        ),
         ("[[clients]]\nworkload = { rate = 2.555 }\n", "line 7, clients[1].workload.rate: invalid value"),
         ("until = \"2 w\"\n", "line 6, until: invalid value: string \"2 w\", expected a time such as \"150 ms\""),
         ("[network\n", "line 6: invalid TOML: "),
     ];
     for (rest, expected) in cases {
         let expected = format!("scenarios/x.toml, {expected}");
-        let found = complaint(rest);
+        let found = error_message(rest);
         assert!(found.starts_with(&expected), "\nfound    {found}\nexpected {expected}");
         assert!(!found.contains('\n'), "{found}");
     }
@@ -328,7 +331,7 @@ fn oversized_scenarios_are_rejected_with_the_limit() {
         ("[policy]\nscrub_every = \"10 us\"\n".to_owned(), "policy.scrub_every: expected a time from 1 ms to a day"),
     ];
     for (rest, expected) in cases {
-        let found = complaint(&rest);
+        let found = error_message(&rest);
         assert!(found.contains(expected), "{found}");
     }
 }
@@ -407,8 +410,8 @@ mod schema {
         let index = compiler.compile("schema.json", &mut schemas).expect("the schema is one");
         for scenario in Scenario::all() {
             let value: Value = toml::from_str(&scenario.source).expect("the text is TOML");
-            let complaint = schemas.validate(&value, index).err().map(|error| error.to_string());
-            assert_eq!(complaint, None, "{}", scenario.slug);
+            let error_message = schemas.validate(&value, index).err().map(|error| error.to_string());
+            assert_eq!(error_message, None, "{}", scenario.slug);
         }
         let mut wrong: Value = toml::from_str(&Scenario::all()[0].source).expect("the text is TOML");
         wrong["cluster"]["zones"] = "A".into();

@@ -66,7 +66,7 @@ fn a_replica_is_shown_as_acknowledged_when_the_primary_counts_its_ack() {
     }
     counts.sort_unstable();
     counts.dedup();
-    assert_eq!(counts, [0, 1], "none, then one; with the second the client is told ok");
+    assert_eq!(counts, [0, 1], "none, then one; with the second the write is acknowledged");
 }
 
 /// Writes a file after a fault, and returns who is ticked in the end. Nobody may be ticked before an ack of theirs arrives.

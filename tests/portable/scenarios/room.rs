@@ -7,7 +7,7 @@ use replicarium::sim::{Content, Span};
 use replicarium::world::{CONTENTS_LIMIT_BYTES, Command, CommandError, Placement};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::{HEAD, complaint};
+use super::{HEAD, error_message};
 
 fn opened(rest: &str) -> Session {
     let scenario = Scenario::parse("x.toml", &format!("{HEAD}{rest}")).map_err(|error| error.to_string());
@@ -44,7 +44,7 @@ fn a_workload_that_writes_too_much_ends_the_run() {
     session.advance(now + Span::from_millis(1_000));
     assert_eq!(session.now(), now, "it is full again at the same time");
     session.seek(session.start() + room_for);
-    assert_eq!(session.check_room(), Ok(()), "a run of the length that is told has room");
+    assert_eq!(session.check_room(), Ok(()), "a run of the suggested length has room");
     session.advance(session.now() + Span::from_millis(1));
     assert_eq!(session.check_room(), Err(full), "and no longer one has");
     assert_eq!(Session::from_link(&link).map(|opened| opened.now()), Ok(now));
@@ -69,6 +69,6 @@ fn commands_beyond_the_limit_are_refused_and_change_nothing() {
     assert_eq!(session.apply(write()), Err(CommandError::TooManyBytes));
     assert_eq!(session.check_room(), Ok(()));
     let writes = "[[at]]\ntime = \"1 s\"\nwrite = { file = \"a\", size = \"4 MiB\" }\n".repeat(65);
-    let found = complaint(&writes);
+    let found = error_message(&writes);
     assert!(found.contains("at[65].write: expected commands to write at most 268435456 bytes in total"), "{found}");
 }

@@ -3,7 +3,7 @@
 use replicarium::session::{Override, Scenario, Session};
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::{HEAD, complaint};
+use super::{HEAD, error_message};
 
 /// The error must blame the override, not the file's own value for the same key.
 #[wasm_bindgen_test(unsupported = test)]
@@ -41,7 +41,7 @@ fn an_invalid_number_is_reported_with_its_range_and_no_rust_type() {
         ("protocol.window", "many", "a whole number from 1 to 1000000"),
         ("protocol.log_limit", "-1", "a whole number from 1 to 1000000"),
         ("cluster.servers", "100000", "a whole number from 1 to 1000"),
-        ("cluster.coordinators", "4", "a whole number from 0 to 3"),
+        ("cluster.coordinators", "8", "a whole number from 0 to 7"),
         ("cluster.ring.shards", "0", "a whole number from 1 to 1024"),
         ("clients[1].attempts", "256", "a whole number from 1 to 255"),
         ("clients[1].workload.read_percent", "101", "a whole number from 0 to 100"),
@@ -72,7 +72,7 @@ fn a_key_with_too_many_segments_is_rejected_in_a_link_too() {
     for key in ["a.".repeat(20_000) + "a", format!("a{}", "[1]".repeat(20_000)), "a.".repeat(16) + "a"] {
         let error = scenario.set(&key, "1").expect_err("the key is too long").to_string();
         assert!(error.contains("expected a key of at most 16 segments"), "{error}");
-        assert!(error.len() < 400, "a complaint doesn't repeat the whole key: {error}");
+        assert!(error.len() < 400, "an error doesn't repeat the whole key: {error}");
         let value = format!("{{ {key} = 1 }}");
         assert!(scenario.set("policy", &value).is_err());
         assert!(Scenario::parse("x.toml", &format!("{HEAD}{key} = 1\n")).is_err());
@@ -107,7 +107,7 @@ fn more_acks_than_there_can_be_replicas_are_refused() {
         (format!("[policy]\nacks = 2\n{load}"), "line 9, clients[1].copies: expected at least 3 copies"),
     ];
     for (rest, expected) in wrong {
-        let found = complaint(&rest);
+        let found = error_message(&rest);
         assert!(found.contains(expected), "{found}");
     }
     let good = [
@@ -139,7 +139,7 @@ fn a_new_server_without_a_zone_joins_the_smallest_zone() {
         assert_eq!(added, Some(replicarium::sim::ZoneId(expected)), "{zones}");
     }
     let nobody = "[cluster]\nzones = [\"D\"]\n[[at]]\ntime = \"1 s\"\nadd_server = {}\n[[at]]\ntime = \"2 s\"\nzone_outage = \"A\"\n";
-    assert!(complaint(nobody).contains("at[2].zone_outage: Zone A has no servers"), "{}", complaint(nobody));
+    assert!(error_message(nobody).contains("at[2].zone_outage: Zone A has no servers"), "{}", error_message(nobody));
 }
 
 #[wasm_bindgen_test(unsupported = test)]

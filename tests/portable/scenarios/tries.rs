@@ -6,7 +6,7 @@ use replicarium::session::{Condition, Counted, Fulfilment, Override, Scenario, S
 use replicarium::sim::Span;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::{HEAD, complaint, run};
+use super::{HEAD, error_message, run};
 
 /// The ledger mentions the copy of a write that was never acknowledged.
 #[wasm_bindgen_test(unsupported = test)]
@@ -140,11 +140,11 @@ fn errors_in_a_variation_name_their_line_and_field() {
         ),
     ];
     for (rest, expected) in cases {
-        let found = complaint(&with_try(&rest));
+        let found = error_message(&with_try(&rest));
         assert!(found.starts_with(&format!("scenarios/x.toml, {expected}")), "{found}\nfor {rest}");
     }
-    let many = complaint(&format!("{STORY}{}", "[[try]]\ntitle = \"t\"\nnote = \"n\"\nanswer = \"a\"\n".repeat(9)));
+    let many = error_message(&format!("{STORY}{}", "[[try]]\ntitle = \"t\"\nnote = \"n\"\nanswer = \"a\"\n".repeat(9)));
     assert!(many.contains("try: expected at most 8 entries, not 9"), "{many}");
-    let unnamed = complaint("[[at]]\ntime = \"1 s\"\nname = \"\"\nheal_all = true\n");
+    let unnamed = error_message("[[at]]\ntime = \"1 s\"\nname = \"\"\nheal_all = true\n");
     assert!(unnamed.contains("at[1].name: expected a name of 1 to 60 characters"), "{unnamed}");
 }

@@ -43,14 +43,19 @@ pub fn check_in_flight(session: &Session, finding: &Finding, replay: Option<Writ
             world.apply(command).ok();
         }
         // Without the faults, the replicas' lag is brief. A cut that stayed would be a fault itself.
-        for command in replay.writes().iter().filter(|_| faults.is_empty()) {
-            if let Command::CutOneWay { from, to } = *command {
+        for command in replay.writes() {
+            if faults.is_empty()
+                && let Command::CutOneWay { from, to } = *command
+            {
                 world.apply(Command::HealLink { first: from, second: to }).ok();
             }
         }
         for (after, repair) in replay.repairs() {
             world.advance(replay.audited_fault_time() + *after);
-            writes.extend(world.apply(repair.clone()).ok().flatten());
+            // A request may be delayed several times, and each delay is the fault.
+            if !(faults.is_empty() && matches!(repair, Command::SetLink { .. })) {
+                writes.extend(world.apply(repair.clone()).ok().flatten());
+            }
         }
         world.advance(world.now() + Span::from_millis(10_000));
         let acknowledged = world.take_events().into_iter().filter_map(|event| match event.kind {
@@ -64,7 +69,10 @@ pub fn check_in_flight(session: &Session, finding: &Finding, replay: Option<Writ
                 && session.description().sites().is_some()
                 && world.lost_writes(file).iter().all(|lost| lost.outranked_by.is_some())
         };
-        let harmed = acknowledged.filter(|file| world.ledger_row(*file).verdict == verdict && !is_conflict(*file));
+        let is_delay = matches!(finding.faults[..], [Fault::DelayedRequest { .. }]);
+        let is_harmed =
+            |file| world.ledger_row(file).verdict == verdict || (is_delay && world.undone_write(file).is_some());
+        let harmed = acknowledged.filter(|file| is_harmed(*file) && !is_conflict(*file));
         harmed.map(|file| world.file_name(file).to_owned()).collect::<Vec<String>>()
     };
     let with = run(&finding.faults);
@@ -260,7 +268,9 @@ pub fn check_vacancy(session: &Session, reported: Span) -> Result<(), Failure> {
 
 fn has_all_leaders(session: &Session) -> bool {
     let view = session.view();
-    view.coordinator.groups.iter().all(|known| {
+    let world = session.world();
+    let has_files = |group| world.files().any(|file| world.group_of(file) == Some(group));
+    view.coordinator.groups.iter().filter(|known| has_files(known.id)).all(|known| {
         let last = session.events().incidents().iter().rev().find_map(|event| match event.kind {
             EventKind::BecamePrimary { server, group, .. } if group == known.id => Some(server),
             _ => None,

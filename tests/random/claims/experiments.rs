@@ -48,8 +48,9 @@ fn start_reads(world: &mut World, moment: &Moment<'_>, ways: &[Option<ServerId>]
     let file = moment.world.file_name(moment.file);
     let clients: Vec<ClientId> = world.clients().collect();
 
-    let from = |via: Option<ServerId>| {
-        via.filter(|_| moment.is_on("apportioned_reads")).map_or(ReadFrom::Primary, ReadFrom::Server)
+    let from = |via: Option<ServerId>| match via {
+        Some(server) if moment.is_on("apportioned_reads") => ReadFrom::Server(server),
+        _ => ReadFrom::Primary,
     };
     let read = |(client, via)| Command::ByClient {
         client,

@@ -36,7 +36,7 @@ const MOMENTS: u64 = 16;
 
 /// A family whose claims are checked. It runs at the default pace, which the experiments' waits assume.
 #[derive(Clone, Copy)]
-pub struct Claims(Scripted);
+pub struct Claims(pub Scripted);
 
 impl Draw for Claims {
     fn draw(self, seed: u64) -> impl Trial {

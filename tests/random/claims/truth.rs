@@ -5,6 +5,7 @@ use replicarium::replication::{Copy, Describe as _, Failover, Wait};
 use replicarium::session::{Session, Subject};
 use replicarium::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
 use replicarium::world::{Command, Event, EventKind, MAIN_GROUP, MessageKind, Role, ServerStatus, World};
+use replicarium_engine::replication::AfterRestart;
 
 use super::experiments;
 
@@ -26,6 +27,7 @@ impl<'a> Moment<'a> {
 
     pub fn confirms(&self, claim: &Claim) -> bool {
         self.of_sites(claim)
+            .or_else(|| self.of_caveats(claim))
             .or_else(|| self.of_disks(claim))
             .or_else(|| self.of_cluster(claim))
             .or_else(|| self.of_operation(claim))
@@ -49,6 +51,20 @@ impl<'a> Moment<'a> {
             // A read of a part of the concurrent writes is not enough.
             Claim::Unreadable if self.has_sites() => {
                 !self.are_whole_on(&world.servers().filter(in_reach).collect::<Vec<_>>(), 1)
+            }
+            _ => return None,
+        })
+    }
+
+    fn of_caveats(&self, claim: &Claim) -> Option<bool> {
+        Some(match claim {
+            Claim::Unacknowledged { servers, version } => {
+                let is_it = |copy: &Copy| copy.version == *version && !self.is_acknowledged(copy);
+                servers.iter().all(|server| self.on_disk(*server).iter().any(is_it))
+            }
+            Claim::ResumesEmpty(primary) => {
+                self.world.policy().after_restart == AfterRestart::AlwaysResume
+                    && self.world.group_status(self.group()).is_some_and(|status| status.leader == Some(*primary))
             }
             _ => return None,
         })
@@ -347,7 +363,7 @@ impl<'a> Moment<'a> {
             }
             Claim::Outranked { version, winner } => {
                 let is_kept = |event: Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.file() == Some(self.file) && fact.discards() == Some(*winner));
-                let has_both = self.was_acknowledged(*version) && self.was_acknowledged(*winner);
+                let has_both = self.was_acknowledged(*version) && self.timestamp(*winner).is_some();
                 has_both && version != winner && (self.timestamp(*winner) >= self.timestamp(*version) || self.events().any(is_kept))
             }
             Claim::WasOnDisks { at, servers } => {

@@ -112,7 +112,7 @@ impl Wanted {
             copy.is_none() && matches!(trouble, Trouble::Stale | Trouble::Corrupt | Trouble::Failed);
         Self {
             trouble,
-            operation: last.filter(|_| is_about_operation).and_then(started),
+            operation: if is_about_operation { last.and_then(started) } else { None },
             copy,
             anomaly: anomaly(session, row),
             is_unreadable: row.verdict == Verdict::Unavailable,

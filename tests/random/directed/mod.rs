@@ -45,7 +45,7 @@ impl Directed {
         Self { mutation, noticed_by, settings: settings(), seeds: 1, commands }
     }
 
-    /// The same run with changed settings.
+    /// This run with changed settings.
     fn with(mut self, change: impl FnOnce(&mut WorldSettings)) -> Self {
         change(&mut self.settings);
         self
@@ -56,11 +56,11 @@ impl Directed {
     }
 
     /// The first check that fails under any of the seeds, with its message.
-    pub fn complaint(&self, mutation: Option<Mutation>) -> Option<(&'static str, String)> {
-        (1..=self.seeds).find_map(|seed| self.complaint_of(mutation, seed))
+    pub fn violation(&self, mutation: Option<Mutation>) -> Option<(&'static str, String)> {
+        (1..=self.seeds).find_map(|seed| self.violation_of(mutation, seed))
     }
 
-    fn complaint_of(&self, mutation: Option<Mutation>, seed: u64) -> Option<(&'static str, String)> {
+    fn violation_of(&self, mutation: Option<Mutation>, seed: u64) -> Option<(&'static str, String)> {
         break_on_purpose(mutation);
         let mut session = Session::new(&Arc::new(self.scenario()), seed);
         session.advance(session.now() + Span::from_millis(500));
@@ -101,7 +101,9 @@ fn settings() -> WorldSettings {
 fn constant_latency(settings: &mut WorldSettings) {
     let latency = Latency::Constant(Span::from_millis(1));
     let network = &mut settings.network;
-    (network.within_zone, network.between_zones, network.outside_zones) = (latency, latency, latency);
+    network.within_zone = latency;
+    network.between_zones = latency;
+    network.outside_zones = latency;
 }
 
 fn cut(first: impl Into<NodeId>, second: impl Into<NodeId>) -> Command {

@@ -49,8 +49,8 @@ fn each_disabled_rule_fails_its_check() {
     for (rule, family, check) in RULES {
         break_on_purpose(Some(rule));
         let mut others = std::collections::BTreeSet::new();
-        let complaints = (0..SEEDS_LIMIT).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
-        match complaints.inspect(|(_, found)| others.extend([*found])).find(|(_, found)| *found == check) {
+        let violations = (0..SEEDS_LIMIT).filter_map(|seed| Some((seed, family(seed).err()?.invariant)));
+        match violations.inspect(|(_, found)| others.extend([*found])).find(|(_, found)| *found == check) {
             Some((seed, _)) => println!("{rule:?}: {check} with seed {seed}"),
             None => unnoticed.push(format!("{rule:?}: not {check}, but {others:?}")),
         }

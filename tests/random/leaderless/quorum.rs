@@ -124,8 +124,11 @@ fn no_acknowledged_line_is_lost(run: &mut Run) -> Result<(), Failure> {
     for file in FILES {
         let successes = run.successes(file);
         let is_read = |one: &&Success| matches!(one.request, FileRequest::Read { .. });
-        for read in successes.iter().filter(is_read).filter(|_| has_overlap && keeps_disks) {
-            if let Some(line) = missing_line(&successes, read.started, &read.values) {
+        for read in successes.iter().filter(is_read) {
+            if has_overlap
+                && keeps_disks
+                && let Some(line) = missing_line(&successes, read.started, &read.values)
+            {
                 return failure("quorums-overlap", format!("the read of {file} at {} misses {line}", read.started));
             }
         }
@@ -166,15 +169,19 @@ fn own_quorums_overlap(run: &mut Run) -> Result<(), Failure> {
         QuorumSize::Majority => copies / 2 + 1,
         QuorumSize::All => copies,
     };
-    for file in FILES.into_iter().filter(|_| !has_all_faults(run.seed)) {
-        if run.is_lost(file) {
-            return failure("no-line-is-lost", format!("the ledger calls {file} lost, though no disk was"));
-        }
-        let successes = run.successes(file);
-        for read in successes.iter().filter(|one| !settings.sloppy && matches!(one.request, FileRequest::Read { .. })) {
-            let mut overlapping = successes.chunks(1).filter(|write| size(&write[0]) + size(read) > copies);
-            if let Some(line) = overlapping.find_map(|write| missing_line(write, read.started, &read.values)) {
-                return failure("quorums-overlap", format!("the read of {file} at {} misses {line}", read.started));
+    if !has_all_faults(run.seed) {
+        for file in FILES {
+            if run.is_lost(file) {
+                return failure("no-line-is-lost", format!("the ledger calls {file} lost, though no disk was"));
+            }
+            let successes = run.successes(file);
+            for read in
+                successes.iter().filter(|one| !settings.sloppy && matches!(one.request, FileRequest::Read { .. }))
+            {
+                let mut overlapping = successes.chunks(1).filter(|write| size(&write[0]) + size(read) > copies);
+                if let Some(line) = overlapping.find_map(|write| missing_line(write, read.started, &read.values)) {
+                    return failure("quorums-overlap", format!("the read of {file} at {} misses {line}", read.started));
+                }
             }
         }
     }
@@ -188,20 +195,26 @@ fn majority_reads_are_monotonic(run: &mut Run) -> Result<(), Failure> {
         return run.check_invariants();
     }
     let is_promised = 2 * settings.read_quorum > settings.replication_factor && !has_all_faults(run.seed);
-    for file in FILES.into_iter().filter(|_| is_promised) {
-        let mut reads = run.successes(file);
-        reads.retain(|one| matches!(one.request, FileRequest::Read { .. }));
-        let lines = |read: &Success| -> BTreeSet<Vec<u8>> {
-            read.values
-                .iter()
-                .flat_map(|value| value.split(|byte| *byte == b'\n'))
-                .filter(|line| line.starts_with(b"item"))
-                .map(Vec::from)
-                .collect()
-        };
-        for later in &reads {
-            if reads.iter().any(|earlier| earlier.ended < later.started && !lines(earlier).is_subset(&lines(later))) {
-                return failure("reads-are-monotonic", format!("the read of {file} at {} goes back", later.started));
+    if is_promised {
+        for file in FILES {
+            let mut reads = run.successes(file);
+            reads.retain(|one| matches!(one.request, FileRequest::Read { .. }));
+            let lines = |read: &Success| -> BTreeSet<Vec<u8>> {
+                read.values
+                    .iter()
+                    .flat_map(|value| value.split(|byte| *byte == b'\n'))
+                    .filter(|line| line.starts_with(b"item"))
+                    .map(Vec::from)
+                    .collect()
+            };
+            for later in &reads {
+                if reads.iter().any(|earlier| earlier.ended < later.started && !lines(earlier).is_subset(&lines(later)))
+                {
+                    return failure(
+                        "reads-are-monotonic",
+                        format!("the read of {file} at {} goes back", later.started),
+                    );
+                }
             }
         }
     }
@@ -212,19 +225,23 @@ fn majority_reads_are_monotonic(run: &mut Run) -> Result<(), Failure> {
 fn dropped_writes_are_reported(run: &mut Run) -> Result<(), Failure> {
     run.check_invariants()?;
     let has_anti_entropy = run.session.settings().policy.quorum.anti_entropy_every.is_some();
-    for file in FILES.into_iter().filter(|_| has_anti_entropy) {
-        let Some(values) = run.read(file) else { continue };
-        let version_of = |kind: &EventKind| match kind {
-            EventKind::OperationDone { file: of, version, .. } if run.session.file_name(*of) == file => Some(*version),
-            _ => None,
-        };
-        let last_acknowledged = run.session.events().iter().filter_map(|event| version_of(&event.kind)).max();
-        let found = run.session.events().iter().filter_map(|event| match event.kind {
-            EventKind::OperationFound { version, .. } => Some(version),
-            _ => None,
-        });
-        if values.len() > 1 || (found.last().flatten() < last_acknowledged && !run.is_lost(file)) {
-            return failure("drops-are-reported", format!("{file} is older than {last_acknowledged:?}"));
+    if has_anti_entropy {
+        for file in FILES {
+            let Some(values) = run.read(file) else { continue };
+            let version_of = |kind: &EventKind| match kind {
+                EventKind::OperationDone { file: of, version, .. } if run.session.file_name(*of) == file => {
+                    Some(*version)
+                }
+                _ => None,
+            };
+            let last_acknowledged = run.session.events().iter().filter_map(|event| version_of(&event.kind)).max();
+            let found = run.session.events().iter().filter_map(|event| match event.kind {
+                EventKind::OperationFound { version, .. } => Some(version),
+                _ => None,
+            });
+            if values.len() > 1 || (found.last().flatten() < last_acknowledged && !run.is_lost(file)) {
+                return failure("drops-are-reported", format!("{file} is older than {last_acknowledged:?}"));
+            }
         }
     }
     Ok(())

@@ -3,13 +3,14 @@
 use replicarium::replication::Edit;
 use replicarium::session::TimedCommand;
 use replicarium::sim::{ClientId, Content, NodeId, ServerId, Span, Stream, Time};
-use replicarium::world::{Command, Direction, FileRequest, Placement, ReadFrom};
+use replicarium::world::{BackupAction, Command, Direction, FileRequest, Placement, ReadFrom};
 
 use super::FILE;
 use crate::options::pick;
 
 /// Requests and faults begin within so many units of time.
 pub const ACTIVE_UNITS: u64 = 20;
+const BACKUP: &str = "vault";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DataType {
@@ -125,6 +126,25 @@ pub fn add_changes_of_copies(commands: &mut Vec<TimedCommand>, unit: Span, strea
         let command = crate::copies::draw(stream, &[FILE], &[1, 2, 3].map(ServerId));
         commands.push(TimedCommand { at, command });
     }
+    commands.sort_by_key(|timed| timed.at);
+}
+
+/// Any design with a backup. Two in three are leaderless, because only those have concurrent values.
+pub fn design_with_backup(seed: u64, data_type: DataType, stream: &mut Stream) -> (String, Span) {
+    let choice = if seed.is_multiple_of(3) { seed / 3 } else { pick(stream, &[4, 7, 8]) };
+    let (sections, unit) = design(choice, data_type, stream);
+    let log = if stream.below(2) == 0 { "never".to_owned() } else { format!("{} us", 3 * unit.as_micros()) };
+    (format!("{sections}[[backups]]\nname = '{BACKUP}'\nlog_archive = '{log}'\n"), unit)
+}
+
+pub fn snapshot() -> Command {
+    Command::Backup { backup: BACKUP.to_owned(), action: BackupAction::Snapshot }
+}
+
+/// The snapshot comes shortly after a request or a fault.
+pub fn add_snapshot(commands: &mut Vec<TimedCommand>, unit: Span, stream: &mut Stream) {
+    let at = pick(stream, commands).at + Span::from_micros(stream.below(2 * unit.as_micros()));
+    commands.push(TimedCommand { at, command: snapshot() });
     commands.sort_by_key(|timed| timed.at);
 }
 

@@ -3,6 +3,7 @@
 
 mod draw;
 mod model;
+mod restores;
 mod verdicts;
 
 use std::collections::BTreeMap;
@@ -38,6 +39,11 @@ fn verdicts_agree_while_copies_change() {
 }
 
 #[test]
+fn restores_agree_with_what_clients_see() {
+    for_each_seed(Observer::Backups, crate::depth::count(72, 2_000));
+}
+
+#[test]
 fn seeds_that_once_failed() {
     let seeds = [
         168, 1_323, 100_196, 100_915, 101_141, 101_556, 501_533, 501_759, 503_071, 503_540, 600_326, 600_345, 600_503,
@@ -53,10 +59,12 @@ pub enum Observer {
     AnyDesign,
     /// The protocols that have a leader, while the file's number of copies changes.
     ChangingCopies,
+    /// Any design with a backup, which is restored at the end.
+    Backups,
 }
 
 impl Observer {
-    pub const ALL: [Self; 2] = [Self::AnyDesign, Self::ChangingCopies];
+    pub const ALL: [Self; 3] = [Self::AnyDesign, Self::ChangingCopies, Self::Backups];
 }
 
 #[derive(Clone)]
@@ -78,12 +86,15 @@ impl Draw for Observer {
         let (sections, unit) = match self {
             Self::AnyDesign => draw::design(seed, data_type, stream),
             Self::ChangingCopies => draw::adjustable_design(seed, data_type, stream),
+            Self::Backups => draw::design_with_backup(seed, data_type, stream),
         };
         let text = format!("version = 2\nuntil = '20 min'\n{sections}");
         let scenario = Scenario::parse("observer.toml", &text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         let mut commands = draw::commands(data_type, unit, stream);
-        if matches!(self, Self::ChangingCopies) {
-            draw::add_changes_of_copies(&mut commands, unit, stream);
+        match self {
+            Self::AnyDesign => {}
+            Self::ChangingCopies => draw::add_changes_of_copies(&mut commands, unit, stream),
+            Self::Backups => draw::add_snapshot(&mut commands, unit, stream),
         }
         Drawn { observer: self, seed, data_type, sections, scenario: Arc::new(scenario), unit, commands }
     }
@@ -94,6 +105,7 @@ impl Trial for Drawn {
         match self.observer {
             Observer::AnyDesign => "observer::verdicts_agree_with_what_clients_see",
             Observer::ChangingCopies => "observer::verdicts_agree_while_copies_change",
+            Observer::Backups => "observer::restores_agree_with_what_clients_see",
         }
     }
 
@@ -117,8 +129,11 @@ impl Trial for Drawn {
     fn replay(&self, commands: &[TimedCommand]) -> (Option<Session>, Option<Failure>) {
         let faulty = self.play(commands);
         let healed = faulty.healed();
-        let failure = verdicts::check(self, commands, &faulty, &healed).err();
-        (Some(healed.session), failure)
+        let checked = match self.observer {
+            Observer::AnyDesign | Observer::ChangingCopies => verdicts::check(self, commands, &faulty, &healed),
+            Observer::Backups => restores::check(self.seed, &faulty, &healed),
+        };
+        (Some(healed.session), checked.err())
     }
 }
 

@@ -11,18 +11,19 @@ use replicarium::world::{EventKind, FileRequest, OperationKind};
 use super::draw::{DataType, read};
 
 /// The contents of the file, or none if it is absent.
-type Value = Option<String>;
+pub type Value = Option<String>;
 
 pub struct Operation {
     pub id: OperationId,
     pub request: FileRequest,
     /// Whether its client has sent it again as a new request.
     pub is_sent_again: bool,
-    start: EventId,
+    is_retried: bool,
+    pub start: EventId,
     /// None if the outcome is unknown.
     end: Option<EventId>,
     /// What a read returned. The last one is the newest.
-    values: Vec<Value>,
+    pub values: Vec<Value>,
 }
 
 /// The operations that were not refused, without the reads that got no answer.
@@ -54,7 +55,11 @@ impl Seen {
             };
             let is_sent_again = (session.events().about(Subject::Operation(id)))
                 .any(|event| matches!(event.kind, EventKind::OperationRetried { with_key: false, .. }));
-            Some(Operation { id, request, is_sent_again, start: event.id, end, values })
+            let is_retried = session
+                .events()
+                .about(Subject::Operation(id))
+                .any(|event| matches!(event.kind, EventKind::OperationRetried { .. }));
+            Some(Operation { id, request, is_sent_again, is_retried, start: event.id, end, values })
         });
         Self { data_type, operations: operations.collect() }
     }
@@ -66,6 +71,10 @@ impl Seen {
 
     fn changes(&self) -> impl Iterator<Item = &Operation> {
         self.operations.iter().filter(|one| one.values.is_empty())
+    }
+
+    pub fn is_each_change_acknowledged_at_once(&self) -> bool {
+        self.changes().all(|change| change.end.is_some() && !change.is_retried)
     }
 
     /// The acknowledged change that began last.
@@ -87,7 +96,9 @@ impl Seen {
                     None => applied(&one.request, value.clone().unwrap_or_default()),
                 };
                 let state = (done | 1 << place, next);
-                waiting.extend(visited.insert(state.clone()).then_some(state));
+                if visited.insert(state.clone()) {
+                    waiting.push(state);
+                }
             }
         }
         false
@@ -114,7 +125,7 @@ impl Seen {
             (request, value) => usize::from(value.is_none() && matches!(request, FileRequest::Delete { .. })),
         };
         let is_clear = self.data_type == DataType::Register || self.changes().all(is_plain);
-        read.values.iter().map(in_value).max().filter(|_| is_clear)
+        if is_clear { read.values.iter().map(in_value).max() } else { None }
     }
 
     /// The changes that were acknowledged before a read began, and that it lacks although nothing replaced them.

@@ -1,9 +1,9 @@
 //! Holds the verdict of each tool to what the observer sees.
 
-use replicarium::check::Verdict;
+use replicarium::check::{Claim, Verdict};
 use replicarium::consistency::{Answer, Level};
 use replicarium::session::{
-    Audit, AuditSettings, CauseSearch, Comparison, Contender, Fault, Measure, TimedCommand, Trouble,
+    Audit, AuditSettings, CauseSearch, Comparison, Contender, Fault, Measure, TimedCommand, Trouble, WritesInFlight,
 };
 use replicarium::sim::{Purpose, Streams, Time};
 use replicarium::world::{Command, EventKind, FileRequest};
@@ -13,9 +13,9 @@ use super::model::Operation;
 use super::{Drawn, FILE, Probe, Run};
 use crate::model::{Failure, failure};
 
-type Checked = Result<(), Failure>;
+pub type Checked = Result<(), Failure>;
 
-fn require(holds: bool, name: &'static str, detail: impl FnOnce() -> String) -> Checked {
+pub fn require(holds: bool, name: &'static str, detail: impl FnOnce() -> String) -> Checked {
     if holds { Ok(()) } else { failure(name, detail()) }
 }
 
@@ -36,7 +36,7 @@ pub fn check(drawn: &Drawn, commands: &[TimedCommand], faulty: &Run, healed: &Ru
 
 impl Probe {
     /// An acknowledged change that no read shows, through any server.
-    fn lost(&self) -> Option<&Operation> {
+    pub fn lost(&self) -> Option<&Operation> {
         let seen = &self.everywhere;
         let reads = || self.everywhere.reads_from(self.first);
         seen.missed_by(reads().next()?)
@@ -51,13 +51,7 @@ impl Probe {
         self.everywhere.operations.iter().any(|change| shows(self, change) && !shows(other, change))
     }
 
-    fn shows_a_retried_write(&self) -> bool {
-        let seen = &self.everywhere;
-        let is_retried = |read| seen.operations.iter().any(|one| one.is_sent_again && seen.count(read, one) > Some(0));
-        seen.reads_from(self.first).all(is_retried)
-    }
-
-    fn has_doubled(&self) -> bool {
+    pub fn has_doubled(&self) -> bool {
         self.everywhere.reads_from(self.first).any(|read| self.everywhere.has_doubled(read))
     }
 }
@@ -104,12 +98,8 @@ fn ledger(run: &Run, probe: &Probe) -> Checked {
     let row = run.session.ledger().rows.remove(0);
     let seen = &probe.everywhere;
     let said = || format!("{:?}: {}", row.verdict, row.reason);
-    if let Some(lost) = probe.lost() {
-        // Siblings keep a concurrent value beside a tombstone. That is no loss, but the row has to say so.
-        let is_named = matches!(lost.request, FileRequest::Delete { .. }) && row.reason.contains("deletion");
-        require(row.verdict != Verdict::Safe || is_named, "safe-has-lost-nothing", said)?;
-    }
-    let says_twice = row.reason.contains("more than once");
+    require(probe.lost().is_none() || row.verdict != Verdict::Safe, "safe-has-lost-nothing", said)?;
+    let says_twice = run.session.ledger_reason(row.file).1.claims().any(|claim| *claim == Claim::AppliedTwice);
     require(!probe.has_doubled() || says_twice || !row.verdict.is_intact(), "safe-counts-once", said)?;
     if !seen.reads_from(probe.first).next().is_some_and(|read| seen.can_count(read)) {
         return Ok(());
@@ -122,9 +112,12 @@ fn ledger(run: &Run, probe: &Probe) -> Checked {
     // In a split brain, only some reads lack it.
     let is_missed = |change| seen.reads_from(probe.first).any(|read| seen.count(read, change) == Some(0));
     // A failover may discard the acknowledged one of two such requests. The other hides that from clients.
-    let has_failed_over =
-        run.session.events().incidents().iter().any(|event| matches!(event.kind, EventKind::Promoted { .. }));
-    let is_seen = changes().all(|change| change.is_sent_again && has_failed_over) || changes().any(is_missed);
+    let is_hidden_by_its_retry = |change: &Operation| {
+        let incidents = run.session.events().incidents();
+        change.is_sent_again
+            && incidents.iter().any(|event| event.id > change.start && matches!(event.kind, EventKind::Promoted { .. }))
+    };
+    let is_seen = changes().all(is_hidden_by_its_retry) || changes().any(is_missed);
     require(is_seen, "loss-is-real", said)
 }
 
@@ -140,11 +133,42 @@ fn compare(run: &Run) -> Checked {
     require(is_shown, "compare-shows-anomalies", || comparison.summary())
 }
 
+fn loses_a_write(run: &Run) -> bool {
+    run.probe().lost().is_some_and(|lost| matches!(lost.request, FileRequest::Write { .. }))
+}
+
+/// The run of a finding whose writes follow its fault.
+fn replay(drawn: &Drawn, fault: Fault, writes: &WritesInFlight) -> Run {
+    let mut run = drawn.opened();
+    for command in fault.commands_in(&run.session) {
+        run.give(command);
+    }
+    for (after, command) in writes.repairs() {
+        run.session.advance(writes.audited_fault_time() + *after);
+        run.give(match command.clone() {
+            Command::Write { file, content, placement } => Command::ByClient {
+                client: super::CLIENTS[0],
+                via: None,
+                request: FileRequest::Write { file, content, placement },
+            },
+            other => other,
+        });
+    }
+    run
+}
+
 /// Repeats the requests during one of the faults that the audit calls survived.
 fn audit(drawn: &Drawn, commands: &[TimedCommand]) -> Checked {
     let mut audit = Audit::new(&drawn.opened().session, AuditSettings { pairs: false, ..AuditSettings::default() });
     while audit.step().is_some() {}
     let found = audit.finish();
+    for finding in &found.findings {
+        if let [fault @ Fault::DelayedRequest { .. }] = finding.faults[..] {
+            let is_seen =
+                audit.writes_in_flight(finding).is_some_and(|writes| loses_a_write(&replay(drawn, fault, &writes)));
+            require(is_seen, "delayed-request-is-real", || finding.sentence.clone())?;
+        }
+    }
     let command = |fault: &Fault| match *fault {
         Fault::LinkCut { first, second } => Some(Command::CutLink { first, second }),
         Fault::Crash { server } => Some(Command::Crash { server }),
@@ -163,13 +187,6 @@ fn audit(drawn: &Drawn, commands: &[TimedCommand]) -> Checked {
     let first = TimedCommand { at: Time::ZERO, command: fault.clone() };
     let faulty = drawn.play(&[first].into_iter().chain(requests()).collect::<Vec<_>>());
     require(!faulty.probe().is_blocked, "survived-is-earned", || format!("{fault:?} blocks a client"))?;
-    // Whether a late retry undoes a write depends on the timing and not on the fault, so the audit has to warn of that.
-    let warns_of_retries = found.notes.iter().any(|note| note.contains("a delayed retry can undo"));
-    let loses = |run: &Run| {
-        let probe = run.probe();
-        probe.lost().is_some_and(|lost| matches!(lost.request, FileRequest::Write { .. }))
-            && !(warns_of_retries && probe.shows_a_retried_write())
-    };
-    let is_kept = !loses(&faulty.healed()) || loses(&drawn.play(&requests().collect::<Vec<_>>()));
+    let is_kept = !loses_a_write(&faulty.healed()) || loses_a_write(&drawn.play(&requests().collect::<Vec<_>>()));
     require(is_kept, "survived-is-earned", || format!("{fault:?} loses a write"))
 }

@@ -78,6 +78,12 @@ impl Session {
         self.world.ledger_reason(file)
     }
 
+    /// An operation whose change the current contents of a file include more than once.
+    #[must_use]
+    pub fn applied_twice(&self, file: FileId) -> Option<OperationId> {
+        self.world.applied_twice(file)
+    }
+
     /// Why the leader of a file can't serve it now, or why there is none, as a clause.
     #[must_use]
     pub fn outage(&self, file: FileId) -> Option<Statement> {

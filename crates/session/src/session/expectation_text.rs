@@ -249,8 +249,12 @@ pub(super) fn count(what: Counted, found: u64) -> Fact {
         Counted::BackupBytes => ("byte is in backups", "bytes are in backups"),
         Counted::LostByRestore => ("write was lost by the restore", "writes were lost by the restore"),
     };
-    let in_kilobytes = several.strip_prefix("bytes").filter(|_| found >= KILOBYTES_FROM);
-    Fact::Plain(in_kilobytes.map_or_else(|| counted(found, one, several), |verb| kilobytes(found) + verb))
+    if found >= KILOBYTES_FROM
+        && let Some(verb) = several.strip_prefix("bytes")
+    {
+        return Fact::Plain(kilobytes(found) + verb);
+    }
+    Fact::Plain(counted(found, one, several))
 }
 
 /// Exact, so that a size just above its goal doesn't look equal to it.

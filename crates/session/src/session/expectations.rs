@@ -312,7 +312,7 @@ fn examine_consistency(session: &Session, file: Option<&str>, level: Level, hold
     let answer = worst.map_or(Answer::Yes, |key| key.holds(level));
     let found =
         describe(&Condition::Consistency { file: file.map(str::to_owned), level, holds: answer == Answer::Yes });
-    let evidence = worst.filter(|_| answer != Answer::Yes).map(|key| {
+    let evidence = worst.filter(|key| key.holds(level) != Answer::Yes).map(|key| {
         let anomaly = key.anomalies.iter().find(|anomaly| anomaly.kind.keyword() == level.keyword());
         anomaly.map_or_else(|| key.sentence(), |anomaly| anomaly.sentence.clone())
     });
@@ -326,10 +326,12 @@ fn examine_consistency(session: &Session, file: Option<&str>, level: Level, hold
 
 fn examine_availability(session: &Session, least_hundredths: u32) -> (bool, Fact) {
     let (ok, ended) = ended_operations(measured_events(session));
-    let share = (ok * 10_000).checked_div(ended).unwrap_or(10_000);
+    let hanging = session.observer.meter.as_ref().map_or(0, |meter| meter.hanging_operations(session.now()));
+    let total = ended + hanging;
+    let share = (ok * 10_000).checked_div(total).unwrap_or(10_000);
     let found = u32::try_from(share).unwrap_or(0);
-    let noun = if ended == 1 { "operation" } else { "operations" };
-    let fact = format!("availability was {} % ({ok} of {ended} {noun} succeeded)", percent(found));
+    let noun = if total == 1 { "operation" } else { "operations" };
+    let fact = format!("availability was {} % ({ok} of {total} {noun} succeeded)", percent(found));
     (found >= least_hundredths, Fact::Plain(fact))
 }
 

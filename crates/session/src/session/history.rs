@@ -226,7 +226,10 @@ impl HistoryRecorder {
                 Call::Edit(_) => Some(Value::new("1")),
                 _ => None,
             };
-            if let (true, Some(value), Outcome::Ok(_)) = (started.is_opening, initial, &outcome) {
+            if started.is_opening
+                && matches!(outcome, Outcome::Ok(_))
+                && let Some(value) = initial
+            {
                 history.set_initial(key, value);
                 continue;
             }

@@ -23,7 +23,7 @@ impl Session {
         self.world.consensus_view()
     }
 
-    /// The same for this group, if it elects its own leader.
+    /// The roles, votes, timers and logs of this group, if it elects its own leader.
     #[must_use]
     pub fn consensus_view_of(&self, group: GroupId) -> Option<ConsensusView> {
         self.world.consensus_view_of(group)
@@ -47,7 +47,7 @@ impl Session {
         self.world.server_lines(server).into_iter().map(|(label, value)| (label, self.named(value))).collect()
     }
 
-    /// The same in one of the server's groups.
+    /// The protocol state of a server in one of its groups.
     #[must_use]
     pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
         self.world.server_lines_of(server, group).into_iter().map(|(label, value)| (label, self.named(value))).collect()

@@ -23,7 +23,7 @@ impl Session {
     #[must_use]
     pub fn visit(&self, to: Time) -> Visit {
         let to = to.max(self.start).min(self.end);
-        let nearest = self.saved.last_until(to).filter(|_| to != self.now());
+        let nearest = if to == self.now() { None } else { self.saved.last_until(to) };
         let from = nearest.map_or_else(|| self.snapshot(), |(_, saved)| saved.clone());
         Visit { copy: self.copy_from(from), to, stride: Stride::default() }
     }

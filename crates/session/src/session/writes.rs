@@ -19,6 +19,12 @@ impl Session {
         self.world.servers().any(|server| self.holds_write(server, file, write))
     }
 
+    /// Whether a message in flight carries several updates, of any files.
+    #[must_use]
+    pub fn is_batch(&self, message: MessageId) -> bool {
+        self.world.is_batch(message)
+    }
+
     /// The operation that a message asks for, or the writes that it carries to another server.
     #[must_use]
     pub fn operations_in(&self, message: MessageId) -> Vec<OperationId> {

@@ -4,7 +4,7 @@
 use std::ops::ControlFlow;
 
 use replicarium_engine::check::Oracle as _;
-use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span, Time};
+use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span};
 use replicarium_engine::world::{MAIN_GROUP, Placement, World};
 
 use super::fault::{Fault, Topology};
@@ -29,7 +29,6 @@ pub(super) struct DuringCase {
     faulty: Trial,
     /// The same writes without the fault. It runs only once the other has lost a write.
     control: Trial,
-    at: Time,
 }
 
 impl DuringCase {
@@ -72,11 +71,13 @@ impl DuringCase {
             }
             writes.extend(round((client, NOTES[0]), Some(other)));
         }
-        writes.first()?;
+        if writes.is_empty() {
+            return None;
+        }
         let repair = Action::Apply(fault.commands(topology).iter().filter_map(repair_of).collect(), String::new());
         let faulty = [injection(&[fault], topology, Span::ZERO), writes.clone(), vec![repair, Action::Settle]];
         writes.push(Action::Settle);
-        Some(Self { faulty: Trial::new(world, faulty.concat()), control: Trial::new(world, writes), at: world.now() })
+        Some(Self { faulty: Trial::new(world, faulty.concat()), control: Trial::new(world, writes) })
     }
 
     /// Does one small unit of work. It breaks with the losses that need the fault, and how to replay them.
@@ -93,11 +94,10 @@ impl DuringCase {
         let harmed = |(file, reason): (&String, &String)| {
             (Harmed::new(Harm::LosesData, None, file), format!("{DURING} ({})", as_clause(reason)))
         };
-        let commands = self.faulty.commands(1..usize::MAX).map(|timed| (timed.at.since(self.at), timed.command));
-        ControlFlow::Break(
-            (!lost.is_empty())
-                .then(|| (WritesInFlight::after(self.at, commands.collect()), lost.iter().map(harmed).collect())),
-        )
+        if lost.is_empty() {
+            return ControlFlow::Break(None);
+        }
+        ControlFlow::Break(Some((WritesInFlight::after_fault(&self.faulty), lost.iter().map(harmed).collect())))
     }
 }
 

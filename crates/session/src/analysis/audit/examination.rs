@@ -9,7 +9,7 @@ use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, Span, Time}
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, MAIN_GROUP, Placement, ReadFrom, World};
 
-use super::asker::ProbeClient;
+use super::clients::ProbeClient;
 use super::probe::{Aftermath, ProbedFile, Subjects, losses};
 use super::reason;
 use crate::analysis::experiment::settling::STEPS_PER_SLICE;
@@ -41,7 +41,7 @@ enum NextRequests {
 /// Finds out which files of a settled world are lost, and which files and services one client can't use.
 #[derive(Clone, Debug)]
 pub(crate) struct Examination {
-    asker: ProbeClient,
+    prober: ProbeClient,
     subjects: Arc<Subjects>,
     /// The files that are not lost.
     readable: Vec<ProbedFile>,
@@ -54,7 +54,7 @@ pub(crate) struct Examination {
 }
 
 impl Examination {
-    pub(crate) fn new(world: &World, subjects: &Arc<Subjects>, asker: ProbeClient) -> Self {
+    pub(crate) fn new(world: &World, subjects: &Arc<Subjects>, prober: ProbeClient) -> Self {
         let mut outcome = Aftermath { lost: losses(world), ..Aftermath::default() };
         // A site answers with what it has, so no read would fail. One that does fail replaces this reason.
         let is_out_of_reach = |subject: &&ProbedFile| {
@@ -67,16 +67,16 @@ impl Examination {
         let is_left = |subject: &&ProbedFile| !outcome.lost.contains_key(&subject.name);
         let readable = subjects.files.iter().filter(is_left).cloned().collect();
         let subjects = Arc::clone(subjects);
-        Self { asker, subjects, readable, groups: BTreeMap::new(), next: NextRequests::Read(0), batch: None, outcome }
+        Self { prober, subjects, readable, groups: BTreeMap::new(), next: NextRequests::Read(0), batch: None, outcome }
     }
 
     /// Does one small unit of work. Returns the result once everything has been tried.
     pub(crate) fn step(&mut self, world: &mut World) -> Option<Aftermath> {
         if let Some((what, batch)) = &mut self.batch {
             let what = *what;
-            let failed = batch.step(world, &self.asker)?;
+            let failed = batch.step(world, &self.prober)?;
             self.batch = None;
-            self.take(world, what, failed);
+            self.record_failures(world, what, failed);
             return None;
         }
         let what = self.next;
@@ -106,7 +106,7 @@ impl Examination {
     }
 
     fn reads(&self, world: &World, range: core::ops::Range<usize>) -> Vec<(String, Command)> {
-        let from = match self.asker.settings(world).map(|client| client.read_from) {
+        let from = match self.prober.settings(world).map(|client| client.read_from) {
             Some(ReadTarget::Any) => ReadFrom::Any,
             Some(ReadTarget::Nearest) => ReadFrom::Nearest,
             Some(ReadTarget::Primary) | None => ReadFrom::Primary,
@@ -118,7 +118,7 @@ impl Examination {
     /// The number of attempts for reads and calls. A client retries them until it times out, so one is enough if its
     /// timeout is long enough. If it still gets no answer, it is stuck on a node that is gone.
     fn attempts_to_read(&self, world: &World) -> usize {
-        let client: ClientSettings = self.asker.settings(world).cloned().unwrap_or_default();
+        let client: ClientSettings = self.prober.settings(world).cloned().unwrap_or_default();
         let needed_us = client.attempt_time_out.as_micros().saturating_mul(ROUNDS);
         if client.time_out.as_micros() >= needed_us { 1 } else { ATTEMPTS }
     }
@@ -139,7 +139,7 @@ impl Examination {
     }
 
     /// Records the failures of a batch.
-    fn take(&mut self, world: &World, what: NextRequests, failed: Vec<(String, String)>) {
+    fn record_failures(&mut self, world: &World, what: NextRequests, failed: Vec<(String, String)>) {
         match what {
             NextRequests::Read(_) => {
                 for (name, reason) in failed {
@@ -159,7 +159,9 @@ impl Examination {
                         let offline = offline.or_else(|| reason::of_missing_quorum(world, subject.file));
                         self.outcome.unwritable.insert(subject.name.clone(), offline.unwrap_or_else(|| reason.clone()));
                     }
-                    self.outcome.unwritable.extend(files.is_empty().then(|| (NEW_FILE.to_owned(), reason.clone())));
+                    if files.is_empty() {
+                        self.outcome.unwritable.insert(NEW_FILE.to_owned(), reason.clone());
+                    }
                 }
             }
             NextRequests::Call => {
@@ -199,13 +201,13 @@ struct Round {
 
 impl Batch {
     /// Does one small unit of work. When finished, returns the requests that failed in every round.
-    fn step(&mut self, world: &mut World, asker: &ProbeClient) -> Option<Vec<(String, String)>> {
+    fn step(&mut self, world: &mut World, prober: &ProbeClient) -> Option<Vec<(String, String)>> {
         let Some(round) = &mut self.round else {
             if self.attempts == 0 || self.requests.is_empty() {
                 return Some(std::mem::take(&mut self.failed));
             }
             self.attempts -= 1;
-            self.round = Some(Round::begin(world, &self.requests, asker));
+            self.round = Some(Round::begin(world, &self.requests, prober));
             return None;
         };
         if round.step(world)
@@ -223,18 +225,18 @@ impl Batch {
 }
 
 impl Round {
-    fn begin(world: &mut World, requests: &[(String, Command)], asker: &ProbeClient) -> Self {
+    fn begin(world: &mut World, requests: &[(String, Command)], prober: &ProbeClient) -> Self {
         let mut open = BTreeMap::new();
         let mut failed = Vec::new();
         for (name, command) in requests {
-            match world.apply_as(asker.client, command.clone()) {
+            match world.apply_as(prober.client, command.clone()) {
                 Ok(operation) => open.extend(operation.map(|operation| (operation, name.clone()))),
-                Err(_) => failed.push((name.clone(), reason::NO_SUCH_FILE.to_owned())),
+                Err(error) => failed.push((name.clone(), error.to_string())),
             }
         }
         world.drop_events();
         let grace = world.settings().timing().stretch(GRACE);
-        let until = world.now() + client_timeout(asker.settings(world)).min(client_timeout_limit(world)) + grace;
+        let until = world.now() + client_timeout(prober.settings(world)).min(client_timeout_limit(world)) + grace;
         Self { open, failed, until }
     }
 

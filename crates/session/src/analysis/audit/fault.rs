@@ -1,6 +1,6 @@
 //! The single faults that an audit tries, and which of them subsume others.
 
-use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, ZoneId};
+use replicarium_engine::sim::{ClientId, CoordinatorId, LinkQuality, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{Command, View, World};
 use serde::Serialize;
 
@@ -57,6 +57,20 @@ pub enum Fault {
         /// The server.
         server: ServerId,
     },
+    /// A client's request is held up, so that its retry overtakes it. It is tried only for a client that retries
+    /// without an idempotency key.
+    DelayedRequest {
+        /// The client.
+        client: ClientId,
+    },
+}
+
+/// How much [`Fault::DelayedRequest`] slows a link.
+pub(super) const DELAY_FACTOR: u16 = 10;
+
+/// A link that holds up each message, and lets later ones overtake it.
+pub(super) fn delaying(slow_factor: u16) -> LinkQuality {
+    LinkQuality { slow_factor, reorder_per_mille: 1_000, ..LinkQuality::default() }
 }
 
 /// The nodes that faults can target: the servers with their zones, the coordinator nodes and the clients.
@@ -74,6 +88,17 @@ impl Topology {
             coordinators: (1..=world.settings().coordinators).map(CoordinatorId).collect(),
             clients: world.clients().collect(),
         }
+    }
+
+    /// The commands that give this quality to the links from a client to every server.
+    pub(super) fn set_links_from(&self, client: ClientId, quality: LinkQuality) -> Vec<Command> {
+        let set_link = |server: ServerId| Command::SetLink {
+            from: NodeId::Client(client),
+            to: server.into(),
+            both_ways: false,
+            quality,
+        };
+        self.servers.iter().map(|(server, _)| set_link(*server)).collect()
     }
 
     pub(super) fn in_zone(&self, zone: ZoneId) -> Vec<ServerId> {
@@ -110,6 +135,7 @@ impl Fault {
             Self::Wipe { server } => vec![Command::Wipe { server }],
             Self::Pause { server } => vec![Command::Pause { server }],
             Self::Reboot { server } => vec![Command::Crash { server }, Command::Restart { server }],
+            Self::DelayedRequest { client } => topology.set_links_from(client, delaying(DELAY_FACTOR)),
         }
     }
 
@@ -124,14 +150,14 @@ impl Fault {
                 vec![server]
             }
             Self::ZoneLoss { zone } | Self::ZoneOutage { zone } => topology.in_zone(zone),
-            Self::CoordinatorCrash { .. } | Self::LinkCut { .. } => Vec::new(),
+            Self::CoordinatorCrash { .. } | Self::LinkCut { .. } | Self::DelayedRequest { .. } => Vec::new(),
         }
     }
 
     /// Whether it stops or wipes a server, or cuts one off from another server or the coordinator.
     pub(super) fn affects_a_server(self) -> bool {
         match self {
-            Self::CoordinatorCrash { .. } => false,
+            Self::CoordinatorCrash { .. } | Self::DelayedRequest { .. } => false,
             Self::LinkCut { first, second } => {
                 self.clients().is_empty() && [first, second].iter().any(|node| matches!(node, NodeId::Server(_)))
             }
@@ -165,7 +191,9 @@ impl Fault {
                 let crashes = servers.iter().map(|server| Self::Crash { server: *server });
                 kills.chain(crashes).chain([Self::ZoneOutage { zone }]).collect()
             }
-            Self::Crash { .. } | Self::CoordinatorCrash { .. } | Self::LinkCut { .. } => Vec::new(),
+            Self::Crash { .. } | Self::CoordinatorCrash { .. } | Self::LinkCut { .. } | Self::DelayedRequest { .. } => {
+                Vec::new()
+            }
         }
     }
 
@@ -194,6 +222,7 @@ impl Fault {
             Self::Wipe { server } => format!("wiping the disk of {server}"),
             Self::Pause { server } => format!("pausing {server}"),
             Self::Reboot { server } => format!("crashing {server} and restarting it at once"),
+            Self::DelayedRequest { client } => format!("delaying a request of {client}"),
         }
     }
 }

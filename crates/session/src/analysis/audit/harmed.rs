@@ -51,11 +51,7 @@ pub(super) fn by_reason(harms: &Harms) -> Vec<HarmDone> {
         if let Some(known) = done.iter_mut().find(is_like) {
             known.files.push(name.clone());
         } else {
-            let harm = *harm;
-            let client = *client;
-            let files = vec![name.clone()];
-            let reason = reason.clone();
-            done.push(HarmDone { harm, files, client, reason });
+            done.push(HarmDone { harm: *harm, files: vec![name.clone()], client: *client, reason: reason.clone() });
         }
     }
     done

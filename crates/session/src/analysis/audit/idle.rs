@@ -10,7 +10,7 @@ use replicarium_engine::sim::{ClientId, ServerId, Span};
 use replicarium_engine::world::World;
 use replicarium_engine::world::ledger::LedgerRow;
 
-use super::asker::{ProbeClient, probe_clients};
+use super::clients::{ProbeClient, probe_clients};
 use super::examination::Examination;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms, stopped};
@@ -90,13 +90,16 @@ impl IdleCase {
                 }
             }
             IdleStage::Probing(probe_clients, current, harms) => {
-                let Some(asker) = probe_clients.front() else { return ControlFlow::Break(Some(std::mem::take(harms))) };
+                let Some(prober) = probe_clients.front() else {
+                    return ControlFlow::Break(Some(std::mem::take(harms)));
+                };
                 let settled = &self.trial.world;
-                let begin = || Box::new((settled.clone(), Examination::new(settled, &initial.subjects, asker.clone())));
+                let begin =
+                    || Box::new((settled.clone(), Examination::new(settled, &initial.subjects, prober.clone())));
                 let (world, examination) = &mut **current.get_or_insert_with(begin);
                 if let Some(outcome) = examination.step(world) {
                     let known: BTreeSet<Harmed> = harms.keys().cloned().collect();
-                    let stopped = stopped(&outcome, asker.is_separate.then_some(asker.client));
+                    let stopped = stopped(&outcome, prober.is_separate.then_some(prober.client));
                     harms.extend(stopped.filter(|(harmed, _)| !harmed.is_known(&known)));
                     probe_clients.pop_front();
                     *current = None;
@@ -112,13 +115,14 @@ impl IdleCase {
     }
 }
 
-/// The lost files, each with the reason, and those among them whose fresh copies the faults destroyed. The others have
-/// the ledger's reason, which speaks of backups itself.
+/// The lost files, each with the reason, and those among them whose fresh copies the faults destroyed. A loss with no
+/// known cause has the ledger's reason, which speaks of backups itself.
 fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Vec<String>) {
     let mut destroyed = Vec::new();
     let hit: BTreeSet<ServerId> = faults.iter().flat_map(|fault| fault.servers(&initial.topology)).collect();
     let losses = probe::losses(world).into_iter().map(|(file, reason)| {
-        let own = initial.rows.iter().find(|row| row.name == file).and_then(|row| reason_of_loss(row, &hit));
+        let row = initial.rows.iter().find(|row| row.name == file);
+        let own = row.and_then(|row| reason_of_loss(row, &hit).or_else(|| discarded_copies(world, row, &hit)));
         destroyed.extend(own.as_ref().map(|_| file.clone()));
         (
             Harmed::new(Harm::LosesData, None, &file),
@@ -126,6 +130,20 @@ fn losses(world: &World, faults: &[Fault], initial: &InitialState) -> (Harms, Ve
         )
     });
     (losses.collect(), destroyed)
+}
+
+/// Why a file is lost, if the fresh copies that the faults spared are gone too.
+fn discarded_copies(world: &World, before: &LedgerRow, hit: &BTreeSet<ServerId>) -> Option<Statement> {
+    let role = world.description(world.group_of(before.file)?).roles()?.leader;
+    let after = world.ledger().rows.into_iter().find(|row| row.file == before.file)?;
+    let is_spared = |server: &ServerId| !hit.contains(server) && before.copies.contains(&(*server, CopyHealth::Fresh));
+    let spared: Vec<_> = after.copies.into_iter().filter(|(server, _)| is_spared(server)).collect();
+    let are_gone = spared.iter().all(|(_, health)| matches!(health, CopyHealth::Missing | CopyHealth::Stale));
+    if before.is_deletion || spared.is_empty() || !are_gone {
+        return None;
+    }
+    let version = Claim::Written(before.acknowledged?);
+    Some(say!["the ", role, " then lacks ", version, ", and every server that follows it discards its own copy"])
 }
 
 /// Why a file is lost, if the faults hit every server with a fresh copy.

@@ -9,7 +9,7 @@ use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Command, Event, EventKind, World};
 
-use super::asker::probe_clients;
+use super::clients::probe_clients;
 use super::examination::NEW_FILE;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms};
@@ -32,9 +32,10 @@ pub struct WritesInFlight {
 }
 
 impl WritesInFlight {
-    /// For a fault that strikes at once, before all these commands.
-    pub(super) fn after(at: Time, repairs: Vec<(Span, Command)>) -> Self {
-        Self { commands: Vec::new(), awaited: 0, acked_at: at, repairs }
+    /// For a trial whose first action injects the fault, and whose writes come after that.
+    pub(super) fn after_fault(trial: &Trial) -> Self {
+        let commands = trial.commands(1..usize::MAX).map(|timed| (timed.at.since(trial.start), timed.command));
+        Self { commands: Vec::new(), awaited: 0, acked_at: trial.start, repairs: commands.collect() }
     }
 
     /// The writes, in order. If the finding needs replicas that lag, commands that cut their links come first.
@@ -78,7 +79,7 @@ impl WritesInFlight {
 
 /// Two writes to each of the [`files`].
 pub(super) fn load(world: &World, subjects: &Subjects) -> Load {
-    let client = probe_clients(world, &[]).first().map_or(ClientId(1), |asker| asker.client);
+    let client = probe_clients(world, &[]).first().map_or(ClientId(1), |prober| prober.client);
     Load::of_files(world, &files(world, subjects), client)
 }
 
@@ -93,7 +94,9 @@ pub(super) fn files(world: &World, subjects: &Subjects) -> Vec<String> {
             files.push(subject.name.clone());
         }
     }
-    files.extend((subjects.files.is_empty() && subjects.services.is_empty()).then(|| NEW_FILE.to_owned()));
+    if subjects.files.is_empty() && subjects.services.is_empty() {
+        files.push(NEW_FILE.to_owned());
+    }
     files
 }
 

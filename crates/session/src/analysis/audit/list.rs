@@ -21,9 +21,9 @@ pub(super) fn singles(topology: &Topology, has_reboots: bool, limit: usize, note
         .chain(zones.iter().map(|zone| Fault::ZoneOutage { zone: *zone }));
     let cuts_of_coordinator = links(&server_nodes, &coordinator_nodes).chain(links_among(&coordinator_nodes));
     let halts = each(|server| Fault::Wipe { server }).chain(each(|server| Fault::Pause { server }));
-    let halts = halts.chain(each(|server| Fault::Reboot { server }).filter(|_| has_reboots));
+    let reboots = if has_reboots { each(|server| Fault::Reboot { server }).collect() } else { Vec::new() };
     let cuts = links_among(&server_nodes).chain(links(&client_nodes, &all_nodes));
-    let all = stops.chain(cuts_of_coordinator).chain(halts).chain(cuts);
+    let all = stops.chain(cuts_of_coordinator).chain(halts).chain(reboots).chain(cuts);
     let faults: Vec<Fault> = all.take(limit).collect();
     let pairs_of = |count: usize| count * count.saturating_sub(1) / 2;
     let total = (4 + usize::from(has_reboots)) * servers.len()
@@ -33,7 +33,7 @@ pub(super) fn singles(topology: &Topology, has_reboots: bool, limit: usize, note
         + client_nodes.len() * all_nodes.len();
     if total > faults.len() {
         notes.push(format!(
-            "The audit tried {limit} of {total} single faults. It skips cuts of client links first, then cuts of links between servers."
+            "The audit is limited to {limit} of {total} single faults. It skips cuts of client links first, then cuts of links between servers."
         ));
     }
     faults
@@ -46,7 +46,9 @@ pub(super) fn pairs(faults: &[Fault], topology: &Topology, limit: usize, notes: 
     let count = faults.len() * faults.len().saturating_sub(1) / 2;
     let taken: Vec<Case> = differ.take(limit).map(|(first, second)| (first, Some(second))).collect();
     if taken.len() == limit && count > limit {
-        notes.push(format!("The audit tried {limit} of about {count} pairs, starting with the most severe faults."));
+        notes.push(format!(
+            "The audit is limited to {limit} of about {count} pairs, starting with the most severe faults."
+        ));
     }
     taken
 }

@@ -7,35 +7,37 @@
 //! happen at the same time unless [`AuditSettings::second_after`] says otherwise.
 //!
 //! Then the faults of each case go through the `experiment` with writes in flight. A fault that may split the cluster,
-//! and has done no harm so far, is also tried with clients that write `during` it.
+//! and has done no harm so far, is also tried with clients that write `during` it. A client that retries without an
+//! idempotency key gets a case of its own, in which a delayed attempt follows its `retry`.
+//!
+//! The trials with writes in flight skip writes that are on all their disks at the ack, files that are lost anyway, and
+//! faults that touch no server. They also skip pairs that destroy no disk if the contract promises to survive crashes,
+//! because single faults test that promise. Under such a contract, a write that is only out of reach is not reported.
 
-pub(super) mod asker;
+pub(super) mod clients;
 mod during;
 pub(super) mod examination;
 mod fault;
 mod harmed;
 mod idle;
 mod in_flight;
+mod limits;
 mod list;
 pub(super) mod probe;
 mod reason;
 pub(super) mod report;
+mod retry;
 mod single;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::Names;
-use replicarium_engine::replication::{Property, counted};
 use replicarium_engine::sim::Span;
-use replicarium_engine::text::shortened;
-use replicarium_engine::world::ledger::LedgerRow;
-use replicarium_engine::world::{OperationKind, OperationView, World};
+use replicarium_engine::world::World;
 use serde::Serialize;
 
-use self::asker::{ProbeClient, SEPARATE_LIMIT};
 use self::during::DuringCase;
 pub use self::fault::Fault;
 use self::fault::Topology;
@@ -46,11 +48,11 @@ pub use self::in_flight::WritesInFlight;
 use self::probe::Subjects;
 use self::report::sentence;
 pub use self::report::{AuditFindings, Finding, Harm, HarmDone};
+use self::retry::RetryCase;
 pub use self::single::AuditCase;
 use super::experiment::Rehearsal;
 use super::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;
-use crate::session::patience::{client_timeout, client_timeout_limit};
 
 /// The scope of an audit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -95,6 +97,7 @@ enum CaseWork {
     Rehearsal(Harms),
     InFlight(Box<InFlightCase>),
     During(Box<DuringCase>),
+    Retry(Box<RetryCase>),
 }
 
 /// An audit in progress. Each [`Audit::step`] tries one case, and [`Audit::go_on`] part of one. It can be dropped or
@@ -140,11 +143,14 @@ impl Audit {
             notes.push("This system has no separate coordinator, so no fault was aimed at one.".to_owned());
         }
         let has_reboots = !is_idle_only && world.settings().policy.control.defers_syncs();
-        let faults = list::singles(&topology, has_reboots, settings.singles_limit, &mut notes);
-        let mut waiting: Vec<Case> = (0..faults.len()).map(|index| (index, None)).collect();
-        if settings.pairs {
-            waiting.extend(list::pairs(&faults, &topology, settings.pairs_limit, &mut notes));
+        let mut faults = list::singles(&topology, has_reboots, settings.singles_limit, &mut notes);
+        let pairs =
+            if settings.pairs { list::pairs(&faults, &topology, settings.pairs_limit, &mut notes) } else { Vec::new() };
+        if !is_idle_only {
+            faults.extend(retry::faults(&world));
+            faults.truncate(settings.singles_limit);
         }
+        let mut waiting: Vec<Case> = (0..faults.len()).map(|index| (index, None)).chain(pairs).collect();
         waiting.reverse();
         let subjects = Subjects::of(&world, settings.files_limit);
         if subjects.left_out > 0 {
@@ -154,7 +160,8 @@ impl Audit {
                 "Clients try to access {limit} files. The audit checks the other {left_out} only for data loss."
             ));
         }
-        notes.extend(shortcuts(&world));
+        notes.extend(limits::shortcuts(&world));
+        notes.extend(retry::limit(&world));
         if subjects.files.is_empty() && subjects.services.is_empty() {
             notes.push(
                 "The cluster stores no file yet, so only the audit's own writes were tested. Write a file first."
@@ -162,7 +169,7 @@ impl Audit {
             );
         }
         let rows = world.ledger().rows;
-        notes.extend(blind_spots(session, &rows));
+        notes.extend(limits::unchecked(session, &rows));
         let total = waiting.len() + 1;
         let rehearsal = (!is_idle_only).then(|| Rehearsal::new(&world, in_flight::load(&world, &subjects)));
         let initial = InitialState { topology, subjects: Arc::new(subjects), rows };
@@ -199,15 +206,10 @@ impl Audit {
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
         if self.work.is_none() {
             let faults = if self.already.is_none() { Vec::new() } else { self.faults_of(*self.waiting.last()?) };
-            self.work = Some(CaseWork::Idle(Box::new(IdleCase::new(
-                &self.world,
-                &self.initial,
-                faults,
-                self.settings.second_after,
-            ))));
+            self.work = Some(self.first_part(faults));
         }
         while let Some(work) = self.work.take() {
-            self.work = self.continued(work);
+            self.work = self.advance(work);
             if self.work.is_some() && !has_time() {
                 break;
             }
@@ -216,7 +218,7 @@ impl Audit {
     }
 
     /// Does one small unit of work. Returns what is left of the case.
-    fn continued(&mut self, mut work: CaseWork) -> Option<CaseWork> {
+    fn advance(&mut self, mut work: CaseWork) -> Option<CaseWork> {
         let harms = match &mut work {
             CaseWork::Idle(case) => {
                 let ControlFlow::Break(harms) = case.step(&self.initial) else { return Some(work) };
@@ -236,9 +238,7 @@ impl Audit {
                 if !in_flight.step(rehearsal) {
                     return Some(work);
                 }
-                if let Some((case, (writes, harms))) = self.waiting.last().zip(in_flight.found(rehearsal)) {
-                    self.in_flight.push((*case, writes, harms));
-                }
+                self.record_in_flight(in_flight.found(rehearsal));
                 if let Some(next) = self.third_part(&in_flight.idle) {
                     return Some(next);
                 }
@@ -246,13 +246,27 @@ impl Audit {
             }
             CaseWork::During(during) => {
                 let ControlFlow::Break(found) = during.step() else { return Some(work) };
-                self.in_flight
-                    .extend(self.waiting.last().zip(found).map(|(case, (writes, harms))| (*case, writes, harms)));
+                self.record_in_flight(found);
+                Some(Harms::new())
+            }
+            CaseWork::Retry(retry) => {
+                let ControlFlow::Break(found) = retry.step(&self.initial.topology) else { return Some(work) };
+                self.record_in_flight(found);
                 Some(Harms::new())
             }
         };
-        self.take(harms);
+        self.record(harms);
         None
+    }
+
+    fn first_part(&self, faults: Vec<Fault>) -> CaseWork {
+        if let [Fault::DelayedRequest { client }] = faults[..]
+            && let Some(case) =
+                RetryCase::new(&self.world, client, in_flight::files(&self.world, &self.initial.subjects))
+        {
+            return CaseWork::Retry(Box::new(case));
+        }
+        CaseWork::Idle(Box::new(IdleCase::new(&self.world, &self.initial, faults, self.settings.second_after)))
     }
 
     /// The part of the current case with writes in flight, unless it can't find anything new.
@@ -282,8 +296,28 @@ impl Audit {
             .map(|case| CaseWork::During(Box::new(case)))
     }
 
+    fn record_in_flight(&mut self, found: Option<(WritesInFlight, Harms)>) {
+        if let Some((writes, harms)) = found
+            && let Some(case) = self.waiting.last()
+        {
+            self.in_flight.push((*case, writes, harms));
+        }
+    }
+
+    /// Why no fault can count as survived, even one whose own trials showed no harm.
+    fn why_none_is_survived(&self) -> Option<&'static str> {
+        if self.already.iter().flat_map(Harms::keys).any(|harmed| harmed.harm == Harm::LosesData) {
+            return Some("No fault counts as survived, because acknowledged data is lost even without one.");
+        }
+        let mut harmful = self.in_flight.iter().map(|((first, _), ..)| self.faults[*first]);
+        if harmful.any(|fault| matches!(fault, Fault::DelayedRequest { .. })) {
+            return Some("No fault counts as survived, because a retry alone is enough to lose a write.");
+        }
+        None
+    }
+
     /// Records the harms of the current case, which are none if it could not be tried.
-    fn take(&mut self, harms: Option<Harms>) {
+    fn record(&mut self, harms: Option<Harms>) {
         let Some(already) = &self.already else {
             self.already = Some(harms.unwrap_or_default());
             return;
@@ -309,8 +343,14 @@ impl Audit {
         let is_harmless =
             |case: &Case| self.tried.get(case).is_some_and(BTreeMap::is_empty) && self.harms_in_flight(*case).is_none();
         let harmless = singles.iter().filter(|case| is_harmless(case));
-        let harmless = harmless.map(|(first, _)| self.faults[*first]).collect();
-        let (survived, unsettled) = if settling_time(&self.world) > settling_limit(&self.world) {
+        let harmless = harmless.map(|(first, _)| self.faults[*first]);
+        // The longest delay that a link allows may end before the client retries, and then the case has shown nothing.
+        let harmless = harmless.filter(|fault| !matches!(fault, Fault::DelayedRequest { .. })).collect();
+        let mut notes = self.notes.clone();
+        let (survived, unsettled) = if let Some(reason) = self.why_none_is_survived() {
+            notes.push(reason.to_owned());
+            (Vec::new(), Vec::new())
+        } else if settling_time(&self.world) > settling_limit(&self.world) {
             (Vec::new(), harmless)
         } else {
             (harmless, Vec::new())
@@ -331,7 +371,7 @@ impl Audit {
             singles_tried,
             pairs_tried,
             is_complete: self.already.is_some() && self.waiting.is_empty(),
-            notes: self.notes.clone(),
+            notes,
         }
     }
 
@@ -411,66 +451,4 @@ impl Audit {
         let others = self.faults.iter().enumerate().filter(|(_, other)| covering_faults.contains(other));
         core::iter::once(index).chain(others.map(|(other, _)| other)).collect()
     }
-}
-
-/// Notes on what a survived fault may still harm.
-fn blind_spots(session: &Session, rows: &[LedgerRow]) -> impl Iterator<Item = String> {
-    let acknowledged: BTreeSet<_> = rows.iter().filter(|row| row.acknowledged.is_some()).map(|row| row.file).collect();
-    let unacknowledged: Vec<_> = session.world.files().filter(|file| !acknowledged.contains(file)).collect();
-    let is_writing =
-        |one: &OperationView| one.ended.is_none() && matches!(one.kind, OperationKind::Write | OperationKind::Delete);
-    let description = session.settings().policy.description();
-    let may_repeat = |client: &ClientSettings| client.attempts > 1 && !(client.with_key && description.has_leader());
-    let notes = [
-        unacknowledged.first().map(|first| {
-            let files = counted(unacknowledged.len() as u64, "file");
-            format!("The audit leaves out {files} without an acknowledged write, such as {}.", shortened(session.file_name(*first)))
-        }),
-        session.view().operations.iter().any(is_writing).then(|| {
-            "The audit does not check the writes whose clients are still waiting for an answer.".to_owned()
-        }),
-        session.settings().clients.iter().any(may_repeat).then(|| {
-            "The audit does not overlap writes. If they overlap, a delayed retry can undo a later write, with or without a fault."
-                .to_owned()
-        }),
-        description.has(Property::CanDiverge).then(|| {
-            "The audit does not check that the sites still get each other's updates. While a survived fault lasts, reads \
-             may stay stale, and new writes may stay on one disk."
-                .to_owned()
-        }),
-    ];
-    notes.into_iter().flatten()
-}
-
-/// Notes on the shortcuts that the audit takes to save time.
-fn shortcuts(world: &World) -> Vec<String> {
-    let mut notes = Vec::new();
-    let needed = settling_time(world);
-    if needed > settling_limit(world) {
-        notes.push(format!(
-            "Each case was checked after {}, but the policy's timeouts add up to {}, so the cluster had not settled yet. It may still fail or recover later.",
-            seconds(settling_limit(world)),
-            seconds(needed)
-        ));
-    }
-    let longest = world.settings().clients.iter().map(|client| client_timeout(Some(client))).max();
-    if let Some(longest) = longest.filter(|longest| *longest > client_timeout_limit(world)) {
-        let limit = seconds(client_timeout_limit(world));
-        let longest = seconds(longest);
-        notes.push(format!("During the audit, clients time out after {limit} instead of the configured {longest}."));
-    }
-    let separate = world.clients().filter(|client| ProbeClient::new(world, *client).is_separate).count();
-    if separate > SEPARATE_LIMIT {
-        let why = if world.settings().policy.description().has(Property::AnswersLocally) {
-            "each use one site"
-        } else {
-            "already have cut links"
-        };
-        notes.push(format!("{separate} clients {why}. Each case tests {SEPARATE_LIMIT} of them."));
-    }
-    notes
-}
-
-fn seconds(span: Span) -> String {
-    format!("{} s", span.as_micros() / 1_000_000)
 }

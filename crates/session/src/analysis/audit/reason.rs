@@ -42,7 +42,7 @@ pub(super) fn of_missing_quorum(world: &World, file: FileId) -> Option<String> {
         .then(|| format!("a write needs {needed} servers, and {running} {are} running"))
 }
 
-pub(super) const NO_SUCH_FILE: &str = "the responding server does not have the file";
+const NO_SUCH_FILE: &str = "the responding server does not have the file";
 pub(super) const NO_ANSWER: &str = "the client gets no answer while the audit waits";
 
 /// Why a service can't answer, if all its instances are down.

@@ -52,13 +52,16 @@ pub struct HarmDone {
 pub(super) const CORRUPT: &str = "a server returns a corrupt copy without noticing";
 /// How the reason begins for a harm that needs writes in flight.
 pub(super) const IN_FLIGHT: &str = "the ack was sent before enough servers had the write on disk";
-
-/// The same for writes that come after the fault.
+/// How the reason begins for a harm that needs writes after the fault.
 pub(super) const DURING: &str = "clients keep writing while the fault lasts";
+/// The reason for the harm of [`Fault::DelayedRequest`].
+pub(super) const RETRIED: &str =
+    "the client retries without an idempotency key, and the delayed attempt then overwrites its next write";
 
 impl HarmDone {
+    /// This released struct can't gain a field, so the constant that a reason was built from identifies its kind.
     fn needs_writes(&self) -> bool {
-        self.reason.starts_with(IN_FLIGHT) || self.reason.starts_with(DURING)
+        [IN_FLIGHT, DURING, RETRIED].iter().any(|kind| self.reason.starts_with(kind))
     }
 
     /// The harm as a predicate, as in `blocks reads of a.txt for C1 because …`.
@@ -116,7 +119,8 @@ pub struct AuditFindings {
     pub findings: Vec<Finding>,
     /// The harms that exist without any further fault.
     pub already: Vec<HarmDone>,
-    /// The single faults that cause no harm. At most they reduce redundancy.
+    /// The single faults that cause no harm. It is empty if acknowledged data is already lost, or if a
+    /// [`Fault::DelayedRequest`] loses a write.
     pub survived: Vec<Fault>,
     /// The single faults that had caused no harm when the settling time ran out, so their outcome is unknown. If there
     /// are any, `survived` is empty.
@@ -141,13 +145,36 @@ impl AuditFindings {
     /// One sentence for each harm that exists without any further fault.
     #[must_use]
     pub fn already_sentences(&self) -> Vec<String> {
-        let mut sentences: Vec<String> =
-            clauses(&self.already).into_iter().map(|clause| format!("{}.", capital(&clause))).collect();
-        let has_loss = self.already.iter().any(|done| done.harm == Harm::LosesData);
-        if let Some(last) = sentences.last_mut().filter(|_| has_loss && !self.survived.is_empty()) {
-            last.push_str(" A fault that counts as survived may still lose more of a file that is already lost.");
-        }
-        sentences
+        clauses(&self.already).into_iter().map(|clause| format!("{}.", capital(&clause))).collect()
+    }
+
+    /// The audit's answer in a sentence or two: the worst harm that it found, and how many faults that takes.
+    #[must_use]
+    pub fn summary(&self) -> String {
+        let worst_of = |faults: usize| {
+            let findings = self.findings.iter().filter(|finding| finding.faults.len() == faults);
+            findings.flat_map(|finding| &finding.harms).map(|done| done.harm).min()
+        };
+        let already = match self.already.iter().map(|done| done.harm).min() {
+            Some(Harm::LosesData) => "Acknowledged data is lost even without a further fault. ",
+            Some(_) => "Requests fail even without a further fault. ",
+            None => "",
+        };
+        let found = match (worst_of(1), worst_of(2)) {
+            (Some(Harm::LosesData), _) => "A single fault can lose acknowledged data.",
+            (Some(_), Some(Harm::LosesData)) => {
+                "A single fault can make requests fail, and two can lose acknowledged data."
+            }
+            (Some(_), _) => "A single fault can make requests fail.",
+            (None, Some(Harm::LosesData)) => "Two faults together can lose acknowledged data.",
+            (None, Some(_)) => "Two faults together can make requests fail.",
+            (None, None) if !self.already.is_empty() => "",
+            (None, None) if !self.is_complete || !self.unsettled.is_empty() => {
+                "The audit stopped before it had an answer."
+            }
+            (None, None) => "The audit found no single point of failure.",
+        };
+        format!("{already}{found}").trim_end().to_owned()
     }
 }
 

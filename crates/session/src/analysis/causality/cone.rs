@@ -103,7 +103,9 @@ pub(super) fn future(known: Known<'_>, leaders: &Leaders, event: EventId, up_to:
         if found.id != event {
             cone.take(found.id, lane);
         }
-        if let Some(lane) = lane.filter(|_| erases_state(&found)) {
+        if let Some(lane) = lane
+            && erases_state(&found)
+        {
             reached.remove(&lane);
         }
     }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use replicarium_engine::text::listed;
@@ -36,7 +37,7 @@ pub(super) fn finding(causality: &Causality, session: &Session, id: EventId) -> 
         EventKind::OperationDone { operation, client, kind: OperationKind::Write, version, .. } => {
             details.extend(search.explain_ack(&event, root, *operation, *client, *version));
         }
-        EventKind::OperationFound { file, version, corrupt: false, .. } => {
+        EventKind::OperationFound { operation, file, version, corrupt: false, .. } if search.is_stale(*operation) => {
             details.extend(search.explain_stale_read(&event, root, *file, *version));
         }
         EventKind::Promoted { group, server, .. } => details.extend(search.explain_promotion(&event, *group, *server)),
@@ -113,7 +114,7 @@ impl FindingSearch<'_> {
     ) -> Option<String> {
         let cone = self.past(event, root, Heartbeats::Counted)?;
         let mut primary = None;
-        let mut has_replicas = true;
+        let mut has_log = true;
         let mut unclear = false;
         let mut disks = Vec::new();
         let mut memories = Vec::new();
@@ -123,7 +124,7 @@ impl FindingSearch<'_> {
                 EventKind::UpdateLogged { server, operation: of, index, file: logged, .. } if *of == operation => {
                     primary = Some(*server);
                     file = Some(*logged);
-                    has_replicas = *index > 0;
+                    has_log = *index > 0;
                 }
                 EventKind::UpdateOnDisk { server, operation: of, .. } if *of == operation => {
                     disks.push((*server, cone.contains(found.id)));
@@ -141,8 +142,8 @@ impl FindingSearch<'_> {
             }
         }
         let primary = primary?;
-        if !has_replicas {
-            return Some(format!("{version} is stored only on {primary} and is not replicated."));
+        if !has_log {
+            return None;
         }
         let others = |found: &[(ServerId, bool)], in_past: bool| -> BTreeSet<NodeId> {
             let wanted = found.iter().filter(|(server, past)| *server != primary && (!in_past || *past));
@@ -163,11 +164,13 @@ impl FindingSearch<'_> {
                 "{} had {version} in memory before the ack was sent, but the ack did not wait for any replica's disk.",
                 list(memories_in_past.iter())
             )),
-            _ => Some(format!(
-                "{} had {version} on disk before the ack was sent, in addition to {primary}.",
-                list(disks_in_past.iter())
-            )),
+            _ => Some(format!("{} had {version} on disk before the ack was sent.", list(disks_in_past.iter()))),
         }
+    }
+
+    /// The session knows its past reads, and the copy that looks ahead knows the later ones.
+    fn is_stale(&self, read: OperationId) -> bool {
+        self.session.missed_by(read).or_else(|| self.causality.furthest(self.session).missed_by(read)).is_some()
     }
 
     /// For a read: whether a newer write was acknowledged before it began, and whether that ack is in its causal past.
@@ -191,11 +194,9 @@ impl FindingSearch<'_> {
         Some(match (in_past, client == reader) {
             (true, true) => format!("{had} {reader} therefore missed its own write."),
             (true, false) => {
-                format!("{had} A chain of messages links that ack to this read, so the read could have known about it.")
+                format!("{had} A chain of messages links that ack to this read.")
             }
-            (false, _) => format!(
-                "{had} No chain of messages links that ack to this read, so the read could not have known about it."
-            ),
+            (false, _) => format!("{had} No chain of messages links that ack to this read."),
         })
     }
 
@@ -210,9 +211,8 @@ impl FindingSearch<'_> {
                 EventKind::OperationDone { operation, kind: OperationKind::Write, .. } => {
                     acknowledged.push((*operation, found.clone()));
                 }
-                EventKind::UpdateLogged { operation, group: of, .. } if *of == group => {
+                EventKind::UpdateLogged { operation, group: of, .. } if *of == group && !cone.contains(found.id) => {
                     let done = acknowledged.iter().find(|(done, _)| done == operation).map(|(_, done)| done);
-                    let done = done.filter(|_| !cone.contains(found.id));
                     unknown.extend(done.map(|done| (found.clone(), done.clone())));
                 }
                 _ => {}

@@ -182,7 +182,7 @@ impl Landmarks {
 
     /// The group that has epochs, if there is exactly one.
     fn only_group(&self) -> Option<GroupId> {
-        self.group().filter(|_| self.learned.len() == 1)
+        if self.learned.len() == 1 { self.group() } else { None }
     }
 
     fn record_epoch(&mut self, event: &Event, node: NodeId, group: GroupId, epoch: Epoch) {

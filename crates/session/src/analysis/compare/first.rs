@@ -4,8 +4,8 @@ use replicarium_engine::sim::Span;
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind};
 
 use super::contender::{Contender, Side};
+use super::happening::Happening;
 use super::identity::Names;
-use super::told::Happening;
 use crate::session::Session;
 
 /// What happened in one run at the point where the two diverge.
@@ -79,11 +79,12 @@ impl FirstSearch {
     pub fn on_loss(&mut self, side: Side, loss: &Happening) {
         if self.found.as_ref().is_none_or(|found| loss.at < found.at) {
             let parting = |of: Side| {
-                let sentence = if of == side { loss.sentence.clone() } else { "That write is not lost.".to_owned() };
+                let sentence =
+                    if of == side { loss.sentence.clone() } else { "No matching loss at this time.".to_owned() };
                 Some(Parting { at: loss.at, sentence })
             };
-            (self.found, self.is_loss) =
-                (Some(FirstDifference { at: loss.at, a: parting(Side::A), b: parting(Side::B) }), true);
+            self.found = Some(FirstDifference { at: loss.at, a: parting(Side::A), b: parting(Side::B) });
+            self.is_loss = true;
         }
     }
 

@@ -4,33 +4,33 @@
 //! Each link, disk and workload has its own random stream. Two designs therefore get the same faults and latencies, and
 //! any difference comes from the designs.
 
-mod chronicle;
 mod contender;
 mod first;
+mod happening;
 mod identity;
 mod measure;
 mod outcome;
 mod setup;
 mod situation;
 mod table;
-mod told;
+mod timeline;
 
 #[cfg(test)]
 mod tests;
 
 pub use contender::{Contender, Side};
 pub use first::{FirstDifference, Parting};
+pub use happening::{Happening, Landmark, TOLD_LIMIT};
 pub use measure::{Favours, Judgement, Measure};
 use replicarium_engine::sim::Span;
 pub use setup::{Contrast, Setup, Shared};
 pub use situation::{Mood, Situation};
 pub use table::OutcomeRow;
-pub use told::{Happening, Landmark, TOLD_LIMIT};
 
-use self::chronicle::{Signatures, Timeline, Timelines};
 use self::first::FirstSearch;
 use self::identity::Names;
 use self::outcome::RunOutcome;
+use self::timeline::{Signatures, Timeline, Timelines};
 use crate::analysis::Progress;
 use crate::session::{RunIsFull, Session};
 
@@ -192,7 +192,7 @@ impl Comparison {
     /// A run's notable events, in chronological order.
     #[must_use]
     pub fn told(&self, side: Side) -> &[Happening] {
-        &self.timelines.side(side).told
+        &self.timelines.side(side).events
     }
 
     /// Whether a run has more notable events than [`TOLD_LIMIT`].
@@ -228,28 +228,33 @@ impl Comparison {
     /// The next time after `after` at which the notable events differ or the runs first diverge.
     #[must_use]
     pub fn next_difference(&self, after: Span) -> Option<Span> {
-        let told = Side::BOTH.into_iter().filter_map(|side| {
-            let told = self.told(side);
-            let from = told.partition_point(|happening| happening.at <= after);
-            told.get(from..)?.iter().find(|happening| self.is_difference(side, happening)).map(|happening| happening.at)
+        let times = Side::BOTH.into_iter().filter_map(|side| {
+            let events = self.told(side);
+            let from = events.partition_point(|happening| happening.at <= after);
+            events
+                .get(from..)?
+                .iter()
+                .find(|happening| self.is_difference(side, happening))
+                .map(|happening| happening.at)
         });
         let first = self.first_difference().map(|first| first.at).filter(|at| *at > after);
-        told.chain(first).min()
+        times.chain(first).min()
     }
 
     /// The last time before `before` at which the notable events differ or the runs first diverge.
     #[must_use]
     pub fn previous_difference(&self, before: Span) -> Option<Span> {
-        let told = Side::BOTH.into_iter().filter_map(|side| {
-            let told = self.told(side);
-            let until = told.partition_point(|happening| happening.at < before);
-            told.get(..until)?
+        let times = Side::BOTH.into_iter().filter_map(|side| {
+            let events = self.told(side);
+            let until = events.partition_point(|happening| happening.at < before);
+            events
+                .get(..until)?
                 .iter()
                 .rfind(|happening| self.is_difference(side, happening))
                 .map(|happening| happening.at)
         });
         let first = self.first_difference().map(|first| first.at).filter(|at| *at < before);
-        told.chain(first).max()
+        times.chain(first).max()
     }
 
     /// A run's situation at the current time.
@@ -280,10 +285,10 @@ impl Comparison {
         self.end.as_ref().map_or_else(Vec::new, |[a, b]| table::rows(a, b))
     }
 
-    /// A summary of the outcomes, in one or two sentences.
+    /// A summary of the outcomes, in one or two sentences; empty until the comparison has finished.
     #[must_use]
     pub fn summary(&self) -> String {
-        table::summary(&self.outcome_at_end())
+        self.end.as_ref().map_or_else(String::new, |[a, b]| table::summary(a, b))
     }
 
     fn outcomes(&self) -> [RunOutcome; 2] {
@@ -323,10 +328,10 @@ impl Comparison {
         }
         // The ledger may show a loss in one run before any event differs.
         for side in Side::BOTH {
-            let told = &self.timelines.side(side).told;
+            let events = &self.timelines.side(side).events;
             let is_own_loss =
                 |one: &&Happening| one.landmark == Some(Landmark::Loss) && !self.timelines.is_shared(side, one);
-            if let Some(loss) = told[known[side as usize]..].iter().find(is_own_loss) {
+            if let Some(loss) = events[known[side as usize]..].iter().find(is_own_loss) {
                 self.first.on_loss(side, loss);
             }
         }

@@ -8,9 +8,9 @@ use replicarium_engine::replication::{Description, Property};
 use replicarium_engine::sim::{GroupId, Span};
 use replicarium_engine::world::ledger::{Ledger, Verdict};
 
-use super::chronicle::Timeline;
 use super::contender::Contender;
-use super::told::Landmark;
+use super::happening::Landmark;
+use super::timeline::Timeline;
 use crate::session::Session;
 
 /// The time from a fault to the next acknowledged write or answered call.
@@ -20,7 +20,7 @@ pub(super) enum Recovery {
     None,
     /// The longest such time over all faults.
     After(Span),
-    /// Requests failed after a fault, and none succeeded again.
+    /// Writes or calls failed after a fault, and none succeeded again.
     Never,
 }
 
@@ -30,8 +30,10 @@ pub(super) struct RunOutcome {
     pub metrics: Metrics,
     /// The number of files with a lost acknowledged write.
     pub lost: usize,
-    /// The actual and the intended number of fresh copies of acknowledged files.
-    pub fresh: (usize, usize),
+    /// The number of fresh copies of acknowledged files.
+    pub fresh_copies: usize,
+    /// The number of copies that those files should have.
+    pub wanted_copies: usize,
     /// The names of the acknowledged files that have not been deleted.
     pub files: Vec<String>,
     /// The time without a primary; none if nothing needs one.
@@ -60,12 +62,13 @@ impl RunOutcome {
         let recoveries = session.world.recoveries();
         let lost = rows.iter().filter(|row| row.verdict == Verdict::LostAcknowledged).count();
         let kept = rows.iter().filter(|row| row.acknowledged.is_some() && row.verdict != Verdict::Deleted);
-        let mut fresh = (0, 0);
+        let mut fresh_copies = 0;
+        let mut wanted_copies = 0;
         let mut files = Vec::new();
         for row in kept {
             // If another write replaced a lost one, the file has copies, but not of the lost write.
-            fresh.0 += row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
-            fresh.1 += row.copies.len();
+            fresh_copies += row.copies.iter().filter(|(_, health)| *health == CopyHealth::Fresh).count();
+            wanted_copies += row.copies.len();
             files.push(row.name.clone());
         }
         let report = session.consistency().report;
@@ -76,9 +79,10 @@ impl RunOutcome {
             wrong: rows.iter().filter(|row| session.world.has_wrong_contents(row.file)).count(),
             metrics: session.metrics(),
             lost,
-            fresh,
+            fresh_copies,
+            wanted_copies,
             files,
-            without_primary: needs_primary(session).then(|| timeline.without_primary(clock)),
+            without_primary: needs_primary(session).then(|| timeline.without_primary(session, clock)),
             recovery: recovery(timeline, clock),
             protocols: protocols(session),
             repair_bytes: session.world.repair_bytes(),
@@ -106,7 +110,7 @@ fn recovery(timeline: &Timeline, until: Span) -> Recovery {
     let mut longest = Recovery::None;
     let mut fault: Option<Span> = None;
     let mut has_failed = false;
-    for happening in timeline.told.iter().filter(|happening| happening.at <= until) {
+    for happening in timeline.events.iter().filter(|happening| happening.at <= until) {
         match happening.landmark {
             Some(Landmark::Fault) => {
                 fault.get_or_insert(happening.at);
@@ -121,7 +125,7 @@ fn recovery(timeline: &Timeline, until: Span) -> Recovery {
                 }
                 has_failed = false;
             }
-            Some(Landmark::Refused | Landmark::Unknown) => has_failed |= fault.is_some(),
+            Some(Landmark::Refused | Landmark::Unknown) => has_failed |= fault.is_some() && !happening.is_failed_read,
             Some(Landmark::Loss | Landmark::NewPrimary | Landmark::Restart) | None => {}
         }
     }

@@ -43,7 +43,11 @@ impl Setup {
     pub(super) fn of(worlds: &[Contender; 2]) -> Self {
         let [a, b] = [worlds[0].session(), worlds[1].session()];
         let mut setup = Self::default();
-        setup.add("seed", a.seed().to_string(), b.seed().to_string(), |seed| (format!("seed {seed}"), String::new()));
+        if a.seed() == b.seed() {
+            setup.same.push(Shared { what: format!("seed {}", a.seed()), detail: String::new() });
+        } else {
+            setup.different.push(Contrast { key: "seed".to_owned(), a: a.seed().to_string(), b: b.seed().to_string() });
+        }
         let settings = different_settings(a.scenario(), b.scenario());
         let plan_a = &a.scenario().plan;
         let plan_b = &b.scenario().plan;
@@ -58,11 +62,14 @@ impl Setup {
             let one = &a.scenario().chaos;
             let two = &b.scenario().chaos;
             let count = |is_there: bool| usize::from(is_there);
-            setup.add_steps("random faults", one == two, [count(one.is_some()), count(two.is_some())], String::new);
+            setup.add_steps("random faults", one == two, [count(one.is_some()), count(two.is_some())], || {
+                // The faults that are drawn also depend on the seed and the servers.
+                "their settings".to_owned()
+            });
         }
         let [of_a, of_b] = [commands(&worlds[0]), commands(&worlds[1])];
         setup.add_steps("commands", of_a == of_b, [of_a.len(), of_b.len()], String::new);
-        if settings.iter().all(|contrast| !contrast.key.starts_with("clients")) {
+        if a.seed() == b.seed() && settings.iter().all(|contrast| !contrast.key.starts_with("clients")) {
             let workloads = a.scenario().settings.clients.iter().filter(|client| client.workload.is_some()).count();
             if workloads > 0 {
                 setup
@@ -72,15 +79,6 @@ impl Setup {
         }
         setup.different.extend(settings);
         setup
-    }
-
-    fn add(&mut self, key: &str, a: String, b: String, describe: impl Fn(&str) -> (String, String)) {
-        if a == b {
-            let (what, detail) = describe(&a);
-            self.same.push(Shared { what, detail });
-        } else {
-            self.different.push(Contrast { key: key.to_owned(), a, b });
-        }
     }
 
     /// Adds a list of steps by their counts, unless neither run has any.

@@ -36,15 +36,13 @@ pub(super) fn situation(session: &Session) -> Situation {
     let ledger = session.world.ledger();
     let worst = |verdict: Verdict| ledger.rows.iter().find(|row| row.verdict == verdict);
     let (_, headline, detail) = ledger.headline();
-    let of_row = |row: &LedgerRow, sentence: Option<String>| {
-        let sentence = sentence.unwrap_or_else(|| detail.clone());
-        // The explanation of a loss may include the ledger's reason.
-        let (first, rest) = row.reason.split_once(". ").unwrap_or((&row.reason, ""));
-        let reason = if sentence.contains(first) { rest } else { &row.reason };
-        (sentence, reason.to_owned())
-    };
-    let lost = worst(Verdict::LostAcknowledged)
-        .map(|row| of_row(row, session.explain_from_events(&row.name).ok().map(|explanation| explanation.summary)));
+    let of_row =
+        |row: &LedgerRow, sentence: Option<String>| (sentence.unwrap_or_else(|| detail.clone()), row.reason.clone());
+    let lost = worst(Verdict::LostAcknowledged).map(|row| match session.explain_from_events(&row.name) {
+        // The explanation already gives the reason.
+        Ok(explanation) => (explanation.summary, String::new()),
+        Err(_) => of_row(row, None),
+    });
     let mood = if lost.is_some() { Mood::Bad } else { Mood::Waiting };
     let problem = lost
         .or_else(|| pending(session))
@@ -96,17 +94,18 @@ fn pending(session: &Session) -> Option<(String, String)> {
         })
     });
     let reason = stuck.map(|claim| claim.to_string()).or_else(|| Some(session.world.outage(file)?.to_string()))?;
-    let sentence = format!(
-        "{} still waiting for an ack: {reason}.",
-        if count == 1 { "1 write is".to_owned() } else { format!("{count} writes are") }
-    );
-    Some((sentence, "A pending write is not acknowledged, so it does not count as lost.".to_owned()))
+    // The reason may concern only some of the writes, so it gets a sentence of its own.
+    let subject = if count == 1 { "1 write is".to_owned() } else { format!("{count} writes are") };
+    Some((format!("{subject} still waiting for an ack."), format!("At this moment, {reason}.")))
 }
 
 /// The writes whose clients gave up without learning the outcome, and why the last one did.
 fn unknown(session: &Session) -> Option<(String, String)> {
     let writes = session.metrics().writes;
-    let mut failures = session.events().about(Subject::Failure).rev().filter(|_| writes.unknown > 0);
+    if writes.unknown == 0 {
+        return None;
+    }
+    let mut failures = session.events().about(Subject::Failure).rev();
     let reason = failures.find_map(|event| match event.kind {
         EventKind::OperationUnknown { operation, kind, .. } if is_change(kind) => session.world.failure(operation),
         _ => None,

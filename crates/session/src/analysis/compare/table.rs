@@ -13,10 +13,8 @@ const SIGNIFICANT_ONE_IN: u64 = 20;
 /// The summary mentions a difference of at least this much time without a primary.
 const LONG: Span = Span::from_millis(500);
 
-const WITHOUT: &str = "Time without a ";
-
-/// Describes a row's difference, if it is worth a sentence.
-type Describe = fn(&OutcomeRow) -> Option<String>;
+/// The key of a row that is kept only for programs. Its value depends on when the clients happen to write.
+const FAULT_TO_ACK: &str = "faultToOk";
 
 /// One row of the table.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,26 +89,24 @@ pub(super) fn rows(a: &RunOutcome, b: &RunOutcome) -> Vec<OutcomeRow> {
             _ => "Fresh copies".to_owned(),
         };
         rows.add("freshCopies", &label, Favours::More, |world| {
-            let (fresh, all) = world.fresh;
-            Measure::Of(fresh as u64, all as u64)
+            Measure::Of(world.fresh_copies as u64, world.wanted_copies as u64)
         });
     }
     add_operations(&mut rows);
     let needs_primary = rows.any(|world| world.without_primary.is_some());
     let leader = leader(a, b);
     if needs_primary {
-        rows.add("withoutPrimary", &format!("{WITHOUT}{leader}"), Favours::Less, |world| {
+        rows.add("withoutPrimary", &format!("Time without a {leader}"), Favours::Less, |world| {
             world.without_primary.map_or(Measure::Missing, Measure::Span)
         });
     }
-    rows.add("faultToOk", "Time from fault to next ack", Favours::Less, |world| match world.recovery {
+    rows.add(FAULT_TO_ACK, "Time from fault to next ack", Favours::Less, |world| match world.recovery {
         Recovery::None => Measure::Missing,
         Recovery::After(span) => Measure::Span(span),
         Recovery::Never => Measure::Never,
     });
     if needs_primary {
-        let label = if leader == Roles::PRIMARY.leader { "New primaries".to_owned() } else { format!("New {leader}s") };
-        rows.add("promotions", &label, Favours::Neither, |world| {
+        rows.add("promotions", "Failovers", Favours::Neither, |world| {
             world.without_primary.map_or(Measure::Missing, |_| Measure::Count(world.metrics.failover_count))
         });
     }
@@ -156,21 +152,28 @@ fn add_operations(rows: &mut Rows<'_>) {
         rows.add("timeToOkP99", "Write latency, p99", Favours::Less, |world| {
             percentile(&world.metrics.writes.latency, |times| times.p99)
         });
-        rows.add("longestGap", "Longest wait for a write ack", Favours::Less, |world| {
+        rows.add("longestGap", "Longest gap for a writer", Favours::Less, |world| {
             let writes = &world.metrics.writes;
             if writes.started == 0 { Measure::Missing } else { Measure::Span(writes.longest_gap) }
         });
     }
-    for (kind, ok, failed, label) in [(0, "readsOk", "readsFailed", "Reads"), (1, "callsOk", "callsFailed", "Calls")] {
-        let of = |world: &RunOutcome| if kind == 0 { world.metrics.reads } else { world.metrics.calls };
-        if rows.any(|world| of(world).started > 0) {
-            rows.add(ok, &format!("{label} answered"), Favours::More, |world| {
-                Measure::Of(of(world).ok, of(world).started)
-            });
-            rows.add(failed, &format!("{label} failed"), Favours::Less, |world| {
-                Measure::Count(of(world).unknown + of(world).refused)
-            });
-        }
+    add_answers(rows, ["readsOk", "readsFailed"], "Reads", |world| world.metrics.reads);
+    add_answers(rows, ["callsOk", "callsFailed"], "Calls", |world| world.metrics.calls);
+}
+
+fn add_answers(
+    rows: &mut Rows<'_>,
+    [ok_key, failed_key]: [&'static str; 2],
+    label: &str,
+    of: fn(&RunOutcome) -> Operations,
+) {
+    if rows.any(|world| of(world).started > 0) {
+        rows.add(ok_key, &format!("{label} answered"), Favours::More, |world| {
+            Measure::Of(of(world).ok, of(world).started)
+        });
+        rows.add(failed_key, &format!("{label} failed"), Favours::Less, |world| {
+            Measure::Count(of(world).unknown + of(world).refused)
+        });
     }
 }
 
@@ -179,13 +182,13 @@ fn percentile(times: &Times, of: impl Fn(&Times) -> Span) -> Measure {
 }
 
 /// Summarizes the table in one or two sentences.
-pub(super) fn summary(rows: &[OutcomeRow]) -> String {
+pub(super) fn summary(a: &RunOutcome, b: &RunOutcome) -> String {
+    let rows = rows(a, b);
     let find = |key: &str| rows.iter().find(|row| row.key == key);
     let mut sentences = Vec::new();
     if let Some(OutcomeRow { a: Measure::Count(a), b: Measure::Count(b), .. }) = find("lost") {
         let files = |count: u64| match count {
             0 => "none".to_owned(),
-            1 => "1".to_owned(),
             count => count.to_string(),
         };
         if a == b && *a == 0 {
@@ -198,71 +201,61 @@ pub(super) fn summary(rows: &[OutcomeRow]) -> String {
             sentences.push(format!("B loses {}, and A loses {}.", counted(*b, "acknowledged file"), files(*a)));
         }
     }
-    let differences: [(&str, Describe); 13] = [
-        ("deleted", |row| count_in(row, "deleted file")),
-        ("restoresFinished", |row| count_in(row, "finished restore")),
-        ("staleReads", |row| count_in(row, "stale read")),
-        ("corruptReads", |row| count_in(row, "corrupt read")),
-        ("wrongContents", |row| count_in(row, "wrong file")),
-        ("rolledBackReads", |row| count_in(row, "rolled-back read")),
-        ("notLinearizable", |row| count_in(row, "non-linearizable file")),
-        ("writesOk", |row| answered(row, "writes are acknowledged")),
-        ("readsOk", |row| answered(row, "reads are answered")),
-        ("callsOk", |row| answered(row, "calls are answered")),
-        ("withoutPrimary", without_primary),
-        ("faultToOk", |row| sooner(row, "After a fault, B recovers")),
-        ("timeToOkP50", |row| sooner(row, "At the median, B acknowledges a write")),
-    ];
-    let greatest = differences.iter().find_map(|(key, describe)| describe(find(key)?));
-    sentences.extend(greatest);
+    // Only the most serious difference gets a sentence.
+    let difference = count_in(find("deleted"), "deleted file")
+        .or_else(|| count_in(find("restoresFinished"), "finished restore"))
+        .or_else(|| count_in(find("staleReads"), "stale read"))
+        .or_else(|| count_in(find("corruptReads"), "corrupt read"))
+        .or_else(|| count_in(find("wrongContents"), "wrong file"))
+        .or_else(|| count_in(find("rolledBackReads"), "rolled-back read"))
+        .or_else(|| count_in(find("notLinearizable"), "non-linearizable file"))
+        .or_else(|| answered(find("writesOk")?, "acknowledges", "write"))
+        .or_else(|| answered(find("readsOk")?, "answers", "read"))
+        .or_else(|| answered(find("callsOk")?, "answers", "call"))
+        .or_else(|| without_primary(find("withoutPrimary")?, leader(a, b)))
+        .or_else(|| write_latency(find("timeToOkP50")?));
+    sentences.extend(difference);
     if sentences.is_empty() {
-        let differs = rows.iter().any(|row| row.judgement != Judgement::Same);
-        sentences.push(
-            if differs { "The two runs have different outcomes." } else { "The two runs have the same outcome." }
-                .to_owned(),
-        );
+        let differs = rows.iter().any(|row| row.is_shown() && row.differs());
+        let sentence =
+            if differs { "The two runs have different metrics." } else { "The two runs have the same metrics." };
+        sentences.push(sentence.to_owned());
     }
     sentences.join(" ")
 }
 
 /// Describes a difference in the count of something bad.
-fn count_in(row: &OutcomeRow, noun: &str) -> Option<String> {
+fn count_in(row: Option<&OutcomeRow>, noun: &str) -> Option<String> {
+    let row = row?;
     let (Measure::Count(a), Measure::Count(b)) = (row.a, row.b) else { return None };
     (a != b).then(|| format!("A has {}, and B has {b}.", counted(a, noun)))
 }
 
 /// Describes the answered operations, if one run leaves far more unanswered. A few that are still pending at the end
 /// don't count as a difference.
-fn answered(row: &OutcomeRow, what: &str) -> Option<String> {
+fn answered(row: &OutcomeRow, verb: &str, noun: &str) -> Option<String> {
     let (Measure::Of(a, all_a), Measure::Of(b, all_b)) = (row.a, row.b) else { return None };
     let open_a = all_a.saturating_sub(a);
     let open_b = all_b.saturating_sub(b);
     let is_significant = open_a.abs_diff(open_b) * SIGNIFICANT_ONE_IN > all_a.max(all_b);
-    is_significant.then(|| format!("In A, {a} of {all_a} {what}, compared with {b} of {all_b} in B."))
+    is_significant.then(|| format!("A {verb} {a} of {}, and B {verb} {b} of {all_b}.", counted(all_a, noun)))
 }
 
 /// Describes the time without a primary, if it differs significantly.
-fn without_primary(row: &OutcomeRow) -> Option<String> {
+fn without_primary(row: &OutcomeRow, leader: &str) -> Option<String> {
     let (Measure::Span(a), Measure::Span(b)) = (row.a, row.b) else { return None };
     let is_long = a.as_micros().abs_diff(b.as_micros()) >= LONG.as_micros();
-    let leader = row.label.trim_start_matches(WITHOUT);
     is_long.then(|| format!("A has no {leader} for {}, compared with {} for B.", shown_span(a), shown_span(b)))
 }
 
-/// Describes how much sooner or later something happens in B.
-fn sooner(row: &OutcomeRow, what: &str) -> Option<String> {
-    match (row.a, row.b) {
-        (Measure::Never, Measure::Span(_)) => {
-            return Some("B recovers from a fault, but A never does.".to_owned());
-        }
-        (Measure::Span(_), Measure::Never) => {
-            return Some("A recovers from a fault, but B never does.".to_owned());
-        }
-        _ => {}
+fn write_latency(row: &OutcomeRow) -> Option<String> {
+    if row.judgement == Judgement::Same {
+        return None;
     }
-    let delta = row.a.delta(row.b).filter(|_| row.judgement != Judgement::Same)?;
-    let than = if delta > 0 { "later" } else { "sooner" };
-    Some(format!("{what} {} {than}.", shown_span(Span::from_micros(delta.unsigned_abs()))))
+    let delta = row.a.delta(row.b)?;
+    let amount = shown_span(Span::from_micros(delta.unsigned_abs()));
+    let direction = if delta > 0 { "later" } else { "sooner" };
+    Some(format!("At the median, B acknowledges a write {amount} {direction}."))
 }
 
 /// Milliseconds with one decimal below a second, else seconds with three.
@@ -301,6 +294,19 @@ impl Measure {
 }
 
 impl OutcomeRow {
+    /// Whether the lab and the text report show this row. JSON has all rows.
+    #[must_use]
+    pub fn is_shown(&self) -> bool {
+        let applies = |measure: Measure| !matches!(measure, Measure::Missing | Measure::Of(_, 0));
+        self.key != FAULT_TO_ACK && (applies(self.a) || applies(self.b))
+    }
+
+    /// Whether the values differ by more than noise. Counts can differ although neither is better.
+    #[must_use]
+    pub fn differs(&self) -> bool {
+        self.judgement != Judgement::Same || (matches!(self.a, Measure::Count(_) | Measure::Of(..)) && self.a != self.b)
+    }
+
     /// B minus A as text, as in `+34.9 ms`, `−1` or `0`.
     #[must_use]
     pub fn delta_shown(&self) -> String {

@@ -90,15 +90,14 @@ fn asynchronous_replication_loses_a_write_and_synchronous_does_not() {
 #[test]
 fn a_situation_names_the_worst_problem_at_its_time() {
     let mut comparison = none_and_all();
-    let Situation { mood, verdict, sentence, detail } = comparison.situation_at_end(Side::A).unwrap().clone();
+    let Situation { mood, verdict, sentence, .. } = comparison.situation_at_end(Side::A).unwrap().clone();
     assert_eq!((mood, verdict.as_str()), (Mood::Bad, "notes.txt lost"));
     assert!(sentence.contains("v3") && sentence.contains("the disk of S1 was lost"), "{sentence}");
-    assert!(detail.contains("v3"), "{detail}");
     comparison.seek(Span::from_millis(135));
     let Situation { mood, sentence, detail, .. } = comparison.situation(Side::B);
     assert_eq!(mood, Mood::Waiting);
-    assert!(sentence.starts_with("2 writes are still waiting for an ack: the primary S1 is down"), "{sentence}");
-    assert!(detail.ends_with("A pending write is not acknowledged, so it does not count as lost."), "{detail}");
+    assert_eq!(sentence, "2 writes are still waiting for an ack.");
+    assert!(detail.starts_with("At this moment, the primary S1 is down"), "{detail}");
     comparison.seek(Span::from_millis(50));
     for side in Side::BOTH {
         let situation = comparison.situation(side);

@@ -37,7 +37,7 @@ impl Failure {
         Self { before: Vec::new(), courses: vec![faults], hit, onsets }
     }
 
-    /// The same for commands, each after a wait.
+    /// Lasting faults that are given as commands, each after a wait.
     pub(crate) fn of_commands(world: &World, commands: Vec<(Span, Command)>, onsets: Onsets) -> Self {
         let mut after = world.clone();
         let mut hit = Vec::new();
@@ -53,7 +53,7 @@ impl Failure {
         Self::lasting(commands.into_iter().flat_map(actions).collect(), hit, onsets)
     }
 
-    /// The same, and then all its faults end.
+    /// Ends all its faults once the cluster has settled.
     pub(crate) fn with_recovery(mut self, world: &World) -> Self {
         let pause = settling_time(world).min(settling_limit(world));
         for course in &mut self.courses {

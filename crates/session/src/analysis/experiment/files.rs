@@ -20,7 +20,7 @@ pub(crate) fn is_gone(world: &World, file: FileId) -> bool {
     }
 }
 
-/// The same for the first file, which stands for everything that was written before the run.
+/// Whether the first file is gone. It stands for everything that was written before the run.
 pub(crate) fn is_old_data_gone(world: &World) -> bool {
     world.files().next().is_none_or(|file| is_gone(world, file))
 }

@@ -32,7 +32,9 @@ impl LossSearch {
             if let Some(((), trial)) = experiment.worst.take() {
                 return ControlFlow::Break(Some(trial));
             }
-            self.experiment.take_if(|_| has_ended);
+            if has_ended {
+                self.experiment = None;
+            }
         } else if self.rehearsal.step() {
             let Some(failure) = self.failures.pop() else { return ControlFlow::Break(None) };
             self.experiment = Some(Experiment::new(&self.rehearsal, failure, |_| true));

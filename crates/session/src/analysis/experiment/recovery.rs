@@ -7,7 +7,7 @@ use replicarium_engine::world::{Command, World};
 use super::settling::settling_limit;
 use super::trial::{Action, Awaited, Trial};
 
-/// With more stopped servers than this, only each single one comes back first, and each last.
+/// With more stopped servers than this, only some orders are tried: each server restarts first once, and last once.
 const EVERY_ORDER_LIMIT: usize = 5;
 
 /// The ways for stopped servers to come back: all at once, and then some of them a pause before the others. That is
@@ -73,7 +73,7 @@ pub(crate) fn restored(trial: &Trial, name: &str) -> Option<String> {
     let file = world.files().find(|file| world.file_name(*file) == name)?;
     let result = match world.ledger_reason(file).0 {
         _ if recovery.failure.is_some() => "fails",
-        Verdict::LostAcknowledged => "does not bring back the last write",
+        Verdict::LostAcknowledged => "does not bring back every write",
         _ => "brings it back",
     };
     Some(format!("a restore from {} {result}", recovery.backup))

@@ -91,7 +91,9 @@ impl Rehearsal {
         self.holders = Some(run.writes[first..].iter().map(holders).collect());
         // A write may be lost even without a fault.
         let may_lose = !self.load.is_steady && self.writes().any(|(_, write, holders)| self.is_exposed(write, holders));
-        self.run.iter_mut().for_each(|run| run.then(may_lose.then_some(Action::Settle)));
+        if may_lose && let Some(run) = &mut self.run {
+            run.then([Action::Settle]);
+        }
         false
     }
 
@@ -104,7 +106,9 @@ impl Rehearsal {
         let writes: Vec<Request> = self.load.writes.iter().filter(|request| !is_conflict(request)).cloned().collect();
         let restarts = !self.load.is_steady && writes.len() < self.load.writes.len();
         if restarts {
-            (self.load.writes, self.run, self.holders) = (writes, None, None);
+            self.load.writes = writes;
+            self.run = None;
+            self.holders = None;
         }
         restarts
     }

@@ -31,7 +31,7 @@ pub(crate) enum Action {
     /// With a time limit.
     Await(Awaited, Span),
     Settle,
-    /// Commands, and a sentence that tells of them.
+    /// Commands, and a sentence that describes them.
     Apply(Vec<Command>, String),
     /// Nothing from a server reaches these others. A message that has been sent outlives its sender, so without lag
     /// even an asynchronous primary would seem to lose nothing.
@@ -180,7 +180,9 @@ impl Trial {
             }
         };
         if is_done {
-            (self.next, self.deadline, self.settling) = (self.next + 1, None, None);
+            self.next += 1;
+            self.deadline = None;
+            self.settling = None;
         }
         false
     }
@@ -202,21 +204,20 @@ impl Trial {
             is_accepted
         });
         if let Action::Write(_) = self.actions[action] {
-            let answered = None;
-            let acknowledged = None;
-            let has_ended = sent.is_none();
             self.writes.push(Write {
                 action,
                 sent,
                 started: at,
-                answered,
-                acknowledged,
+                answered: None,
+                acknowledged: None,
                 stored: Vec::new(),
-                has_ended,
+                has_ended: sent.is_none(),
             });
         }
         self.observe(None);
-        self.applied.extend((!commands.is_empty()).then_some(Applied { at, action, commands }));
+        if !commands.is_empty() {
+            self.applied.push(Applied { at, action, commands });
+        }
     }
 
     fn commands_of(&self, action: &Action) -> Vec<Command> {
@@ -323,9 +324,14 @@ fn record(writes: &mut [Write], event: &Event) {
     match event.kind {
         EventKind::UpdateAnswered { server, .. } => write.answered = write.answered.or(Some((event.at, server))),
         EventKind::UpdateOnDisk { server, .. } => {
-            write.stored.extend(write.answered.is_none_or(|(at, _)| at == event.at).then_some(server));
+            if write.answered.is_none_or(|(at, _)| at == event.at) {
+                write.stored.push(server);
+            }
         }
-        EventKind::OperationDone { .. } => (write.acknowledged, write.has_ended) = (Some(event.at), true),
+        EventKind::OperationDone { .. } => {
+            write.acknowledged = Some(event.at);
+            write.has_ended = true;
+        }
         _ => write.has_ended = true,
     }
 }

@@ -2,7 +2,7 @@
 
 use replicarium_engine::replication::{Acks, OperationOptions, Policy, QuorumSize};
 
-/// The level of an operation that asks for none. Where that is no acks, it is one, which helps together with a rule.
+/// The protocol's default ack level. If that is no acks, this returns one ack, which can help together with a changed rule.
 pub(super) fn of_protocol(policy: &Policy) -> OperationOptions {
     let terms = policy.promises().acks;
     let quorums = policy.description().quorums();
@@ -14,7 +14,7 @@ pub(super) fn of_protocol(policy: &Policy) -> OperationOptions {
     options
 }
 
-/// The same options, with each one that is set at least as high as in `least`.
+/// Raises each option that is set to at least its value in `least`.
 pub(super) fn raised(mut own: OperationOptions, least: OperationOptions) -> OperationOptions {
     let acks = |acks| match acks {
         Acks::None => 0,

@@ -8,7 +8,7 @@ use replicarium_engine::sim::EventId;
 use replicarium_engine::world::{Command, FileRequest};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
-use super::change::{RemedyChange, by_cost};
+use super::change::{RemedyChange, by_cost, sort_by_cost};
 use super::copies::FileCopies;
 use super::policy::weakest_since;
 use super::setting::settings_for;
@@ -39,15 +39,37 @@ pub(crate) fn helpful(
         singles.retain(|change| !matches!(change, RemedyChange::OneMoreServer | RemedyChange::Copies { .. }));
     }
     singles.retain(|change| change.has_effect(scenario, &commands, file));
-    let mut sets = match scenario.system() {
-        Some(configuration) => system::sets(scenario, &configuration, singles, trouble, session.events().incidents()),
-        None => by_cost(&singles),
+    let mut sets = if let Some(configuration) = scenario.system() {
+        system::sets(scenario, &configuration, singles, trouble, session.events().incidents())
+    } else {
+        let mut sets = by_cost(&singles);
+        sets.extend(dependent_pairs(&singles, &policy, scenario.settings.servers.len()));
+        sort_by_cost(&mut sets);
+        sets
     };
     if copies.is_adjustable {
         // The cluster would add the missing copies by itself, and the advice would hide what saves the file.
         sets.retain(|changes| !copies.are_too_few_for(changes, &policy));
     }
     sets
+}
+
+/// Pairs each rule with those that the protocol recommends only after it. For example, a read quorum may overlap every write
+/// quorum only once that has grown too.
+fn dependent_pairs(singles: &[RemedyChange], policy: &Policy, servers: usize) -> Vec<Vec<RemedyChange>> {
+    let recommended = policy.remedies(servers, false);
+    let mut pairs = Vec::new();
+    for &single in singles {
+        let RemedyChange::Rule(first) = single else { continue };
+        let mut changed = *policy;
+        first.apply(&mut changed);
+        for second in changed.remedies(servers, false) {
+            if second.name() != first.name() && !recommended.contains(&second) {
+                pairs.push(vec![single, RemedyChange::Rule(second)]);
+            }
+        }
+    }
+    pairs
 }
 
 /// The rules that only a cluster with one more server can have, each with that server. The server alone doesn't put a
@@ -89,7 +111,7 @@ fn edited_as(session: &Session) -> Option<DataType> {
         .then_some(first)
 }
 
-/// A scenario, and the file that changes of it are to save.
+/// A scenario, and the file that a remedy has to save.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Design {
     pub scenario: Arc<Scenario>,
@@ -122,7 +144,7 @@ impl Design {
         settings_for(changes, &self.scenario, &self.changed(changes))
     }
 
-    /// The same, but leaving the plan as it is.
+    /// Like `overrides`, but leaves the planned commands as they are.
     pub(crate) fn overrides_without_plan(&self, changes: &[RemedyChange]) -> Vec<Override> {
         let mut changed = self.changed(changes);
         changed.plan.clone_from(&self.scenario.plan);
@@ -131,38 +153,53 @@ impl Design {
 
     /// What to change and what it costs, in the words of the protocol that the file has in the `changed` run.
     pub(crate) fn advice(&self, changes: &[RemedyChange], changed: &Session) -> String {
+        self.advice_with_cost(changes, changed, None)
+    }
+
+    /// Like `advice`, with a further cost that a run has shown.
+    pub(crate) fn advice_with_cost(
+        &self,
+        changes: &[RemedyChange],
+        changed: &Session,
+        observed: Option<&str>,
+    ) -> String {
         let protocol = changed.world.group_named(&self.file).map(|group| changed.world.description(group));
         let leader = protocol.and_then(Description::roles).unwrap_or(Roles::PRIMARY).leader;
-        order_and_cost(changes, &self.scenario).replace(Roles::PRIMARY.leader, leader)
-            + &system::caveat(&self.scenario, changes).unwrap_or_default()
+        let advice = format!("{} {}", instruction(changes, &self.scenario), cost_sentence(changes, observed));
+        advice.replace(Roles::PRIMARY.leader, leader)
     }
 }
 
-fn order_and_cost(changes: &[RemedyChange], scenario: &Scenario) -> String {
+fn instruction(changes: &[RemedyChange], scenario: &Scenario) -> String {
     let is_automatic = scenario.settings.policy.control.failover == Failover::Automatic;
-    let order = |change: &RemedyChange| match *change {
+    let describe = |change: &RemedyChange| match *change {
         RemedyChange::AutomaticFailover if is_automatic => {
             "promote no server by hand, and rely on automatic failover".to_owned()
         }
         change => change.describe(),
     };
-    let orders: Vec<String> = changes.iter().map(order).collect();
-    let mut costs: Vec<&str> = Vec::new();
-    for cost in changes.iter().map(|change| change.cost()) {
-        costs.retain(|known| !cost.starts_with(known));
-        costs.extend((!costs.iter().any(|known| known.starts_with(cost))).then_some(cost));
-    }
-    let orders = orders.join(", and ");
-    let mut characters = orders.chars();
+    let clauses = changes.iter().map(describe).collect::<Vec<_>>().join(", and ");
+    let mut characters = clauses.chars();
     let first = characters.next().map_or_else(String::new, |first| first.to_uppercase().collect());
-    let order = format!("{first}{}.", characters.as_str());
-    let about = match changes {
-        [RemedyChange::Setting(setting)] => setting.trade_off(),
-        [RemedyChange::System(safeguard)] if safeguard.is_alternative() => safeguard.about(),
-        _ => return format!("{order} The cost is {}.", costs.join(", plus ")),
-    };
-    let warning = if changes.iter().any(|change| change.weakens()) { " This weakens a guarantee." } else { "" };
-    format!("{order}{warning} About this setting: {about}")
+    format!("{first}{}{}.", characters.as_str(), system::caveat(scenario, changes).unwrap_or_default())
+}
+
+fn cost_sentence(changes: &[RemedyChange], observed: Option<&str>) -> String {
+    let known = changes.iter().filter(|change| !change.is_speculative() || change.weakens());
+    let mut costs: Vec<&str> = Vec::new();
+    // "Slower writes" is not repeated beside "slower writes across zones".
+    for cost in known.map(|change| change.cost()) {
+        costs.retain(|other| !cost.starts_with(other));
+        if !costs.iter().any(|other| other.starts_with(cost)) {
+            costs.push(cost);
+        }
+    }
+    costs.extend(observed);
+    if costs.is_empty() {
+        "Its cost was not measured.".to_owned()
+    } else {
+        format!("The cost is {}.", costs.join(", plus "))
+    }
 }
 
 impl FileCopies {

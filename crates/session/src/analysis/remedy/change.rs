@@ -365,7 +365,7 @@ fn describe_safeguard(safeguard: Safeguard) -> String {
     format!("use {}", safeguard.instructions().into_iter().map(inline).collect::<Vec<_>>().join(" with "))
 }
 
-/// The same client with timeouts no shorter than the defaults.
+/// A client's settings, with timeouts no shorter than the defaults.
 fn with_default_timeouts(client: &ClientSettings) -> ClientSettings {
     let default = ClientSettings::default();
     ClientSettings {
@@ -376,8 +376,6 @@ fn with_default_timeouts(client: &ClientSettings) -> ClientSettings {
 }
 
 /// The single changes and the pairs of recommended ones, cheapest first. `singles` must be sorted by price.
-///
-/// A pair costs slightly more than its more expensive change, so two settings are cheaper than a machine.
 pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
     let pairs = (0..singles.len()).flat_map(|second| (0..second).map(move |first| [singles[first], singles[second]]));
     let pairs = pairs
@@ -387,6 +385,15 @@ pub(super) fn by_cost(singles: &[RemedyChange]) -> Vec<Vec<RemedyChange>> {
         .take(PAIRS_LIMIT)
         .map(Vec::from);
     let mut sets: Vec<Vec<RemedyChange>> = singles.iter().map(|change| vec![*change]).chain(pairs).collect();
-    sets.sort_by_key(|set| set.iter().rev().map(|change| change.price()).collect::<Vec<_>>());
+    sort_by_cost(&mut sets);
     sets
+}
+
+/// A pair costs slightly more than its more expensive change, so two settings are cheaper than a machine.
+pub(super) fn sort_by_cost(sets: &mut [Vec<RemedyChange>]) {
+    sets.sort_by_cached_key(|set| {
+        let mut prices: Vec<_> = set.iter().map(|change| change.price()).collect();
+        prices.sort_by(|one, other| other.cmp(one));
+        prices
+    });
 }

@@ -71,7 +71,10 @@ impl<R> Selection<R> {
 
     /// The candidate to test; none once the search has ended.
     pub(super) fn current(&self) -> Option<&[RemedyChange]> {
-        self.waiting.last().filter(|_| self.minimizes || self.best.is_none()).map(Vec::as_slice)
+        if self.best.is_some() && !self.minimizes {
+            return None;
+        }
+        self.waiting.last().map(Vec::as_slice)
     }
 
     /// Ends the test of the current candidate.
@@ -104,7 +107,7 @@ impl<R> Selection<R> {
         self.waiting.insert(speculative, changes);
     }
 
-    /// Leaves out the changes that nothing recommends, because luck could not be told from a cure.
+    /// Drops the changes that the protocol doesn't recommend. They may only shift the timing, and no test can rule that out.
     pub(super) fn drop_speculative(&mut self) {
         self.waiting.retain(|changes| !is_speculative(changes));
     }

@@ -76,11 +76,6 @@ impl SettingValue {
         self.is_default
     }
 
-    /// The setting's trade-off, in a sentence or two.
-    pub(super) const fn trade_off(self) -> &'static str {
-        self.setting.says
-    }
-
     pub(super) fn describe(self) -> String {
         format!("set \"{}\" to {}", self.setting.label, self.value.1)
     }

@@ -7,7 +7,7 @@ use replicarium_systems::{Configuration, Safeguard};
 use super::change::{RemedyChange, by_cost};
 use crate::analysis::trouble::Trouble;
 
-/// The most safeguards in one remedy.
+/// The maximum number of safeguards in one remedy.
 const SAFEGUARDS_LIMIT: usize = 4;
 
 /// The sets of changes to try: the system's safeguards, its other settings, and those of the `usual` changes that its
@@ -25,6 +25,9 @@ pub(super) fn sets(
     let (weaker, others): (Vec<_>, Vec<_>) =
         alternatives.filter(|change| change.can_help(trouble, incidents)).partition(|change| change.weakens());
     let mut own = safeguards(scenario, configuration, incidents);
+    if RemedyChange::ArchiveLog.can_help(trouble, incidents) {
+        own.extend(configuration.most_frequent_archive().map(|archive| vec![RemedyChange::System(archive)]));
+    }
     own.extend(others.into_iter().chain(weaker).map(|change| vec![change]));
     let has_restore = incidents.iter().any(|event| matches!(event.kind, EventKind::RestoreStarted { .. }));
     let design = |scenario: &Scenario| (scenario.settings.clone(), has_restore.then(|| scenario.backups()));
@@ -98,8 +101,8 @@ pub(super) fn changed(scenario: &Scenario, changes: &[RemedyChange]) -> Option<S
     Some(Scenario { settings, overrides: all, ..scenario.clone() })
 }
 
-/// A warning if the changes include a rule that the scenario's system may not have.
+/// A warning in parentheses, if the changes include a rule that the scenario's system may not have.
 pub(super) fn caveat(scenario: &Scenario, changes: &[RemedyChange]) -> Option<String> {
     changes.iter().find(|change| matches!(change, RemedyChange::Rule(_) | RemedyChange::Setting(_)))?;
-    Some(format!(" This is a setting of the simulator, which {} may not have.", scenario.system()?.system().title()))
+    Some(format!(" (a setting of the simulator, which {} may not have)", scenario.system()?.system().title()))
 }

@@ -1,14 +1,16 @@
 //! The schedules that leave a write on the fewest disks that its contract allows, and destroy just those.
 //!
-//! Such a loss takes a fault on every server of the file, in one order, so random schedules rarely find it.
+//! Such a loss takes a fault on every server of the file, in one order, so random schedules rarely find it. These
+//! schedules keep to the search's kinds and limits, and don't count towards its number of schedules. The criteria of
+//! exercises leave them out.
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::{NodeId, ServerId};
-use replicarium_engine::world::{Command, Direction};
+use replicarium_engine::world::{Command, Direction, World};
 
 use super::bound::DiskBound;
 use super::fault::InjectedFault;
-use super::origin::Origin;
+use super::origin::{Origin, Target};
 use super::role::Role;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
 use super::settings::{SearchFault, SearchGoal};
@@ -16,14 +18,28 @@ use super::settings::{SearchFault, SearchGoal};
 /// The time for a new membership to reach the servers, after the timeouts have expired.
 const MEMBERSHIP_UNITS: u64 = 4;
 
+/// The running members, beginning with those whose acks a write can use: the leader, and then the in-sync replicas with
+/// the named standbys first.
+fn running_members(world: &World, target: &Target) -> Vec<ServerId> {
+    let standbys = world.settings().policy.control.standbys;
+    let status = world.group_status(target.group);
+    let mut running = target.roles.members.clone();
+    running.retain(|server| world.is_up(*server));
+    running.sort_by_key(|server| {
+        let is_replica = Some(*server) != target.roles.leader;
+        let is_joining = status.as_ref().is_some_and(|status| status.joining.contains(server));
+        let standbys_before = standbys.servers().take_while(|standby| standby != server).count();
+        (is_replica, is_joining, standbys_before)
+    });
+    running
+}
+
 impl DiskBound {
     /// The schedules within the search's limits that leave a write on the fewest servers, and then destroy them.
     fn schedules(&self, origin: &Origin, index: usize) -> Vec<Schedule> {
         let target = &origin.targets[index];
         let members = &target.roles.members;
-        let mut running: Vec<ServerId> = members.clone();
-        running.retain(|server| origin.session.world.is_up(*server));
-        running.sort_by_key(|server| Some(*server) != target.roles.leader);
+        let running = running_members(&origin.session.world, target);
         let Some((holders, others)) = running.split_at_checked(self.holders) else { return Vec::new() };
         if self.victims > origin.lost_disks || !origin.kinds.contains(&SearchFault::DiskLoss) {
             return Vec::new();

@@ -54,7 +54,7 @@ impl Counterexample {
         let session = &trial.session;
         let target = &trial.failed_target(origin);
         let violation = session.violations().get(origin.session.violations().len());
-        let violation = violation.filter(|_| failure.goal == SearchGoal::Invariant);
+        let violation = if failure.goal == SearchGoal::Invariant { violation } else { None };
         let invariant = violation.map(|violation| violation.invariant);
         let (mut why, explained) = match violation {
             Some(violation) => {
@@ -69,7 +69,8 @@ impl Counterexample {
             }
             None => explain(session, target, failure),
         };
-        if let Some(outcome) = (failure.goal == SearchGoal::LostWrite).then(|| restore(session, &target.name)).flatten()
+        if failure.goal == SearchGoal::LostWrite
+            && let Some(outcome) = restore(session, &target.name)
         {
             why = format!("{why} Afterwards, {outcome}.");
         }
@@ -96,7 +97,7 @@ impl Counterexample {
         Ok(Some(Self { goal, invariant, file, schedule, faults, is_minimal, sentence, why, steps, scenario }))
     }
 
-    /// The same, with the remedy, if one was found, as the last step of its scenario.
+    /// Adds the remedy, if one was found, as the last step of its scenario.
     #[must_use]
     pub fn with_remedy(self, remedies: &RemedySearch) -> Self {
         let end = self.scenario.presentation().steps.last().map(|step| step.moment);
@@ -120,8 +121,7 @@ fn explain(session: &Session, target: &Target, failure: ReachedGoal) -> (String,
         (SearchGoal::Linearizability, _) => Some(session.explain_anomaly_from_events(&target.name)),
         _ => session.explain_from_events(&target.name).ok(),
     };
-    explanation
-        .map_or_else(|| (format!("This is a {}.", failure.goal.noun()), vec![]), |told| (told.summary, told.steps))
+    explanation.map_or_else(|| (format!("This is a {}.", failure.goal.noun()), vec![]), |why| (why.summary, why.steps))
 }
 
 fn restore(session: &Session, file: &str) -> Option<String> {

@@ -42,7 +42,7 @@ impl Experiments {
         let target = *self.targets.last()?;
         let is_within_limits = |trial: &Trial| {
             let count =
-                |is_it: fn(&_) -> bool| trial.commands(0..usize::MAX).filter(|timed| is_it(&timed.command)).count();
+                |matches: fn(&_) -> bool| trial.commands(0..usize::MAX).filter(|timed| matches(&timed.command)).count();
             let lags =
                 if origin.counts_lag_once { count(|command| matches!(command, Command::CutOneWay { .. })) } else { 0 };
             count(is_counted) - lags.saturating_sub(1) <= origin.faults && count(destroys_data) <= origin.lost_disks
@@ -50,7 +50,8 @@ impl Experiments {
         let search = self.search.get_or_insert_with(|| begin(origin, target));
         let ControlFlow::Break(found) = search.step(is_within_limits) else { return None };
         let Some(trial) = found else {
-            (self.search, _) = (None, self.targets.pop());
+            self.search = None;
+            self.targets.pop();
             return None;
         };
         let commands = trial.commands(0..usize::MAX);

@@ -25,8 +25,19 @@ pub(super) struct Explorer {
     pub is_opening: bool,
     /// They follow the last schedule.
     pub experiments: Experiments,
-    /// The first anomaly that the policy allows, and its number. It would hide worse failures, so the search goes on.
+    /// The first anomaly that the policy allows, and its number. It would hide worse failures, so the search continues.
     pub fallback: Option<(u64, Box<ScheduleRun>)>,
+}
+
+/// A part of a search: every `stride`-th schedule, from the number `first` on.
+#[derive(Clone, Copy)]
+pub(super) struct Shard {
+    pub first: u64,
+    pub stride: u64,
+}
+
+impl Shard {
+    pub const WHOLE: Self = Self { first: 0, stride: 1 };
 }
 
 pub(super) enum Explored {
@@ -36,8 +47,7 @@ pub(super) enum Explored {
 }
 
 impl Explorer {
-    /// Tries every `stride`-th schedule from the number `first` on.
-    pub(super) fn new(origin: Origin, schedules: u64, seed: u64, (first, stride): (u64, u64)) -> Self {
+    pub(super) fn new(origin: Origin, schedules: u64, seed: u64, Shard { first, stride }: Shard) -> Self {
         let space = Space::new(&origin, schedules, seed);
         let number = first.min(schedules);
         let experiments = Experiments::new(&origin);

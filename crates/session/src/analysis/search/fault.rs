@@ -228,9 +228,14 @@ impl Cluster<'_> {
 }
 
 pub(super) fn partition(mut side: Vec<NodeId>, client_side: ClientSide, client: NodeId) -> Vec<Command> {
-    let reached = side.iter().filter(|_| client_side == ClientSide::Both);
-    let links: Vec<Command> = reached.map(|server| Command::HealLink { first: client, second: *server }).collect();
-    side.extend((client_side == ClientSide::Inside).then_some(client));
+    let mut links = Vec::new();
+    match client_side {
+        ClientSide::Outside => {}
+        ClientSide::Inside => side.push(client),
+        ClientSide::Both => {
+            links.extend(side.iter().map(|server| Command::HealLink { first: client, second: *server }));
+        }
+    }
     core::iter::once(Command::Partition { side, direction: Direction::Both }).chain(links).collect()
 }
 

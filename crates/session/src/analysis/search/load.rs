@@ -7,7 +7,7 @@ use super::fault::{ClientSide, Fate, InjectedFault};
 use super::origin::Origin;
 use super::random::Random;
 use super::role::Role;
-use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait, TargetFile};
 use super::settings::{SearchFault, SearchGoal};
 use super::walk::fault_at;
 
@@ -25,7 +25,7 @@ pub(super) struct Load {
     first_reader: usize,
     decisions: Vec<Decision>,
     has_other_file: bool,
-    is_other_file_chosen: bool,
+    file: TargetFile,
     /// The highest factor of a late message.
     longest_delay: u64,
 }
@@ -39,7 +39,7 @@ impl Load {
             first_reader: 0,
             decisions: Vec::new(),
             has_other_file: false,
-            is_other_file_chosen: false,
+            file: TargetFile::Main,
             longest_delay: 0,
         }
     }
@@ -49,13 +49,16 @@ impl Load {
     }
 
     pub fn wait(&mut self, wait: ScheduledWait, times: usize) {
-        (0..times).for_each(|_| self.push(Decision::Wait(wait)));
+        for _ in 0..times {
+            self.push(Decision::Wait(wait));
+        }
     }
 
-    pub fn choose_file(&mut self, is_other: bool) {
-        self.has_other_file |= is_other;
-        if core::mem::replace(&mut self.is_other_file_chosen, is_other) != is_other {
-            self.push(Decision::UseOtherFile(is_other));
+    pub fn choose_file(&mut self, file: TargetFile) {
+        self.has_other_file |= file == TargetFile::Other;
+        if self.file != file {
+            self.file = file;
+            self.push(Decision::UseFile(file));
         }
     }
 
@@ -67,10 +70,12 @@ impl Load {
     }
 
     fn for_each_file(&mut self, decisions: &[Decision]) {
-        for is_other in [true, false].into_iter().skip(usize::from(!self.has_other_file)) {
-            self.choose_file(is_other);
+        if self.has_other_file {
+            self.choose_file(TargetFile::Other);
             self.decisions.extend_from_slice(decisions);
         }
+        self.choose_file(TargetFile::Main);
+        self.decisions.extend_from_slice(decisions);
     }
 
     /// One read after the other, so that each must agree with those before it.
@@ -90,16 +95,27 @@ impl Load {
     }
 }
 
+/// How a random load chooses the server for a fault or a request.
+#[derive(Clone, Copy)]
+enum ServerChoice {
+    Leader,
+    /// The server that took the last step.
+    Subject,
+    /// A member that is drawn each time.
+    AnyMember,
+}
+
 /// The choices that hold for a whole random load. Few of each kind go deeper than a mix of all (swarm testing).
 struct Swarm<'a> {
     origin: &'a Origin,
     random: Random,
     load: Load,
     kinds: [Option<SearchFault>; 2],
-    victims: [Role; 2],
-    routes: [Option<Role>; 2],
-    most_requests: usize,
-    most_steps: usize,
+    victims: [ServerChoice; 2],
+    /// With `None` the client chooses the server.
+    routes: [Option<ServerChoice>; 2],
+    requests_limit: usize,
+    steps_limit: usize,
     read_percent: usize,
     delete_percent: usize,
     other_file_percent: usize,
@@ -110,17 +126,19 @@ pub(super) fn schedule(origin: &Origin, seed: u64, number: u64) -> Schedule {
     let mut random = Random::new(seed, !number);
     let mut load = Load::new(origin, random.below(origin.targets.len()));
     load.first_reader = random.below(load.members);
-    let mut kinds = [(); 2].map(|()| origin.kinds.get(random.below(origin.kinds.len())).copied());
+    let mut draw_kind = || origin.kinds.get(random.below(origin.kinds.len())).copied();
+    let mut kinds = [draw_kind(), draw_kind()];
     // Most other faults do harm only together with a crash.
     if origin.kinds.contains(&SearchFault::Crash) && random.percent(40) {
         kinds[1] = Some(SearchFault::Crash);
     }
-    let anyone = Role::Member(usize::MAX);
+    let victims = [ServerChoice::Leader, ServerChoice::Leader, ServerChoice::Subject, ServerChoice::AnyMember];
+    let routes = [None, None, Some(ServerChoice::Leader), Some(ServerChoice::AnyMember)];
     let mut swarm = Swarm {
-        victims: [(); 2].map(|()| random.pick(&[Role::Leader, Role::Leader, Role::Subject, anyone])),
-        routes: [(); 2].map(|()| random.pick(&[None, None, Some(Role::Leader), Some(anyone)])),
-        most_requests: random.pick(&[1, 2, 3, 6]),
-        most_steps: random.pick(&[3, 6, 12]),
+        victims: [random.pick(&victims), random.pick(&victims)],
+        routes: [random.pick(&routes), random.pick(&routes)],
+        requests_limit: random.pick(&[1, 2, 3, 6]),
+        steps_limit: random.pick(&[3, 6, 12]),
         read_percent: random.pick(&[0, 25, 50]),
         delete_percent: random.pick(&[0, 0, 30]),
         other_file_percent: random.pick(&[0, 0, 50]),
@@ -131,9 +149,13 @@ pub(super) fn schedule(origin: &Origin, seed: u64, number: u64) -> Schedule {
         kinds,
     };
     if swarm.load.members > 2 && swarm.random.percent(FAILOVERS_PERCENT) {
-        (0..=swarm.random.below(ROUNDS_LIMIT).max(1)).for_each(|_| swarm.failover());
+        for _ in 0..=swarm.random.below(ROUNDS_LIMIT).max(1) {
+            swarm.failover();
+        }
     } else {
-        (0..=swarm.random.below(ROUNDS_LIMIT)).for_each(|_| swarm.round());
+        for _ in 0..=swarm.random.below(ROUNDS_LIMIT) {
+            swarm.round();
+        }
     }
     swarm.load.finish(draw_ending(origin, &mut swarm.random))
 }
@@ -160,30 +182,33 @@ impl Swarm<'_> {
             self.load.push(Decision::Write(0, Some(server)));
         }
         if self.random.percent(40) {
-            self.load.wait(ScheduledWait::Step, 1 + self.random.below(self.most_steps));
+            self.load.wait(ScheduledWait::Step, 1 + self.random.below(self.steps_limit));
             self.fault();
         }
-        self.take_over();
+        self.await_failover();
     }
 
     /// The read goes from server to server until one has taken over.
-    fn take_over(&mut self) {
-        let writes = self.random.percent(60);
-        for request in [Decision::Read(1, None), Decision::Write(1, None)].into_iter().take(1 + usize::from(writes)) {
-            self.load.push(request);
+    fn await_failover(&mut self) {
+        self.load.push(Decision::Read(1, None));
+        self.load.wait(ScheduledWait::Answer, 1);
+        if self.random.percent(60) {
+            self.load.push(Decision::Write(1, None));
             self.load.wait(ScheduledWait::Answer, 1);
         }
     }
 
     fn round(&mut self) {
-        self.load.wait(ScheduledWait::NextFault, usize::from(self.origin.apart.is_some()));
+        if self.origin.apart.is_some() {
+            self.load.wait(ScheduledWait::NextFault, 1);
+        }
         if self.random.percent(40) {
             self.fault();
         }
         if self.random.percent(85) {
             self.requests();
         }
-        self.load.wait(ScheduledWait::Step, self.random.below(self.most_steps));
+        self.load.wait(ScheduledWait::Step, self.random.below(self.steps_limit));
         self.fault();
         if self.random.percent(30) {
             self.load.wait(ScheduledWait::Step, self.random.below(3));
@@ -196,7 +221,7 @@ impl Swarm<'_> {
             0 => {}
             1 => self.load.wait(ScheduledWait::Units(2), 1),
             2 => self.load.read_everywhere(),
-            _ => self.take_over(),
+            _ => self.await_failover(),
         }
         if self.random.percent(self.repair_percent) {
             let repairs = [Decision::RepairAll, Decision::RepairAll, Decision::RepairOldest];
@@ -205,10 +230,11 @@ impl Swarm<'_> {
     }
 
     fn requests(&mut self) {
-        for _ in 0..=self.random.below(self.most_requests) {
-            self.load.choose_file(self.random.percent(self.other_file_percent));
+        for _ in 0..=self.random.below(self.requests_limit) {
+            let file = if self.random.percent(self.other_file_percent) { TargetFile::Other } else { TargetFile::Main };
+            self.load.choose_file(file);
             let client = self.random.below(2);
-            let via = self.random.pick(&self.routes).map(|role| self.drawn(role));
+            let via = self.random.pick(&self.routes).map(|choice| self.draw_role(choice));
             self.load.push(if self.random.percent(self.read_percent) {
                 Decision::Read(client, via)
             } else if self.random.percent(self.delete_percent) {
@@ -220,14 +246,18 @@ impl Swarm<'_> {
         }
     }
 
-    fn drawn(&mut self, role: Role) -> Role {
-        if let Role::Member(_) = role { Role::Member(self.random.below(self.load.members)) } else { role }
+    fn draw_role(&mut self, choice: ServerChoice) -> Role {
+        match choice {
+            ServerChoice::Leader => Role::Leader,
+            ServerChoice::Subject => Role::Subject,
+            ServerChoice::AnyMember => Role::Member(self.random.below(self.load.members)),
+        }
     }
 
     fn fault(&mut self) {
         let Some(kind) = self.random.pick(&self.kinds) else { return };
         let victim = self.random.pick(&self.victims);
-        let ends = (self.drawn(victim), self.random.below(self.load.members));
+        let ends = (self.draw_role(victim), self.random.below(self.load.members));
         let number = self.random.below(4);
         let factor = self.random.pick(&[1, 3, 8]);
         let fault = match (kind, self.random.below(10)) {

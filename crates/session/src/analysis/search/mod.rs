@@ -36,7 +36,7 @@ pub use self::coverage::Coverage;
 pub use self::database::{
     DataLoss, DatabaseAnswer, DatabaseError, DatabaseFailure, DatabaseRemedy, DatabaseRow, DatabaseSearch, WriteOutage,
 };
-use self::explorer::{Explored, Explorer};
+use self::explorer::{Explored, Explorer, Shard};
 use self::origin::Origin;
 pub use self::remedy::{RemedySearch, SearchRemedy};
 pub use self::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
@@ -71,8 +71,7 @@ enum SearchStage {
 /// A search in progress. It can be dropped, or asked for its result, at any time.
 pub struct Search {
     settings: SearchSettings,
-    /// The number of the first schedule, and the distance to the next.
-    shard: (u64, u64),
+    shard: Shard,
     stage: SearchStage,
     is_stopped: bool,
 }
@@ -87,7 +86,7 @@ impl Search {
         let past = script::of_past(session)?;
         let opening = Opening::like_until(&past, session.seed(), Vec::new(), session.now().since(session.start()));
         let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
-        Ok(Self { settings, shard: (0, 1), stage, is_stopped: false })
+        Ok(Self { settings, shard: Shard::WHOLE, stage, is_stopped: false })
     }
 
     /// Like [`Self::new`], but from the start of the session's scenario, before any of its planned commands.
@@ -98,7 +97,7 @@ impl Search {
         settings.validate()?;
         let opening = Opening::new(&script::of_design(session)?, session.seed());
         let stage = SearchStage::Opening(Box::new(opening), origin::planned_files(session.scenario()));
-        Ok(Self { settings, shard: (0, 1), stage, is_stopped: false })
+        Ok(Self { settings, shard: Shard::WHOLE, stage, is_stopped: false })
     }
 
     /// Tries only every `count`-th schedule, from the one with the number `first` on. The result is that of the whole
@@ -106,7 +105,7 @@ impl Search {
     /// [`Counterexample::schedule`].
     #[must_use]
     pub fn with_shard(self, first: u64, count: u64) -> Self {
-        Self { shard: (first, count.max(1)), ..self }
+        Self { shard: Shard { first, stride: count.max(1) }, ..self }
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns none once the search has ended.
@@ -162,11 +161,15 @@ impl Search {
         let found = shrinker.map(|shrinker| Counterexample::new(&explorer.origin, shrinker, has_ended));
         let counterexample = found.transpose()?.flatten();
         let mut sentences = Vec::new();
-        sentences.extend((!is_complete).then(|| "The search was stopped.".to_owned()));
+        if !is_complete {
+            sentences.push("The search was stopped.".to_owned());
+        }
         sentences.extend(counterexample.as_ref().map(|found| found.sentence.clone()));
         if !is_early {
             sentences.push(coverage.nothing_found(counterexample.as_ref().map(|found| found.goal)));
-            sentences.extend(coverage.small_cases().filter(|_| explorer.origin.has_only_loads));
+            if explorer.origin.has_only_loads {
+                sentences.extend(coverage.small_cases());
+            }
             sentences.extend(coverage.bound_sentence());
             sentences.push("Other schedules may still fail.".to_owned());
         }

@@ -179,7 +179,7 @@ impl Target {
         self.file.and_then(|_| DiskBound::of(world, &self.name, self.group, self.roles.members.len()))
     }
 
-    /// The same, for its other file.
+    /// The target for its other file, once that exists.
     pub(super) fn other(&self, world: &World) -> Option<Self> {
         let file = world.files().find(|file| self.has_other_file && world.file_name(*file) == OTHER_FILE)?;
         Some(Self { name: OTHER_FILE.to_owned(), file: Some(file), ..self.clone() })

@@ -1,5 +1,7 @@
 //! Races: loads that follow the outline of a common mistake. Each needs several faults in the right order, which a
 //! random load almost never draws. The servers, the messages and the timing still vary.
+//!
+//! They use only the kinds of fault that the search allows, and are left out if faults must come one at a time.
 
 use replicarium_engine::world::Direction;
 
@@ -8,7 +10,7 @@ use super::load::{self, Load};
 use super::origin::Origin;
 use super::random::Random;
 use super::role::Role;
-use super::schedule::{Decision, Schedule, ScheduledWait};
+use super::schedule::{Decision, Schedule, ScheduledWait, TargetFile};
 use super::settings::SearchFault;
 use super::small::measure_write;
 
@@ -137,7 +139,7 @@ impl<'a> Race<'a> {
         self.write_twice(late_message);
     }
 
-    /// The same, but afterwards only that other server can supply the value.
+    /// Like `two_writes`, but afterwards only the server that saw the opposite order can supply the value.
     fn two_writes_before_failover(&mut self, late_message: usize) {
         self.find_leader();
         self.inject(InjectedFault::Crash(Role::Follower(self.servers[0])));
@@ -205,11 +207,11 @@ impl<'a> Race<'a> {
             self.wait(ELECTION);
         }
         // An unanswered write may take effect at any time, so on the same file it would excuse the loss of a later one.
-        self.load.choose_file(true);
+        self.load.choose_file(TargetFile::Other);
         for _ in 0..ABANDONED_WRITES {
             self.load.push(Decision::Write(0, Some(Role::Member(leader))));
         }
-        self.load.choose_file(false);
+        self.load.choose_file(TargetFile::Main);
         self.wait(ScheduledWait::Units(1));
 
         self.restart_cluster(third, synced);

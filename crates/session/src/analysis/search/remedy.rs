@@ -2,6 +2,11 @@
 //!
 //! Repeating the failing run with a change proves nothing: its faults are timed to the microsecond, so any change of the
 //! timing would seem to help.
+//!
+//! Speculative changes are candidates only if one fault was enough. If the failure took several, all schedules with one
+//! fault are tried in addition. The lag of all replicas counts as one fault, so that a server which only adds a link to
+//! cut is no remedy. The front page confirms a remedy for the loss of the fewest disks only briefly, because its next
+//! round searches in full.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -12,7 +17,7 @@ use replicarium_engine::world::Placement;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
 use super::coverage::Coverage;
-use super::explorer::{Explored, Explorer};
+use super::explorer::{Explored, Explorer, Shard};
 use super::origin::Origin;
 use super::schedule::{Decision, Schedule, ScheduleEnd};
 use super::settings::SearchSettings;
@@ -109,7 +114,9 @@ impl RemedySearch {
         let file = &target.name;
         let trouble = goal.sought().trouble;
         let mut settings = settings.clone();
-        (settings.goals, settings.kinds, settings.file) = (vec![goal], Some(origin.kinds.clone()), Some(file.clone()));
+        settings.goals = vec![goal];
+        settings.kinds = Some(origin.kinds.clone());
+        settings.file = Some(file.clone());
         settings.schedules =
             settings.schedules.min(shrinker.number.saturating_mul(MARGIN).clamp(SCHEDULES_MINIMUM, SCHEDULES_LIMIT));
         let mut copies = FileCopies::of(&past, past.plan.iter().map(|timed| &timed.command), file);
@@ -294,12 +301,12 @@ impl RemedySearch {
         origin.counts_lag_once = true;
         let healthy = Schedule { target: 0, decisions: vec![Decision::RepairAll], ending: ScheduleEnd::Probe };
         let trial = Box::new(ScheduleRun::new(&origin, healthy, None));
-        let mut explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, (0, 1));
+        let mut explorer = Explorer::new(origin, self.settings.schedules, self.settings.seed, Shard::WHOLE);
         // Schedules with one fault come first. They must not use up the budget if the failure took more.
         let Counts { faultless, singles, .. } = explorer.space.before(u64::MAX);
         if self.needed_faults > 1 {
             let schedules = self.settings.schedules + faultless + singles;
-            explorer = Explorer::new(explorer.origin, schedules, self.settings.seed, (0, 1));
+            explorer = Explorer::new(explorer.origin, schedules, self.settings.seed, Shard::WHOLE);
         }
         Some(RemedyStage::Repeating(Box::new(explorer), trial, false))
     }

@@ -7,7 +7,7 @@ use super::{script, story};
 use crate::session::Session;
 
 impl Session {
-    /// The same run as a story, with steps between two times and a conclusion. None if it can't be a scenario.
+    /// Replays the run as a story, with steps between two times and a conclusion. None if it can't be a scenario.
     #[doc(hidden)]
     #[must_use]
     pub fn retold(&self, (from, to): (Time, Time), conclusion: &str) -> Option<Self> {
@@ -18,8 +18,8 @@ impl Session {
         let until = past.now().since(past.start()).max(Span::from_millis(1));
         let tail = story::tables(&past, &steps, past.now(), conclusion);
         let scenario = script::of_run(&past, until, "title = \"A failed check\"\n", &tail).ok()?;
-        let mut told = Self::new(&scenario, scenario.seed);
-        told.advance(told.start() + until);
-        Some(told)
+        let mut story = Self::new(&scenario, scenario.seed);
+        story.advance(story.start() + until);
+        Some(story)
     }
 }

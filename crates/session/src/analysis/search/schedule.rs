@@ -16,8 +16,8 @@ pub(super) enum Decision {
     Write(usize, Option<Role>),
     Read(usize, Option<Role>),
     Delete(usize, Option<Role>),
-    /// Whether the following requests are for the target's other file, if it has one.
-    UseOtherFile(bool),
+    /// The following requests are for this file, if the target has it.
+    UseFile(TargetFile),
     /// Restores all links.
     Heal,
     Restart(Role),
@@ -28,13 +28,21 @@ pub(super) enum Decision {
     Repeat(Command),
 }
 
+/// One of a target's two files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum TargetFile {
+    Main,
+    /// The second file, which only loads use.
+    Other,
+}
+
 /// Each wait has a time limit, so it ends even if its event never comes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ScheduledWait {
     /// For the next moment of any kind.
     AnyMoment,
     For(Moment),
-    /// Until a server has next handled something that is not routine. If the last such wait was in vain, it ends at once.
+    /// Until a server has next handled something that is not routine. If the last such wait timed out, it ends at once.
     Step,
     /// Until the last request has ended.
     Answer,

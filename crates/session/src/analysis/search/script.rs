@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
-use replicarium_scenario::{PLAN_LIMIT, Scenario, TimedCommand, command_text, exact_span};
+use replicarium_scenario::{PLAN_LIMIT, Scenario, TimedCommand, abridged_command_text, exact_span};
 
 use super::settings::SearchError;
 use crate::session::Session;
@@ -66,7 +66,8 @@ impl Session {
         text.push_str(&design_text(self.scenario()));
         for timed in plan {
             let time = exact_span(timed.at.since(self.start()));
-            let _ = write!(text, "\n[[at]]\ntime = \"{time}\"\n{}\n", entry(timed.command, text_limit_bytes));
+            let entry = abridged_command_text(&timed.command, text_limit_bytes).unwrap_or_default();
+            let _ = write!(text, "\n[[at]]\ntime = \"{time}\"\n{entry}\n");
         }
         text
     }
@@ -81,14 +82,4 @@ fn design_text(scenario: &Scenario) -> String {
         }
     }
     explicit.as_ref().unwrap_or(scenario).design_text()
-}
-
-fn entry(mut command: Command, text_limit_bytes: u64) -> String {
-    let is_long = |content: &&mut Content| {
-        content.size_bytes() > text_limit_bytes || core::str::from_utf8(content.bytes()).is_err()
-    };
-    let size =
-        command.content_mut().filter(is_long).map(|long| core::mem::replace(long, Content::new(&[])).size_bytes());
-    let text = command_text(&command).unwrap_or_default();
-    size.map_or_else(|| text.clone(), |size| text.replace(", text = \"\"", &format!(", size = {size}")))
 }

@@ -1,4 +1,7 @@
 //! Shrinks a failing schedule: first its decisions, which follow the events, and then the commands that they became.
+//!
+//! An outage keeps its final repairs and requests. The result is a local minimum, so a shorter run of another kind may
+//! exist.
 
 use super::origin::Origin;
 use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
@@ -58,7 +61,8 @@ impl Shrinker {
         let was_allowed = self.best.failure.is_some_and(|failure| failure.is_allowed);
         let is_as_bad = trial.failure.is_some_and(|failure| was_allowed || !failure.is_allowed);
         if is_as_bad && trial.faults <= self.best.faults {
-            (self.best, self.has_shrunk) = (trial, true);
+            self.best = trial;
+            self.has_shrunk = true;
         } else {
             // The user's own code is slow, so there the removals don't overlap.
             self.cursor.1 += CHUNKS[self.cursor.0].div_ceil(if origin.has_only_loads { 1 } else { 4 });
@@ -109,8 +113,11 @@ impl Shrinker {
             decisions.extend([Decision::Wait(ScheduledWait::Until(timed.at)), Decision::Repeat(timed.command.clone())]);
         }
         // The ending begins where it did, whichever commands are removed.
-        let began = all.get(self.best.decided).filter(|_| ending == ScheduleEnd::Probe).map(|timed| timed.at);
-        decisions.extend(began.map(|at| Decision::Wait(ScheduledWait::Until(at))));
+        if ending == ScheduleEnd::Probe
+            && let Some(first) = all.get(self.best.decided)
+        {
+            decisions.push(Decision::Wait(ScheduledWait::Until(first.at)));
+        }
         Schedule { target: self.best.schedule.target, decisions, ending }
     }
 }

@@ -1,10 +1,13 @@
 //! The small cases: two requests at once, and one write with a fault at each of its steps and messages.
+//!
+//! The two requests go through each pair of up to five servers. The faults are a stalled disk, a crash or partition at
+//! each step, and each message lost, late or repeated.
 
 use super::fault::{ClientSide, Fate, InjectedFault};
 use super::load::Load;
 use super::origin::Origin;
 use super::role::Role;
-use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait};
+use super::schedule::{Decision, Schedule, ScheduleEnd, ScheduledWait, TargetFile};
 use super::settings::SearchFault;
 use super::trial::{ScheduleRun, steps};
 
@@ -37,14 +40,19 @@ pub(super) fn cases(origin: &Origin) -> Vec<Case> {
     let mut cases = Vec::new();
     for second in [Second::Write, Second::WriteOfOtherFile, Second::Delete, Second::Read] {
         cases.push(Case::Pair(second, [None; 2]));
-        for first in members.clone().filter(|_| members.len() > 1) {
+        if members.len() < 2 {
+            continue;
+        }
+        for first in members.clone() {
             let through = |other| Case::Pair(second, [Some(Role::Member(first)), Some(Role::Member(other))]);
             cases.extend((first..members.end).map(through));
         }
     }
     let WriteSize { steps, messages } = measure_write(origin);
     let mut add = |step, fault: InjectedFault| {
-        cases.extend((origin.faults > 0 && origin.kinds.contains(&fault.kind())).then_some(Case::Fault(step, fault)));
+        if origin.faults > 0 && origin.kinds.contains(&fault.kind()) {
+            cases.push(Case::Fault(step, fault));
+        }
     };
     for member in members.clone() {
         add(0, InjectedFault::Stall(Role::Member(member)));
@@ -99,7 +107,9 @@ impl Case {
         match self {
             Self::Pair(second, [first, via]) => {
                 load.push(Decision::Write(0, first));
-                load.choose_file(matches!(second, Second::WriteOfOtherFile));
+                if matches!(second, Second::WriteOfOtherFile) {
+                    load.choose_file(TargetFile::Other);
+                }
                 load.push(match second {
                     Second::Write | Second::WriteOfOtherFile => Decision::Write(1, via),
                     Second::Delete => Decision::Delete(1, via),

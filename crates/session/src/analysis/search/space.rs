@@ -1,5 +1,9 @@
 //! All schedules of a search, by number: the one without a fault, those with one, those with two, random ones, and
 //! loads: small cases first, and then random ones and races.
+//!
+//! A second fault comes at once, at the next moment, at a commit or at a new leader. After one or two faults, clients
+//! write and read through the old leader and the new one. Every schedule but a load ends by repairing all faults, and
+//! then writes and reads.
 
 use replicarium_engine::world::Direction;
 
@@ -95,8 +99,8 @@ impl Space {
             let faults = if origin.faults > 0 { single_faults(origin, target) } else { Vec::new() };
             Singles { faults, moments: count_moments(origin, index) }
         };
-        let targets = origin.targets.iter().enumerate().filter(|_| !origin.has_only_loads);
-        let targets: Vec<Singles> = targets.map(of_target).collect();
+        let targets: Vec<Singles> =
+            if origin.has_only_loads { Vec::new() } else { origin.targets.iter().enumerate().map(of_target).collect() };
         let singles = targets.iter().map(Singles::count).sum();
         let pairs = if origin.faults > 1 { targets.iter().map(Singles::pairs).sum() } else { 0 };
         let has_room_for_singles = singles + targets.len() as u64 <= schedules;
@@ -114,7 +118,8 @@ impl Space {
     }
 
     pub(super) fn before(&self, number: u64) -> Counts {
-        let (number, loads) = (number.min(self.first_load), number.saturating_sub(self.first_load));
+        let loads = number.saturating_sub(self.first_load);
+        let number = number.min(self.first_load);
         let faultless = number.min(self.targets.len() as u64);
         let singles = (number - faultless).min(self.singles);
         let pairs = (number - faultless - singles).min(self.pairs_tried);
@@ -162,7 +167,8 @@ impl Space {
     fn locate(&self, mut number: u64, count: fn(&Singles) -> u64) -> (usize, u64) {
         let mut target = 0;
         while let Some(rest) = number.checked_sub(count(&self.targets[target])) {
-            (target, number) = (target + 1, rest);
+            target += 1;
+            number = rest;
         }
         (target, number)
     }

@@ -52,7 +52,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             // What the explanation adds to an earlier event is hindsight, and may name a later version.
             Some(step) if Some(event.id) == last_read => step.sentence.clone(),
             Some(_) => session.sentence(&event),
-            None if event.id >= own && (is_of_log || is_told(&event, target) || is_handler(&event)) => {
+            None if event.id >= own && (is_of_log || is_narrated(&event, target) || is_handler(&event)) => {
                 session.sentence(&event)
             }
             None => continue,
@@ -66,7 +66,7 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
     steps
 }
 
-fn is_told(event: &Event, target: &Target) -> bool {
+fn is_narrated(event: &Event, target: &Target) -> bool {
     match (&event.kind, Moment::of(&event.kind, target.group)) {
         (_, Some((Moment::Response | Moment::NewLeader, _)))
         | (
@@ -114,7 +114,7 @@ pub(super) fn tables(session: &Session, steps: &[CounterexampleStep], end: Time,
     marked_tables(session, steps, (end, conclusion), |text| text.replace("**", "*\\*").replace("**", "*\\*"))
 }
 
-/// The same for the markup that `mark` makes of each text.
+/// The story's tables, with the markup that `mark` makes of each text.
 pub(super) fn marked_tables(
     session: &Session,
     steps: &[CounterexampleStep],
@@ -141,7 +141,9 @@ pub(super) fn table(at: Span, text: &str) -> String {
 /// A text as a TOML string of at most `limit` characters. If it is longer, it keeps its first sentences.
 pub(super) fn fitted(text: &str, limit: usize) -> String {
     let mut text: String = text.chars().filter(|letter| !turns_direction(*letter)).collect();
-    if let Some((end, _)) = text.char_indices().nth(limit - 1).filter(|_| text.chars().count() > limit) {
+    if text.chars().count() > limit
+        && let Some((end, _)) = text.char_indices().nth(limit - 1)
+    {
         text = text[..end].rfind(". ").map_or_else(|| format!("{}…", &text[..end]), |stop| text[..=stop].to_owned());
     }
     toml_string(&text)

@@ -51,22 +51,20 @@ pub(super) struct Attribution {
     pub faults: usize,
     pub tested: usize,
     pub end: SearchEnd,
-    /// Whether an operator promoted a server or changed the policy. Every rerun keeps that.
-    pub has_operator: bool,
 }
 
 impl Attribution {
     /// The faults that the explanation lists.
-    pub(super) fn listed(&self) -> impl Iterator<Item = EventId> + '_ {
+    pub(super) fn listed(&self) -> BTreeSet<EventId> {
         let is_listed = self.end == SearchEnd::Complete || self.sufficient.len() <= UNCONFIRMED_LIMIT;
-        self.sufficient.iter().copied().filter(move |_| is_listed)
+        if is_listed { self.sufficient.clone() } else { BTreeSet::new() }
     }
 
     /// `noun` is what the trouble is called.
     pub(super) fn causes(&self, noun: &str) -> Causes {
         let is_complete = self.end == SearchEnd::Complete;
-        let confirmed = self.sufficient.iter().copied().filter(|_| is_complete);
-        let (contributing, necessary) = confirmed.partition(|fault| self.replaceable.contains(fault));
+        let confirmed = if is_complete { self.sufficient.clone() } else { BTreeSet::new() };
+        let (contributing, necessary) = confirmed.into_iter().partition(|fault| self.replaceable.contains(fault));
         let sentence = match self.end {
             SearchEnd::Complete => self.conclusion(noun),
             SearchEnd::AtLimit => self.limit(noun),
@@ -79,12 +77,12 @@ impl Attribution {
 
     fn limit(&self, noun: &str) -> String {
         let Self { tested, faults, .. } = self;
-        let open = if self.listed().next().is_some() {
+        let open = if self.listed().is_empty() {
+            "This list may omit a cause or include a fault that made no difference.".to_owned()
+        } else {
             format!(
                 "The faults in this list are enough to cause the {noun}. Some may not be needed, or others may do the same."
             )
-        } else {
-            "This list may omit a cause or include a fault that made no difference.".to_owned()
         };
         format!("The search for causes reached its limit after testing {tested} of {faults} faults. {open}")
     }
@@ -94,11 +92,9 @@ impl Attribution {
             (0, _) => return self.without_faults(noun),
             (1, 0) => format!("The {noun} does not happen when the run is repeated without the fault in this list."),
             (2, 0) => {
-                format!("The {noun} needs both faults in this list. Removing either one from the run prevents it.")
+                format!("The {noun} needs both faults in this list.")
             }
-            (count, 0) => format!(
-                "The {noun} needs all {count} faults in this list. Removing any one of them from the run prevents it."
-            ),
+            (count, 0) => format!("The {noun} needs all {count} faults in this list."),
             (1, _) => {
                 return format!(
                     "The fault in this list is enough to cause the {noun}. Other faults in this run would cause it too."
@@ -112,18 +108,13 @@ impl Attribution {
         };
         match self.irrelevant.len() {
             0 => needed,
-            1 => format!("{needed} The run's one other fault is not needed."),
-            count => format!("{needed} The run's {count} other faults are not needed."),
+            1 => format!("{needed} It still happens without the run's one other fault."),
+            count => format!("{needed} It still happens without the run's {count} other faults."),
         }
     }
 
     fn without_faults(&self, noun: &str) -> String {
-        let who = if self.has_operator {
-            "The operator's commands are enough for this"
-        } else {
-            "The design does this by itself"
-        };
         let evidence = if self.faults == 0 { "No fault occurred before" } else { "A rerun without any fault also has" };
-        format!("{evidence} the {noun}. {who}.")
+        format!("{evidence} the {noun}.")
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use replicarium_engine::check::Claim;
 use replicarium_engine::sim::{EventId, OperationId, Time};
-use replicarium_engine::world::{Command, Event, EventKind};
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Scenario, TimedCommand};
 
 use super::attribution::{Attribution, SearchEnd};
@@ -21,7 +21,7 @@ use crate::session::{Opening, Session};
 /// The number of events after a loss for which a rerun still follows the original run.
 const EVENTS_AFTER_LOSS: usize = 20_000;
 /// The maximum number of checkpoints that reruns can start from.
-const CHECKPOINTS: usize = 16;
+const CHECKPOINTS_LIMIT: usize = 16;
 
 /// An incremental [`Session::why`]. It can be dropped at any time.
 #[derive(Clone, Debug)]
@@ -204,14 +204,14 @@ impl Reruns {
         let before = rerun.event_count();
         let records = is_baseline && rerun.due().is_some_and(|timed| is_fault(&timed.command));
         let seen = self.faults.len() + self.refused.len();
-        if records && seen.is_multiple_of(self.fault_commands.div_ceil(CHECKPOINTS)) {
+        if records && seen.is_multiple_of(self.fault_commands.div_ceil(CHECKPOINTS_LIMIT)) {
             self.checkpoints.push(Rerun::clone(rerun));
         }
         let advance = rerun.step(&self.symptom, &self.file);
         self.events_left = self.events_left.saturating_sub(rerun.event_count() - before);
         match advance {
-            Advance::Gave(event) if records => self.record_fault(command, event.as_ref()),
-            Advance::TimePassed | Advance::Gave(_) => {}
+            Advance::Applied(event) if records => self.record_fault(command, event.as_ref()),
+            Advance::TimePassed | Advance::Applied(_) => {}
             Advance::Full => return Some(SearchEnd::AtLimit),
             Advance::Ended { has_symptom: false } if is_baseline => return self.extend_to_now(),
             Advance::Ended { has_symptom } => return self.take_result(has_symptom),
@@ -251,7 +251,8 @@ impl Reruns {
         if self.horizon == now {
             return Some(SearchEnd::NotReproduced);
         }
-        (self.horizon, self.end) = (now, now);
+        self.horizon = now;
+        self.end = now;
         self.begin_baseline();
         None
     }
@@ -281,19 +282,11 @@ impl Reruns {
     fn explain(&self, end: SearchEnd) -> Account {
         let events =
             |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).collect::<BTreeSet<EventId>>();
-        let is_by_operator = |timed: &TimedCommand| {
-            timed.at <= self.end && matches!(timed.command, Command::Promote { .. } | Command::SetPolicy { .. })
-        };
-        let mut attribution = Attribution {
-            faults: self.fault_count(),
-            tested: self.tested(),
-            end,
-            has_operator: self.history.iter().any(is_by_operator),
-            ..Attribution::default()
-        };
+        let mut attribution =
+            Attribution { faults: self.fault_count(), tested: self.tested(), end, ..Attribution::default() };
         if let Some(findings) = &self.findings {
-            (attribution.sufficient, attribution.replaceable) =
-                (events(&findings.sufficient), events(&findings.replaceable));
+            attribution.sufficient = events(&findings.sufficient);
+            attribution.replaceable = events(&findings.replaceable);
             attribution.irrelevant = &events(&(0..self.faults.len()).collect()) - &attribution.sufficient;
         }
         let mut account = mechanism::explain(&self.session, &self.file, &self.symptom, &attribution);

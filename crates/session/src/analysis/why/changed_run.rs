@@ -53,9 +53,9 @@ impl ChangedRun {
                     Self::Ended(Some(outcome))
                 }
             },
-            Self::Settling(mut outcome, mut prospect) => {
-                let Some(is_lasting) = is_lasting(&mut prospect, goal) else {
-                    return Self::Settling(outcome, prospect);
+            Self::Settling(mut outcome, mut trial) => {
+                let Some(is_lasting) = is_lasting(&mut trial, goal) else {
+                    return Self::Settling(outcome, trial);
                 };
                 outcome.is_lasting = is_lasting;
                 Self::Ended(Some(outcome))
@@ -65,15 +65,15 @@ impl ChangedRun {
     }
 
     fn settled(outcome: Box<Outcome>, goal: &Goal) -> Self {
-        match prospect(&outcome.session, goal) {
-            Some(prospect) => Self::Settling(outcome, Box::new(prospect)),
+        match settling_trial(&outcome.session, goal) {
+            Some(trial) => Self::Settling(outcome, Box::new(trial)),
             None => Self::Ended(Some(outcome)),
         }
     }
 }
 
 /// A trial of whether a file that a change has saved so far stays saved once the cluster settles.
-fn prospect(session: &Session, goal: &Goal) -> Option<Trial> {
+fn settling_trial(session: &Session, goal: &Goal) -> Option<Trial> {
     let is_about_state = goal.trouble().is_loss() || goal.trouble() == Trouble::Unavailable;
     row_of(&session.world, &goal.file).filter(|row| is_about_state && goal.is_met(session, row))?;
     let mut trial = Trial::new(&session.world, vec![Action::Settle]);
@@ -82,20 +82,20 @@ fn prospect(session: &Session, goal: &Goal) -> Option<Trial> {
 }
 
 /// Does one small unit of work. Returns whether the file stays saved, once that is known.
-fn is_lasting(prospect: &mut Trial, goal: &Goal) -> Option<bool> {
-    if !prospect.step() {
+fn is_lasting(trial: &mut Trial, goal: &Goal) -> Option<bool> {
+    if !trial.step() {
         return None;
     }
-    let world = &prospect.world;
+    let world = &trial.world;
     let Some(row) = row_of(world, &goal.file) else { return Some(false) };
     if row.verdict != Verdict::Unavailable || !goal.trouble().is_loss() {
         return Some(row.verdict.is_intact() && row.verdict != Verdict::Unavailable);
     }
     // Surviving data may be unavailable while the faults last, but not permanently.
-    if prospect.actions.len() > 1 {
+    if trial.actions.len() > 1 {
         return Some(world.group_of(row.file).is_some_and(|group| world.waits_for_operator(group)));
     }
     let repair = repair_all(world);
-    prospect.then([repair, Action::Settle]);
+    trial.then([repair, Action::Settle]);
     None
 }

@@ -52,19 +52,16 @@ impl Told {
         }
     }
 
-    /// A sentence about the acks or read results that clients lose with a change; none if they lose nothing.
-    pub(super) fn price(before: Self, with: Self) -> Option<String> {
-        match before.acknowledged.saturating_sub(with.acknowledged) {
-            0 => {}
-            1 => return Some("One fewer write or deletion of the file would be acknowledged.".to_owned()),
-            fewer => return Some(format!("{fewer} fewer writes or deletions of the file would be acknowledged.")),
-        }
-        match with.failed_reads.saturating_sub(before.failed_reads) {
-            0 => None,
-            1 => Some("One read that returned a result in this run, possibly a wrong one, would fail.".to_owned()),
-            reads => {
-                Some(format!("{reads} reads that returned a result in this run, possibly a wrong one, would fail."))
-            }
+    /// The acks or read results that clients lose with a change, as a cost; none if they lose nothing.
+    pub(super) fn cost(before: Self, with: Self) -> Option<String> {
+        let fewer_acks = before.acknowledged.saturating_sub(with.acknowledged);
+        let failed_reads = with.failed_reads.saturating_sub(before.failed_reads);
+        match (fewer_acks, failed_reads) {
+            (0, 0) => None,
+            (0, 1) => Some("one more failed read in this run".to_owned()),
+            (0, reads) => Some(format!("{reads} more failed reads in this run")),
+            (1, _) => Some("one fewer acknowledged write or deletion in this run".to_owned()),
+            (acks, _) => Some(format!("{acks} fewer acknowledged writes or deletions in this run")),
         }
     }
 }
@@ -130,9 +127,9 @@ fn state(row: &LedgerRow) -> &'static str {
     match row.verdict {
         Verdict::Safe => "safe",
         Verdict::AtRisk => "intact, but at risk",
-        Verdict::Unavailable => "intact, but unavailable for now",
-        Verdict::Deleted => "deleted, as the client requested",
-        Verdict::Pending => "still being written",
+        Verdict::Unavailable => "intact, but unavailable",
+        Verdict::Deleted => "deleted",
+        Verdict::Pending => "not acknowledged yet",
         Verdict::LostAcknowledged | Verdict::LostUnacknowledged => "lost",
     }
 }

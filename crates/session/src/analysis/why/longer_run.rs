@@ -1,4 +1,4 @@
-//! What clients read once a changed run has gone on, and its faults have ended. A change that only postpones a trouble
+//! What clients read once a changed run has continued with its faults healed. A change that only postpones a trouble
 //! past the end of the run shows here.
 
 use replicarium_engine::sim::Time;

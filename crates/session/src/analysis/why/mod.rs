@@ -78,7 +78,7 @@ pub enum WhyError {
     #[error("there is no {0} in this run")]
     NoSuchOperation(OperationId),
     /// Nothing is wrong.
-    #[error("nothing is wrong with {}; no copy is stale or corrupt, its last finished operation succeeded, clients can read and write it now, and no anomaly was found in its history. Earlier failures and other faults were not examined", shortened(.0))]
+    #[error("nothing is wrong with {} now. Earlier failures and other faults were not examined", shortened(.0))]
     NothingWrong(String),
 }
 
@@ -108,7 +108,7 @@ impl Session {
         Ok(self.explain_symptom(file, &Symptom::of_file(self, file)?))
     }
 
-    /// Likewise, for an operation.
+    /// Explains an operation from the events alone.
     pub(crate) fn explain_operation_from_events(
         &self,
         file: &str,
@@ -117,12 +117,12 @@ impl Session {
         Ok(self.explain_symptom(file, &Symptom::of_operation(self, operation)?))
     }
 
-    /// Likewise, for a history that is not linearizable.
+    /// Explains a history that is not linearizable from the events alone.
     pub(crate) fn explain_anomaly_from_events(&self, file: &str) -> Explanation {
         self.explain_symptom(file, &Symptom::Anomaly(troubles::anomaly::Anomaly::default()))
     }
 
-    /// Likewise, for sites that differ.
+    /// Explains why sites differ from the events alone.
     pub(crate) fn explain_divergence_from_events(&self, file: &str) -> Explanation {
         self.explain_symptom(file, &Symptom::Divergence)
     }

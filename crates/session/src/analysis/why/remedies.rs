@@ -11,7 +11,7 @@ use replicarium_scenario::{Override, Scenario, TimedCommand};
 use super::changed_run::{ChangedRun, Outcome};
 use super::evidence::{Evidence, Goal, Told};
 use super::symptom::Symptom;
-use super::variation::{Layout, OriginalFailure, Variation, elected, onset};
+use super::variation::{Layout, OriginalFailure, Split, Variation, elected, onset};
 use super::{EVENTS_BUDGET, Trouble, WhyError};
 use crate::analysis::Progress;
 use crate::analysis::adjustable::holders_before;
@@ -27,14 +27,14 @@ pub struct Remedy {
     pub changes: Vec<RemedyChange>,
     /// The overrides that make the changes; empty if overrides alone can't.
     pub settings: Vec<Override>,
-    /// What to change and what it costs, and whether clients then get fewer acks or answers.
+    /// Two sentences: what to change, and what that costs, including any acks or answers that clients lose.
     pub sentence: String,
     /// Whether clients lose some of the acks or answers that they got in the original run. A refusal is better than a
     /// false ack, but such a remedy is chosen only if nothing else helps.
     pub withholds: bool,
     /// The result of the same run with the changes.
     pub evidence: Evidence,
-    /// Which other runs it was confirmed in: other seeds, and faults that hit what it adds.
+    /// Which other runs it was confirmed in: other seeds, and faults that hit what it adds. Its known limits follow.
     pub confirmation: String,
 }
 
@@ -97,7 +97,7 @@ pub struct Remedies {
     failure: OriginalFailure,
     /// The responses that clients received for the file in the original run.
     responses: Told,
-    /// A remedy that withholds acks or answers only helps.
+    /// A remedy that withholds acks or answers is only its fallback.
     selection: Selection<Remedy>,
     current: Option<(Box<Candidate>, Work)>,
     runs: usize,
@@ -106,7 +106,7 @@ pub struct Remedies {
     /// change.
     is_reproducible: Option<bool>,
     /// How many sets of changes saved the file in the original run, but not in a variation of it.
-    lucky: usize,
+    unconfirmed: usize,
 }
 
 impl Remedies {
@@ -140,7 +140,7 @@ impl Remedies {
             runs: 0,
             events_left: EVENTS_BUDGET,
             is_reproducible: None,
-            lucky: 0,
+            unconfirmed: 0,
         })
     }
 
@@ -158,7 +158,10 @@ impl Remedies {
     /// Works on the next run while `has_time` returns true, and stops at its end. Returns none once the search has
     /// ended.
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Option<Progress> {
-        let changes = self.selection.current().filter(|_| self.events_left > 0)?.to_vec();
+        if self.events_left == 0 {
+            return None;
+        }
+        let changes = self.selection.current()?.to_vec();
         let (mut candidate, mut work) = self.current.take().unwrap_or_else(|| self.begin(changes));
         loop {
             work = match work {
@@ -246,17 +249,13 @@ impl Remedies {
         let with = Told::of(&outcome.session, &self.goal.file);
         let commands_skipped =
             outcome.skipped + self.commands.len() - self.design.translate(changes, &self.commands).len();
-        let price = Told::price(self.responses, with);
+        let cost = Told::cost(self.responses, with);
         let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
         let remedy = Remedy {
             changes: changes.clone(),
             settings: self.settings(changes),
-            withholds: price.is_some(),
-            sentence: [self.design.advice(changes, &outcome.session)]
-                .into_iter()
-                .chain(price)
-                .collect::<Vec<_>>()
-                .join(" "),
+            withholds: cost.is_some(),
+            sentence: self.design.advice_with_cost(changes, &outcome.session, cost.as_deref()),
             evidence: Evidence { sentence, before: self.responses, with, commands_skipped },
             confirmation: outcome.session.named(self.failure.confirmation(&layout)),
         };
@@ -278,21 +277,22 @@ impl Remedies {
             confirming.variations.retain(|other| other.has_change || !recurs);
             let is_last = confirming.variations.iter().all(|other| other.has_change);
             self.is_reproducible = is_last.then_some(recurs);
-            self.lucky += usize::from(is_last && !recurs);
+            self.unconfirmed += usize::from(is_last && !recurs);
             return recurs || !is_last;
         }
         if !variation.has_faults {
             return responses().acknowledged > 0;
         }
         if self.goal.recurs(&outcome.session, outcome.is_lasting) {
-            self.lucky += 1;
+            self.unconfirmed += 1;
             return false;
         }
         // Another seed gives the workload other requests, so its counts can't be compared.
         let remedy = &mut confirming.remedy;
-        if !remedy.withholds && variation.seed == self.seed && Told::price(self.responses, responses()).is_some() {
+        if !remedy.withholds && variation.seed == self.seed && Told::cost(self.responses, responses()).is_some() {
             remedy.withholds = true;
-            remedy.sentence.push_str(" Some requests fail when the faults also hit the added servers or copies.");
+            let cost = "failed requests when the faults also hit the added servers or copies";
+            remedy.sentence = self.design.advice_with_cost(&remedy.changes, &outcome.session, Some(cost));
         }
         true
     }
@@ -313,14 +313,14 @@ impl Remedies {
         };
         let work = if variations.is_empty() {
             let is_experiment_due = self.failure.is_loss_to_faults(&plan);
-            let Some((before, until, faults)) = self.failure.split(plan) else {
+            let Some(Split { before, onset, faults }) = self.failure.split(plan) else {
                 let mut candidate = *candidate;
-                if let Some(Confirming { remedy, .. }) = candidate.confirming.as_mut().filter(|_| is_experiment_due) {
+                if is_experiment_due && let Some(Confirming { remedy, .. }) = &mut candidate.confirming {
                     remedy.confirmation.push_str(" Writes at other moments were not tried, and may still be lost.");
                 }
                 return self.accept(candidate, false);
             };
-            Work::Opening(opening(before, until), faults)
+            Work::Opening(opening(before, onset), faults)
         } else if let Some(first_fault) = self.failure.aims_at_leader(layout, variation) {
             Work::Aiming(opening(plan, first_fault))
         } else {
@@ -333,7 +333,9 @@ impl Remedies {
     fn accept(&mut self, candidate: Candidate, loses_in_flight: bool) {
         let Some(Confirming { mut remedy, .. }) = candidate.confirming else { return };
         if loses_in_flight {
-            remedy.sentence.push_str(" The same faults can still lose a write that is acknowledged just before them.");
+            remedy
+                .confirmation
+                .push_str(" The same faults can still lose a write that is acknowledged just before them.");
         }
         self.selection.conclude(if remedy.withholds { Verdict::Helps(remedy) } else { Verdict::Works(remedy) });
     }
@@ -349,14 +351,15 @@ impl Remedies {
     pub fn finish(&self) -> RemediesFound {
         let Selection { best, fallback, .. } = &self.selection;
         let has_ended = self.selection.current().is_none();
-        let remedy = best.as_ref().or(fallback.as_ref().filter(|_| has_ended || self.events_left == 0));
+        let remedy =
+            if has_ended || self.events_left == 0 { best.as_ref().or(fallback.as_ref()) } else { best.as_ref() };
         let is_complete = remedy.is_some() || has_ended;
         let prevents = format!("prevents the {}", self.goal.symptom.kind().noun());
-        let sentence = match (remedy, is_complete, self.lucky) {
+        let sentence = match (remedy, is_complete, self.unconfirmed) {
             (Some(remedy), ..) => remedy.sentence.clone(),
             (None, true, 0) => format!("None of the tested changes {prevents}."),
-            (None, true, lucky) => format!(
-                "None of the tested changes reliably {prevents}. {lucky} of them helped in this run, but not against similar failures or with other seeds."
+            (None, true, unconfirmed) => format!(
+                "None of the tested changes reliably {prevents}. {unconfirmed} of them helped in this run, but other seeds or similar failures did not confirm that."
             ),
             (None, false, _) if self.events_left == 0 => {
                 let Progress { done, total } = self.progress();
@@ -366,7 +369,7 @@ impl Remedies {
             }
             (None, false, _) => format!("None of the {} changes tested so far {prevents}.", self.progress().done),
         };
-        let alternative = fallback.clone().filter(|_| best.is_some());
+        let alternative = if best.is_some() { fallback.clone() } else { None };
         let named = |mut remedy: Remedy| {
             for text in [&mut remedy.sentence, &mut remedy.evidence.sentence, &mut remedy.confirmation] {
                 self.names.apply_to(text);

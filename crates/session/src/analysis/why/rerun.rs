@@ -28,7 +28,7 @@ pub(super) struct Rerun {
 pub(super) enum Advance {
     TimePassed,
     /// The first event of the command, unless it was omitted or refused.
-    Gave(Option<Event>),
+    Applied(Option<Event>),
     Ended {
         has_symptom: bool,
     },
@@ -75,7 +75,7 @@ impl Rerun {
             let is_given = !self.omitted.contains(&self.next);
             self.next += 1;
             // A refusal is expected here: a server that never crashed can't restart.
-            return Advance::Gave(is_given.then(|| self.session.try_command(command)).flatten());
+            return Advance::Applied(is_given.then(|| self.session.try_command(command)).flatten());
         }
         let until = self.commands.get(self.next).map_or(self.end, |timed| timed.at);
         if self.session.now() < until {

@@ -200,7 +200,8 @@ impl Trace {
             EventKind::UpdateAnswered { server, operation, version, .. }
                 if (*operation, *version) == (self.operation, self.version) && self.answered.is_none() =>
             {
-                (self.answered, self.answering) = (Some(event.id), Some(*server));
+                self.answered = Some(event.id);
+                self.answering = Some(*server);
                 self.at_answer = self.holders.clone();
                 for (_, medium) in self.at_answer.iter_mut().filter(|(server, _)| self.unsynced.contains(server)) {
                     *medium = Medium::Memory;

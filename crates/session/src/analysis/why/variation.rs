@@ -1,4 +1,13 @@
 //! Variations of a run's failure. A change that saves a file in one run is a remedy only if it survives all of them.
+//!
+//! - The same faults run under other seeds. Some of these runs delay what followed the lost write's acknowledgement, or
+//!   else the first fault. If another leader is elected, it gets the faults of the original one.
+//! - An added server suffers the faults of the least affected server, other than the one that acknowledged the lost write.
+//!   So it crashes if all servers crash, and a primary that is cut off from all replicas is cut off from it too. The faults
+//!   of a cluster's only server are not copied.
+//! - If the change moves the file or adds copies, the faults are aimed at the servers that hold it afterwards.
+//! - A node that was cut off from the only coordinator node is cut off from all three.
+//! - If no write of the file is acknowledged with the change, one must be in a run without faults.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -23,15 +32,21 @@ const DELAYS_MS: [u64; 7] = [0, 250, 0, 5, 0, 20, 80];
 const LONG_RUN_EVENTS: usize = 250_000;
 const LONG_RUN_SEEDS: usize = 2;
 /// In how many ways the faults are aimed at the servers that hold the file.
-const ROTATIONS: usize = 3;
+const ROTATIONS_LIMIT: usize = 3;
 /// How many of a file's first events are read to find the servers that hold it.
 const PLACEMENT_EVENTS: usize = 500;
 /// A failure with more commands than this, or a longer one, is not tried at other moments.
-const EXPERIMENT_COMMANDS: usize = 12;
-const EXPERIMENT_LENGTH: Span = Span::from_millis(60_000);
+const EXPERIMENT_COMMANDS_LIMIT: usize = 12;
+const EXPERIMENT_LENGTH_LIMIT: Span = Span::from_millis(60_000);
 
-/// The commands before a failure, its time, and its own commands, each after its wait.
-type Split = (Vec<TimedCommand>, Span, Vec<(Span, Command)>);
+/// A run's commands, split at the first fault.
+pub(super) struct Split {
+    pub(super) before: Vec<TimedCommand>,
+    /// The time of the first fault, since the start.
+    pub(super) onset: Span,
+    /// The commands of the failure, each with the wait before it.
+    pub(super) faults: Vec<(Span, Command)>,
+}
 
 /// One more run with a change.
 #[derive(Clone, Copy, Debug)]
@@ -98,15 +113,16 @@ impl OriginalFailure {
         for server in faults.flat_map(|timed| servers_hit(&timed.command, &zones)) {
             hits.entry(server).and_modify(|count| *count += 1);
         }
-        let steps = explanation.steps.iter().filter(|_| explanation.trouble == Trouble::Lost);
-        let events = steps.filter_map(|step| session.events().find(step.event));
+        let steps = if explanation.trouble == Trouble::Lost { &explanation.steps[..] } else { &[] };
+        let events = steps.iter().filter_map(|step| session.events().find(step.event));
         let answering = events.clone().find_map(|event| match event.kind {
             EventKind::UpdateAnswered { server, .. } => Some(server),
             _ => None,
         });
         let done = events.clone().find(|event| matches!(event.kind, EventKind::OperationDone { .. }));
         let first_fault = commands.iter().find(|timed| is_fault(&timed.command)).map(|timed| timed.at);
-        let after_first = first_fault.filter(|_| !explanation.trouble.is_loss()).map(|at| at + Span::from_micros(1));
+        let after_first =
+            if explanation.trouble.is_loss() { None } else { first_fault.map(|at| at + Span::from_micros(1)) };
         let onset = onset(session, explanation);
         Self {
             onset,
@@ -154,11 +170,13 @@ impl OriginalFailure {
 
     /// The runs that a change with this layout has to survive: under the original seed first, then under others.
     pub(super) fn variations(&self, layout: &Layout) -> Vec<Variation> {
-        let rotations = if layout.holders.len() > self.holders.len() { layout.holders.len().min(ROTATIONS) } else { 1 };
+        let rotations =
+            if layout.holders.len() > self.holders.len() { layout.holders.len().min(ROTATIONS_LIMIT) } else { 1 };
         let is_altered =
             layout.adds_server || layout.adds_coordinators || !layout.holders.is_empty() || self.leader.is_some();
         let original = self.original();
-        let retargeted = (0..rotations).filter(|_| is_altered).map(|rotation| Variation { rotation, ..original });
+        let retargetings = if is_altered { rotations } else { 0 };
+        let retargeted = (0..retargetings).map(|rotation| Variation { rotation, ..original });
         let reseeded = (1..).zip(DELAYS_MS).zip((0..rotations).cycle()).map(|((offset, delay), rotation)| Variation {
             seed: self.seed.wrapping_add(offset),
             delay: if self.delayed_from.is_some() { self.timing.stretch(Span::from_millis(delay)) } else { Span::ZERO },
@@ -207,9 +225,9 @@ impl OriginalFailure {
 
     /// How long a variation runs before its first fault, if its leader is still unknown.
     pub(super) fn aims_at_leader(&self, layout: &Layout, variation: Variation) -> Option<Span> {
-        let is_open =
+        let needs_leader =
             self.leader.is_some() && variation.leader.is_none() && variation.has_faults && layout.holders.is_empty();
-        self.first_fault.filter(|_| is_open).map(|at| at.since(Time::ZERO))
+        if needs_leader { self.first_fault.map(|at| at.since(Time::ZERO)) } else { None }
     }
 
     /// Whether faults have lost a write. A restore undoes later writes by design.
@@ -220,7 +238,10 @@ impl OriginalFailure {
 
     /// Separates the failure from a variation's commands. None unless a write was lost to a few faults.
     pub(super) fn split(&self, commands: Vec<TimedCommand>) -> Option<Split> {
-        let mut before = Some(commands).filter(|commands| self.is_loss_to_faults(commands))?;
+        if !self.is_loss_to_faults(&commands) {
+            return None;
+        }
+        let mut before = commands;
         let mut faults = before.split_off(before.iter().position(|timed| is_fault(&timed.command))?);
         let is_request = |command: &Command| {
             matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
@@ -228,12 +249,12 @@ impl OriginalFailure {
         faults.retain(|timed| !is_request(&timed.command.plain()));
         let first = faults.first()?.at;
         let last = faults.last()?.at;
-        let is_short =
-            faults.len() <= EXPERIMENT_COMMANDS && last.since(first) <= self.timing.stretch(EXPERIMENT_LENGTH);
+        let is_short = faults.len() <= EXPERIMENT_COMMANDS_LIMIT
+            && last.since(first) <= self.timing.stretch(EXPERIMENT_LENGTH_LIMIT);
         let mut at = first;
         let waits =
             faults.into_iter().map(|timed| (timed.at.since(std::mem::replace(&mut at, timed.at)), timed.command));
-        is_short.then(|| (before, first.since(Time::ZERO), waits.collect()))
+        is_short.then(|| Split { before, onset: first.since(Time::ZERO), faults: waits.collect() })
     }
 
     /// The original run, with the faults aimed at what a change adds.
@@ -250,7 +271,7 @@ impl OriginalFailure {
             sentences.push(format!("It still works when the faults target the copies on {}.", listed(&holders)));
         }
         let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;
-        if let Some(model) = self.model_of_added_server(layout).filter(|_| is_hit) {
+        if is_hit && let Some(model) = self.model_of_added_server(layout) {
             sentences.push(format!("It still works when the faults on {model} also hit the new server."));
         }
         sentences.join(" ")
@@ -261,7 +282,7 @@ impl OriginalFailure {
     /// The faults of a lone server say nothing about a second one.
     fn model_of_added_server(&self, layout: &Layout) -> Option<ServerId> {
         let others = self.hits.keys().copied().filter(|server| Some(*server) != self.answering);
-        self.least_hit(others).filter(|_| layout.adds_server && self.hits.len() > 1)
+        if layout.adds_server && self.hits.len() > 1 { self.least_hit(others) } else { None }
     }
 
     fn extend_to_added_server(&self, commands: Vec<TimedCommand>, layout: &Layout) -> Vec<TimedCommand> {

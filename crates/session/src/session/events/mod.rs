@@ -93,7 +93,9 @@ impl Events {
         }
         self.cache.forget_from(self.count / BLOCK);
         let rest = self.count % BLOCK;
-        if let Some(last) = self.blocks.last_mut().filter(|_| rest > 0) {
+        if let Some(last) = self.blocks.last_mut()
+            && rest > 0
+        {
             last.truncate(rest);
         }
     }

@@ -37,7 +37,7 @@ pub struct DatabaseAnswer {
     pub is_writable: bool,
     /// The rows that have been searched.
     pub rows: Vec<DatabaseRow>,
-    /// Where this configuration goes beyond the model.
+    /// Where this configuration goes beyond the model, and why it can't tolerate a lost replica or zone.
     pub warnings: Vec<String>,
     /// What the runs assume, and what the model leaves out.
     pub limits: Vec<String>,
@@ -51,15 +51,15 @@ pub struct DatabaseAnswer {
 pub struct DatabaseRow {
     /// The kind of failure.
     pub failure: DatabaseFailure,
-    /// The same in the system's words.
+    /// The failure in the system's words.
     pub title: String,
     /// The worst loss.
     pub loss: DataLoss,
-    /// The same in words.
+    /// The loss in words.
     pub loss_text: String,
     /// The worst outage, which may come from another run.
     pub outage: WriteOutage,
-    /// The same in words.
+    /// The outage in words.
     pub outage_text: String,
     /// Where the real system can do worse than the model in this failure.
     pub caveat: Option<String>,
@@ -91,12 +91,17 @@ impl DatabaseRow {
             }
             _ => loss.text(preset.words.write),
         };
+        let mut caveats = vec![failure.caveat(preset, loss != DataLoss::NotFound)];
+        if failure.takes_primary_machine() && matches!(outage, WriteOutage::For(_)) {
+            caveats.push(preset.outage_caveat);
+        }
+        caveats.retain(|caveat| !caveat.is_empty());
         Ok(Self {
             scenario: story::scenario(&search.deployment, shown, replay, &title)?,
             loss_text,
             outage_text: outage.text(preset.words.follower),
             remedy: None,
-            caveat: Some(failure.caveat(preset, loss != DataLoss::NotFound).to_owned()).filter(|text| !text.is_empty()),
+            caveat: (!caveats.is_empty()).then(|| caveats.join(" ")),
             failure,
             title,
             loss,
@@ -177,12 +182,49 @@ impl DatabaseAnswer {
         self.rows.push(row);
     }
 
-    /// The headline is the worst loss among the likeliest failures that lose anything.
-    pub(super) fn conclude(&mut self, preset: &Preset) {
+    fn stops_writes(&self, failure: DatabaseFailure) -> bool {
+        let is_lasting = |outage| matches!(outage, WriteOutage::UntilRestart | WriteOutage::Indefinite);
+        self.rows.iter().any(|row| row.failure == failure && is_lasting(row.outage))
+    }
+
+    /// Names the causes of the outages that replication is expected to prevent.
+    fn explain_outages(&mut self, preset: &Preset) {
+        if preset.is_on_one_machine {
+            return;
+        }
+        let names = self.configuration.settings_that_need_every_replica();
+        if !names.is_empty() && self.stops_writes(DatabaseFailure::ReplicaDestroyed) {
+            let lines: Vec<String> = names.iter().map(|name| self.configuration.line(name)).collect();
+            let followers = counted(preset.servers.len() as u64 - 1, preset.words.follower);
+            self.warnings.push(format!(
+                "With {} and only {followers}, writes need every server. They stop while any one is down, even after a failover.",
+                lines.join(", ")
+            ));
+        }
+        let loses_sentinels = self.configuration.flag("sentinels") && preset.zone_takes_coordinator;
+        if loses_sentinels && !preset.is_failover_manual && self.stops_writes(DatabaseFailure::ZoneDestroyed) {
+            self.warnings.push("Losing the master's zone leaves too few Sentinels for a failover.".to_owned());
+        }
+    }
+
+    /// The rows that the answer names: a single failure first, and then rarer ones if they lose more.
+    fn notable_rows(&self, preset: &Preset) -> Vec<&DatabaseRow> {
         let losing = || self.rows.iter().rev().filter(|row| row.has_loss());
-        let likely = losing().max_by_key(|row| (Reverse(row.failure.rarity()), row.loss));
+        let likelihood = |row: &&DatabaseRow| (Reverse(row.failure.rarity()), row.loss);
+        let single = losing().filter(|row| row.failure.is_single(preset)).max_by_key(likelihood);
+        // Losses that read the same differ only by their schedules, and the earlier row is the milder failure.
+        let single = single.and_then(|single| losing().rfind(|row| row.loss_text == single.loss_text));
+        let likely = losing().max_by_key(likelihood);
         let worst = losing().max_by_key(|row| (row.loss, Reverse(row.failure.rarity())));
-        let told = |row: &DatabaseRow| {
+        let mut rows: Vec<&DatabaseRow> = [single, likely, worst].into_iter().flatten().collect();
+        rows.dedup_by(|row, previous| row.loss <= previous.loss || row.loss_text == previous.loss_text);
+        rows
+    }
+
+    pub(super) fn conclude(&mut self, preset: &Preset) {
+        self.explain_outages(preset);
+        let losing = || self.rows.iter().filter(|row| row.has_loss());
+        let describe = |row: &DatabaseRow| {
             let comma = if row.loss_text.contains(',') { "," } else { "" };
             let verb = if row.loss == DataLoss::Everything { "is" } else { "can be" };
             format!("{}{comma} {verb} lost if {}.", row.loss_text, row.failure.clause(preset))
@@ -191,11 +233,10 @@ impl DatabaseAnswer {
             self.has_unread_input
                 .then(|| "Some input was not read or not simulated, so any failure may lose more.".to_owned()),
         );
-        sentences.extend(likely.map(told));
-        sentences.extend(worst.filter(|worst| likely.is_some_and(|likely| worst.loss > likely.loss)).map(told));
+        sentences.extend(self.notable_rows(preset).into_iter().map(describe));
         if !self.has_unread_input && losing().all(|row| row.failure.needs_backup()) {
             let others = counted((self.rows.len() - losing().count()) as u64, "failure");
-            let which = if likely.is_some() { " that need no backup" } else { "" };
+            let which = if self.rows.iter().any(DatabaseRow::has_loss) { " that need no backup" } else { "" };
             sentences.push(format!("No loss was found in the {others}{which}."));
         }
         let headline = sentences.remove(0);

@@ -68,8 +68,10 @@ impl Deployment {
         if !isolated.is_empty() {
             // A majority elects a leader of its own.
             let has_majority = self.preset.voters.is_some_and(|voters| 2 * isolated.len() > voters);
-            let electors = self.coordinators().filter(|_| has_majority).map(NodeId::Coordinator);
-            let side = isolated.iter().copied().map(NodeId::Server).chain(electors).collect();
+            let mut side: Vec<NodeId> = isolated.iter().copied().map(NodeId::Server).collect();
+            if has_majority {
+                side.extend(self.coordinators().map(NodeId::Coordinator));
+            }
             let text = format!("**The network cuts off {}.**", listed(isolated));
             before.push(Action::Apply(vec![Command::Partition { side, direction: Direction::Both }], text));
             before.extend(self.writes_for(self.hold()));

@@ -10,7 +10,7 @@ pub enum DatabaseFailure {
     ProcessCrash,
     /// The primary loses its disk, and is replaced by an empty machine.
     PrimaryDestroyed,
-    /// The same for a replica.
+    /// A replica loses its disk, and is replaced by an empty machine.
     ReplicaDestroyed,
     /// A network partition isolates the primary.
     Partition,
@@ -79,6 +79,20 @@ impl DatabaseFailure {
         destroys_one && preset.is_on_one_machine && preset.servers.len() > 1
     }
 
+    /// Whether it hits only one machine or its network link.
+    pub(super) fn is_single(self, preset: &Preset) -> bool {
+        match self {
+            Self::ProcessCrash | Self::PrimaryDestroyed | Self::ReplicaDestroyed | Self::Partition => true,
+            Self::PowerCut => preset.servers.len() == 1 || preset.is_on_one_machine,
+            _ => false,
+        }
+    }
+
+    /// Whether the primary's whole machine becomes unreachable while other machines keep running.
+    pub(super) fn takes_primary_machine(self) -> bool {
+        matches!(self, Self::PrimaryDestroyed | Self::Partition | Self::LastCopyDestroyed | Self::ZoneDestroyed)
+    }
+
     /// 0 for the failure of one part, 1 for rarer ones, and 2 for those that only a backup survives.
     pub(super) fn rarity(self) -> u8 {
         match self {
@@ -103,9 +117,8 @@ impl DatabaseFailure {
     /// Where the real system can do worse in this failure than the model, in a sentence or not at all.
     pub(super) fn caveat(self, preset: &Preset, has_loss: bool) -> &'static str {
         let fails_over = match self {
-            Self::PrimaryDestroyed | Self::Partition | Self::LastCopyDestroyed | Self::ZoneDestroyed => true,
             Self::ProcessCrash | Self::PowerCut => !preset.is_failover_manual,
-            _ => false,
+            _ => self.takes_primary_machine(),
         };
         match self {
             _ if fails_over && !has_loss && preset.servers.len() > 1 => preset.failover_caveat,

@@ -154,7 +154,10 @@ impl DatabaseSearch {
             DatabaseStage::Shrinking(search, shrunk) if has_ended => {
                 let deployment = &search.deployment;
                 let is_alike = discriminant(&outcome::loss(deployment, &shrunk).0) == discriminant(&search.loss);
-                let shown = search.worst().filter(|_| !is_alike).cloned().map_or(shrunk, Box::new);
+                let shown = match search.worst() {
+                    Some(worst) if !is_alike => Box::new(worst.clone()),
+                    _ => shrunk,
+                };
                 let replay = Box::new(story::replay(deployment, &shown));
                 DatabaseStage::Replaying(search, shown, replay)
             }
@@ -177,10 +180,10 @@ impl DatabaseSearch {
     fn next_remedy(&self, first: usize) -> DatabaseStage {
         let next = self.answer.rows.iter().enumerate().skip(first).find(|(_, row)| row.has_loss());
         next.map_or(DatabaseStage::Ended, |(index, row)| {
-            DatabaseStage::Remedying(
-                index,
-                Box::new(RemedyTrials::new(&self.answer.configuration, row.failure, row.loss)),
-            )
+            let both_need_backup = |other: &&DatabaseRow| row.failure.needs_backup() && other.failure.needs_backup();
+            let earlier = self.answer.rows.iter().filter(both_need_backup).find_map(|other| other.remedy.as_ref());
+            let trials = RemedyTrials::new(&self.answer.configuration, row.failure, row.loss, earlier);
+            DatabaseStage::Remedying(index, Box::new(trials))
         })
     }
 }

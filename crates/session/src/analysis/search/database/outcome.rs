@@ -42,7 +42,8 @@ pub(super) fn loss(deployment: &Deployment, trial: &Trial) -> (DataLoss, Vec<usi
     let unsynced = Span::from_micros(deployment.preset.unsynced_micros);
     let is_since_sync =
         first.action == trial.writes[0].action && unsynced > WARM_UP_LIMIT && unsynced.as_micros() < u64::MAX;
-    match deployment.backup_interval().filter(|_| has_restored(trial)) {
+    let backup_interval = if has_restored(trial) { deployment.backup_interval() } else { None };
+    match backup_interval {
         Some(interval) => (DataLoss::SinceBackup(interval), vec![last.action]),
         None if is_since_sync && deployment.preset.has_unbounded_sync => {
             (DataLoss::SinceSnapshot, vec![first.action, last.action])

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use replicarium_systems::{Configuration, Safeguard};
+use replicarium_systems::Configuration;
 
 use super::deployment::{Deployment, HOLD_LIMIT};
 use super::failure::DatabaseFailure;
@@ -24,7 +24,7 @@ pub struct DatabaseRemedy {
     pub outage: WriteOutage,
     /// Both of those in a sentence.
     pub effect: String,
-    /// What the changes cost in latency or availability, in sentences. Empty if they cost neither.
+    /// What the changes cost, in one sentence. Empty if no cost is known.
     pub cost: String,
     /// The names of the changed settings.
     names: Vec<&'static str>,
@@ -35,6 +35,8 @@ pub(super) struct RemedyTrials {
     failure: DatabaseFailure,
     loss: DataLoss,
     search: Option<RowSearch>,
+    /// The remedy of an earlier row, if both rows need a backup.
+    earlier_backup: Option<Configuration>,
     pub selection: Selection<DatabaseRemedy>,
 }
 
@@ -44,17 +46,29 @@ fn severity(loss: DataLoss) -> DataLoss {
 }
 
 impl RemedyTrials {
-    pub(super) fn new(original: &Configuration, failure: DatabaseFailure, loss: DataLoss) -> Self {
-        Self { original: original.clone(), failure, loss, search: None, selection: Selection::for_database(original) }
+    pub(super) fn new(
+        original: &Configuration,
+        failure: DatabaseFailure,
+        loss: DataLoss,
+        earlier_backup: Option<&DatabaseRemedy>,
+    ) -> Self {
+        Self {
+            original: original.clone(),
+            failure,
+            loss,
+            search: None,
+            earlier_backup: earlier_backup.map(|remedy| remedy.configuration.clone()),
+            selection: Selection::for_database(original),
+        }
     }
 
     /// None if the changes don't fit together, or would only keep the experiment from showing the failure.
     fn begin(&self, changes: &[RemedyChange]) -> Option<RowSearch> {
-        let mut configuration = self.original.clone();
-        for (name, value) in changes.iter().filter_map(|change| change.safeguard()).flat_map(Safeguard::settings) {
-            configuration.set(name, &value).ok()?;
+        let configuration = self.original.with_safeguards(changes.iter().filter_map(|change| change.safeguard()))?;
+        if configuration == self.original {
+            return None;
         }
-        let deployment = Deployment::new(&configuration).ok().filter(|_| configuration != self.original)?;
+        let deployment = Deployment::new(&configuration).ok()?;
         let is_speculative = changes.iter().any(|change| change.is_speculative());
         let is_tested = self.failure.applies_to(&deployment.preset) && deployment.reaction_time() <= HOLD_LIMIT;
         (is_tested || !is_speculative).then(|| RowSearch::new(&Rc::new(deployment), self.failure))
@@ -62,7 +76,7 @@ impl RemedyTrials {
 
     /// Does one small unit of work, and returns whether the search has ended.
     pub(super) fn step(&mut self) -> bool {
-        let Some(changes) = self.selection.current() else { return true };
+        let Some(changes) = self.selection.current() else { return self.step_earlier_backup() };
         let Some(mut search) = self.search.take().or_else(|| self.begin(changes)) else {
             self.selection.conclude(Verdict::Fails);
             return false;
@@ -78,6 +92,26 @@ impl RemedyTrials {
             self.selection.conclude(Verdict::Fails);
         }
         false
+    }
+
+    /// A database has one backup plan. If an earlier row's plan includes this row's, it is tested here too, and replaces
+    /// this row's unless it does worse. Returns whether that test has ended.
+    fn step_earlier_backup(&mut self) -> bool {
+        let Some(best) = &mut self.selection.best else { return true };
+        if let Some(earlier) = self.earlier_backup.take()
+            && best.is_part_of(&earlier)
+            && let Ok(deployment) = Deployment::new(&earlier)
+        {
+            self.search = Some(RowSearch::new(&Rc::new(deployment), self.failure));
+        }
+        let Some(search) = &mut self.search else { return true };
+        if !search.step() {
+            return false;
+        }
+        if search.worst().is_some() && search.loss <= best.loss && search.outage <= best.outage {
+            *best = DatabaseRemedy::new(&self.original, search);
+        }
+        true
     }
 }
 
@@ -95,12 +129,14 @@ impl DatabaseRemedy {
             WriteOutage::NotFound => format!("Then {loss}."),
             outage => format!("Then {loss}, and writes stop {}.", outage.text(words.follower).to_ascii_lowercase()),
         };
-        let lines = names.iter().map(|name| configuration.instruction(name)).collect();
-        let prices = distinct(names.iter().map(|name| configuration.price(name)));
-        let is_repeated =
-            |price: &str| prices.iter().any(|other| *other != price && other.starts_with(price.trim_end_matches('.')));
-        let cost = prices.iter().copied().filter(|price| !is_repeated(price)).collect::<Vec<_>>().join(" ");
+        let lines = names.iter().map(|name| configuration.instruction_code(name)).collect();
+        let cost = configuration.total_cost(&names);
         Self { configuration, lines, loss: search.loss, outage: search.outage, effect, cost, names }
+    }
+
+    /// Whether the other configuration has all its changes, and more.
+    fn is_part_of(&self, other: &Configuration) -> bool {
+        *other != self.configuration && self.names.iter().all(|name| other.text(name) == self.configuration.text(name))
     }
 
     /// The steps that make the changes, as sentences. `manager` is what writes the servers' files, as a `Reading` names it.
@@ -109,20 +145,9 @@ impl DatabaseRemedy {
         self.configuration.steps(&self.names, manager)
     }
 
-    /// The same as one text.
+    /// The steps as one text.
     #[must_use]
     pub fn place(&self, manager: Option<&str>) -> String {
         self.steps(manager).join(" ")
     }
-}
-
-/// The texts that are not empty, each once.
-fn distinct<T: AsRef<str> + PartialEq>(texts: impl Iterator<Item = T>) -> Vec<T> {
-    let mut all = Vec::new();
-    for text in texts {
-        if !text.as_ref().is_empty() && !all.contains(&text) {
-            all.push(text);
-        }
-    }
-    all
 }

@@ -50,7 +50,8 @@ impl RowSearch {
         experiment.step(|trial| {
             let loss = outcome::loss(&self.deployment, trial).0;
             let outage = outcome::outage(trial, measures_outage(self.failure, &trial.variant)).0;
-            (self.loss, self.outage) = (self.loss.max(loss), self.outage.max(outage));
+            self.loss = self.loss.max(loss);
+            self.outage = self.outage.max(outage);
             Some((loss, outage))
         })
     }

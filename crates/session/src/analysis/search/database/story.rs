@@ -19,14 +19,22 @@ use crate::session::{Opening, Session};
 /// The most writes that a story follows, or names as lost.
 const NAMED_WRITES: usize = 5;
 
-/// The same trial with only the writes that show its result.
+struct Caption {
+    at: Time,
+    text: String,
+    server: Option<ServerId>,
+}
+
+/// A copy of the trial with only the writes that show its result.
 pub(super) fn shrunk(deployment: &Deployment, failure: DatabaseFailure, trial: &Trial) -> Trial {
     let (loss, mut kept) = outcome::loss(deployment, trial);
     if loss == DataLoss::NotFound {
         kept = outcome::outage(trial, measures_outage(failure, &trial.variant)).1;
         let repair = trial.applied.iter().rfind(|applied| !matches!(trial.actions[applied.action], Action::Write(_)));
         let during_fault = trial.writes.iter().rfind(|write| repair.is_some_and(|repair| write.started < repair.at));
-        kept.extend(during_fault.filter(|_| kept.is_empty()).map(|write| write.action));
+        if kept.is_empty() {
+            kept.extend(during_fault.map(|write| write.action));
+        }
     }
     let is_kept = |(index, action): &(usize, &Action)| {
         !matches!(action, Action::Write(_)) || kept.contains(index) || trial.variant.onset.contains(index)
@@ -35,7 +43,7 @@ pub(super) fn shrunk(deployment: &Deployment, failure: DatabaseFailure, trial: &
     Trial::new(&deployment.session.world, actions.collect())
 }
 
-/// The same run as a session, which keeps its events.
+/// Replays the trial as a session, which keeps its events.
 pub(super) fn replay(deployment: &Deployment, trial: &Trial) -> Opening {
     let since_start = |timed: TimedCommand| TimedCommand { at: Time::ZERO + timed.at.since(trial.start), ..timed };
     let session = &deployment.session;
@@ -51,12 +59,12 @@ pub(super) fn scenario(
     session: &Session,
     title: &str,
 ) -> Result<Arc<Scenario>, DatabaseError> {
-    let mut told: Vec<(Time, String, Option<ServerId>)> = Vec::new();
+    let mut captions: Vec<Caption> = Vec::new();
     let is_replaced = trial.time_of(|command| matches!(command, Command::Kill { .. })).is_some();
     let is_power_cut = trial.time_of(|command| matches!(command, Command::Crash { .. })).is_some();
     for applied in &trial.applied {
         let text = sentence(&trial.actions[applied.action], &applied.commands, is_replaced);
-        told.extend(text.map(|text| (applied.at, session.named(text), None)));
+        captions.extend(text.map(|text| Caption { at: applied.at, text: session.named(text), server: None }));
     }
     let lost = outcome::lost_files(deployment, trial);
     // A restore writes too.
@@ -112,12 +120,12 @@ pub(super) fn scenario(
             EventKind::RestoreFailed { .. } => (session.sentence(&event), None),
             _ => continue,
         };
-        told.push((event.at, text, server));
+        captions.push(Caption { at: event.at, text, server });
     }
-    told.sort_by_key(|(at, ..)| *at);
+    captions.sort_by_key(|caption| caption.at);
     let mut steps = Vec::new();
     let mut before = None;
-    for (at, text, server) in told.into_iter().take(STEPS_LIMIT - 1) {
+    for Caption { at, text, server } in captions.into_iter().take(STEPS_LIMIT - 1) {
         let gap = at.since(before.replace(at).unwrap_or(at));
         let text = if gap < Span::from_millis(1_000) { text } else { format!("{} later: {text}", duration(gap)) };
         story::add(&mut steps, at.since(session.start()), &text, server.map(NodeId::Server));

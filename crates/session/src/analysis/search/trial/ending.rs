@@ -5,11 +5,11 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::ledger::Verdict;
 
-use super::requests::{Verb, is_for_other_file, pinned_server};
+use super::requests::{Request, Verb};
 use super::{Phase, ReachedGoal, SHORT_WAIT_UNITS, ScheduleRun};
 use crate::analysis::experiment::moment::Moment;
 use crate::analysis::search::origin::{OTHER_FILE, Origin, Target};
-use crate::analysis::search::schedule::{ScheduleEnd, ScheduledWait};
+use crate::analysis::search::schedule::{ScheduleEnd, ScheduledWait, TargetFile};
 use crate::analysis::search::settings::SearchGoal;
 use crate::analysis::why::troubles::anomaly::Anomaly;
 use crate::session::JudgedHistory;
@@ -25,15 +25,22 @@ pub(super) struct Probe {
     /// When the cluster should have recovered.
     deadline: Time,
     extensions: usize,
-    /// The request in progress, and whether it began after the deadline.
-    pending: Option<(OperationId, bool)>,
+    pending: Option<PendingProbe>,
     has_written: bool,
     failures: usize,
 }
 
+#[derive(Clone, Copy, Debug)]
+struct PendingProbe {
+    operation: OperationId,
+    /// Whether it began after the deadline.
+    is_late: bool,
+}
+
 impl ScheduleRun {
     pub(super) fn begin_ending(&mut self, origin: &Origin, target: &Target) {
-        (self.decided, self.uses_other_file) = (self.commands(origin).len(), false);
+        self.decided = self.commands(origin).len();
+        self.file = TargetFile::Main;
         self.phase = match self.schedule.ending {
             ScheduleEnd::Watch(until) => Phase::Watching(until),
             ScheduleEnd::Probe => {
@@ -61,9 +68,9 @@ impl ScheduleRun {
         }
         let now = self.session.now();
         let world = &self.session.world;
-        match probe.pending.map(|(operation, is_late)| (operation, is_late, world.outcome_of(operation))) {
-            Some((.., None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
-            Some((operation, is_late, Some(Outcome::Refused(_) | Outcome::Unknown))) => {
+        match probe.pending.map(|pending| (pending, world.outcome_of(pending.operation))) {
+            Some((_, None)) => self.begin_wait(origin, target, ScheduledWait::For(Moment::Response)),
+            Some((PendingProbe { operation, is_late }, Some(Outcome::Refused(_) | Outcome::Unknown))) => {
                 probe.pending = None;
                 probe.failures += usize::from(is_late);
                 if probe.failures == FAILED_PROBES {
@@ -77,7 +84,10 @@ impl ScheduleRun {
                 self.begin_wait(origin, target, ScheduledWait::Units(SHORT_WAIT_UNITS));
             }
             Some(_) if probe.has_written => return self.end(origin, target, None),
-            Some(_) => (probe.pending, probe.has_written) = (None, true),
+            Some(_) => {
+                probe.pending = None;
+                probe.has_written = true;
+            }
             None if now >= probe.deadline
                 && probe.extensions > 0
                 && (world.is_failover_deferred() || world.is_repairing()) =>
@@ -91,7 +101,7 @@ impl ScheduleRun {
                 else {
                     return self.end(origin, target, None);
                 };
-                probe.pending = Some((operation, now >= probe.deadline));
+                probe.pending = Some(PendingProbe { operation, is_late: now >= probe.deadline });
             }
         }
         self.phase = Phase::Probing(probe);
@@ -105,8 +115,8 @@ impl ScheduleRun {
         }
         let is_served =
             |operation| matches!(self.session.world.outcome_of(operation), Some(Outcome::Done(_) | Outcome::Found(_)));
-        let mut free = self.requests.iter().filter(|(_, command)| pinned_server(command).is_none());
-        free.find(|(operation, _)| !is_served(*operation)).map(|(operation, _)| *operation)
+        let unpinned = self.requests.iter().filter(|request| request.pinned_server().is_none());
+        unpinned.map(|request| request.operation).find(|operation| !is_served(*operation))
     }
 
     fn sites_differ(&self, origin: &Origin, target: &Target) -> bool {
@@ -128,14 +138,18 @@ impl ScheduleRun {
         let session = &self.session;
         let other = target.other(&session.world);
         let failed = |has_failed: &dyn Fn(&Target) -> bool| {
-            has_failed(target).then_some(false).or_else(|| other.as_ref().is_some_and(has_failed).then_some(true))
+            if has_failed(target) {
+                return Some(TargetFile::Main);
+            }
+            other.as_ref().is_some_and(has_failed).then_some(TargetFile::Other)
         };
-        // Whether it is the other file that has failed, if one has.
-        let reached = |goal: SearchGoal| match goal {
+        let failed_file = |goal: SearchGoal| match goal {
             SearchGoal::LostWrite => failed(&|target| {
                 target.file.is_some_and(|file| session.world.ledger_reason(file).0 == Verdict::LostAcknowledged)
             }),
-            SearchGoal::Invariant => (session.violations().len() > origin.session.violations().len()).then_some(false),
+            SearchGoal::Invariant => {
+                (session.violations().len() > origin.session.violations().len()).then_some(TargetFile::Main)
+            }
             SearchGoal::Linearizability => {
                 let mut recorder = origin.history.clone();
                 recorder.read(session, usize::MAX);
@@ -143,21 +157,21 @@ impl ScheduleRun {
                 failed(&|target| Anomaly::is_proved(&judged.report, &target.name))
             }
             SearchGoal::Outage => {
-                let request = self.requests.iter().find(|(operation, _)| Some(*operation) == failed_probe);
-                request.map(|(_, command)| is_for_other_file(command))
+                let request = self.requests.iter().find(|request| Some(request.operation) == failed_probe);
+                request.map(Request::file)
             }
             SearchGoal::Divergence => {
                 let has_settled = matches!(self.phase, Phase::Probing(_)) && failed_probe.is_none();
-                (has_settled && self.sites_differ(origin, target)).then_some(false)
+                (has_settled && self.sites_differ(origin, target)).then_some(TargetFile::Main)
             }
         };
         let mut goals = origin.goals.iter().copied().filter(|goal| self.goal.is_none_or(|only| only == *goal));
-        let (goal, is_of_other_file) = goals.find_map(|goal| Some((goal, reached(goal)?)))?;
-        let name = if is_of_other_file { OTHER_FILE } else { &target.name };
+        let (goal, file) = goals.find_map(|goal| Some((goal, failed_file(goal)?)))?;
+        let name = if file == TargetFile::Other { OTHER_FILE } else { &target.name };
         // The user's own code is held to what clients saw.
         let is_allowed = goal == SearchGoal::Linearizability
             && !session.world.description(target.group).has(Property::Opaque)
             && !session.consistency_promise(name).is_linearizable;
-        Some(ReachedGoal { goal, probe: failed_probe, is_allowed, is_of_other_file })
+        Some(ReachedGoal { goal, probe: failed_probe, is_allowed, file })
     }
 }

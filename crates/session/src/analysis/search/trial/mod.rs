@@ -3,29 +3,27 @@
 mod ending;
 mod requests;
 pub(super) mod steps;
+mod waiting;
 
-use replicarium_engine::sim::{Content, LinkQuality, NodeId, OperationId, ServerId, Span, Time};
+use replicarium_engine::sim::{Content, LinkQuality, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
 use self::ending::Probe;
-use self::requests::Verb;
+use self::requests::{Request, Verb};
+use self::waiting::ActiveWait;
 use super::fault::{Cluster, Fate, InjectedFault, destroys_data, is_counted};
 use super::origin::{Origin, Target};
 use super::role::Roles;
-use super::schedule::{Decision, Schedule, ScheduledWait};
-use super::settings::SearchGoal;
+use super::schedule::{Decision, Schedule, ScheduledWait, TargetFile};
+use super::settings::{SearchFault, SearchGoal};
 use crate::analysis::experiment::NOTES;
-use crate::analysis::experiment::moment::Moment;
 use crate::analysis::experiment::repair::repair_of;
-use crate::analysis::why::troubles::ending::ended;
 use crate::session::Session;
 
-/// The number of world steps between chances to yield.
-const STEPS_PER_SLICE: usize = 500;
 /// The time limit, in units, of a wait for a moment that needs no timeout.
 const SHORT_WAIT_UNITS: u64 = 4;
-/// The same for a step or a message, which may have to wait for an election timer.
+/// The time limit of a wait for a step or a message, which may have to wait for an election timer.
 const STEP_WAIT_UNITS: u64 = 7;
 /// A schedule removes no server from a group that has only this many.
 const MEMBERS_MINIMUM: usize = 2;
@@ -38,7 +36,7 @@ pub(super) struct ReachedGoal {
     pub probe: Option<OperationId>,
     /// Whether it is an anomaly that the policy allows.
     pub is_allowed: bool,
-    is_of_other_file: bool,
+    file: TargetFile,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -48,6 +46,13 @@ enum Phase {
     Watching(Time),
     Probing(Probe),
     Ended,
+}
+
+/// Keeps faults apart, if the search asks for that.
+#[derive(Clone, Copy)]
+struct FaultSpacing {
+    gap: Span,
+    next_allowed: Time,
 }
 
 #[derive(Clone)]
@@ -64,22 +69,20 @@ pub(super) struct ScheduleRun {
     /// Only this goal counts.
     goal: Option<SearchGoal>,
     phase: Phase,
-    /// The wait in progress, and its time limit.
-    waiting: Option<(ScheduledWait, Time)>,
+    waiting: Option<ActiveWait>,
     roles: Roles,
     repairs: Vec<Command>,
     lost_disks: usize,
     membership_changes: usize,
     writes: usize,
-    /// The requests so far, each with its command.
-    requests: Vec<(OperationId, Command)>,
-    uses_other_file: bool,
-    /// Whether a wait for a step was in vain since the last command.
+    requests: Vec<Request>,
+    /// The file of the next request.
+    file: TargetFile,
+    /// Whether a wait for a step has timed out since the last command. Further such waits then end at once.
     is_idle: bool,
     /// The server whose answer reached a client last.
     responder: Option<ServerId>,
-    /// If faults must be apart: how long, and when the next is allowed.
-    apart: Option<(Span, Time)>,
+    spacing: Option<FaultSpacing>,
 }
 
 impl ScheduleRun {
@@ -100,10 +103,10 @@ impl ScheduleRun {
             membership_changes: 0,
             writes: 0,
             requests: Vec::new(),
-            uses_other_file: false,
+            file: TargetFile::Main,
             is_idle: false,
             responder: None,
-            apart: origin.apart.map(|apart| (apart, Time::ZERO)),
+            spacing: origin.apart.map(|gap| FaultSpacing { gap, next_allowed: Time::ZERO }),
         }
     }
 
@@ -115,9 +118,12 @@ impl ScheduleRun {
     /// The file or service that has failed.
     pub(super) fn failed_target(&self, origin: &Origin) -> Target {
         let target = &origin.targets[self.schedule.target];
-        let other =
-            self.failure.filter(|failure| failure.is_of_other_file).and_then(|_| target.other(&self.session.world));
-        other.unwrap_or_else(|| target.clone())
+        if self.failure.is_some_and(|failure| failure.file == TargetFile::Other)
+            && let Some(other) = target.other(&self.session.world)
+        {
+            return other;
+        }
+        target.clone()
     }
 
     pub(super) fn is_waiting(&self) -> bool {
@@ -172,7 +178,7 @@ impl ScheduleRun {
             Decision::Write(client, via) => drop(self.request(target, client, via, Verb::Write)),
             Decision::Read(client, via) => drop(self.request(target, client, via, Verb::Read)),
             Decision::Delete(client, via) => drop(self.request(target, client, via, Verb::Delete)),
-            Decision::UseOtherFile(uses) => self.uses_other_file = uses && target.has_other_file,
+            Decision::UseFile(file) => self.file = if target.has_other_file { file } else { TargetFile::Main },
             Decision::Heal => drop(self.apply(Command::HealAll)),
             Decision::Restart(role) => {
                 if let Some(server) = self.roles.server(role) {
@@ -186,94 +192,11 @@ impl ScheduleRun {
         }
     }
 
-    fn begin_wait(&mut self, origin: &Origin, target: &Target, wait: ScheduledWait) {
-        let now = self.session.now();
-        let units = |count| Span::from_micros(origin.unit.as_micros() * count);
-        let limit = match wait {
-            ScheduledWait::For(moment) if moment.follows_timeout() && target.has_leader => {
-                now + origin.failover + units(SHORT_WAIT_UNITS)
-            }
-            ScheduledWait::Answer | ScheduledWait::Reply if self.is_answered() => now,
-            ScheduledWait::AnyMoment | ScheduledWait::For(_) | ScheduledWait::Reply => now + units(SHORT_WAIT_UNITS),
-            ScheduledWait::Step if self.is_idle => now,
-            ScheduledWait::Step => now + origin.failover.min(units(STEP_WAIT_UNITS)),
-            ScheduledWait::Answer => now + origin.failover + units(SHORT_WAIT_UNITS),
-            ScheduledWait::NextFault => self.apart.map_or(now, |(_, allowed)| allowed.max(now)),
-            ScheduledWait::Units(count) => now + units(count),
-            ScheduledWait::Recovery => now + origin.settling,
-            ScheduledWait::Until(at) => at.max(now),
-        };
-        self.waiting = Some((wait, limit));
-    }
-
-    fn wait(&mut self, origin: &Origin, target: &Target) {
-        let Some((wait, limit)) = self.waiting else { return };
-        let mut until = limit;
-        if wait == ScheduledWait::Recovery {
-            if target.file.is_none_or(|file| self.session.world.outage(file).is_none()) {
-                self.waiting = None;
-                return;
-            }
-            // A fixed grid, so that the slices don't change when the wait ends.
-            let left = limit.since(self.session.now()).as_micros().saturating_sub(1);
-            until = limit - Span::from_micros(left - left % origin.unit.as_micros());
-        }
-        let roles = &mut self.roles;
-        let responder = &mut self.responder;
-        let last_request = self.requests.last().map(|(operation, _)| *operation);
-        let asked = self.requests.last().and_then(|(_, command)| requests::pinned_server(command));
-        let is_awaited = |kind: &EventKind| {
-            match *kind {
-                EventKind::ServerRemoved { server } => roles.members.retain(|member| *member != server),
-                EventKind::MessageReceived { from: NodeId::Server(server), to: NodeId::Client(_), .. } => {
-                    *responder = Some(server);
-                    if wait == ScheduledWait::Reply && asked == Some(server) {
-                        return true;
-                    }
-                }
-                EventKind::OperationDone { .. } | EventKind::OperationFound { .. } if origin.has_only_loads => {
-                    roles.on_new_leader(*responder);
-                }
-                _ => {}
-            }
-            if wait == ScheduledWait::Answer
-                && ended(kind).is_some_and(|(operation, _)| Some(operation) == last_request)
-            {
-                return true;
-            }
-            let step = steps::server_of(kind, target.group).filter(|_| wait == ScheduledWait::Step);
-            roles.subject = step.or(roles.subject);
-            let Some((moment, server)) = Moment::of(kind, target.group) else { return step.is_some() };
-            if moment == Moment::NewLeader {
-                roles.on_new_leader(server);
-            }
-            let is_awaited = wait == ScheduledWait::AnyMoment || wait == ScheduledWait::For(moment);
-            if is_awaited {
-                roles.subject = server.or(roles.subject);
-            }
-            is_awaited || step.is_some()
-        };
-        self.was_on_time = self.session.run_until(until, STEPS_PER_SLICE, is_awaited);
-        if self.was_on_time || self.session.now() >= limit {
-            self.is_idle |= wait == ScheduledWait::Step && !self.was_on_time;
-            self.waiting = None;
-        }
-    }
-
     fn inject(&mut self, origin: &Origin, target: &Target, fault: InjectedFault) {
         let cluster =
             Cluster { world: &self.session.world, roles: &self.roles, zones: &origin.zones, file: &target.name };
         let Some(commands) = fault.commands(&cluster) else { return };
-        let count = |is_it: fn(&Command) -> bool| commands.iter().filter(|command| is_it(command)).count();
-        let is_membership = matches!(fault, InjectedFault::Add | InjectedFault::Remove(_));
-        let lost_disks = self.lost_disks + count(destroys_data);
-        // A removal lowers the number of disks that the group can lose, so a schedule has only one of the two.
-        let is_allowed = self.faults + count(is_counted) <= origin.faults
-            && lost_disks <= origin.lost_disks
-            && (lost_disks == 0 || !is_membership && self.membership_changes == 0)
-            && (!matches!(fault, InjectedFault::Remove(_))
-                || target.roles.members.len() > MEMBERS_MINIMUM + self.membership_changes);
-        if !is_allowed {
+        if !self.is_within_limits(origin, target, fault, &commands) {
             return;
         }
         self.roles.victim = fault.role().and_then(|role| self.roles.server(role)).or(self.roles.victim);
@@ -285,17 +208,37 @@ impl ScheduleRun {
                 return;
             }
         }
-        self.membership_changes += usize::from(is_membership);
+        if fault.kind() == SearchFault::Membership {
+            self.membership_changes += 1;
+        }
         if fault == InjectedFault::Add {
             self.roles.members.splice(..0, self.session.world.servers().last());
         }
     }
 
+    fn is_within_limits(&self, origin: &Origin, target: &Target, fault: InjectedFault, commands: &[Command]) -> bool {
+        let faults = self.faults + commands.iter().filter(|command| is_counted(command)).count();
+        let lost_disks = self.lost_disks + commands.iter().filter(|command| destroys_data(command)).count();
+        if faults > origin.faults || lost_disks > origin.lost_disks {
+            return false;
+        }
+        // A removal lowers the number of disks that the group can lose, so a schedule has only one of the two.
+        let changes_membership = fault.kind() == SearchFault::Membership || self.membership_changes > 0;
+        if changes_membership && lost_disks > 0 {
+            return false;
+        }
+        let has_spare_member = target.roles.members.len() > MEMBERS_MINIMUM + self.membership_changes;
+        has_spare_member || !matches!(fault, InjectedFault::Remove(_))
+    }
+
     /// Gives a message's link another quality for the one moment at which it is sent.
     fn hit_message(&mut self, origin: &Origin, target: &Target, number: usize, fate: Fate) {
+        if self.faults >= origin.faults {
+            return;
+        }
         let limit = self.session.now() + Span::from_micros(origin.unit.as_micros() * STEP_WAIT_UNITS);
-        let next = steps::next_message(&self.session.world, number, limit).filter(|_| self.faults < origin.faults);
-        let Some((sent, from, to)) = next else { return };
+        let next = steps::next_message(&self.session.world, number, limit);
+        let Some(steps::SentMessage { sent, from, to }) = next else { return };
         for (at, quality) in [(sent - Span::from_micros(1), fate.quality()), (sent, LinkQuality::default())] {
             self.begin_wait(origin, target, ScheduledWait::Until(at));
             while self.is_waiting() {
@@ -308,7 +251,8 @@ impl ScheduleRun {
     /// Applies a command, unless the world refuses it, or it is a fault that comes too soon.
     fn apply(&mut self, mut command: Command) -> Option<OperationId> {
         let now = self.session.now();
-        if is_counted(&command) && self.apart.is_some_and(|(_, allowed)| now < allowed || !self.repairs.is_empty()) {
+        let is_too_soon = self.spacing.is_some_and(|spacing| now < spacing.next_allowed || !self.repairs.is_empty());
+        if is_counted(&command) && is_too_soon {
             return None;
         }
         if let Some(content) = command.content_mut() {
@@ -324,10 +268,10 @@ impl ScheduleRun {
         let is_loss = destroys_data(&command);
         let operation = self.session.apply(command.clone()).ok()?;
         self.is_idle = false;
-        match (operation, &mut self.apart) {
-            (Some(operation), _) => self.requests.push((operation, command)),
-            (None, Some((apart, allowed))) => *allowed = now + *apart,
-            (None, None) => {}
+        if let Some(operation) = operation {
+            self.requests.push(Request { operation, command });
+        } else if let Some(spacing) = &mut self.spacing {
+            spacing.next_allowed = now + spacing.gap;
         }
         self.faults += usize::from(is_fault);
         self.lost_disks += usize::from(is_loss);

@@ -7,6 +7,7 @@ use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 use super::ScheduleRun;
 use crate::analysis::search::origin::{OTHER_FILE, Target};
 use crate::analysis::search::role::Role;
+use crate::analysis::search::schedule::TargetFile;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Verb {
@@ -31,7 +32,7 @@ impl ScheduleRun {
             None => None,
         };
         let index = client % self.session.world.clients().count().max(1);
-        let file = if self.uses_other_file { OTHER_FILE.to_owned() } else { target.name.clone() };
+        let file = if self.file == TargetFile::Other { OTHER_FILE.to_owned() } else { target.name.clone() };
         let request = match verb {
             Verb::Write => FileRequest::Write { file, content: Content::new(&[]), placement: Placement::EveryServer },
             Verb::Delete => FileRequest::Delete { file },
@@ -46,7 +47,7 @@ impl ScheduleRun {
         };
         let command = Command::ByClient { client: self.session.world.clients().nth(index)?, via, request };
         // A server that refuses a read gets it again and again, so a second one would only cost time.
-        let is_open = |(operation, earlier): &(_, Command)| *earlier == command && self.is_open(*operation);
+        let is_open = |earlier: &Request| earlier.command == command && self.is_open(earlier.operation);
         if verb == Verb::Read && matches!(role, Some(Role::Member(_))) && self.requests.iter().any(is_open) {
             return None;
         }
@@ -58,15 +59,31 @@ impl ScheduleRun {
     }
 
     pub(super) fn is_answered(&self) -> bool {
-        self.requests.last().is_none_or(|(operation, _)| !self.is_open(*operation))
+        self.requests.last().is_none_or(|request| !self.is_open(request.operation))
     }
 }
 
-/// The only server that the client may ask, if there is one. That server is free to refuse.
-pub(super) fn pinned_server(command: &Command) -> Option<ServerId> {
-    if let Command::ByClient { via, .. } = command { *via } else { None }
+/// A request that a client has made.
+#[derive(Clone)]
+pub(super) struct Request {
+    pub operation: OperationId,
+    pub command: Command,
 }
 
-pub(super) fn is_for_other_file(command: &Command) -> bool {
-    matches!(&*command.plain(), Command::Write { file, .. } | Command::Read { file, .. } | Command::Delete { file } if file == OTHER_FILE)
+impl Request {
+    /// The only server that the client may ask, if there is one. That server is free to refuse.
+    pub(super) fn pinned_server(&self) -> Option<ServerId> {
+        if let Command::ByClient { via, .. } = self.command { via } else { None }
+    }
+
+    pub(super) fn file(&self) -> TargetFile {
+        match &*self.command.plain() {
+            Command::Write { file, .. } | Command::Read { file, .. } | Command::Delete { file }
+                if file == OTHER_FILE =>
+            {
+                TargetFile::Other
+            }
+            _ => TargetFile::Main,
+        }
+    }
 }

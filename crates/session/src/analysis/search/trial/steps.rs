@@ -22,15 +22,23 @@ pub fn link_of(kind: &EventKind) -> Option<(NodeId, NodeId)> {
     (cargo.kind != MessageKind::Heartbeat).then_some((from, to))
 }
 
+pub(super) struct SentMessage {
+    pub sent: Time,
+    pub from: NodeId,
+    pub to: NodeId,
+}
+
 /// Runs a copy of the world ahead, to learn when and where one of its next messages is sent.
-pub(super) fn next_message(world: &World, mut number: usize, limit: Time) -> Option<(Time, NodeId, NodeId)> {
+pub(super) fn next_message(world: &World, mut number: usize, limit: Time) -> Option<SentMessage> {
     let mut world = world.clone();
     while world.next_at()? <= limit {
         world.drop_events();
         world.step();
         for (from, to) in world.fresh_events().iter().filter_map(|event| link_of(&event.kind)) {
-            let Some(rest) = number.checked_sub(1) else { return Some((world.now(), from, to)) };
-            number = rest;
+            if number == 0 {
+                return Some(SentMessage { sent: world.now(), from, to });
+            }
+            number -= 1;
         }
     }
     None

@@ -10,13 +10,17 @@ use replicarium_engine::world::{Event, EventKind, OperationKind};
 use super::ending::{Ending, troubles};
 use super::{Kind, is_readable, row_of};
 use crate::analysis::Trouble;
+use crate::analysis::remedy::policy::policy_at;
 use crate::analysis::why::attribution::Attribution;
 use crate::analysis::why::builder::Steps;
 use crate::analysis::why::trace::{Trace, quorum_of};
 use crate::session::{EventList, Session, Subject};
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct BadCopy(ServerId, CopyHealth);
+pub(crate) struct BadCopy {
+    server: ServerId,
+    health: CopyHealth,
+}
 
 impl BadCopy {
     /// The first copy that is corrupt, or else diverged, or else stale.
@@ -25,13 +29,13 @@ impl BadCopy {
         [CopyHealth::Corrupt, CopyHealth::Diverged, CopyHealth::Stale]
             .into_iter()
             .find_map(first)
-            .map(|(server, health)| Self(*server, *health))
+            .map(|(server, health)| Self { server: *server, health: *health })
     }
 }
 
 impl Kind for BadCopy {
     fn trouble(&self) -> Trouble {
-        match self.1 {
+        match self.health {
             CopyHealth::Corrupt => Trouble::Corrupt,
             CopyHealth::Diverged => Trouble::Diverged,
             _ => Trouble::Stale,
@@ -39,7 +43,7 @@ impl Kind for BadCopy {
     }
 
     fn noun(&self) -> &'static str {
-        match self.1 {
+        match self.health {
             CopyHealth::Corrupt => "corruption",
             CopyHealth::Diverged => "divergence",
             _ => "stale copy",
@@ -47,15 +51,15 @@ impl Kind for BadCopy {
     }
 
     fn is_in(&self, run: &Session, name: &str) -> Option<bool> {
-        Some(row_of(&run.world, name).is_some_and(|row| row.copies.contains(&(self.0, self.1))))
+        Some(row_of(&run.world, name).is_some_and(|row| row.copies.contains(&(self.server, self.health))))
     }
 
     fn is_cured(&self, _: &Session, row: &LedgerRow) -> bool {
-        is_readable(row) && row.copies.iter().all(|(_, health)| *health != self.1)
+        is_readable(row) && row.copies.iter().all(|(_, health)| *health != self.health)
     }
 
     fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {
-        explain(steps, session, row_of(&session.world, name)?.file, self.0, self.1)
+        explain(steps, session, row_of(&session.world, name)?.file, self.server, self.health)
     }
 }
 
@@ -110,12 +114,8 @@ fn explain(
     let copy = say!["The ", piece, " of ", Statement::quote(session.file_name(file)), " on ", on];
     if health == CopyHealth::Corrupt {
         list_rot(steps, events, file, &[server]);
-        let risk = if session.settings().policy.control.checksums {
-            say!["It fails its checksum, so no client will get it."]
-        } else {
-            say!["No server verifies checksums, so a client could read it."]
-        };
-        return Some(say![copy, " is corrupt. ", risk]);
+        let unchecked = (!session.settings().policy.control.checksums).then_some(" Checksums are off.");
+        return Some(say![copy, " is corrupt.", unchecked]);
     }
     // Of several concurrent writes, the server lacks at least one.
     let traces =
@@ -140,13 +140,8 @@ fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Opti
             [_] => say!["the ", piece, " on ", from(rotten)],
             _ => say![from(rotten)],
         };
-        return Some(say![
-            "A client received corrupt data for ",
-            name,
-            " from ",
-            source,
-            ". No server verified its checksum."
-        ]);
+        let unchecked = (!policy_at(session, file, answered).control.checksums).then_some(" Checksums were off.");
+        return Some(say!["A client received corrupt data for ", name, " from ", source, ".", unchecked]);
     }
     let missed = session.missed_by(read.operation)?;
     let is_acknowledgement = |event: &Event| matches!(event.kind, EventKind::OperationDone { .. });

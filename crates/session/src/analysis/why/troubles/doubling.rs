@@ -3,6 +3,7 @@
 use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::replication::{Describe as _, Importance};
 use replicarium_engine::say;
+use replicarium_engine::sim::{EventId, FileId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Event, EventKind};
 
@@ -12,8 +13,8 @@ use crate::analysis::why::attribution::Attribution;
 use crate::analysis::why::builder::Steps;
 use crate::session::{Session, Subject};
 
-/// The most events of the operation that are listed.
-const LISTED: usize = 8;
+/// The maximum number of applications that are listed.
+const APPLICATIONS_LIMIT: usize = 20;
 
 pub(crate) struct Doubling;
 
@@ -43,36 +44,45 @@ impl Kind for Doubling {
     fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {
         let file = row_of(&session.world, name)?.file;
         let own: Vec<Event> = session.events().about(Subject::Operation(session.world.applied_twice(file)?)).collect();
-        let is_step = |event: &&Event| {
-            matches!(
-                event.kind,
-                EventKind::OperationStarted { .. }
-                    | EventKind::OperationRetried { .. }
-                    | EventKind::UpdateLogged { .. }
-            )
-        };
-        steps.list_all(own.iter().filter(is_step).take(LISTED).map(|event| event.id));
-        let applications = own.iter().filter(|event| matches!(event.kind, EventKind::UpdateLogged { .. })).count();
+        let applications: Vec<EventId> = own
+            .iter()
+            .filter(|event| matches!(event.kind, EventKind::UpdateLogged { .. }))
+            .map(|event| event.id)
+            .collect();
+        let started = own.first()?.id;
+        steps.list(started);
+        for application in applications.iter().copied().take(APPLICATIONS_LIMIT) {
+            let is_retry =
+                |event: &&Event| event.id < application && matches!(event.kind, EventKind::OperationRetried { .. });
+            steps.list_all(own.iter().rfind(is_retry).map(|event| event.id));
+            steps.list(application);
+        }
         let has_no_key =
             own.iter().any(|event| matches!(event.kind, EventKind::OperationRetried { with_key: false, .. }));
-        let how = match (applications, has_no_key) {
-            (2.., true) => {
-                "Its client retried it without an idempotency key, so each attempt looked like a new request."
-            }
-            (2.., false) => "Its request arrived again, and was not recognized.",
+        let how = match (applications.len(), has_no_key) {
+            (2.., true) => Some(" Its client retried it without an idempotency key."),
+            (2.., false) => Some(" Its request arrived again, and was not recognized."),
             _ => {
-                let is_fault = |event: &Event| matches!(&event.kind, EventKind::Protocol { fact, .. } if fact.importance() == Importance::Fault);
-                steps.list_all(
-                    session
-                        .events()
-                        .after(own.first()?.id)
-                        .about(Subject::File(file))
-                        .find(is_fault)
-                        .map(|event| event.id),
-                );
-                "A site got its update again, and did not recognize it."
+                steps.list_all(first_reported_fault(session, file, started));
+                None
             }
         };
-        Some(say!["An edit of ", Statement::quote(name), Claim::AppliedTwice, " was applied more than once. ", how])
+        let omitted = (applications.len() > APPLICATIONS_LIMIT).then_some(" Only the first applications are listed.");
+        Some(say![
+            "An edit of ",
+            Statement::quote(name),
+            Claim::AppliedTwice,
+            " was applied more than once.",
+            how,
+            omitted
+        ])
     }
+}
+
+/// The protocol's first report of a fault with the file after an event, such as an update that a site applied again.
+fn first_reported_fault(session: &Session, file: FileId, after: EventId) -> Option<EventId> {
+    session.events().after(after).about(Subject::File(file)).find_map(|event| match &event.kind {
+        EventKind::Protocol { fact, .. } if fact.importance() == Importance::Fault => Some(event.id),
+        _ => None,
+    })
 }

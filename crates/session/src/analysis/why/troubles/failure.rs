@@ -1,10 +1,10 @@
 //! An operation that is refused, or gets no answer.
 
-use replicarium_engine::check::Statement;
+use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::client::Refusal;
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::say;
-use replicarium_engine::sim::FileId;
+use replicarium_engine::sim::{EventId, FileId, ServerId};
 use replicarium_engine::world::ledger::LedgerRow;
 use replicarium_engine::world::{Event, EventKind, Importance, OperationKind};
 
@@ -13,7 +13,7 @@ use super::{Kind, Sought, is_readable, row_of};
 use crate::analysis::Trouble;
 use crate::analysis::why::attribution::Attribution;
 use crate::analysis::why::builder::Steps;
-use crate::session::{Session, Subject};
+use crate::session::{EventList, Session, Subject};
 
 pub(in crate::analysis) const SOUGHT: Sought = Sought {
     name: "outage",
@@ -61,15 +61,26 @@ impl Kind for Failed {
             && Self::overdue(run, row).is_none()
     }
 
-    fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {
+    fn explain(
+        &self,
+        steps: &mut Steps<'_>,
+        session: &Session,
+        name: &str,
+        attribution: &Attribution,
+    ) -> Option<Statement> {
         match self {
-            Self::Ended(ending) => explain_failure(steps, session, ending),
+            Self::Ended(ending) => explain_failure(steps, session, ending, attribution),
             Self::Overdue => explain_wait(steps, session, row_of(&session.world, name)?.file),
         }
     }
 }
 
-fn explain_failure(steps: &mut Steps<'_>, session: &Session, ending: &Ending) -> Option<Statement> {
+fn explain_failure(
+    steps: &mut Steps<'_>,
+    session: &Session,
+    ending: &Ending,
+    attribution: &Attribution,
+) -> Option<Statement> {
     let Ending { operation, started, ended: end, .. } = ending;
     let (EventKind::OperationStarted { kind, .. }, (_, file)) = (&started.kind, ended(&end.kind)?) else { return None };
     let events = session.events().up_to(end.id);
@@ -90,9 +101,39 @@ fn explain_failure(steps: &mut Steps<'_>, session: &Session, ending: &Ending) ->
         earlier.seek(end.at);
         earlier.failure(*operation).cloned()
     });
+    // If the operation also fails without the fault that it met, that fault is not the reason.
+    let why = why.filter(|why| !blames_irrelevant_stop(why, events, started.id, attribution));
     let outcome =
         if matches!(end.kind, EventKind::OperationUnknown { .. }) { " was not acknowledged" } else { " failed" };
     Some(say![request(session, *kind, file), outcome, why.map(|why| say![" because ", why]), "."])
+}
+
+/// Whether a diagnosis rests on a server that stopped, although the reruns have shown that this makes no difference.
+fn blames_irrelevant_stop(
+    diagnosis: &Statement,
+    events: EventList<'_>,
+    started: EventId,
+    attribution: &Attribution,
+) -> bool {
+    let stop = |claim: &Claim| match *claim {
+        Claim::Stopped { server, .. } => last_stop(events, server),
+        Claim::Received(server) => last_stop(events, server).filter(|stop| *stop > started),
+        _ => None,
+    };
+    diagnosis.claims().filter_map(stop).any(|stop| attribution.irrelevant.contains(&stop))
+}
+
+/// The last fault that stopped a server.
+fn last_stop(events: EventList<'_>, of: ServerId) -> Option<EventId> {
+    let stop = events.incidents().iter().rfind(|event| match event.kind {
+        EventKind::ServerCrashed { server, .. }
+        | EventKind::ServerKilled { server }
+        | EventKind::ServerPaused { server }
+        | EventKind::DiskWiped { server } => server == of,
+        _ => false,
+    })?;
+    // A crash may be the effect of another fault, such as the outage of a zone.
+    Some(stop.cause.unwrap_or(stop.id))
 }
 
 fn explain_wait(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Statement> {

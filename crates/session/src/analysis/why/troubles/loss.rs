@@ -19,7 +19,7 @@ use crate::analysis::why::trace::{Medium, Trace, quorum_of};
 use crate::session::{Session, Subject};
 
 /// The maximum number of events of one kind that are listed.
-const LISTED: usize = 3;
+const LISTED_LIMIT: usize = 3;
 
 pub(in crate::analysis) const SOUGHT: Sought = Sought {
     name: "lost-write",
@@ -125,8 +125,8 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
     if lost.by_restore {
         let is_restore =
             |event: &&Event| matches!(event.kind, EventKind::RestoreStarted { .. }) && event.id > trace.logged;
-        steps.list_all(session.events().incidents().iter().filter(is_restore).map(|event| event.id).take(LISTED));
-        return Some(say![headline, "An operator restored a backup that did not have it."]);
+        steps.list_all(session.events().incidents().iter().filter(is_restore).map(|event| event.id).take(LISTED_LIMIT));
+        return Some(say![headline, "A restore went back to a state without it."]);
     }
     if let Some(winner) = lost.outranked_by.or(lost.overwritten_by).or(lost.undone_by) {
         // A conflict has two writes.
@@ -135,10 +135,9 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
         let of_winner = session.events().about(Subject::Version(file, winner)).filter(is_winner);
         steps.list_all(of_winner.take(2).map(|event| event.id));
         if let Some(replacement) = lost.replacement() {
-            let cause = " Under this protocol an edit changes the value that one read or one site has, and replaces the whole file.";
-            return Some(say![headline, replacement, lost.overwritten_by.map(|_| cause)]);
+            return Some(say![headline, replacement]);
         }
-        steps.list_all(trace.discarded.iter().copied().take(LISTED));
+        steps.list_all(trace.discarded.iter().copied().take(LISTED_LIMIT));
         return Some(say![headline, Claim::Outranked { version: lost.version, winner }, "."]);
     }
     let end = list_end(steps, session, &trace, attribution);
@@ -188,11 +187,7 @@ fn explain_unacknowledged(
     steps.list_all(events.about(Subject::Operation(operation)).filter(is_end).map(|event| event.id));
     let end = list_end(steps, session, &trace, attribution)
         .map_or(say![" is on no disk"], |end| say![" was lost because ", end]);
-    Some(say![
-        Statement::quote(session.file_name(file)),
-        end,
-        ". It was never acknowledged, so no guarantee was broken."
-    ])
+    Some(say![Statement::quote(session.file_name(file)), end, ". It was never acknowledged."])
 }
 
 /// Lists how the write was acknowledged, and returns a sentence about who had it then.
@@ -204,7 +199,7 @@ fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace)
     }
     list_isolation(steps, session, trace);
     steps.list_all(if trace.index == 0 { Some(trace.logged) } else { trace.answered });
-    let Some(at) = trace.answered else { return say!["It was acknowledged when its client asked again."] };
+    let Some(at) = trace.answered else { return say!["It was acknowledged."] };
     let disks = trace.having(Medium::Disk);
     let memory = trace.having(Medium::Memory);
     let holding = match (disks.len(), memory.len()) {
@@ -223,7 +218,10 @@ fn list_acknowledgement(steps: &mut Steps<'_>, session: &Session, trace: &Trace)
 
 /// Lists why the leader acknowledged the write on its own, if its group had been reduced to it or had replaced it.
 fn list_isolation(steps: &mut Steps<'_>, session: &Session, trace: &Trace) {
-    let Some(answered) = trace.answered.filter(|_| trace.answering == Some(trace.primary)) else { return };
+    if trace.answering != Some(trace.primary) {
+        return;
+    }
+    let Some(answered) = trace.answered else { return };
     let mut alone: Option<&Event> = None;
     for event in session.events().before(answered).incidents() {
         match &event.kind {
@@ -315,7 +313,7 @@ fn list_end(steps: &mut Steps<'_>, session: &Session, trace: &Trace, attribution
     if trace.promoted.is_some() {
         losses.retain(|(_, event)| !attribution.irrelevant.contains(event));
     }
-    steps.list_all(losses.iter().rev().map(|(_, event)| *event).take(LISTED));
+    steps.list_all(losses.iter().rev().map(|(_, event)| *event).take(LISTED_LIMIT));
     let mut by_cause: BTreeMap<Cause, Vec<(ServerId, EventId)>> = BTreeMap::new();
     for (server, event) in losses {
         by_cause.entry(Cause::of(&events.find(event)?.kind)).or_default().push((server, event));
@@ -341,21 +339,8 @@ fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promo
         _ => return None,
     };
     let lacks = Claim::Lacked { at: promoted, servers: vec![server] };
-    if promoted < trace.logged {
-        steps.explain(
-            promoted,
-            say![
-                lacks.clone(),
-                " will not get ",
-                trace.name(),
-                ", which goes to the former ",
-                roles(trace).leader,
-                "."
-            ],
-        );
-    } else {
-        steps.explain(promoted, say![lacks.clone(), " does not have ", trace.name(), "."]);
-    }
+    let later = (promoted < trace.logged).then(|| say![", which is written later to the former ", roles(trace).leader]);
+    steps.explain(promoted, say![lacks.clone(), " does not have ", trace.name(), later, "."]);
     if !by_hand {
         let forces = |event: &&Event| event.kind == EventKind::ConfigurationForced { server, group: trace.group };
         let forced = session.events().before(promoted).incidents().iter().rfind(forces).map(|event| event.id);
@@ -372,7 +357,10 @@ fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promo
 fn list_survivors(steps: &mut Steps<'_>, session: &Session, deletion: &Trace, reason: &Statement) -> Option<Statement> {
     let version =
         reason.claims().find_map(|claim| if let Claim::Has { version, .. } = claim { Some(*version) } else { None })?;
-    let forgotten = deletion.taken.values().copied().min().filter(|_| deletion.promoted.is_none())?;
+    if deletion.promoted.is_some() {
+        return None;
+    }
+    let forgotten = deletion.taken.values().copied().min()?;
     let events = session.events();
     let file = deletion.file;
     let write = events.about(Subject::Version(file, version)).find_map(|event| match event.kind {

@@ -110,6 +110,6 @@ impl Kind for Probed {
         let file = row_of(&session.world, name)?.file;
         steps.list_all(session.events().about(Subject::Acknowledged(file)).next_back().map(|done| done.id));
         let reason = session.ledger_reason(file).1;
-        Some(say![reason, " ", Statement::quote(&self.sentence)])
+        Some(say![Statement::quote(&self.sentence), " ", reason])
     }
 }

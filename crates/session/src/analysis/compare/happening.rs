@@ -1,7 +1,7 @@
 //! The notable events of a compared run, with their times on the visible clock.
 
 use replicarium_engine::sim::Span;
-use replicarium_engine::world::{Event, EventKind, Importance};
+use replicarium_engine::world::{Event, EventKind, Importance, OperationKind};
 
 /// The maximum number of notable events kept per run. Later ones are dropped.
 pub const TOLD_LIMIT: usize = 20_000;
@@ -36,6 +36,8 @@ pub struct Happening {
     pub importance: Importance,
     /// Its marker on the timeline, if it has one.
     pub landmark: Option<Landmark>,
+    /// Whether it is a read that failed.
+    pub(super) is_failed_read: bool,
     /// Identifies the event's content. Events that differ only in time have the same signature in both runs.
     pub(super) signature: u32,
     /// The number of earlier events in this run with the same signature.
@@ -49,6 +51,14 @@ pub(super) fn is_notable(event: &Event) -> bool {
         EventKind::UpdateLogged { .. } | EventKind::UpdateOnDisk { .. } | EventKind::AckCounted { .. }
     );
     event.importance() != Importance::Routine && !is_step
+}
+
+pub(super) fn is_failed_read(event: &Event) -> bool {
+    matches!(
+        event.kind,
+        EventKind::OperationRefused { kind: OperationKind::Read, .. }
+            | EventKind::OperationUnknown { kind: OperationKind::Read, .. }
+    )
 }
 
 pub(super) fn landmark(event: &Event) -> Option<Landmark> {

@@ -2,26 +2,34 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::Describe as _;
 use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Event, EventKind, Importance};
 
 use super::contender::{Contender, Side};
+use super::happening::{Happening, Landmark, TOLD_LIMIT, is_failed_read, is_notable, landmark};
 use super::identity::Names;
-use super::told::{Happening, Landmark, TOLD_LIMIT, is_notable, landmark};
 use crate::session::Session;
+
+/// An interval in which a group has no primary.
+#[derive(Clone, Copy, Debug)]
+struct Vacancy {
+    group: GroupId,
+    from: Span,
+    until: Option<Span>,
+}
 
 /// The timeline of one run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Timeline {
-    pub told: Vec<Happening>,
+    pub events: Vec<Happening>,
     /// Whether events were dropped because of the limit.
     pub is_cut: bool,
     /// The epochs, each with its start time.
     pub epochs: Vec<(Span, u64)>,
-    /// The intervals without a primary: start, group and end.
-    pub vacancies: Vec<(Span, GroupId, Option<Span>)>,
+    vacancies: Vec<Vacancy>,
     primaries: BTreeMap<GroupId, ServerId>,
     /// The groups whose primary has stepped down, but may resume.
     suspended: BTreeSet<GroupId>,
@@ -29,7 +37,7 @@ pub(super) struct Timeline {
     lost: BTreeSet<String>,
     /// The number of the session's events that have been read.
     read: usize,
-    /// For each signature, the indices of its occurrences in `told`.
+    /// For each signature, the indices of its occurrences in `events`.
     occurrences: BTreeMap<u32, Vec<usize>>,
 }
 
@@ -82,14 +90,22 @@ impl Timeline {
             }
             if is_notable(&event) {
                 let signature = signatures.number(&names.signature(session, &event));
-                found.push((at, session.sentence(&event), event.importance(), landmark(&event), signature));
+                found.push(Happening {
+                    at,
+                    sentence: session.sentence(&event),
+                    importance: event.importance(),
+                    landmark: landmark(&event),
+                    is_failed_read: is_failed_read(&event),
+                    signature,
+                    occurrence: 0,
+                });
             }
         }
         self.read = session.events().len();
         found.extend(self.losses(world, &suspects, signatures));
-        found.sort_by_key(|(at, ..)| *at);
-        for (at, sentence, importance, landmark, signature) in found {
-            self.record(Happening { at, sentence, importance, landmark, signature, occurrence: 0 });
+        found.sort_by_key(|happening| happening.at);
+        for happening in found {
+            self.record(happening);
         }
     }
 
@@ -99,15 +115,15 @@ impl Timeline {
         occurrences.get(usize::try_from(happening.occurrence).unwrap_or(usize::MAX)).copied()
     }
 
-    /// The total time without a primary up to `until`, over all groups. Overlaps count once.
-    pub fn without_primary(&self, until: Span) -> Span {
+    /// The total time without a primary up to `until`, over all groups in use. Overlaps count once.
+    pub fn without_primary(&self, session: &Session, until: Span) -> Span {
         let mut total = 0;
         let mut covered = 0;
         let mut stretches: Vec<(u64, u64)> = self
             .vacancies
             .iter()
-            .filter(|(from, ..)| *from <= until)
-            .map(|(from, _, to)| (from.as_micros(), to.unwrap_or(until).min(until).as_micros()))
+            .filter(|vacancy| vacancy.from <= until && !session.world.is_unused(vacancy.group))
+            .map(|vacancy| (vacancy.from.as_micros(), vacancy.until.unwrap_or(until).min(until).as_micros()))
             .collect();
         stretches.sort_unstable();
         for (from, to) in stretches {
@@ -118,14 +134,14 @@ impl Timeline {
     }
 
     fn record(&mut self, happening: Happening) {
-        if self.told.len() >= TOLD_LIMIT {
+        if self.events.len() >= TOLD_LIMIT {
             self.is_cut = true;
             return;
         }
         let occurrences = self.occurrences.entry(happening.signature).or_default();
         let occurrence = u32::try_from(occurrences.len()).unwrap_or(u32::MAX);
-        occurrences.push(self.told.len());
-        self.told.push(Happening { occurrence, ..happening });
+        occurrences.push(self.events.len());
+        self.events.push(Happening { occurrence, ..happening });
     }
 
     fn follow(&mut self, at: Span, event: &Event) {
@@ -186,13 +202,13 @@ impl Timeline {
     }
 
     fn vacate(&mut self, at: Span, group: GroupId) {
-        if !self.vacancies.iter().any(|(_, of, until)| *of == group && until.is_none()) {
-            self.vacancies.push((at, group, None));
+        if !self.vacancies.iter().any(|vacancy| vacancy.group == group && vacancy.until.is_none()) {
+            self.vacancies.push(Vacancy { group, from: at, until: None });
         }
     }
 
     fn fill(&mut self, at: Span, filled: GroupId) {
-        for (_, group, until) in &mut self.vacancies {
+        for Vacancy { group, until, .. } in &mut self.vacancies {
             if *group == filled && until.is_none() {
                 *until = Some(at);
             }
@@ -205,7 +221,7 @@ impl Timeline {
         world: &mut Contender,
         suspects: &BTreeSet<Span>,
         signatures: &mut Signatures,
-    ) -> Vec<(Span, String, Importance, Option<Landmark>, u32)> {
+    ) -> Vec<Happening> {
         let now = world.clock();
         let mut found = Vec::new();
         if suspects.is_empty() || self.new_losses(world.session()).is_empty() {
@@ -216,7 +232,15 @@ impl Timeline {
             for (file, reason) in self.new_losses(world.session()) {
                 let signature = signatures.loss(&file);
                 let sentence = format!("{file} was lost after it was acknowledged. {reason}");
-                found.push((*at, sentence, Importance::Loss, Some(Landmark::Loss), signature));
+                found.push(Happening {
+                    at: *at,
+                    sentence,
+                    importance: Importance::Loss,
+                    landmark: Some(Landmark::Loss),
+                    is_failed_read: false,
+                    signature,
+                    occurrence: 0,
+                });
                 self.lost.insert(file);
             }
         }
@@ -270,7 +294,7 @@ impl Timelines {
     /// Whether the event has a counterpart in the other run at the same time, within the clock's resolution.
     pub fn is_shared(&self, side: Side, happening: &Happening) -> bool {
         let other = self.side(side.other());
-        other.counterpart(happening).and_then(|index| other.told.get(index)).is_some_and(|counterpart| {
+        other.counterpart(happening).and_then(|index| other.events.get(index)).is_some_and(|counterpart| {
             let one = Time::ZERO + counterpart.at;
             let two = Time::ZERO + happening.at;
             one.since(two).max(two.since(one)) < RESOLUTION

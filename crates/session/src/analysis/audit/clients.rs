@@ -34,8 +34,8 @@ impl ProbeClient {
 /// The first client that stands for others, then the separate ones, starting with those that a fault hit.
 pub(super) fn probe_clients(world: &World, hit: &[ClientId]) -> Vec<ProbeClient> {
     let (mut separate, alike): (Vec<ProbeClient>, Vec<ProbeClient>) =
-        world.clients().map(|client| ProbeClient::new(world, client)).partition(|asker| asker.is_separate);
-    separate.sort_by_key(|asker| !hit.contains(&asker.client));
+        world.clients().map(|client| ProbeClient::new(world, client)).partition(|prober| prober.is_separate);
+    separate.sort_by_key(|prober| !hit.contains(&prober.client));
     separate.truncate(SEPARATE_LIMIT);
     alike.into_iter().take(1).chain(separate).collect()
 }
