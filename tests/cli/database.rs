@@ -109,3 +109,41 @@ fn released_checks_of_helm_values_and_compose_files_keep_their_exit_codes() {
         assert_eq!(ended.code.map(i64::from), check["code"].as_i64(), "{check}\n{}{}", ended.out, ended.err);
     }
 }
+
+#[test]
+fn a_loss_that_grows_with_the_lag_passes_only_if_the_status_shows_the_lag() {
+    let check = |failure, position: &str| {
+        let status = format!(
+            "name|bytes|pg_sleep\nwal position|900|\n(1 row)\nname|setting|source\nserver_version|18.6|\nfsync|on|\n\
+             full_page_writes|on|\nsynchronous_commit|off|\nsynchronous_standby_names||\nin recovery|false|\n\
+             standby|streaming async 0 192.0.2.2{position}|a\n(7 rows)\n"
+        );
+        replicarium_reading(&["database", "-", "--no-remedy", "--max-loss", "1s", "--fail-on", failure], &status)
+    };
+    assert_eq!(check("primary-destroyed", " 900 0").code, Some(0));
+    let unknown = check("primary-destroyed", "");
+    assert!(unknown.code == Some(2) && unknown.err.contains("grows with the replication lag"), "{}", unknown.err);
+    assert_eq!(check("process-crash", "").code, Some(0));
+}
+
+#[test]
+fn the_heading_has_the_version_of_the_image() {
+    let report = replicarium_reading(&["database", "-", "--no-remedy"], "services:\n  db: {image: 'postgres:17'}").out;
+    assert!(report.starts_with("PostgreSQL 17: ") && report.contains("the defaults of PostgreSQL 18"), "{report}");
+}
+
+#[test]
+fn a_form_that_is_not_read_points_to_the_status_command() {
+    let ended = replicarium_reading(&["database", "-"], "dbpath=/data\nreplSet=rs0\n");
+    assert!(ended.refusal().contains("--print-command"));
+}
+
+#[test]
+fn a_sentinel_on_the_masters_machine_blocks_only_the_check_of_the_failover() {
+    let file = "sentinel monitor m 192.0.2.1 6379 1\nsentinel announce-ip 192.0.2.1\n\
+                sentinel known-sentinel m 192.0.2.2 26379 id2\n";
+    let loss = ["database", "-", "--no-remedy", "--fail-on", "primary-destroyed", "--max-loss", "1s"];
+    assert_eq!(replicarium_reading(&loss, file).code, Some(0));
+    let outage = replicarium_reading(&[&loss[..], &["--max-outage", "1min"]].concat(), file);
+    assert!(outage.code == Some(2) && outage.err.contains("leaves 1 of 2 Sentinels"), "{}", outage.err);
+}

@@ -95,7 +95,7 @@ fn why_says_when_a_remedy_withholds_the_ack() {
     assert_eq!(remedy["withholds"], Value::from(true));
     assert_eq!((&remedy["told"]["acknowledgedBefore"], &remedy["told"]["acknowledgedWith"]), (&2.into(), &1.into()));
     let text = replicarium(&["why", path, "a"]).out;
-    assert!(text.contains("One fewer write or deletion of the file would be acknowledged."), "{text}");
+    assert!(text.contains("plus one fewer acknowledged write or deletion in this run."), "{text}");
     assert!(text.contains("  --set protocol.when_short=wait\n"), "{text}");
 }
 
@@ -116,7 +116,8 @@ fn why_names_the_faults_that_a_loss_needs_and_how_the_remedy_was_confirmed() {
     assert_eq!(report["remedy"]["confirmation"], "It also works with 7 other seeds.");
     let text = replicarium(&["why", path, "a"]).out;
     assert!(text.contains("\nThe loss needs all 3 faults in this list."), "{text}");
-    assert!(text.contains("\n  It also works with 7 other seeds.\n  --set protocol.when_short=wait\n"), "{text}");
+    assert!(text.contains("\n  --set protocol.when_short=wait\n\nTests and limits:\n"), "{text}");
+    assert!(text.ends_with("\n  It also works with 7 other seeds.\n"), "{text}");
 }
 
 #[test]
@@ -139,12 +140,28 @@ fn why_says_that_a_client_deleted_a_file() {
 fn why_reports_that_nothing_is_wrong() {
     let ended = replicarium(&["why", "three-copies", "notes.txt"]);
     assert_eq!((ended.code, ended.err.as_str()), (Some(0), ""));
-    let sentence = "Nothing is wrong with notes.txt; no copy is stale or corrupt, its last finished operation succeeded, clients can read and write it now, and no anomaly was found in its history. Earlier failures and other faults were not examined.";
+    let sentence = "Nothing is wrong with notes.txt now. Earlier failures and other faults were not examined.";
     assert_eq!(ended.out, format!("{sentence}\n"));
     let ended = replicarium(&["why", "three-copies", "notes.txt", "--json"]);
     assert_eq!(ended.code, Some(0));
     let report = ended.json();
     assert_eq!((&report["trouble"], &report["summary"]), (&Value::Null, &Value::from(sentence)));
+}
+
+#[test]
+fn why_needs_no_name_if_only_one_file_has_a_problem() {
+    let scenario = crate::scratch("two-files.toml");
+    let text = "version = 2\nuntil = '3 s'
+        files = [{ name = 'a', text = 'x', copies = 'one server S1' }, { name = 'b', text = 'x', copies = 'one server S2' }]
+        at = [{ time = '1 s', kill = 'S2' }, { time = '2 s', kill = 'S1' }]";
+    std::fs::write(&scenario, text).unwrap();
+    let why_at = |time| replicarium(&["why", scenario.to_str().unwrap(), "--at", time]);
+    assert!(why_at("0.5 s").out.starts_with("At risk: a, b. Nothing else is wrong with any file now."));
+    assert!(why_at("1.5 s").out.starts_with("b: lost after it was acknowledged\n"));
+    assert_eq!(
+        why_at("3 s").refusal(),
+        "several files have a problem; name one after the scenario, such as \"a\" or \"b\""
+    );
 }
 
 #[test]

@@ -170,7 +170,7 @@ fn the_teachers_page_names_the_belief_behind_a_wrong_answer() {
     let wrong = question.answers.iter().find(|answer| is_wrong(&answer.id)).unwrap();
     let path = file("page-answer.toml", answered(&wrong.id).text().unwrap().as_bytes());
     let page = replicarium(&["grade", "one-copy", &path, "--format", "html"]).out;
-    let belief = wrong.belief.as_ref().unwrap().replace('\'', "&apos;").replace('"', "&quot;");
+    let belief = wrong.belief.as_ref().unwrap().replace('"', "&quot;");
     assert!(section(&page, "Most common").contains(&belief), "{page}");
 }
 

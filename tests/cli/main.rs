@@ -24,6 +24,7 @@ mod links;
 #[cfg(unix)]
 mod lost;
 mod manual;
+mod metrics;
 mod names;
 #[cfg(unix)]
 mod outside;

@@ -12,14 +12,14 @@ const SHOWN: &str = r"a\u{1b}[2J\u{1b}]0;b\u{7}\u{9b}31m\u{202e}c\r\nd\u{2028}e"
 fn nasty() -> String {
     let text = "a\\u001B[2J\\u001B]0;b\\u0007\\u009B31m\\u202Ec\\r\\nd\\u2028e";
     // A scenario's own descriptions may not contain bidirectional overrides.
-    let told = text.replace("\\u202E", "");
+    let prose = text.replace("\\u202E", "");
     format!(
         r#"
 version = 2
-title = "{told}"
-teaches = "{told}"
-story = "{told}"
-invitation = "{told}"
+title = "{prose}"
+teaches = "{prose}"
+story = "{prose}"
+invitation = "{prose}"
 until = "2 s"
 [[services]]
 name = "s{text}"

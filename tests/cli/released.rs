@@ -166,8 +166,8 @@ fn every_released_title_still_picks_its_variation() {
 #[test]
 fn every_released_command_and_flag_is_known() {
     let is_known = |command: &str, flag: &str| {
-        let complaint = replicarium(&[command, flag, "--help"]).err;
-        !complaint.contains("unexpected argument") && !complaint.contains("unrecognized subcommand")
+        let error = replicarium(&[command, flag, "--help"]).err;
+        !error.contains("unexpected argument") && !error.contains("unrecognized subcommand")
     };
     assert!(!is_known("run", "--no-such-flag") && !is_known("no-such-command", "--json"));
     let mut checked = BTreeSet::new();

@@ -27,10 +27,7 @@ fn a_run_reports_intact_and_reachable_files_and_losses_that_the_policy_allows() 
     assert!(out.contains("Lost: draft.txt. Intact, but unavailable: notes.txt."), "{out}");
     let row = out.lines().find(|line| line.starts_with("notes.txt")).unwrap();
     assert_eq!(row.split_whitespace().take(4).collect::<Vec<_>>(), ["notes.txt", "unavailable", "yes", "no"]);
-    assert!(
-        out.contains("Every invariant held, but this policy does not guarantee that draft.txt will survive"),
-        "{out}"
-    );
+    assert!(out.contains("Every invariant held, but this policy does not guarantee that draft.txt survives"), "{out}");
     let report = run(&["--json"]).json();
     let rows = report["ledger"]["rows"].as_array().unwrap();
     for (file, intact) in [("notes.txt", true), ("draft.txt", false)] {
@@ -122,9 +119,9 @@ fn all_built_in_scenarios_are_listed() {
     assert_eq!(slugs, known);
     let text = replicarium(&["scenarios"]).out;
     assert!(known.iter().all(|slug| text.lines().any(|line| line == *slug)), "{text}");
-    for (told, scenario) in listed.as_array().unwrap().iter().zip(Scenario::all()) {
+    for (entry, scenario) in listed.as_array().unwrap().iter().zip(Scenario::all()) {
         let titles: Vec<&str> =
-            told["tries"].as_array().unwrap().iter().map(|one| one["title"].as_str().unwrap()).collect();
+            entry["tries"].as_array().unwrap().iter().map(|one| one["title"].as_str().unwrap()).collect();
         let known: Vec<&str> = scenario.tries.iter().map(|one| one.title.as_str()).collect();
         assert_eq!(titles, known);
         assert!(known.iter().all(|title| text.contains(title)) && text.contains(scenario.invitation()), "{text}");

@@ -21,7 +21,7 @@ fn says(command: &str, present: &[&str], absent: &[&str]) {
 fn a_protocol_that_orders_writes_edits_the_stored_file() {
     for protocol in ["raft", "chain", "primary-replica"] {
         let command = format!("run edit-ignores-the-stored-file --set protocol.name={protocol}");
-        says(&command, &["met a on S1 contains \"111\"", "Linearizable yes"], &[]);
+        says(&command, &["met a on S1 contains \"111\"", "C2 increment a by 10"], &["not linearizable"]);
     }
 }
 
@@ -35,7 +35,11 @@ fn an_edit_that_is_a_read_and_a_write_can_lose_an_update() {
 fn a_run_is_judged_by_the_values_that_clients_saw() {
     says("run wrong-crdt-read-is-linearizable", &["Linearizable no", "Stale reads 1", "allow only 11"], &[]);
     says("run increment-counted-three-times", &["a at risk", "applied more than once"], &[]);
-    says("run undone-deletion-unreported", &["The deletion v3 was acknowledged, but a concurrent write keeps"], &[]);
+    says(
+        "run undone-deletion-unreported",
+        &["At risk: a", "The deletion v3 was acknowledged, but a concurrent write keeps"],
+        &[],
+    );
     says("run edit-beside-a-deletion", &["was acknowledged, but a concurrent write keeps the file"], &[]);
     says("run edit-retried-at-a-wiped-home", &["n at risk", "has left two different values"], &[]);
     says("run diverged-server-is-fresh", &["a at risk", "db1 diverged, db2 fresh"], &[]);
@@ -43,15 +47,36 @@ fn a_run_is_judged_by_the_values_that_clients_saw() {
 }
 
 #[test]
+fn no_concurrent_value_is_dropped_in_silence() {
+    says("run backup-of-crdt-drops-an-edit", &["No acknowledged data lost", "lost no acknowledged writes"], &["\"7\""]);
+    says("run edit-discards-a-sibling-it-read", &["No acknowledged data lost"], &[]);
+    says("run no-loss-above-a-lossy-restore", &["Acknowledged data was lost", "lost 1 acknowledged write"], &[]);
+    says("why no-loss-above-a-lossy-restore room", &["A restore went back to a state without it", "from vault"], &[]);
+}
+
+#[test]
+fn an_edit_of_a_corrupt_copy_without_checksums_breaks_no_promise() {
+    for protocol in ["primary-replica", "chain"] {
+        let command = format!("run edit-of-rot-breaks-an-invariant --set protocol.name={protocol}");
+        says(&command, &["Acknowledged data was lost"], &["acknowledged-is-kept"]);
+    }
+}
+
+#[test]
+fn a_write_that_loses_to_a_delayed_one_names_the_timestamp() {
+    says(
+        "audit timestamp-loss-called-a-stale-copy",
+        &["later timestamp, although that write was sent earlier"],
+        &["stale cop"],
+    );
+}
+
+#[test]
 fn a_delayed_request_can_undo_a_later_write() {
     let undone = "v3 was acknowledged, but then a delayed request repeated an earlier write";
     says("run delayed-request-undoes-a-write", &["Acknowledged data was lost", undone], &[]);
     says("why delayed-request-undoes-a-write a", &[undone, "S2 is paused", "idempotency_key=true"], &[]);
-    says(
-        "audit delayed-request-undoes-a-write",
-        &["pausing S2 loses an acknowledged", "a delayed retry can undo"],
-        &[],
-    );
+    says("audit delayed-request-undoes-a-write", &["pausing S2 loses an acknowledged", "delaying a request of C"], &[]);
     says("run delayed-request-in-a-log", &["a at risk", "a delayed request repeated an earlier write"], &[]);
 }
 

@@ -55,7 +55,7 @@ pub fn database(#[wasm_bindgen(unchecked_param_type = "DatabaseOptions")] option
         }
         let search =
             DatabaseSearch::new(&reading.configuration).map_err(error)?.with_assumptions(reading.assumptions());
-        let search = search.with_unread_input(!reading.gaps.is_empty()).with_remedies(options.remedy != Some(false));
+        let search = search.with_unread_input(reading.may_hide_a_loss()).with_remedies(options.remedy != Some(false));
         to_js(&DatabaseReport::new(search.finish().map_err(error)?, Some(&reading)))
     })
 }

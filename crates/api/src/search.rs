@@ -57,7 +57,7 @@ impl SearchOptions {
         })?;
         search.stop();
         let result = search.finish().map_err(error)?;
-        let mut remedies = search.remedies().filter(|_| has_ended && self.remedy != Some(false));
+        let mut remedies = if has_ended && self.remedy != Some(false) { search.remedies() } else { None };
         if let Some(remedies) = &mut remedies {
             drive(&mut || remedies.go_on(slice()))?;
         }

@@ -3,6 +3,7 @@
 use anyhow::{Result, bail};
 use clap::Args;
 use replicarium_engine::sim::Span;
+use replicarium_engine::text::counted;
 use replicarium_report::{AuditReport, FaultReport, NameReport};
 use replicarium_session::analysis::{Audit, AuditSettings, Progress};
 use serde::Serialize;
@@ -41,6 +42,8 @@ struct Audited {
     /// When the faults were injected, measured from when the initial files were written.
     #[serde(skip)]
     from: Span,
+    #[serde(skip)]
+    summary: String,
     #[serde(flatten)]
     report: AuditReport,
     /// The names that the sentences use in place of IDs.
@@ -70,10 +73,18 @@ pub fn audit(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     }
     host.clear_progress();
     let Progress { done, total } = audit.progress();
-    let report = AuditReport::new(&audit.finish(), &session.names());
+    let findings = audit.finish();
+    let report = AuditReport::new(&findings, &session.names());
     let names = NameReport::all(&session.names());
-    let audited =
-        Audited { names, from: at, interrupted: !report.is_complete, report, cases_tried: done, cases: total };
+    let audited = Audited {
+        names,
+        from: at,
+        summary: findings.summary(),
+        interrupted: !report.is_complete,
+        report,
+        cases_tried: done,
+        cases: total,
+    };
     if arguments.json {
         target.json(&audited)?;
     } else {
@@ -90,7 +101,12 @@ impl Audited {
         if self.interrupted {
             lines.add(format_args!("Interrupted after {} of {} cases.", self.cases_tried, self.cases));
         }
+        lines.blank();
+        lines.add(&self.summary);
         let mut section = |heading: &str, items: Vec<String>| {
+            if items.is_empty() {
+                return;
+            }
             lines.blank();
             lines.add(heading);
             for line in items {
@@ -98,41 +114,34 @@ impl Audited {
             }
         };
         let already = report.already.iter().map(|done| format!("The cluster {}.", done.description));
-        if !report.already.is_empty() {
-            section("Existing problems, before any further fault:", already.collect());
-        }
+        section("Existing problems, before any further fault:", already.collect());
         let sentences = |faults: usize| {
             let of_size = report.findings.iter().filter(|finding| finding.faults.len() == faults);
             of_size.map(|finding| finding.sentence.clone()).collect::<Vec<_>>()
         };
-        let none = |mut items: Vec<String>| {
-            if items.is_empty() {
-                items.push(if self.interrupted { "none so far" } else { "none" }.to_owned());
-            }
-            items
-        };
-        section("Single points of failure:", none(sentences(1)));
-        if report.pairs_tried > 0 {
-            section("Pairs of faults that cause harm only in combination:", none(sentences(2)));
-        }
+        section("Single points of failure:", sentences(1));
+        section("Pairs of faults that cause harm only in combination:", sentences(2));
         let described =
             |faults: &[FaultReport]| faults.iter().map(|fault| fault.description.clone()).collect::<Vec<_>>();
-        if report.unsettled.is_empty() {
-            section("Faults survived:", none(described(&report.survived)));
-        } else {
-            section("No harm so far, but the cluster had not settled:", described(&report.unsettled));
-        }
-        let tried = format!("The audit tried {} single faults and {} pairs.", report.singles_tried, report.pairs_tried);
-        let method = [
-            "Faults strike an idle cluster, and at the ack of a write, also while replicas lag. They last, unless they name a restart.",
-            "A harm is listed only for the mildest fault that causes it.",
-            "A fault is survived if no acknowledged write is lost, and clients can read and write. The audit does not examine stale reads or edits.",
-            "A survived fault may still lose a write at another moment, such as during its failover. `replicarium search` tries those.",
-        ];
-        section(
-            "Coverage:",
-            [tried].into_iter().chain(method.map(str::to_owned)).chain(report.notes.iter().cloned()).collect(),
-        );
+        let survived =
+            if report.already.is_empty() { "Faults survived:" } else { "Faults that caused no further harm:" };
+        section(survived, described(&report.survived));
+        section("No harm so far, but the cluster had not settled:", described(&report.unsettled));
+        section("Limits:", self.limits());
         lines
+    }
+
+    fn limits(&self) -> Vec<String> {
+        let singles = counted(self.report.singles_tried as u64, "single fault");
+        let pairs = counted(self.report.pairs_tried as u64, "pair");
+        let mut limits = vec![
+            format!("The audit tried {singles} and {pairs}, each at a few moments. `replicarium search` tries others."),
+            "It does not examine stale reads or edits.".to_owned(),
+        ];
+        if !self.report.findings.is_empty() {
+            limits.push("A harm is listed once, and not again for a similar fault.".to_owned());
+        }
+        limits.extend(self.report.notes.iter().cloned());
+        limits
     }
 }

@@ -3,9 +3,9 @@
 use anyhow::{Result, bail};
 use clap::Args;
 use replicarium_engine::sim::{Span, Time};
-use replicarium_report::{ComparisonReport, ContrastReport, DifferenceReport, OutcomeReport, WorldReport};
+use replicarium_report::{ComparisonReport, ContrastReport, DifferenceReport, JudgementLabel, WorldReport};
 use replicarium_scenario::Scenario;
-use replicarium_session::analysis::{Comparison, Contender};
+use replicarium_session::analysis::{Comparison, Contender, Judgement, OutcomeRow};
 use serde::Serialize;
 
 use crate::host::Host;
@@ -16,7 +16,7 @@ use crate::value::seconds;
 use crate::{ExitStatus, link, table, value};
 
 /// How many later differences the text lists. The JSON has more.
-const DIFFERENCES_SHOWN: usize = 12;
+const DIFFERENCES_LIMIT: usize = 12;
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -82,7 +82,7 @@ pub fn compare(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     if arguments.json {
         target.json(&compared)?;
     } else {
-        target.lines(&compared.lines())?;
+        target.lines(&compared.lines(&comparison.outcome_at_end()))?;
     }
     Ok(match (interrupted, comparison.full()) {
         (true, _) => ExitStatus::Interrupted,
@@ -139,10 +139,40 @@ fn name(scenario: &Scenario) -> String {
 }
 
 impl Compared {
-    fn lines(&self) -> Lines {
+    fn lines(&self, outcomes: &[OutcomeRow]) -> Lines {
         let report = &self.report;
+        let length = seconds(report.length_ms);
         let mut lines = Lines::default();
         lines.append(&table::pairs([("A".to_owned(), title(&report.a)), ("B".to_owned(), title(&report.b))]));
+        if let Some(full) = &report.full {
+            lines.add(format_args!("Both runs end at {length} because {full}."));
+        }
+        if self.interrupted {
+            lines.add(format_args!("Interrupted at {length}."));
+        }
+        lines.blank();
+        lines.add(&report.summary);
+        lines.blank();
+        for (letter, world) in [("A", &report.a), ("B", &report.b)] {
+            lines.add(format_args!("{letter}: {}", world.situation.sentence));
+            if !world.situation.detail.is_empty() {
+                lines.add(format_args!("   {}", world.situation.detail));
+            }
+        }
+        lines.blank();
+        let rows = outcomes.iter().filter(|row| row.is_shown()).map(outcome_cells);
+        lines.append(&table::table(&["", "A", "B", "B − A", "B is"], rows));
+        self.add_setup(&mut lines);
+        self.add_differences(&mut lines);
+        lines.blank();
+        lines.add(format_args!(
+            "This compares {length} of virtual time under one seed. `replicarium sweep` tries others."
+        ));
+        lines
+    }
+
+    fn add_setup(&self, lines: &mut Lines) {
+        let report = &self.report;
         lines.blank();
         let same: Vec<String> = report
             .same
@@ -157,38 +187,13 @@ impl Compared {
             let row = |one: &ContrastReport| vec![format!("  {}", one.key), one.a.clone(), one.b.clone()];
             lines.append(&table::table(&["", "A", "B"], report.different.iter().map(row)));
         }
-        self.add_differences(&mut lines);
-        lines.head(&format!("Results after {}", seconds(report.length_ms)));
-        lines.add(&report.summary);
-        lines.blank();
-        let row = |one: &OutcomeReport| {
-            let judgement = one.judgement.as_str().to_owned();
-            vec![one.label.clone(), one.a.text.clone(), one.b.text.clone(), one.delta_text.clone(), judgement]
-        };
-        lines.append(&table::table(&["", "A", "B", "B − A", "B is"], report.outcomes.iter().map(row)));
-        for (letter, world) in [("A", &report.a), ("B", &report.b)] {
-            lines.blank();
-            lines.add(format_args!("{letter}: {}", world.situation.sentence));
-            if !world.situation.detail.is_empty() {
-                lines.add(format_args!("   {}", world.situation.detail));
-            }
-        }
-        if let Some(full) = &report.full {
-            lines.blank();
-            lines.add(format_args!("Both runs end at {} because {full}.", seconds(report.length_ms)));
-        }
-        if self.interrupted {
-            lines.blank();
-            lines.add(format_args!("Interrupted at {}.", seconds(report.length_ms)));
-        }
-        lines
     }
 
     fn add_differences(&self, lines: &mut Lines) {
         let report = &self.report;
         lines.blank();
         let Some(first) = &report.first_difference else {
-            lines.add("Both runs have identical events.");
+            lines.add("Both runs have identical events. Heartbeats are not compared.");
             return;
         };
         lines.add(format_args!("First difference at {}", seconds(first.at_ms)));
@@ -201,19 +206,25 @@ impl Compared {
             return;
         }
         lines.blank();
-        lines.add("Events that only one run has at their time");
+        lines.add("Events that happen in only one run, or at different times");
         let row = |one: &DifferenceReport| {
             let other =
                 one.in_the_other_ms.map_or_else(String::new, |at| format!(" (at {} in the other run)", seconds(at)));
             vec![format!("  {}", one.world), seconds(one.at_ms), format!("{}{other}", one.sentence)]
         };
-        lines.append(&table::rows(report.differences.iter().take(DIFFERENCES_SHOWN).map(row)));
-        let more = report.differences.len().saturating_sub(DIFFERENCES_SHOWN);
+        lines.append(&table::rows(report.differences.iter().take(DIFFERENCES_LIMIT).map(row)));
+        let more = report.differences.len().saturating_sub(DIFFERENCES_LIMIT);
         if more > 0 || report.more_differences {
             let least = if report.more_differences { "at least " } else { "" };
             lines.add(format_args!("  and {least}{more} more (use --json to list them)"));
         }
     }
+}
+
+fn outcome_cells(row: &OutcomeRow) -> Vec<String> {
+    let has_no_winner = row.judgement == Judgement::Neither || (row.judgement == Judgement::Same && row.differs());
+    let judgement = if has_no_winner { "" } else { JudgementLabel::from(&row.judgement).as_str() };
+    vec![row.label.clone(), row.a.shown(), row.b.shown(), row.delta_shown(), judgement.to_owned()]
 }
 
 fn title(world: &WorldReport) -> String {

@@ -1,19 +1,21 @@
 //! `replicarium database`: what a real database would lose with its settings.
 
+mod check;
 mod text;
 
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use anyhow::{Context as _, Result, anyhow, ensure};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use replicarium_engine::sim::Span;
 use replicarium_report::DatabaseReport;
 use replicarium_scenario::{Decoded, Scenario};
 use replicarium_session::analysis::{DatabaseFailure, DatabaseSearch};
-use replicarium_systems::{Configuration, MAX_FILE_BYTES, Reading, System, read_files};
+use replicarium_systems::{Configuration, FILE_BYTES_LIMIT, Reading, System, read_files};
 
+use self::check::Check;
 use crate::ExitStatus;
 use crate::host::Host;
 use crate::lines::Lines;
@@ -55,7 +57,9 @@ pub struct Arguments {
 
 /// Searches each kind of failure, and prints the answer.
 pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
-    if let Some(system) = arguments.system.filter(|_| arguments.print_command) {
+    if arguments.print_command
+        && let Some(system) = arguments.system
+    {
         let mut lines = Lines::default();
         lines.add(system.status_command());
         host.output().lines(&lines)?;
@@ -75,19 +79,10 @@ pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
         reading.set(name, unquoted.unwrap_or(value)).context("--set")?;
     }
     let answer = DatabaseSearch::new(&reading.configuration)?.with_assumptions(reading.assumptions());
-    let answer = answer.with_unread_input(!reading.gaps.is_empty()).with_remedies(!arguments.no_remedy).finish()?;
-    let counts = |name: &str| arguments.fail_on.is_empty() || arguments.fail_on.iter().any(|chosen| chosen == name);
-    if let Some(name) = arguments.fail_on.iter().find(|name| answer.rows.iter().all(|row| row.failure.name() != *name))
-    {
-        ensure!(!answer.is_writable, "--fail-on: {name} doesn't apply to this cluster; try primary-destroyed");
-    }
-    let exceeds = |bound: Option<Span>, limit| bound.is_none_or(|bound| bound > limit);
-    let failed = answer.rows.iter().filter(|row| counts(row.failure.name())).filter(|row| {
-        exceeds(row.loss.bound(), arguments.max_loss.unwrap_or(Span::ZERO))
-            || arguments.max_outage.is_some_and(|limit| exceeds(row.outage.bound(), limit))
-    });
-    let failed: Vec<&str> = failed.map(|row| row.failure.name()).collect();
-    let report = DatabaseReport::new(answer, Some(&reading));
+    let answer = answer.with_unread_input(reading.may_hide_a_loss()).with_remedies(!arguments.no_remedy).finish()?;
+    let check = Check { failures: &arguments.fail_on, max_loss: arguments.max_loss, max_outage: arguments.max_outage };
+    check.validate(&answer)?;
+    let report = DatabaseReport::new(answer.clone(), Some(&reading));
     if let Some(folder) = &arguments.save {
         host.create_folder(folder).with_context(|| format!("{} can't be created", folder.display()))?;
         for row in &report.rows {
@@ -100,22 +95,12 @@ pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     } else {
         host.output().lines(&text::lines(&reading, &report))?;
     }
-    let is_check = !arguments.fail_on.is_empty() || arguments.max_loss.or(arguments.max_outage).is_some();
-    if is_check && !failed.is_empty() {
-        host.note(&format!("the check fails on {}", failed.join(", ")));
-    }
-    if !report.is_writable || !failed.is_empty() {
-        return Ok(ExitStatus::Failure);
-    }
-    if let Some(first) = report.unread.first() {
-        bail!("the check can't pass while input is unread, as in {first}");
-    }
-    Ok(ExitStatus::Success)
+    check.judge(host, &answer, &reading)
 }
 
 fn load(host: &dyn Host, arguments: &Arguments) -> Result<Reading> {
     let files = arguments.files.iter().map(|path| read(host, path)).collect::<Result<Vec<_>>>()?;
-    let files: Vec<(&str, &str)> = files.iter().map(|(name, text)| (name.as_str(), text.as_str())).collect();
+    let files: Vec<(&str, &str)> = files.iter().map(|file| (file.name.as_str(), file.text.as_str())).collect();
     match files[..] {
         [] => {
             let system =
@@ -138,21 +123,27 @@ fn load(host: &dyn Host, arguments: &Arguments) -> Result<Reading> {
         _ => read_files(&files, arguments.system).map_err(|error| {
             let system = arguments.system.map_or("NAME", System::name);
             let hint = format!(". For that, `replicarium database --system {system} --print-command` prints a command");
-            anyhow!("{error}{}", if error.message.ends_with("ask the server") { &hint } else { "" })
+            anyhow!("{error}{}", if error.suggests_status { &hint } else { "" })
         }),
     }
 }
 
-fn read(host: &dyn Host, path: &Path) -> Result<(String, String)> {
+struct Input {
+    name: String,
+    text: String,
+}
+
+fn read(host: &dyn Host, path: &Path) -> Result<Input> {
     let is_piped = path == Path::new("-");
     let name = if is_piped { "standard input".to_owned() } else { path.display().to_string() };
     let mut bytes = Vec::new();
-    let size = host.open_input(path).and_then(|source| source.take(MAX_FILE_BYTES as u64 + 1).read_to_end(&mut bytes));
+    let size =
+        host.open_input(path).and_then(|source| source.take(FILE_BYTES_LIMIT as u64 + 1).read_to_end(&mut bytes));
     let size = size.with_context(|| format!("{name} can't be read"))?;
-    ensure!(size <= MAX_FILE_BYTES, "{name} is larger than {MAX_FILE_BYTES} bytes; pass only configuration files");
+    ensure!(size <= FILE_BYTES_LIMIT, "{name} is larger than {FILE_BYTES_LIMIT} bytes; pass only configuration files");
     let decoded = Decoded::verbatim(&bytes).with_context(|| format!("{name} is not a text file"))?;
     if let Some(note) = decoded.note(&name) {
         host.note(&note);
     }
-    Ok((name, decoded.text))
+    Ok(Input { name, text: decoded.text })
 }

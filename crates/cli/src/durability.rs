@@ -214,7 +214,7 @@ fn print(
         host.note("the chance of losing any file has not converged; raise --trials");
     }
     if let Some(path) = &outputs.csv {
-        save(host, path, &text::csv(&report))?;
+        save(host, path, &text::csv(&report)?)?;
     }
     if let Some(path) = &outputs.svg {
         let goal = report.goal.as_ref().map(|goal| goal.target.nines).filter(|nines| *nines > 0.0);

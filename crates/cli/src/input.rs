@@ -55,7 +55,7 @@ impl Input {
         })
     }
 
-    /// The same input with these additional overrides.
+    /// A copy of the input with additional overrides.
     pub fn with(mut self, overrides: &[Override]) -> Result<Self> {
         if overrides.is_empty() {
             return Ok(self);

@@ -42,12 +42,10 @@ use std::ffi::OsString;
 use anyhow::{Result, bail};
 use clap::{Args, Parser, Subcommand};
 use replicarium_classroom::Outcome;
+use replicarium_scenario::embedding::SCHEMA;
 
 pub use crate::host::Host;
 pub use crate::output::{print, reason};
-
-/// A test keeps this file current. Generating it here would add schemars to the npm package.
-const SCHEMA: &str = include_str!("../schema.json");
 
 /// A terrarium for replicas: runs a replicated cluster in virtual time, breaks it, and reports what survived.
 ///

@@ -1,5 +1,8 @@
 //! `replicarium run`: one run with a full report.
 
+mod requests;
+mod text;
+
 use std::path::PathBuf;
 
 use anyhow::Result;
@@ -7,9 +10,8 @@ use clap::Args;
 use replicarium_consistency::formats::write_json_lines;
 use replicarium_engine::sim::{Span, Time};
 use replicarium_report::{
-    BackupReport, ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, MetricsRow,
-    NameReport, RecoveryReport, StoryStepReport, TryReport, VerdictLabel, ViolationReport, figures_csv, milliseconds,
-    span_milliseconds,
+    BackupReport, ConsistencySummary, EventReport, ExpectationReport, LedgerReport, MetricsReport, NameReport,
+    RecoveryReport, StoryStepReport, TryReport, ViolationReport, figures_csv, milliseconds, span_milliseconds,
 };
 use replicarium_session::Session;
 use serde::Serialize;
@@ -18,15 +20,10 @@ use crate::advance::RunEnd;
 use crate::host::Host;
 use crate::input::Ran;
 use crate::length::Length;
-use crate::lines::Lines;
 use crate::load::Choice;
 use crate::orders::{self, Order};
 use crate::trace::{self, CSV, HISTORY, OutputFile, Trace};
-use crate::value::seconds;
-use crate::{ExitStatus, table, value};
-
-/// How many refused commands the text lists; JSON has them all.
-const REFUSALS_SHOWN: usize = 20;
+use crate::{ExitStatus, value};
 
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
@@ -163,7 +160,7 @@ impl RunReport {
         }
     }
 
-    /// The same report with the results of the steps.
+    /// Adds the results of the story's steps.
     fn with_steps(mut self, session: &Session) -> Self {
         let steps = if self.interrupted { Vec::new() } else { StoryStepReport::all(session) };
         let has_steps = || session.scenario().as_written().is_ok_and(|own| !own.presentation().steps.is_empty());
@@ -178,27 +175,6 @@ impl RunReport {
         }
     }
 
-    fn add_steps(&self, lines: &mut Lines) {
-        if self.has_other_steps {
-            lines.blank();
-            lines.add(
-                "The steps were not checked: they describe the scenario with its own settings, seed and commands.",
-            );
-        }
-        if !self.steps.is_empty() {
-            lines.head("Steps");
-            lines.add("A step is met if its moment comes and its conditions hold. Its words are not checked.");
-        }
-        for (number, step) in (1..).zip(&self.steps) {
-            let at = step.time_ms.map(|time_ms| format!(" at {}", seconds(time_ms))).unwrap_or_default();
-            let of = step.variation.map(|number| format!(" in variation {number}")).unwrap_or_default();
-            lines.add(format_args!("{number}. ({}{at}{of}) {}", step.fulfilment.as_str(), step.text));
-            for problem in &step.problems {
-                lines.add(format_args!("   {problem}"));
-            }
-        }
-    }
-
     fn ending(&self) -> ExitStatus {
         if self.interrupted {
             ExitStatus::Interrupted
@@ -209,120 +185,6 @@ impl RunReport {
         } else {
             ExitStatus::Failure
         }
-    }
-
-    fn add_backups(&self, lines: &mut Lines) {
-        if self.backups.is_empty() {
-            return;
-        }
-        lines.head("Backups");
-        let row = |backup: &BackupReport| {
-            let time = |ms: Option<f64>| ms.map_or_else(|| "-".to_owned(), seconds);
-            vec![
-                backup.name.clone(),
-                backup.place.clone(),
-                backup.status.clone(),
-                time(backup.ranges_ms.first().map(|range| range.0)),
-                time(backup.ranges_ms.last().map(|range| range.1)),
-                backup.stored_bytes.to_string(),
-            ]
-        };
-        lines.append(&table::table(
-            &["backup", "place", "status", "oldest", "newest", "bytes"],
-            self.backups.iter().map(row),
-        ));
-        for recovery in &self.recoveries {
-            lines.add(&recovery.sentence);
-        }
-    }
-
-    fn add_consistency(&self, lines: &mut Lines) {
-        let summary = &self.consistency;
-        lines.head("Consistency");
-        let answers = [
-            ("Linearizable", summary.linearizable),
-            ("Read your writes", summary.read_your_writes),
-            ("Monotonic reads", summary.monotonic_reads),
-        ];
-        lines.append(&table::pairs(answers.map(|(level, answer)| (level.to_owned(), answer.to_owned()))));
-        let verdict = summary.file.as_ref().map(|file| format!("{file}: {}", summary.sentence));
-        let others = summary.anomalies.iter().filter(|anomaly| Some(*anomaly) != verdict.as_ref());
-        for sentence in verdict.iter().chain(others).chain(&summary.promise) {
-            lines.add(sentence);
-        }
-        if summary.file.is_none() && self.ledger.rows.iter().any(|row| row.verdict == VerdictLabel::LostAcknowledged) {
-            lines.add("Only what clients read counts here, and no read revealed the lost write.");
-        }
-    }
-
-    fn lines(&self) -> Lines {
-        let mut lines = Lines::default();
-        lines.add(format_args!("{} ({}), seed {}", self.title, self.scenario, self.seed));
-        if let Some(one) = &self.variation {
-            lines.add(format_args!("{}. {}", one.title, one.note));
-        }
-        if self.interrupted {
-            let ran = seconds(self.ran_ms);
-            let asked = seconds(self.asked_ms);
-            lines.add(format_args!("Interrupted after {ran} of {asked}. The results below are partial."));
-        }
-        if let Some(full) = &self.full {
-            lines.add(format_args!("Incomplete: {full}."));
-        }
-        for notice in self.opening_notice.iter().chain(&self.chaos_notice) {
-            lines.add(notice);
-        }
-        lines.blank();
-        lines.append(&table::pairs([
-            ("Ran for".to_owned(), seconds(self.ran_ms)),
-            ("Events".to_owned(), self.events.to_string()),
-            ("Planned commands refused".to_owned(), self.refused_commands.to_string()),
-            ("Trace hash".to_owned(), self.trace_hash.clone()),
-        ]));
-        lines.blank();
-        lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
-        lines.blank();
-        lines.append(&table::ledger(&self.ledger, &self.names));
-        self.add_backups(&mut lines);
-        if !self.refusals.is_empty() {
-            lines.head("Refused commands");
-            let shown = self.refusals.iter().take(REFUSALS_SHOWN);
-            lines.append(&table::pairs(
-                shown.map(|event| (value::moment(event.at_ms, self.start), event.sentence.clone())),
-            ));
-            if let more @ 1.. = self.refusals.len().saturating_sub(REFUSALS_SHOWN) {
-                lines.add(format_args!("And {more} more. Use --json to list them all."));
-            }
-        }
-        lines.head("Metrics");
-        let with_unit =
-            |row: &MetricsRow| (row.label.clone(), format!("{} {}", row.value, row.unit).trim_end().to_owned());
-        lines.append(&table::pairs(self.metrics.rows.iter().map(with_unit)));
-        self.add_consistency(&mut lines);
-        if !self.expectations.is_empty() {
-            lines.head("Expectations");
-            let rows = self.expectations.iter().map(|one| (one.fulfilment.as_str().to_owned(), one.sentence.clone()));
-            lines.append(&table::pairs(rows));
-        }
-        self.add_steps(&mut lines);
-        if self.violations.is_empty() {
-            lines.blank();
-            match &self.unpromised_loss {
-                Some(clause) => lines.add(format_args!("Every invariant held, but {clause}.")),
-                None => lines.add("Every invariant held."),
-            }
-        } else {
-            lines.head("Invariant violations");
-            let row = |violation: &ViolationReport| {
-                vec![
-                    value::moment(violation.at_ms, self.start),
-                    violation.invariant.clone(),
-                    violation.sentence.clone(),
-                ]
-            };
-            lines.append(&table::table(&["at", "invariant", "problem"], self.violations.iter().map(row)));
-        }
-        lines
     }
 }
 
@@ -356,7 +218,7 @@ pub fn run(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     if arguments.json {
         target.json(&report)?;
     } else {
-        target.lines(&report.lines())?;
+        target.lines(&report.lines(&session))?;
     }
     traced.map(|()| report.ending())
 }

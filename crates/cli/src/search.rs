@@ -139,7 +139,7 @@ pub fn search(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     host.clear_progress();
     search.stop();
     let result = search.finish()?;
-    let mut remedies = search.remedies().filter(|_| !arguments.no_remedy);
+    let mut remedies = if arguments.no_remedy { None } else { search.remedies() };
     if let Some(remedies) = &mut remedies {
         remedies.go_on(|| !host.is_interrupted());
     }

@@ -8,6 +8,9 @@ const ALIASES: &str = include_str!("title_aliases.tsv");
 /// The earlier titles of a scenario's variations. A file that only shares a built-in scenario's name has none.
 pub fn of(scenario: &Scenario) -> Vec<&'static str> {
     let is_built_in = Scenario::by_slug(scenario.slug()).is_some_and(|known| known.source == scenario.source);
+    if !is_built_in {
+        return Vec::new();
+    }
     let row = ALIASES.lines().filter_map(|line| line.split_once('\t')).find(|(slug, _)| *slug == scenario.slug());
-    row.filter(|_| is_built_in).map_or_else(Vec::new, |(_, titles)| titles.split('\t').collect())
+    row.map_or_else(Vec::new, |(_, titles)| titles.split('\t').collect())
 }

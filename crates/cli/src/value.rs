@@ -15,7 +15,7 @@ pub fn any_span(text: &str) -> Result<Span, String> {
     })
 }
 
-/// The same for a time in a run, which is at most an hour.
+/// Parses a time in a run, which is at most an hour.
 ///
 /// # Errors
 /// With a sentence that names the accepted forms, or the limit.

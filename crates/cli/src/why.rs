@@ -1,12 +1,14 @@
 //! `replicarium why`: what is wrong with a file, which faults caused it, and what would have saved it.
 
+use std::collections::BTreeSet;
+
 use anyhow::{Result, bail};
 use clap::Args;
 use replicarium_consistency::{Answer, Level};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text;
-use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_report::{StepReport, TroubleLabel, WhyReport};
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_report::{RemedyReport, StepReport, TroubleLabel, WhyReport};
 use replicarium_session::Session;
 use replicarium_session::analysis::{CauseSearch, Remedies, WhyError};
 use serde::Serialize;
@@ -19,13 +21,17 @@ use crate::load::{Choice, quoted};
 use crate::output::Output;
 use crate::{ExitStatus, suggest, table, value};
 
+/// The maximum number of files that an error suggests.
+const SUGGESTED_FILES_LIMIT: usize = 5;
+const NOT_EXAMINED: &str = "Earlier failures and other faults were not examined.";
+
 #[derive(Args)]
 #[command(allow_negative_numbers = true)]
 pub struct Arguments {
     #[command(flatten)]
     choice: Choice,
-    /// The file to explain.
-    file: String,
+    /// The file to explain. Defaults to the only file that has a problem.
+    file: Option<String>,
     /// The random seed. Defaults to the seed of the link or scenario.
     #[arg(long, value_name = "S", value_parser = value::seed)]
     seed: Option<u64>,
@@ -40,7 +46,7 @@ pub struct Arguments {
 /// Explains what is wrong with a file, and searches for the cheapest change that would have saved it.
 pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     let target = host.output();
-    if arguments.file.trim().is_empty() {
+    if arguments.file.as_ref().is_some_and(|file| file.trim().is_empty()) {
         bail!("the file name is empty; expected a name such as notes.txt");
     }
     let input = arguments.choice.load(host)?;
@@ -52,13 +58,21 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
         RunEnd::Full(full) => bail!("the run can't be explained at {}: {full}", value::shown(length)),
         RunEnd::Interrupted => return report_interrupted(arguments, target),
     }
-    let mut causes = match CauseSearch::new(&session, &arguments.file) {
+    let file = match &arguments.file {
+        Some(file) => file.clone(),
+        None => match default_file(host, &session)? {
+            _ if host.is_interrupted() => return report_interrupted(arguments, target),
+            Some(file) => file,
+            None => return report_all_healthy(arguments, target, &session),
+        },
+    };
+    let mut causes = match CauseSearch::new(&session, &file) {
         Ok(causes) => causes,
-        Err(well @ WhyError::NothingWrong(_)) => return report_healthy(arguments, target, &session, &well),
-        Err(error) => bail!("{error}{}", suggestion(&session, &arguments.file)),
+        Err(WhyError::NothingWrong(_)) => return report_healthy(arguments, target, &session, &file),
+        Err(error) => bail!("{error}{}", suggestion(&session, &file)),
     };
     while !host.is_interrupted() && causes.go_on(|| !host.is_interrupted()).is_some() {}
-    let mut remedies = Remedies::new(&session, &arguments.file)?;
+    let mut remedies = Remedies::new(&session, &file)?;
     while let Some(progress) = if host.is_interrupted() { None } else { remedies.step() } {
         host.show_progress(progress.done, progress.total, "changes");
     }
@@ -80,6 +94,28 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     Ok(if explained.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
 }
 
+/// The run's only file, or else the only one with a problem. None if no file has a problem.
+fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
+    let view = session.view();
+    // A file whose first write reached no server has no row in the ledger.
+    let requested = view.operations.into_iter().map(|operation| operation.name.to_string());
+    let mut files: BTreeSet<String> = view.ledger.rows.iter().map(|row| row.name.clone()).chain(requested).collect();
+    if files.len() == 1 && view.ledger.rows.len() == 1 {
+        return Ok(files.pop_first());
+    }
+    let mut troubled: Vec<String> = files
+        .into_iter()
+        .take_while(|_| !host.is_interrupted())
+        .filter(|file| CauseSearch::new(session, file).is_ok())
+        .take(SUGGESTED_FILES_LIMIT)
+        .collect();
+    if troubled.len() > 1 {
+        let names: Vec<String> = troubled.iter().map(|file| text::quoted(file)).collect();
+        bail!("several files have a problem; name one after the scenario, such as {}", names.join(" or "));
+    }
+    Ok(troubled.pop())
+}
+
 /// An explanation with the result of the search for a remedy.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -97,7 +133,7 @@ struct Explained {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct NoExplanation<'a> {
-    file: &'a str,
+    file: Option<&'a str>,
     trouble: Option<TroubleLabel>,
     summary: &'a str,
     steps: [StepReport; 0],
@@ -105,36 +141,56 @@ struct NoExplanation<'a> {
 }
 
 /// Reports that nothing is wrong with the file. That is a valid answer, not an input error.
-fn report_healthy(arguments: &Arguments, target: Output<'_>, session: &Session, well: &WhyError) -> Result<ExitStatus> {
-    let row = session.ledger().rows.into_iter().find(|row| row.name == arguments.file);
-    let remark = |row: LedgerRow| match row.verdict {
-        Verdict::Deleted => {
-            Some(" A client deleted it. If that was a mistake, only a backup can bring it back.".to_owned())
+fn report_healthy(arguments: &Arguments, target: Output<'_>, session: &Session, file: &str) -> Result<ExitStatus> {
+    let mut sentences = vec![format!("Nothing is wrong with {} now.", text::shortened(file))];
+    if let Some(row) = session.ledger().rows.into_iter().find(|row| row.name == file) {
+        if row.verdict == Verdict::Deleted {
+            sentences.push("A client deleted it.".to_owned());
+        } else if let Some(risk) = session.risk(row.file) {
+            sentences = vec![risk.to_string(), row.reason, "Nothing else is wrong with it now.".to_owned()];
         }
-        _ => Some(format!(" {} {}", session.risk(row.file)?, row.reason)),
-    };
-    let mut risk = row.and_then(remark).unwrap_or_default();
-    if session
-        .consistency()
-        .report
-        .keys
-        .iter()
-        .any(|key| key.key == arguments.file && key.holds(Level::Linearizable) == Answer::Unknown)
-    {
-        risk.push_str(" The judge reached its limit, so the history may not be linearizable.");
     }
-    report_no_explanation(arguments, target, &session.named(format!("{}.{risk}", capital(&well.to_string()))), false)?;
+    sentences.push(limits(session, Some(file)));
+    report_no_explanation(arguments, target, Some(file), &session.named(sentences.join(" ")), false)?;
     Ok(ExitStatus::Success)
 }
 
+fn report_all_healthy(arguments: &Arguments, target: Output<'_>, session: &Session) -> Result<ExitStatus> {
+    let (verdict, _, detail) = session.ledger().headline();
+    let answer = if verdict == Verdict::AtRisk {
+        format!("{detail} Nothing else is wrong with any file now.")
+    } else {
+        "Nothing is wrong with any file now.".to_owned()
+    };
+    report_no_explanation(arguments, target, None, &format!("{answer} {}", limits(session, None)), false)?;
+    Ok(ExitStatus::Success)
+}
+
+/// What "nothing is wrong" leaves open, for one file or for all.
+fn limits(session: &Session, file: Option<&str>) -> String {
+    let judged = session.consistency();
+    let mut keys = judged.report.keys.iter().filter(|key| file.is_none_or(|file| key.key == file));
+    if keys.any(|key| key.holds(Level::Linearizable) == Answer::Unknown) {
+        format!("{NOT_EXAMINED} The judge reached its limit, so the history may not be linearizable.")
+    } else {
+        NOT_EXAMINED.to_owned()
+    }
+}
+
 fn report_interrupted(arguments: &Arguments, target: Output<'_>) -> Result<ExitStatus> {
-    report_no_explanation(arguments, target, "Interrupted before the run reached the time to explain.", true)?;
+    let summary = "Interrupted before the run reached the time to explain.";
+    report_no_explanation(arguments, target, arguments.file.as_deref(), summary, true)?;
     Ok(ExitStatus::Interrupted)
 }
 
-fn report_no_explanation(arguments: &Arguments, target: Output<'_>, summary: &str, interrupted: bool) -> Result<()> {
+fn report_no_explanation(
+    arguments: &Arguments,
+    target: Output<'_>,
+    file: Option<&str>,
+    summary: &str,
+    interrupted: bool,
+) -> Result<()> {
     if arguments.json {
-        let file = &arguments.file;
         return target.json(&NoExplanation { file, trouble: None, summary, steps: [], interrupted });
     }
     let mut lines = Lines::default();
@@ -147,11 +203,6 @@ fn suggestion(session: &Session, file: &str) -> String {
     let rows = session.view().ledger.rows;
     let names = rows.iter().map(|row| row.name.as_str());
     suggest::nearest(file, names).map_or_else(String::new, |meant| format!("; did you mean {}?", text::quoted(meant)))
-}
-
-fn capital(sentence: &str) -> String {
-    let mut letters = sentence.chars();
-    letters.next().map_or_else(String::new, |first| first.to_uppercase().chain(letters).collect())
 }
 
 impl Explained {
@@ -176,29 +227,45 @@ impl Explained {
         } else {
             lines.add(format_args!("How to prevent it (searched {runs} with other settings):"));
         }
-        match (&remedy.evidence, &remedy.confirmation) {
-            (Some(evidence), Some(confirmation)) => {
-                add_remedy(&mut lines, [&remedy.sentence, evidence, confirmation], &remedy.settings);
-            }
-            _ => lines.add(format_args!("  {}", remedy.sentence)),
+        lines.add(format_args!("  {}", remedy.sentence));
+        if !remedy.changes.is_empty() {
+            add_settings(&mut lines, &remedy.settings);
         }
         if let Some(alternative) = &remedy.alternative {
             lines.blank();
-            lines.add("A cheaper alternative, which makes some requests fail instead:");
-            let sentences = [&alternative.sentence, &alternative.evidence, &alternative.confirmation];
-            add_remedy(&mut lines, sentences, &alternative.settings);
+            lines.add("A cheaper alternative:");
+            lines.add(format_args!("  {}", alternative.sentence));
+            add_settings(&mut lines, &alternative.settings);
         }
+        add_limits(&mut lines, remedy);
         lines
     }
 }
 
-/// Adds a remedy's sentences, and the options that rerun the scenario with it.
-fn add_remedy(lines: &mut Lines, sentences: [&String; 3], settings: &[String]) {
-    for sentence in sentences {
-        lines.add(format_args!("  {sentence}"));
+/// Adds what the tests of the remedy showed, and what they leave open.
+fn add_limits(lines: &mut Lines, remedy: &RemedyReport) {
+    let (Some(evidence), Some(confirmation)) = (&remedy.evidence, &remedy.confirmation) else { return };
+    lines.blank();
+    lines.add("Tests and limits:");
+    match &remedy.alternative {
+        None => {
+            lines.add(format_args!("  {evidence}"));
+            lines.add(format_args!("  {confirmation}"));
+        }
+        Some(alternative) if (&alternative.evidence, &alternative.confirmation) == (evidence, confirmation) => {
+            lines.add(format_args!("  Either change: {evidence} {confirmation}"));
+        }
+        Some(alternative) => {
+            lines.add(format_args!("  Remedy: {evidence} {confirmation}"));
+            lines.add(format_args!("  Alternative: {} {}", alternative.evidence, alternative.confirmation));
+        }
     }
+}
+
+/// Adds the options that rerun the scenario with a remedy.
+fn add_settings(lines: &mut Lines, settings: &[String]) {
     if settings.is_empty() {
-        lines.add("  Settings alone can't make this change. The run also needs a different command.");
+        lines.add("  (No --set option makes this change.)");
     }
     for setting in settings {
         lines.add(format_args!("  --set {}", quoted(setting)));

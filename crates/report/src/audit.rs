@@ -19,7 +19,7 @@ pub struct AuditReport {
     pub findings: Vec<FindingReport>,
     /// The harm that exists even without a further fault.
     pub already: Vec<HarmReport>,
-    /// The single faults that cause no harm.
+    /// The single faults that cause no harm. Empty if data is already lost, or if a delayed request loses a write.
     pub survived: Vec<FaultReport>,
     /// The single faults that had caused no harm when the settling time ran out. The policy's timeouts are longer than
     /// that, so their outcome is unknown.
@@ -54,7 +54,7 @@ pub struct FindingReport {
 pub struct FaultReport {
     /// The kind of fault, such as `kill`, `crash`, `zone loss` or `link cut`.
     pub kind: String,
-    /// Its target: a server, a zone, a coordinator node, or the two ends of a link.
+    /// Its target: a server, a zone, a coordinator node, a client, or the two ends of a link.
     pub of: Vec<String>,
     /// The fault as the subject of a sentence, as in `killing S1`.
     pub description: String,
@@ -151,6 +151,7 @@ impl From<&Fault> for FaultReport {
             Fault::Wipe { server } => ("wipe", vec![server.to_string()]),
             Fault::Pause { server } => ("pause", vec![server.to_string()]),
             Fault::Reboot { server } => ("reboot", vec![server.to_string()]),
+            Fault::DelayedRequest { client } => ("delayed request", vec![node_name(NodeId::Client(client))]),
             Fault::ZoneLoss { zone } => ("zone loss", vec![zone.to_string()]),
             Fault::ZoneOutage { zone } => ("zone outage", vec![zone.to_string()]),
             Fault::CoordinatorCrash { node } => ("coordinator crash", vec![node_name(NodeId::Coordinator(node))]),

@@ -215,8 +215,8 @@ impl ComparisonReport {
 
 fn differences(comparison: &Comparison) -> (Vec<DifferenceReport>, bool) {
     let of = |side: Side| {
-        let told = comparison.told(side).iter().filter(move |happening| comparison.is_difference(side, happening));
-        told.map(move |happening| (side, happening))
+        let events = comparison.told(side).iter().filter(move |happening| comparison.is_difference(side, happening));
+        events.map(move |happening| (side, happening))
     };
     let mut all: Vec<(Side, &Happening)> = Side::BOTH.into_iter().flat_map(of).collect();
     all.sort_by_key(|(side, happening)| (happening.at, *side));

@@ -1,6 +1,6 @@
 //! A summary of the consistency judge's verdict on a run.
 
-use replicarium_consistency::{AnomalyKind, Level};
+use replicarium_consistency::{AnomalyKind, Answer, Level};
 use replicarium_session::Session;
 use serde::Serialize;
 
@@ -42,7 +42,11 @@ impl ConsistencySummary {
     pub fn new(session: &Session) -> Self {
         let report = session.consistency().report;
         let answer = |level| report.holds(level).keyword();
-        let file = report.worst_key().filter(|_| answer(Level::Linearizable) != "yes").map(|key| key.key.clone());
+        let file = if report.holds(Level::Linearizable) == Answer::Yes {
+            None
+        } else {
+            report.worst_key().map(|key| key.key.clone())
+        };
         let mut anomalies: Vec<String> = Vec::new();
         for (key, anomaly) in report.keys.iter().flat_map(|key| key.anomalies.iter().map(move |one| (key, one))) {
             let sentence = format!("{}: {}", key.key, session.named(anomaly.sentence.clone()));

@@ -29,6 +29,8 @@ pub struct DatabaseReport {
     pub unread: Vec<String>,
     /// The warnings that say where the replication that is happening differs from the settings.
     pub differences: Vec<String>,
+    /// Why the status doesn't show the replication lag, or null. With it, a failover's loss has no known bound.
+    pub unknown_lag: Option<String>,
     /// False if no write succeeds even without a fault. Then there are no rows.
     pub is_writable: bool,
     /// One for each kind of failure.
@@ -57,7 +59,7 @@ pub struct DatabaseReport {
 pub struct DatabaseRowReport {
     /// The kind of failure, such as `power-cut`.
     pub failure: String,
-    /// The same in the system's words.
+    /// The failure in the system's words.
     pub title: String,
     /// What is lost.
     pub loss: ImpactReport,
@@ -85,7 +87,7 @@ pub struct ImpactReport {
     pub kind: String,
     /// Its length, or null if the kind has none.
     pub duration_ms: Option<f64>,
-    /// The same in words.
+    /// The impact in words.
     pub text: String,
 }
 
@@ -97,13 +99,13 @@ pub struct ImpactReport {
 pub struct DatabaseRemedyReport {
     /// The changes in the system's own syntax.
     pub lines: Vec<String>,
-    /// The same as pairs of name and value.
+    /// The changes as pairs of name and value.
     pub settings: Vec<(String, String)>,
     /// What the search found with them.
     pub effect: String,
     /// The steps that make them, as sentences with the commands in backticks.
     pub steps: Vec<String>,
-    /// The same as one text.
+    /// The steps as one text.
     pub place: String,
     /// What they cost in latency or availability, or an empty text.
     pub cost: String,
@@ -148,8 +150,8 @@ impl DatabaseReport {
             reason: key.reason.clone(),
         });
         let configuration = &answer.configuration;
-        let unfiled = Reading::from(configuration.clone());
-        let origin = |name: &str| (name.to_owned(), reading.unwrap_or(&unfiled).origin(name).name().to_owned());
+        let without_files = Reading::from(configuration.clone());
+        let origin = |name: &str| (name.to_owned(), reading.unwrap_or(&without_files).origin(name).name().to_owned());
         Self {
             observed_version: reading.and_then(|reading| reading.observed_version.clone()),
             command: configuration.system().status_command(),
@@ -169,7 +171,8 @@ impl DatabaseReport {
             settings: settings(configuration),
             keys: keys.collect(),
             warnings: reading.into_iter().flat_map(|reading| reading.notes.clone()).chain(answer.warnings).collect(),
-            limits: answer.limits,
+            limits: reading.into_iter().flat_map(Reading::limits).map(str::to_owned).chain(answer.limits).collect(),
+            unknown_lag: reading.and_then(|reading| reading.unknown_lag).map(str::to_owned),
             checked: answer.checked,
             scenario: answer.scenario.to_toml(),
         }

@@ -40,26 +40,22 @@ pub fn json_lines(session: &Session) -> String {
     String::from_utf8(lines).unwrap_or_default()
 }
 
-/// The metrics so far as CSV (RFC 4180). After the header, each row has a figure, its value and its unit. A missing
-/// value is empty.
+/// The metrics so far as CSV (RFC 4180). After the header, each row has a figure, its value and its unit.
 #[must_use]
 pub fn figures_csv(session: &Session) -> String {
-    let mut text = row(FIGURES_HEADER);
-    for figure in MetricsReport::new(session).rows {
-        let value = if figure.value == "–" { "" } else { figure.value.as_str() };
-        text.push_str(&row([&figure.label, value, &figure.unit]));
+    let mut table = Vec::new();
+    // Writing rows of equal length to memory does not fail.
+    let _ = write_figures(session, &mut table);
+    String::from_utf8(table).unwrap_or_default()
+}
+
+fn write_figures(session: &Session, out: impl Write) -> io::Result<()> {
+    let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(out);
+    writer.write_record(FIGURES_HEADER)?;
+    for row in MetricsReport::new(session).rows {
+        writer.write_record([row.label, row.value, row.unit])?;
     }
-    text
-}
-
-fn row<const FIELDS: usize>(fields: [&str; FIELDS]) -> String {
-    let mut line = fields.map(field).join(",");
-    line.push_str("\r\n");
-    line
-}
-
-fn field(text: &str) -> String {
-    if text.contains(['"', ',', '\r', '\n']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text.to_owned() }
+    writer.flush()
 }
 
 #[cfg(test)]
@@ -91,48 +87,18 @@ mod tests {
         assert!(read.iter().any(|line| line["kind"] == "ServerKilled" && line["data"]["server"] == "S1"));
     }
 
-    /// An RFC 4180 parser that is independent of the writer.
-    fn records(text: &str) -> Vec<Vec<String>> {
-        let mut records = Vec::new();
-        let mut record = Vec::new();
-        let mut field = String::new();
-        let mut quoted = false;
-        let mut letters = text.chars().peekable();
-        while let Some(letter) = letters.next() {
-            match letter {
-                '"' if quoted && letters.peek() == Some(&'"') => field.extend(letters.next()),
-                '"' => quoted = !quoted,
-                ',' if !quoted => record.push(core::mem::take(&mut field)),
-                '\r' if !quoted => assert_eq!(letters.peek(), Some(&'\n')),
-                '\n' if !quoted => {
-                    record.push(core::mem::take(&mut field));
-                    records.push(core::mem::take(&mut record));
-                }
-                other => field.push(other),
-            }
-        }
-        assert!(field.is_empty() && record.is_empty() && !quoted, "the last line is complete");
-        records
-    }
-
     #[test]
     fn figures_read_back_with_three_fields_each() {
         let session = session();
-        let read = records(&figures_csv(&session));
+        let table = figures_csv(&session);
+        assert!(table.starts_with("figure,value,unit\r\n"), "{table}");
+        let records: Vec<_> = csv::Reader::from_reader(table.as_bytes()).records().map(Result::unwrap).collect();
         let rows = MetricsReport::new(&session).rows;
-        assert_eq!(read[0], FIGURES_HEADER);
-        assert_eq!(read.len(), rows.len() + 1);
-        for (record, row) in read[1..].iter().zip(&rows) {
-            let value = if row.value == "–" { "" } else { &row.value };
-            assert_eq!(record, &[row.label.as_str(), value, row.unit.as_str()]);
-            assert!(value.is_empty() || value.parse::<f64>().is_ok(), "{value} is a number");
+        assert_eq!(records.len(), rows.len());
+        for (record, row) in records.iter().zip(&rows) {
+            assert_eq!(*record, vec![&row.label, &row.value, &row.unit]);
+            assert!(row.value.parse::<f64>().is_ok(), "{row:?} has a number");
         }
         assert!(rows.iter().any(|row| row.label.contains(',')), "a label with a comma is among them");
-    }
-
-    #[test]
-    fn a_field_that_needs_it_is_quoted() {
-        assert_eq!(row(["a,b", "say \"no\"", ""]), "\"a,b\",\"say \"\"no\"\"\",\r\n");
-        assert_eq!(records(&row(["a,b", "say \"no\"", "x\ny"])), [["a,b", "say \"no\"", "x\ny"]]);
     }
 }

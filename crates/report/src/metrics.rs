@@ -29,7 +29,7 @@ pub struct MetricsReport {
     pub damaged_reads: u64,
     /// The replication lag of each replica in each group.
     pub lags: Vec<LagReport>,
-    /// The most recent failovers, oldest first.
+    /// The most recent failovers and the longest one, oldest first.
     pub failovers: Vec<FailoverReport>,
     /// The total number of failovers.
     pub failover_count: u64,
@@ -54,7 +54,7 @@ pub struct MetricsReport {
     /// The bytes written to disk per byte logged. Omitted if nothing was logged.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub write_amplification: Option<f64>,
-    /// The same metrics, formatted for display. Rows about things that never happened are omitted.
+    /// The metrics that the text report shows. Rows with nothing to measure are omitted.
     pub rows: Vec<MetricsRow>,
 }
 
@@ -65,7 +65,7 @@ pub struct MetricsReport {
 pub struct MetricsRow {
     /// The name of the metric.
     pub label: String,
-    /// The value, or `–` if there is none.
+    /// The value, as a decimal number.
     pub value: String,
     /// The unit; empty for a plain count.
     pub unit: String,
@@ -86,7 +86,7 @@ pub struct OperationsReport {
     pub unknown: u64,
     /// The total number of retries.
     pub retries: u64,
-    /// The percentage of finished operations that succeeded. Omitted if none has finished.
+    /// The percentage of successes among the operations that have finished or hang. Omitted if there are none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub availability_percent: Option<f64>,
     /// Successful operations per second.
@@ -131,7 +131,7 @@ pub struct LagReport {
     pub group: u16,
     /// The number of the primary's updates that are not yet on the replica's disk.
     pub updates_behind: u64,
-    /// The highest value of `updatesBehind` so far.
+    /// The largest lag in updates, measured only when an update reached the replica's disk.
     pub most_updates_behind: u64,
     /// The time from when the primary logged an update until it was on the replica's disk.
     pub time: TimesReport,
@@ -238,9 +238,15 @@ impl MetricsReport {
             stored_bytes: metrics.stored_bytes,
             logged_bytes: metrics.logged_bytes,
             write_amplification: metrics.write_amplification_hundredths.map(hundredths),
-            rows: metrics.rows().into_iter().map(row).collect(),
+            rows: metrics.rows_for(can_fail_over(session)).into_iter().map(row).collect(),
         }
     }
+}
+
+fn can_fail_over(session: &Session) -> bool {
+    let services = &session.scenario().settings.services;
+    let has_primary = !session.world().serves_only() && session.description().has_leader();
+    has_primary || services.iter().any(|service| !service.protocol.all_answer())
 }
 
 impl From<&Operations> for OperationsReport {

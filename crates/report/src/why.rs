@@ -63,8 +63,7 @@ pub struct StepReport {
 #[cfg_attr(feature = "api", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct RemedyReport {
-    /// The result in a few sentences: what to change, what it costs, and whether clients then get fewer
-    /// acknowledgements or answers.
+    /// What to change and what that costs, in two sentences. Without a remedy, it says what was tested.
     pub sentence: String,
     /// The changes that together would have saved the file, each as an instruction. Empty if no remedy was found.
     pub changes: Vec<String>,
@@ -74,7 +73,7 @@ pub struct RemedyReport {
     /// What happened to the file with the changes. Omitted if no remedy was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub evidence: Option<String>,
-    /// Which other runs confirmed the remedy. Omitted if no remedy was found.
+    /// Which other runs confirmed the remedy, and its known limits. Omitted if no remedy was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confirmation: Option<String>,
     /// The file's acknowledgements, without and with the changes. Omitted if no remedy was found.
@@ -106,7 +105,7 @@ pub struct AlternativeReport {
     pub settings: Vec<String>,
     /// What happened to the file with the changes.
     pub evidence: String,
-    /// Which other runs confirmed the remedy.
+    /// Which other runs confirmed the remedy, and its known limits.
     pub confirmation: String,
     /// The file's acknowledgements, without and with the changes.
     pub told: ToldReport,

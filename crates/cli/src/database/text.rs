@@ -1,46 +1,53 @@
 //! The report of `replicarium database` as text.
 
-use replicarium_report::DatabaseReport;
-use replicarium_systems::{Origin, Reading, Source};
+use replicarium_report::{DatabaseRemedyReport, DatabaseReport};
+use replicarium_systems::{Key, Origin, Reading, Source, System};
 
 use crate::lines::Lines;
 use crate::table;
 
 pub(super) fn lines(reading: &Reading, report: &DatabaseReport) -> Lines {
     let mut lines = Lines::default();
-    let system = reading.configuration.system();
-    // Patroni doesn't report its own version.
-    let title = if report.observed_version.is_some() && system.name() == "patroni" {
-        "Patroni with PostgreSQL"
-    } else {
-        system.title()
-    };
-    match &report.observed_version {
-        Some(version) => lines.add(format_args!("{title} {version}: {}", report.sentence)),
-        None => lines.add(format_args!("{title}, modelled as version {}: {}", report.version, report.sentence)),
-    }
+    lines.add(format_args!("{}: {}", title(reading), report.sentence));
     section(&mut lines, "Where the server differs from its settings:", report.differences.iter().cloned());
     section(&mut lines, "Not read or not simulated:", report.unread.iter().cloned());
     if report.is_writable {
         rows(&mut lines, report);
     }
-    let is_told = |warning: &&String| report.unread.contains(warning) || report.differences.contains(warning);
-    section(&mut lines, "Warnings:", report.warnings.iter().filter(|warning| !is_told(warning)).cloned());
     section(&mut lines, "What helps:", remedies(report).into_iter());
+    let is_shown = |warning: &&String| report.unread.contains(warning) || report.differences.contains(warning);
+    section(&mut lines, "Warnings:", report.warnings.iter().filter(|warning| !is_shown(warning)).cloned());
     section(&mut lines, "Settings, which --set changes:", settings(reading));
     let is_observed = report.observed_version.is_some();
-    let keys = report.keys.iter().filter(|key| !is_observed || reading.origin(&key.key) == Origin::File);
-    let keys =
-        keys.map(|key| format!("{}, line {}: {} is {}. {}", key.file, key.line, key.key, key.support, key.reason));
-    section(&mut lines, "In the files:", keys);
-    section(&mut lines, "Limits of the model:", report.limits.iter().chain([&report.checked]).cloned());
-    let heading = format!("This is an estimate. To confirm it, run this on {}:", system.status_server());
-    section(
-        &mut lines,
-        &heading,
-        (!is_observed).then(|| format!("{} | replicarium database -", report.command)).into_iter(),
-    );
+    let keys = reading.keys.iter().filter(|key| !is_observed || reading.origin(key.key) == Origin::File);
+    section(&mut lines, "In the files:", keys.map(|key| key_line(key, reading)));
+    section(&mut lines, "Limits:", report.limits.iter().chain([&report.checked]).cloned());
+    if !is_observed {
+        let server = reading.configuration.system().status_server();
+        lines.head(&format!("This is an estimate. To confirm it, run this on {server}:"));
+        lines.add(format_args!("  {} | replicarium database -", report.command));
+    }
     lines
+}
+
+/// The system, with its version only if the input shows that.
+fn title(reading: &Reading) -> String {
+    let system = reading.configuration.system();
+    let Some(version) = reading.observed_version.clone().or(reading.image_version.map(|major| major.to_string()))
+    else {
+        return system.title().to_owned();
+    };
+    // Patroni doesn't report its own version.
+    let name = if system == System::Patroni { "Patroni with PostgreSQL" } else { system.title() };
+    format!("{name} {version}")
+}
+
+fn key_line(key: &Key, reading: &Reading) -> String {
+    let configuration = &reading.configuration;
+    // The limits explain each approximated setting that is changed.
+    let is_in_limits = key.value.is_some() && configuration.changed().iter().any(|(name, _)| *name == key.key);
+    let reason = if is_in_limits { "" } else { &key.reason };
+    format!("{}, line {}: {} is {}. {reason}", key.file, key.line, key.key, key.support.name())
 }
 
 fn section(lines: &mut Lines, heading: &str, texts: impl Iterator<Item = String>) {
@@ -55,7 +62,11 @@ fn section(lines: &mut Lines, heading: &str, texts: impl Iterator<Item = String>
 fn rows(lines: &mut Lines, report: &DatabaseReport) {
     let mut caveats: Vec<&String> = Vec::new();
     let rows = report.rows.iter().map(|row| {
-        caveats.extend(row.caveat.iter().filter(|caveat| !caveats.contains(caveat)).collect::<Vec<_>>());
+        if let Some(caveat) = &row.caveat
+            && !caveats.contains(&caveat)
+        {
+            caveats.push(caveat);
+        }
         let number = caveats.iter().position(|caveat| Some(*caveat) == row.caveat.as_ref());
         let mark = number.map(|index| format!(" [{}]", index + 1)).unwrap_or_default();
         vec![format!("{}{mark}", row.title), row.loss.text.clone(), row.outage.text.clone()]
@@ -67,26 +78,46 @@ fn rows(lines: &mut Lines, report: &DatabaseReport) {
     }
 }
 
-/// Rows with the same changes are told together, each with its own effect.
+/// Each set of changes once: what to change, its cost, its effects, and the steps.
 fn remedies(report: &DatabaseReport) -> Vec<String> {
-    let all: Vec<_> = report.rows.iter().filter_map(|row| Some((row, row.remedy.as_ref()?))).collect();
-    let is_first = |index: &usize| all[..*index].iter().all(|(_, other)| other.settings != all[*index].1.settings);
-    let set = |(name, value): &(String, String)| match format!("system.{name}={value}") {
-        plain if plain.chars().all(|letter| letter.is_alphanumeric() || "._-=".contains(letter)) => {
-            format!("--set {plain}")
+    let mut lines = Vec::new();
+    let mut shown = Vec::new();
+    for remedy in report.rows.iter().filter_map(|row| row.remedy.as_ref()) {
+        if shown.contains(&&remedy.settings) {
+            continue;
         }
-        other => format!("--set '{other}'"),
-    };
-    let told = |index: usize| {
-        let remedy = all[index].1;
-        let sets = remedy.settings.iter().map(set).collect::<Vec<_>>().join(" ");
-        let rows = all.iter().filter(|(_, other)| other.settings == remedy.settings);
-        let effects = rows.map(|(row, remedy)| format!("{}: {}", row.title, remedy.effect));
-        let steps = (1..).zip(&remedy.steps).map(|(number, step)| format!("{number}. {step}"));
-        let details = steps.chain([remedy.cost.clone()]).chain(effects).chain([sets]);
-        remedy.lines.iter().cloned().chain(details.filter(|line| !line.is_empty()).map(|line| format!("  {line}")))
-    };
-    (0..all.len()).filter(is_first).flat_map(told).collect()
+        shown.push(&remedy.settings);
+        lines.push(format!("Use `{}`. {}", remedy.lines.join("`, `"), remedy.cost));
+        lines.extend(effects(remedy, report));
+        lines.extend((1..).zip(&remedy.steps).map(|(number, step)| format!("  {number}. {step}")));
+        let options: Vec<String> = remedy.settings.iter().map(|(name, value)| set_option(name, value)).collect();
+        lines.push(format!("  To try it in the model: {}", options.join(" ")));
+    }
+    lines
+}
+
+/// The failures in which a remedy has one and the same effect.
+struct Effect<'r> {
+    sentence: &'r str,
+    failures: Vec<&'r str>,
+}
+
+fn effects(remedy: &DatabaseRemedyReport, report: &DatabaseReport) -> Vec<String> {
+    let mut effects: Vec<Effect> = Vec::new();
+    for row in &report.rows {
+        let Some(own) = row.remedy.as_ref().filter(|own| own.settings == remedy.settings) else { continue };
+        match effects.iter_mut().find(|effect| effect.sentence == own.effect) {
+            Some(effect) => effect.failures.push(&row.title),
+            None => effects.push(Effect { sentence: &own.effect, failures: vec![&row.title] }),
+        }
+    }
+    effects.iter().map(|effect| format!("  {}: {}", effect.failures.join(" / "), effect.sentence)).collect()
+}
+
+fn set_option(name: &str, value: &str) -> String {
+    let is_plain = value.chars().all(|letter| letter.is_alphanumeric() || "._-=".contains(letter));
+    let quote = if is_plain { "" } else { "'" };
+    format!("--set {quote}system.{name}={value}{quote}")
 }
 
 fn settings(reading: &Reading) -> impl Iterator<Item = String> {

@@ -1,5 +1,6 @@
 //! The report as text and as CSV.
 
+use anyhow::Result;
 use replicarium_durability::{Point, Report, format};
 
 use super::flags::flag;
@@ -17,12 +18,6 @@ pub fn lines(report: &Report) -> Lines {
     }
     lines.blank();
     lines.append(&table::pairs(summary.rows(Some(any_loss))));
-    if !summary.notes.is_empty() {
-        lines.head("Notes:");
-        for note in &summary.notes {
-            lines.add(format_args!("  {note}"));
-        }
-    }
 
     lines.blank();
     let headings = ["design", "storage", "per TB a year", "nines", "if independent", "nines of availability"];
@@ -44,6 +39,12 @@ pub fn lines(report: &Report) -> Lines {
     lines.append(&table::rows(
         inputs.map(|input| vec![format!("  {}", flag(&input.name)), input.value.clone(), input.source.clone()]),
     ));
+    if !summary.notes.is_empty() {
+        lines.head("Notes:");
+        for note in &summary.notes {
+            lines.add(format_args!("  {note}"));
+        }
+    }
     lines
 }
 
@@ -54,17 +55,17 @@ fn design_row(point: &Point) -> Vec<String> {
     row
 }
 
-/// A row for each design. No cell holds a user's text, so none needs quotes.
-pub fn csv(report: &Report) -> String {
-    let mut csv = String::new();
-    for point in &report.designs {
+/// A header, and a row for each design.
+pub fn csv(report: &Report) -> Result<String> {
+    let mut writer = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(Vec::new());
+    for (index, point) in report.designs.iter().enumerate() {
         let (names, values): (Vec<&str>, Vec<String>) = cells(report, point).into_iter().unzip();
-        if csv.is_empty() {
-            csv = names.join(",") + "\r\n";
+        if index == 0 {
+            writer.write_record(names)?;
         }
-        csv += &(values.join(",") + "\r\n");
+        writer.write_record(values)?;
     }
-    csv
+    Ok(String::from_utf8(writer.into_inner()?)?)
 }
 
 fn cells(report: &Report, point: &Point) -> Vec<(&'static str, String)> {

@@ -267,8 +267,8 @@ mod tests {
         let runs = [run(Some(9.0)), run(None), run(Some(1.0)), run(Some(4.0)), run(Some(5.0))];
         let totals = runs.into_iter().fold(Totals::default(), Totals::with_run);
         let spread = Spread::new(MEASURED[0], &totals.measured[0]).unwrap();
-        let told = [spread.least, spread.median, spread.most];
-        assert_eq!((spread.runs, told.map(|value| value.to_string())), (4, ["1", "4", "9"].map(str::to_owned)));
+        let range = [spread.least, spread.median, spread.most];
+        assert_eq!((spread.runs, range.map(|value| value.to_string())), (4, ["1", "4", "9"].map(str::to_owned)));
         assert!(Spread::new(MEASURED[1], &totals.measured[1]).is_none());
     }
 }
