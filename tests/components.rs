@@ -262,7 +262,7 @@ async fn a_scenario_file_is_opened_and_can_be_shared() {
 async fn an_invalid_scenario_file_is_reported_and_changes_nothing() {
     mount().await;
     give_file("mine.toml", &OWN.replace("zones = [\"A\", \"B\"]", "zones = 3"), false);
-    let error = text("[data-testid='scenario-complaint']").await;
+    let error = text("[data-testid='scenario-error']").await;
     assert!(error.starts_with("mine.toml, line 9, cluster.zones: "), "{error}");
     assert!(error.contains("expected") && error.ends_with('.'), "{error}");
     assert_eq!(text("h1").await, "Three copies, and one");

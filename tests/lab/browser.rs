@@ -138,7 +138,7 @@ fn in_browser<F: Future<Output = ()>>(screen: Screen, fragment: &str, kind: Kind
         }
         test(Rc::clone(&page)).await;
         let errors = page.console_errors().await;
-        assert!(errors.is_empty(), "the console has complaints: {errors:?}");
+        assert!(errors.is_empty(), "the console has errors: {errors:?}");
         page.close_tab(first_tab).await;
     }));
     std::fs::remove_dir_all(&page.folder).ok();
@@ -190,7 +190,7 @@ impl Page {
         let everything = json!({ "origin": self.address.origin().ascii_serialization(), "storageTypes": "all" });
         self.devtools("Storage.clearDataForOrigin", everything).await.expect("the storage is cleared");
         let errors = self.console_errors().await;
-        assert!(errors.is_empty(), "the console has complaints as the page closes: {errors:?}");
+        assert!(errors.is_empty(), "the console has errors as the page closes: {errors:?}");
     }
 
     /// Emulates the screen's size and colour scheme, and opens the page.

@@ -89,7 +89,7 @@ fn on_a_phone_the_runs_are_stacked_above_the_table() {
         page.click("change-b").await;
         page.find("pick-setting").await.send_keys(" or so").await.expect("a line can be typed");
         page.click("pick-setting-go").await;
-        let error = page.text("choose-complaint").await;
+        let error = page.text("choose-error").await;
         assert!(error.contains("protocol.acks"), "{error}");
         page.check_accessibility().await;
     });

@@ -90,7 +90,7 @@ fn the_invariants_hold_through_a_failover_and_are_named() {
             page.click("action-kill").await;
             page.expect("server-S2", "data-role", "primary").await;
             page.expect("invariants", "data-broken", "0").await;
-            let line = "8 invariants hold, but this policy does not guarantee that draft.txt will survive";
+            let line = "8 invariants hold, but this policy does not guarantee that draft.txt survives";
             page.expect_text("invariants-summary", line).await;
             // Open the list by keyboard.
             page.script("document.querySelector('[data-testid=invariants-summary]').focus();", Vec::new()).await;

@@ -1,6 +1,6 @@
 //! The browsers of the tests. Each is started once, and serves one test at a time.
 //!
-//! They end with ChromeDriver, which `cargo xtask test` stops after the last test.
+//! The browsers exit with ChromeDriver, which `cargo xtask test` stops after the last test.
 
 use std::sync::Mutex;
 
@@ -81,7 +81,9 @@ fn capabilities(is_traced: bool) -> serde_json::Map<String, Value> {
     // The browser ends when this pipe closes, even if the driver is killed.
     let arguments = options["args"].as_array_mut().expect("a list of arguments");
     arguments.push(json!("--remote-debugging-pipe"));
-    arguments.extend(ONE_PROCESS.into_iter().filter(|_| !is_traced).map(Value::from));
+    if !is_traced {
+        arguments.extend(ONE_PROCESS.map(Value::from));
+    }
     let mut logs = json!({ "browser": "ALL" });
     if is_traced {
         options["perfLoggingPrefs"] =

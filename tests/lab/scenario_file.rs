@@ -47,7 +47,7 @@ fn a_teacher_opens_a_scenario_of_their_own_and_shares_it() {
         with_page(screen, "", async |page| {
             // An invalid file changes nothing, and the error says where the mistake is.
             choose(&page, "slow.toml", &OWN.replace("acks = 1", "acks = \"some\"")).await;
-            let error = page.text("scenario-complaint").await;
+            let error = page.text("scenario-error").await;
             assert!(error.starts_with("slow.toml, line 15, protocol.acks: "), "{error}");
             assert!(error.contains("expected \"all\", \"none\" or a number"), "{error}");
             page.check_accessibility().await;

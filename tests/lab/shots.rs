@@ -198,8 +198,8 @@ fn shots_of_a_scenario_file() {
             &crate::scenario_file::OWN.replace("acks = 1", "acks = \"some\""),
         )
         .await;
-        page.find("scenario-complaint").await;
-        save(page, "scenario-complaint", screen).await;
+        page.find("scenario-error").await;
+        save(page, "scenario-error", screen).await;
         page.keys("\u{e00c}").await;
         crate::scenario_file::choose(page, "slow.toml", crate::scenario_file::OWN).await;
         page.find("server-S2").await;

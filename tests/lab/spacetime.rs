@@ -43,7 +43,7 @@ fn the_causal_past_of_an_ack_is_highlighted_and_summarized() {
         let finding = page.text("spacetime-finding").await;
         assert!(
             finding.contains("could have influenced this event")
-                && finding.contains("v1 on disk before the ack was sent, in addition to S1"),
+                && finding.contains("v1 on disk before the ack was sent"),
             "{finding}"
         );
         let chain = page.text("spacetime-chain").await;

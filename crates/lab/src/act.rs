@@ -4,6 +4,7 @@ pub(crate) mod arrange;
 pub(crate) mod candidate;
 pub(crate) mod compare;
 pub(crate) mod course;
+pub(crate) mod load_error;
 pub(crate) mod spacetime;
 
 use std::sync::Arc;
@@ -22,7 +23,7 @@ use replicarium_session::{BranchId, Stop};
 use self::arrange::Move;
 use self::candidate::Candidate;
 use self::spacetime::{SpaceTimeAct, View};
-use crate::browser::shelf::Entry;
+use crate::browser::saved_runs::Entry;
 
 /// A tab of the right pane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,7 +102,7 @@ pub(crate) enum Dialog {
     ScenarioFile(Candidate),
     Preview(FilePreview),
     /// The runs saved in the browser.
-    Runs(Kept),
+    Runs(SavedRunList),
     Export,
     /// A text field for any command.
     Command,
@@ -142,11 +143,11 @@ pub(crate) enum Export {
 
 /// The state of the list of saved runs.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Kept {
+pub(crate) enum SavedRunList {
     /// The list is loading.
-    Asked,
+    Loading,
     /// The reason why the browser's storage is unavailable.
-    Nothing(String),
+    Unavailable(String),
     /// The saved runs, and the ID of this tab's run.
     List(Vec<Entry>, String),
 }
@@ -330,7 +331,7 @@ pub(crate) enum BranchAct {
     /// The browser navigated back or forward to this branch's history entry.
     Visit(BranchId),
     /// Runs the other branches a little further, to find their outcomes.
-    Survey,
+    Scan,
 }
 
 /// An action on the runs saved in the browser.
@@ -339,7 +340,7 @@ pub(crate) enum SavedRunsAct {
     Failed(String),
     /// Shows the list of saved runs.
     Show,
-    Are(Kept),
+    Listed(SavedRunList),
     Open(String),
     Read(String, Result<Vec<u8>, String>),
     Forget(String),

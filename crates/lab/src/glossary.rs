@@ -21,21 +21,21 @@ enum Part<'a> {
     Term(&'static str, &'a str),
 }
 
-/// Renders a text with a tooltip on the first occurrence of each glossary term, for at most `most` terms.
-pub(crate) fn explained(text: &str, most: usize) -> Html {
-    html! { <Explained text={crate::names::text(text)} {most} /> }
+/// Renders a text with a tooltip on the first occurrence of each glossary term, for at most `limit` terms.
+pub(crate) fn explained(text: &str, limit: usize) -> Html {
+    html! { <Explained text={crate::names::text(text)} {limit} /> }
 }
 
 #[derive(Clone, PartialEq, Properties)]
 struct ExplainedProps {
     text: AttrValue,
-    most: usize,
+    limit: usize,
 }
 
 /// A component, so that the text is searched again only when it changes.
 #[component]
-fn Explained(ExplainedProps { text, most }: &ExplainedProps) -> Html {
-    let parts = parts(text, *most).into_iter().enumerate().map(|(index, part)| match part {
+fn Explained(ExplainedProps { text, limit }: &ExplainedProps) -> Html {
+    let parts = parts(text, *limit).into_iter().enumerate().map(|(index, part)| match part {
         Part::Plain(plain) => html! { <span key={index}>{ plain }</span> },
         Part::Term(term, shown) => {
             html! { <Term key={index} word={term} shown={Some(AttrValue::from(shown.to_owned()))} /> }
@@ -44,13 +44,13 @@ fn Explained(ExplainedProps { text, most }: &ExplainedProps) -> Html {
     html! { <>{ for parts }</> }
 }
 
-fn parts(text: &str, most: usize) -> Vec<Part<'_>> {
+fn parts(text: &str, limit: usize) -> Vec<Part<'_>> {
     let mut terms: Vec<&'static str> = entries().map(|(term, _)| term).collect();
     terms.sort_by_key(|term| core::cmp::Reverse(term.len()));
     let mut parts = Vec::new();
     let mut plain_from = 0;
     let mut at = 0;
-    let mut left = most;
+    let mut left = limit;
     while at < text.len() && left > 0 {
         let begins_word = !text[..at].ends_with(|letter: char| letter.is_alphanumeric() || letter == '-');
         let found = terms.iter().position(|term| begins_word && form_of(term, &text[at..]).is_some());
@@ -94,7 +94,7 @@ pub(crate) struct Props {
     pub(crate) shown: Option<AttrValue>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Show,
     Hide,
 }
@@ -108,17 +108,17 @@ pub(crate) struct Term {
 }
 
 impl Component for Term {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
         Self { word: NodeRef::default(), style: None }
     }
 
-    fn update(&mut self, _: &Context<Self>, msg: Msg) -> bool {
-        let shows = match msg {
-            Msg::Show => true,
-            Msg::Hide => false,
+    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
+        let shows = match message {
+            Message::Show => true,
+            Message::Hide => false,
         };
         if shows == self.style.is_some() {
             return false;
@@ -136,16 +136,16 @@ impl Component for Term {
             (event.key() == "Escape" && is_shown).then(|| {
                 event.prevent_default();
                 event.stop_propagation();
-                Msg::Hide
+                Message::Hide
             })
         });
         html! {
             <>
                 <button key="word" type="button" class="term-word" ref={self.word.clone()} data-term={word.clone()}
                     aria-describedby={is_shown.then(|| id.clone())} {onkeydown}
-                    onmouseenter={link.callback(|_: MouseEvent| Msg::Show)} onmouseleave={link.callback(|_: MouseEvent| Msg::Hide)}
-                    onfocus={link.callback(|_: FocusEvent| Msg::Show)} onblur={link.callback(|_: FocusEvent| Msg::Hide)}
-                    onclick={link.callback(|_: MouseEvent| Msg::Show)}>{ shown.as_ref().unwrap_or(word) }</button>
+                    onmouseenter={link.callback(|_: MouseEvent| Message::Show)} onmouseleave={link.callback(|_: MouseEvent| Message::Hide)}
+                    onfocus={link.callback(|_: FocusEvent| Message::Show)} onblur={link.callback(|_: FocusEvent| Message::Hide)}
+                    onclick={link.callback(|_: MouseEvent| Message::Show)}>{ shown.as_ref().unwrap_or(word) }</button>
                 if let Some(style) = &self.style {
                     <span key="tip" role="tooltip" class="term-tip" {id} style={style.clone()}>
                         <b>{ word }</b>{ meaning(word).unwrap_or_default() }

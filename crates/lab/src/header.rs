@@ -39,7 +39,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     /// Opens or closes the overflow menu on a phone.
     More(bool),
 }
@@ -51,22 +51,22 @@ pub(crate) struct Header {
 }
 
 impl Component for Header {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
         Self { pick: NodeRef::default(), more: None }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, Msg::More(open): Msg) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, Message::More(open): Message) -> bool {
         if self.more.is_some() == open {
             return false;
         }
         let dismiss = || {
-            let close = ctx.link().callback(|()| Msg::More(false));
+            let close = ctx.link().callback(|()| Message::More(false));
             Dismiss::new(".bar-rest, .more-open", "[data-testid=more]".to_owned(), close)
         };
-        self.more = open.then(dismiss).flatten();
+        self.more = if open { dismiss() } else { None };
         true
     }
 
@@ -109,9 +109,9 @@ impl Component for Header {
         };
         let toggle = {
             let is_open = self.more.is_some();
-            ctx.link().callback(move |_: MouseEvent| Msg::More(!is_open))
+            ctx.link().callback(move |_: MouseEvent| Message::More(!is_open))
         };
-        let close = ctx.link().callback(|_: MouseEvent| Msg::More(false));
+        let close = ctx.link().callback(|_: MouseEvent| Message::More(false));
         let theme_label = format!("Theme: {}. Switch theme.", theme.slug());
         names::shown(html! {
             <section class="bar" aria-label="Toolbar">

@@ -127,7 +127,7 @@ pub(crate) fn shown_role(server: &ServerView, sharded: bool) -> Role {
 
 /// The newer primary, if this server still believes that it is the primary of all files.
 pub(crate) fn successor(server: &ServerView, view: &View) -> Option<ServerId> {
-    replicarium_stage::scene::successor(server, view).filter(|_| !is_sharded(view))
+    if is_sharded(view) { None } else { replicarium_stage::scene::successor(server, view) }
 }
 
 /// The faults of a degraded link, worst first.
@@ -286,14 +286,14 @@ pub(crate) fn size(bytes: u64) -> String {
     }
 }
 
-/// Shortens a name to `most` characters. It drops the middle, so that the extension stays visible.
-pub(crate) fn fit(name: &str, most: usize) -> String {
+/// Shortens a name to `limit` characters. It drops the middle, so that the extension stays visible.
+pub(crate) fn fit(name: &str, limit: usize) -> String {
     let letters: Vec<char> = name.chars().collect();
-    if letters.len() <= most {
+    if letters.len() <= limit {
         return name.to_owned();
     }
-    let tail = (most / 3).max(1);
-    let head = most.saturating_sub(tail + 1).max(1);
+    let tail = (limit / 3).max(1);
+    let head = limit.saturating_sub(tail + 1).max(1);
     let start: String = letters[..head].iter().collect();
     let end: String = letters[letters.len() - tail..].iter().collect();
     format!("{start}…{end}")
@@ -305,21 +305,24 @@ pub(crate) fn setting(scenario: &Scenario, set: &Override) -> String {
     format!("{} = {}", setting_name(scenario, &set.key), set.value.trim_matches('"'))
 }
 
+/// The name of a setting of one file, client, server or service, as in `copies of notes.txt`.
+pub(crate) fn entry_setting_name(scenario: &Scenario, key: &str) -> Option<String> {
+    let (list, rest) = key.split_once('[')?;
+    let (number, field) = rest.split_once("].")?;
+    let index = number.parse::<usize>().ok()?.checked_sub(1)?;
+    let name = match list {
+        "files" => scenario.files.get(index)?.0.clone(),
+        "clients" => format!("C{number}"),
+        "servers" => format!("S{number}"),
+        "services" => scenario.settings.services.get(index)?.name.clone(),
+        _ => return None,
+    };
+    Some(format!("{} of {name}", field.replace(['.', '_'], " ")))
+}
+
 /// The short name of a setting, as in `acks` or `copies of notes.txt`.
 pub(crate) fn setting_name(scenario: &Scenario, key: &str) -> String {
-    let entry = key.split_once('[').and_then(|(list, rest)| {
-        let (number, field) = rest.split_once("].")?;
-        let index = number.parse::<usize>().ok()?.checked_sub(1)?;
-        let name = match list {
-            "files" => scenario.files.get(index)?.0.clone(),
-            "clients" => format!("C{number}"),
-            "servers" => format!("S{number}"),
-            "services" => scenario.settings.services.get(index)?.name.clone(),
-            _ => return None,
-        };
-        Some(format!("{} of {name}", field.replace(['.', '_'], " ")))
-    });
-    let entry = entry.or_else(|| (key == "protocol.name").then(|| "protocol".to_owned()));
+    let entry = entry_setting_name(scenario, key).or_else(|| (key == "protocol.name").then(|| "protocol".to_owned()));
     entry.unwrap_or_else(|| {
         key.trim_start_matches("policy.").trim_start_matches("protocol.").trim_start_matches("system.").to_owned()
     })

@@ -4,7 +4,6 @@
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
 mod act;
-mod broken;
 mod browser;
 mod card;
 mod challenge;
@@ -14,7 +13,6 @@ mod course;
 mod design;
 mod dialogs;
 mod editor;
-mod entrance;
 mod faults;
 mod file_preview;
 mod glossary;
@@ -25,8 +23,8 @@ mod lesson;
 mod locks;
 mod markdown;
 mod names;
+mod notice;
 mod opening;
-mod outside;
 mod panes;
 mod pieces;
 mod playground;
@@ -34,20 +32,23 @@ mod policy;
 mod route;
 mod spacetime;
 mod stage;
+mod startup;
 mod text_file;
 mod time;
 mod undo_history;
+mod violations;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod vocabulary_tests;
+mod window_events;
 mod workshop;
 
 #[cfg(test)]
 #[path = "../../../tests/support/depth.rs"]
 mod depth;
 
-use browser::{crash, dom, shelf, tab, theme};
-use entrance::Entrance;
+use browser::{crash, dom, saved_runs, tab, theme};
 use replicarium_stage::{geometry, handover};
+use startup::Startup;
 
 /// Mounts the page into the element `app`, and installs a hook that reports a panic in plain words.
 pub fn mount() {
@@ -69,7 +70,7 @@ pub fn mount() {
         let bytes = match &kept {
             Some(id) => match tab::runs() {
                 Some(bytes) => Some(bytes),
-                None => shelf::load(id).await.ok().flatten(),
+                None => saved_runs::load(id).await.ok().flatten(),
             },
             None => None,
         };
@@ -79,5 +80,5 @@ pub fn mount() {
 
 fn render(root: web_sys::Element, kept: Option<(String, Vec<u8>)>, is_handed_over: bool) {
     root.set_inner_html("");
-    yew::Renderer::<Entrance>::with_root_and_props(root, entrance::Props { kept, is_handed_over }).render();
+    yew::Renderer::<Startup>::with_root_and_props(root, startup::Props { kept, is_handed_over }).render();
 }

@@ -179,7 +179,7 @@ pub(super) fn with_non_breaking_units(text: &str) -> String {
     for word in text.split_inclusive(' ') {
         let is_unit = ["s", "ms", "kB"].contains(&word.trim_end_matches(|end: char| !end.is_alphanumeric()));
         let number = shown.strip_suffix(' ').filter(|before| before.ends_with(|last: char| last.is_ascii_digit()));
-        if let Some(length) = number.map(str::len).filter(|_| is_unit) {
+        if is_unit && let Some(length) = number.map(str::len) {
             shown.truncate(length);
             shown.push('\u{a0}');
         }

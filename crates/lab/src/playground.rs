@@ -6,25 +6,25 @@ mod compare;
 mod copies;
 mod course;
 mod engine_notice;
+mod event_export;
 mod export;
 mod flags;
 mod history;
 mod incoming;
-mod look;
+mod indexing;
 mod opening;
 mod pace;
 mod policy;
-mod reading;
+mod saved_runs;
 mod share;
-mod shelf;
 mod spacetime;
 mod stage;
 mod steps;
-mod survey;
+mod summary;
 mod table;
 mod tries;
+mod view_settings;
 mod watch;
-mod writing;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,17 +44,16 @@ use replicarium_stage::scene::Detail;
 use web_sys::Element;
 use yew::prelude::*;
 
-use self::branches::Surveys;
+use self::branches::BranchSummaries;
 use self::engine_notice::EngineNotice;
+use self::event_export::EventExport;
 use self::opening::PendingOpen;
 use self::pace::Frames;
 use self::policy::PolicyPanels;
-use self::shelf::SaveState;
+use self::saved_runs::SaveState;
 use self::steps::Search;
 use self::table::{ScenarioTexts, TableState};
-use self::writing::Writing;
 use crate::act::{Act, Dialog, Tab, UnreadableRun};
-use crate::broken::ViolationView;
 use crate::browser::crash;
 use crate::browser::size::SizeObserver;
 use crate::browser::slice::Next;
@@ -77,7 +76,7 @@ use crate::dialogs::write::FileDialog;
 use crate::header::Header;
 use crate::labels::Shared;
 use crate::names;
-use crate::outside;
+use crate::notice::Notice;
 use crate::panes::Panes;
 use crate::panes::audit::AuditRun;
 use crate::panes::figures::Figures;
@@ -92,10 +91,12 @@ use crate::stage::snapshot::Snapshot;
 use crate::time::full;
 use crate::time::log::Log;
 use crate::time::speed::{DEFAULT_SPEED, Pacer};
+use crate::time::throttle::{Due, UpdateThrottle};
 use crate::time::timeline::Timeline;
 use crate::time::transport::Transport;
 use crate::time::tree::BranchRow;
-use crate::time::turns::{Due, UpdateThrottle};
+use crate::violations::ViolationView;
+use crate::window_events;
 
 /// The scenario and the seed with which the page opens.
 const OPENING: (&str, u64) = ("at-work", 61);
@@ -119,8 +120,8 @@ pub(crate) struct InitialRuns {
     pub(crate) id: String,
     /// Taken by the page when it is created.
     pub(crate) runs: Rc<RefCell<Option<Branches>>>,
-    /// A message to show about them, and whether it is an error.
-    pub(crate) told: Option<(String, bool)>,
+    /// A message to show once the runs are open.
+    pub(crate) notice: Option<Notice>,
     /// Whether they were restored after a reload.
     pub(crate) is_restored: bool,
     /// The run from before a reload, if it could not be opened.
@@ -150,10 +151,10 @@ pub(crate) struct Playground {
     table: TableState,
     texts: ScenarioTexts,
     /// During playback, the text panes refresh in turn. `due` lists those that refresh in this frame.
-    turns: UpdateThrottle,
+    throttle: UpdateThrottle,
     due: Due,
     /// The tracks and outcomes of the other branches.
-    surveys: Surveys,
+    summaries: BranchSummaries,
     /// The branches as the tree shows them, if there are several.
     tree: Shared<Vec<BranchRow>>,
     /// The space-time diagram.
@@ -168,7 +169,7 @@ pub(crate) struct Playground {
     broken: Shared<Vec<ViolationView>>,
     flags: flags::Flags,
     /// The export in progress.
-    writing: Option<Writing>,
+    writing: Option<EventExport>,
     /// The next slice of event indexing.
     reading: Option<Next>,
     /// The user's stage layouts, by scenario title.
@@ -192,10 +193,10 @@ pub(crate) struct Playground {
     comparing: Option<ComparisonState>,
     /// A selector for the element that had the focus before the comparison.
     compared_from: Option<String>,
-    /// The open course. During an exercise, the playground's own runs are in `parked`.
+    /// The open course. During an exercise, the playground's own runs are in `suspended`.
     course: Option<CourseState>,
-    parked: Option<Branches>,
-    inquiry: Option<AuditRun>,
+    suspended: Option<Branches>,
+    audit_run: Option<AuditRun>,
     question: Option<Question>,
     /// The operations that the user started. Their outcomes get a toast; those of workloads only appear in the log.
     asked: BTreeSet<OperationId>,
@@ -203,12 +204,12 @@ pub(crate) struct Playground {
     engine_notice: EngineNotice,
     show_all: bool,
     dragging: bool,
-    /// The last screen reader announcement. `unspoken` queues the next one, and `speaking` spaces them out.
-    spoken: String,
-    unspoken: Vec<String>,
+    /// The last screen reader announcement. `pending_announcements` queues the next one, and `announcement_timer` spaces them out.
+    announcement: String,
+    pending_announcements: Vec<String>,
     /// Announcements that are never dropped, however long the queue is.
     announced: Vec<String>,
-    speaking: Option<Timeout>,
+    announcement_timer: Option<Timeout>,
     panels: PolicyPanels,
     room: NodeRef,
     /// Observes the size of `room`, which depends on the footer, the tools and the panes.
@@ -223,7 +224,7 @@ impl Component for Playground {
 
     fn create(ctx: &Context<Self>) -> Self {
         let act = ctx.link().callback(|act| act);
-        let InitialRuns { id, runs, told, is_restored, unreadable } = ctx.props().entered.clone();
+        let InitialRuns { id, runs, notice, is_restored, unreadable } = ctx.props().entered.clone();
         let scenario = Scenario::by_slug(OPENING.0).unwrap_or_else(|| &Scenario::all()[0]);
         let runs = runs.take().unwrap_or_else(|| Branches::new(Session::new(scenario, OPENING.1), ROOT_BRANCH_NAME));
         let session = runs.session();
@@ -234,9 +235,9 @@ impl Component for Playground {
             stage: Handle::default(),
             table: TableState::default(),
             texts: ScenarioTexts::of(session.scenario()),
-            turns: UpdateThrottle::default(),
+            throttle: UpdateThrottle::default(),
             due: Due::ALL,
-            surveys: Surveys::default(),
+            summaries: BranchSummaries::default(),
             tree: Shared::new(Vec::new()),
             figures: Shared::new(Figures::of(session, &scene.live)),
             figures_at_ms: 0.0,
@@ -268,25 +269,28 @@ impl Component for Playground {
             comparing: None,
             compared_from: None,
             course: None,
-            parked: None,
-            inquiry: None,
+            suspended: None,
+            audit_run: None,
             question: None,
             asked: BTreeSet::new(),
             toast: None,
             engine_notice: EngineNotice::default(),
             show_all: false,
             dragging: false,
-            spoken: String::new(),
-            unspoken: Vec::new(),
+            announcement: String::new(),
+            pending_announcements: Vec::new(),
             announced: Vec::new(),
-            speaking: None,
+            announcement_timer: None,
             panels: PolicyPanels::default(),
             room: NodeRef::default(),
             watched: None,
-            _listeners: outside::listen(&act).into_iter().chain(shelf::save_when_hidden(ctx.link())).collect(),
+            _listeners: window_events::listen(&act)
+                .into_iter()
+                .chain(saved_runs::save_when_hidden(ctx.link()))
+                .collect(),
             act,
         };
-        if let Some((text, is_error)) = told {
+        if let Some(Notice { text, is_error }) = notice {
             page.notify(text, is_error);
         }
         if let Some(run) = unreadable {
@@ -307,7 +311,7 @@ impl Component for Playground {
         } else if fragment.is_empty() && asked().is_some() {
             page.later(Act::Course(CourseAct::Map));
         }
-        page.arm();
+        page.request_frame();
         page
     }
 
@@ -328,7 +332,7 @@ impl Component for Playground {
         if is_frame && !render {
             // Most frames only move the messages.
             self.paint();
-            self.arm();
+            self.request_frame();
             return false;
         }
         self.measure();
@@ -338,7 +342,7 @@ impl Component for Playground {
         self.update_flags();
         self.update_panels();
         self.schedule_indexing();
-        self.arm();
+        self.request_frame();
         render
     }
 
@@ -361,14 +365,14 @@ impl Component for Playground {
             return page;
         }
         names::set(self.session().names());
-        let calm = &self.scene.calm;
+        let for_panes = &self.scene.for_panes;
         let act = &self.act;
         let scenario = self.session().scenario();
         let choices = self.attempts.choices(scenario);
         let locks = self.locked();
         names::shown(html! {
             <div class="page">
-                <div key="header" class={classes!("top", self.parked.is_some().then_some("in-exercise"))}>
+                <div key="header" class={classes!("top", self.suspended.is_some().then_some("in-exercise"))}>
                 <Header key="header" scenario={scenario.clone()} seed={self.session().seed()} theme={theme::shown()} in_course={self.course.is_some()}
                     undo={self.runs.undo_label().map(str::to_owned)} redo={self.runs.redo_label().map(str::to_owned)} act={act.clone()} />
                 { self.view_steps() }
@@ -379,14 +383,14 @@ impl Component for Playground {
                     if let Some(exercise) = self.view_exercise() {
                         { exercise }
                     } else if let Some(story) = &self.texts.story {
-                    <Story key="story" scenario={story.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
+                    <Story key="story" scenario={story.clone()} view={for_panes.clone()} hint={self.scene.hint.clone()}
                         choices={choices.clone()} answered={self.attempts.answered()} act={act.clone()} />
                     } else {
                         <h1 key="title" class="visually-hidden">{ scenario.title() }</h1>
                     }
                     <section key="center" class={classes!("center", self.dragging.then_some("dragging"))} aria-label="Stage">
                         if let (None, Some(story)) = (&self.course, &self.texts.story) {
-                        <CompactStory key="nudge" scenario={story.clone()} view={calm.clone()} hint={self.scene.hint.clone()}
+                        <CompactStory key="nudge" scenario={story.clone()} view={for_panes.clone()} hint={self.scene.hint.clone()}
                             {choices} answered={self.attempts.answered()} act={act.clone()} />
                         }
                         if self.view_asked_history().is_none() { { self.view_bar() } }
@@ -412,8 +416,9 @@ impl Component for Playground {
                     if self.panels.is_open {
                         <Drawer key="policy" scenario={scenario.clone()} settings={self.settings_now()} allowed={self.allowed()} act={act.clone()} />
                     } else {
-                    <Panes key="panes" tab={self.tab} wanted={WantedCopies::of(self.session(), calm)} backups={crate::panes::backups::Backups::of(self.session())} view={calm.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()} failures={self.failures(calm)}
-                        audit={self.inquiry.as_ref().map(|inquiry| inquiry.shown.clone())} event={self.pinned_details()}
+                    <Panes key="panes" tab={self.tab} wanted={WantedCopies::of(self.session(), for_panes)} backups={crate::panes::backups::Backups::of(self.session())}
+                        applied_twice={crate::panes::ledger::applied_twice(self.session(), for_panes)} view={for_panes.clone()} start={self.session().start()} figures={self.figures.clone()} broken={self.broken.clone()} selected={self.inspected} lines={self.lines.1.clone()} failures={self.failures(for_panes)}
+                        audit={self.audit_run.as_ref().map(|audit_run| audit_run.shown.clone())} event={self.pinned_details()}
                         moment={self.moments.shown.clone()} {locks} act={act.clone()} />
                     }
                 </main>
@@ -424,7 +429,7 @@ impl Component for Playground {
                         track={self.timeline.track.clone()} flags={self.flags.shown.clone()} tree={self.tree.clone()} outcome={self.outcome()} shown={self.shown()} act={act.clone()} />
                     <Log key="log" lines={self.timeline.lines.clone()} start={self.session().start()} all={self.show_all} playing={self.playing} act={act.clone()} />
                 </footer>
-                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
+                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.announcement }</div>
                 <div key="dialogs">{ self.dialog() }</div>
             </div>
         })
@@ -492,9 +497,9 @@ impl Playground {
         let Some(dialog) = &self.dialog else { return Html::default() };
         let act = &self.act;
         match dialog {
-            Dialog::Help => dialogs::help::draw(Some(&self.scene.still), act),
+            Dialog::Help => dialogs::help::draw(Some(&self.scene.last_changed), act),
             Dialog::Partition => {
-                html! { <PartitionDialog key="partition" view={self.scene.still.clone()} act={act.clone()} /> }
+                html! { <PartitionDialog key="partition" view={self.scene.last_changed.clone()} act={act.clone()} /> }
             }
             Dialog::History(source) => {
                 html! { <dialogs::history::HistoryDialog key="history" source={source.clone()} act={act.clone()} /> }
@@ -512,10 +517,10 @@ impl Playground {
             }
             Dialog::Command => {
                 let given = self.session().commands().len() as u64;
-                html! { <CommandDialog key="command" view={self.scene.still.clone()} scenario={self.session().scenario().clone()} {given} locks={self.locked()} act={act.clone()} /> }
+                html! { <CommandDialog key="command" view={self.scene.last_changed.clone()} scenario={self.session().scenario().clone()} {given} locks={self.locked()} act={act.clone()} /> }
             }
             Dialog::Write(draft) => {
-                let view = self.scene.still.clone();
+                let view = self.scene.last_changed.clone();
                 let opened = if draft.known {
                     Opened::write(draft.name.clone(), draft.text.clone(), &view)
                 } else {
@@ -525,7 +530,7 @@ impl Playground {
                 html! { <FileDialog key="write" title={format!("Write a file{writer}")} {opened} client={draft.client} {view} act={act.clone()} /> }
             }
             Dialog::Copy(server, file) => {
-                let view = self.scene.still.clone();
+                let view = self.scene.last_changed.clone();
                 let title = format!("{} on {server}", visible(self.session().file_name(*file)));
                 let opened = Opened::copy(self.session(), &view, *server, *file);
                 html! { <FileDialog key="copy" {title} {opened} {view} act={act.clone()} /> }

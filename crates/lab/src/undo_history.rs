@@ -7,7 +7,7 @@ use replicarium_session::{Branches, Session};
 /// The replay blocks the page, so a longer run gets no undo steps.
 const EVENTS_LIMIT: usize = 100_000;
 
-/// The same run, with an undo step for each action. None unless it comes from the front page.
+/// Rebuilds a run with an undo step for each action. Returns `None` unless the run comes from the front page.
 pub(crate) fn rebuilt(session: &Session, name: &str) -> Option<Branches> {
     let has_future = session.given() < session.commands().len();
     if !is_free_play(session.scenario()) || has_future || session.events().len() > EVENTS_LIMIT {

@@ -17,7 +17,6 @@ use replicarium_session::{ChaosTally, Session};
 use yew::prelude::*;
 
 use crate::act::Tab;
-use crate::broken::ViolationView;
 use crate::card::CompactStory;
 use crate::compare::clock::{Clock, Lanes};
 use crate::compare::table::Outcomes;
@@ -35,6 +34,7 @@ use crate::policy::protocol;
 use crate::stage::ripple::Steps;
 use crate::time::timeline::Timeline;
 use crate::time::track::{self, Scale};
+use crate::violations::ViolationView;
 use crate::{dialogs, pieces, spacetime};
 
 /// How many moments of each run are rendered.
@@ -104,7 +104,7 @@ fn moment(session: &Session) -> Vec<String> {
     let act = Callback::noop();
     let start = session.start();
     let figures = Shared::new(Figures::of(session, &view));
-    let broken = Shared::new(ViolationView::news(session, &[]).unwrap_or_default());
+    let broken = Shared::new(ViolationView::updated(session, &[]).unwrap_or_default());
     let failures: Vec<_> =
         view.operations.iter().filter_map(|one| Some((one.id, session.failure(one.id)?.clone()))).collect();
     let tabs = [Tab::Ledger, Tab::Figures, Tab::Client].map(|tab| (tab, None));

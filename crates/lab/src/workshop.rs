@@ -1,4 +1,4 @@
-//! What the workshop's worker calls: `static/workshop/worker.js`. Results are JSON, and errors are sentences.
+//! The functions that `static/workshop/worker.js` calls. Results are JSON, and errors are sentences.
 
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ impl WorkshopExercise {
         Ok(Self { exercise: Exercise::parse(file, source).map_err(text)?, grading: None })
     }
 
-    /// What the page shows of it.
+    /// The exercise as the page shows it, in JSON.
     pub fn description(&self) -> String {
         let Exercise { title, text, hints, criteria, scenario, .. } = &self.exercise;
         let check = |one: &Criterion| json!({ "title": one.title, "maximum": one.points, "already": one.already });
@@ -133,11 +133,11 @@ pub fn workshop_source(link: &str) -> Result<Option<String>, String> {
 pub fn workshop_repeat(link: &str, source: &str) -> Result<String, String> {
     let found = Session::from_link(link).map_err(text)?;
     let original = found.scenario();
-    // Other code takes other times, so the last requests get the time to end. The steps told of the old code.
+    // Changed code has different timing, so the last requests get time to finish. The steps described the old code.
     let patience = original.settings.clients.iter().map(|client| client.time_out).max().unwrap_or_default();
     let until = format!("\"{} us\"", (original.until + patience + patience).as_micros());
-    let told = "\"The faults and requests of an earlier find, with other code.\"";
-    let changes = [("until", until.as_str()), ("step", "[]"), ("expect", "[]"), ("story", told), ("teaches", told)];
+    let story = "\"The faults and requests of an earlier find, with other code.\"";
+    let changes = [("until", until.as_str()), ("step", "[]"), ("expect", "[]"), ("story", story), ("teaches", story)];
     let mut overrides = code_overrides(source);
     overrides.extend(changes.map(|(key, value)| Override { key: key.to_owned(), value: value.to_owned() }));
     let scenario = Scenario::parse_with(&original.file_name(), &original.source, &overrides).map_err(text)?;

@@ -98,7 +98,7 @@ impl Action {
         }
     }
 
-    /// The same for a running site that can be taken offline.
+    /// The label and the action of the button on a running site that can be taken offline.
     pub(crate) fn of_site_button(site: ServerId, view: &View) -> (&'static str, Self) {
         let mut links = view.links.iter().filter(|link| [link.first, link.second].contains(&site.into()));
         let is_cut =
@@ -138,7 +138,7 @@ impl Action {
         Some(Self::Drop(servers.next()?, servers.next()?, None))
     }
 
-    /// The merge that is due, if the last operation was a read that returned siblings.
+    /// The merge to offer, if the last operation was a read that returned siblings.
     pub(crate) fn merge(session: &Session, view: &View) -> Option<Self> {
         let read = view.operations.last().filter(|operation| operation.kind == OperationKind::Read)?;
         (session.siblings(read.id).len() > 1).then(|| Self::Merge(read.client, read.name.to_string()))
@@ -156,13 +156,16 @@ impl Action {
         }
     }
 
-    /// The command that it stands for, in a run that is now as `view` shows it.
+    /// The command for this action, given the run's current `view`.
     #[must_use]
     pub fn command(self, session: &Session, view: &View) -> Command {
         let featured = featured(session, view).map(|featured| session.file_name(featured.file).to_owned());
         // Peers are about what becomes of one file.
         let featured = featured.or_else(|| {
-            Some(view.ledger.rows.last().filter(|_| session.description().has(Property::AnyMemberServes))?.name.clone())
+            if !session.description().has(Property::AnyMemberServes) {
+                return None;
+            }
+            Some(view.ledger.rows.last()?.name.clone())
         });
         let placement = session.scenario().files.iter().map(|(.., placement)| *placement);
         let placement = placement.into_iter().find(|one| matches!(one, Placement::Ring { .. }));
@@ -173,7 +176,7 @@ impl Action {
         match self {
             Self::Write | Self::Read if is_service(view) => Command::Call { service: view.services[0].name.clone() },
             Self::Write => {
-                let known = newest_text_file(view).filter(|_| view.ledger.rows.len() >= FILES_LIMIT);
+                let known = if view.ledger.rows.len() >= FILES_LIMIT { newest_text_file(view) } else { None };
                 let file = featured.or(known).or_else(|| unstored_file(view)).unwrap_or_else(|| new_file(view));
                 Command::Write {
                     file,

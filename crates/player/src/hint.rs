@@ -15,7 +15,7 @@ use crate::story::{Beat, caption, short_name};
 pub struct Hint {
     /// A few sentences.
     pub text: String,
-    /// The label and the command of a button, where one click does what they suggest.
+    /// The label and the command of a button, if one click can follow the hint.
     pub button: Option<(String, Command)>,
 }
 

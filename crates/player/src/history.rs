@@ -11,14 +11,22 @@ use crate::story::client_name;
 /// More bars than this leave no room for their labels on a phone.
 const BARS_LIMIT: usize = 7;
 
+/// A history is judged again when any of these changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct HistoryState {
+    last_operation: Option<u64>,
+    open_operations: usize,
+    commands: usize,
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct HistoryPanel {
     /// None before the first operation.
     pub(crate) picture: Option<Picture>,
     /// What the policy promised, if the history is not linearizable.
     pub(crate) promise: Option<String>,
-    /// The last operation and how many are open, when it was judged.
-    state: (Option<u64>, usize, usize),
+    /// The state of the history when it was judged.
+    state: HistoryState,
 }
 
 /// The type of [`HistoryPanel::of`]. A run calls it through this, so that it can be downloaded on demand.
@@ -28,7 +36,11 @@ impl HistoryPanel {
     /// The panel for all that was run so far. It stays as it is while the visitor looks at the past.
     pub(crate) fn of(session: &Session, view: &View, before: Option<Self>) -> Self {
         let open = view.operations.iter().filter(|operation| operation.ended.is_none()).count();
-        let state = (view.operations.last().map(|operation| operation.id.0), open, session.commands().len());
+        let state = HistoryState {
+            last_operation: view.operations.last().map(|operation| operation.id.0),
+            open_operations: open,
+            commands: session.commands().len(),
+        };
         let is_past = session.now() < session.end();
         if let Some(before) = before.filter(|before| is_past || before.state == state) {
             return before;

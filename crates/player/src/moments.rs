@@ -41,7 +41,8 @@ pub fn moments(session: &Session, until: Time) -> Vec<Moment> {
         let is_beat = narrator.number() != number;
         if is_beat || sentence.is_some() {
             let is_quiet = is_beat && *narrator.beat() == Beat::Summary;
-            moments.push(Moment { at: session.now(), sentence: sentence.filter(|_| !is_beat), is_quiet });
+            let sentence = if is_beat { None } else { sentence };
+            moments.push(Moment { at: session.now(), sentence, is_quiet });
         }
     }
     moments

@@ -75,7 +75,7 @@ pub(crate) enum Captions {
 pub(crate) struct Options {
     pub(crate) source: Source,
     pub(crate) buttons: Vec<Button>,
-    /// Whether nobody chose the buttons, so that they may suit the protocol.
+    /// Whether the author left the buttons at their default, which depends on the protocol.
     pub(crate) has_usual_buttons: bool,
     pub(crate) captions: Captions,
     /// Whether the clients' history is shown below the stage.
@@ -156,7 +156,11 @@ impl Options {
             requires_steps: step.is_some(),
             plays_steps: switch("autoplay", loops)?,
             loops,
-            source: source((get("scenario"), get("link"), toml), number("variation")?, number("seed")?)?,
+            source: source(
+                Sources { slug: get("scenario"), link: get("link"), toml },
+                number("variation")?,
+                number("seed")?,
+            )?,
             buttons,
             has_usual_buttons: get("buttons").is_none(),
             captions: match get("caption") {
@@ -232,7 +236,7 @@ part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
     diagrams: diagrams::ALL,
 }));
 
-/// Whoever opens a link or names a built-in scenario loads this part first.
+/// The part that reads stories. It must be loaded before a link or a built-in scenario is opened.
 fn loaded_stories() -> Result<Stories, String> {
     STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
 }
@@ -254,10 +258,16 @@ pub(crate) fn varied(scenario: &Scenario, variation: Option<usize>, seed: u64) -
     Ok(Source::Scenario(Arc::new(varied), seed))
 }
 
-type Sources<'a> = (Option<&'a str>, Option<&'a str>, Option<&'a str>);
+/// The attributes that can give a figure its run. Exactly one must be set.
+#[derive(Clone, Copy)]
+struct Sources<'a> {
+    slug: Option<&'a str>,
+    link: Option<&'a str>,
+    toml: Option<&'a str>,
+}
 
 fn source(sources: Sources<'_>, variation: Option<u64>, seed: Option<u64>) -> Result<Source, String> {
-    let scenario = match sources {
+    let scenario = match (sources.slug, sources.link, sources.toml) {
         (Some(slug), None, None) => (loaded_stories()?.built_in)(slug)?,
         (None, None, Some(toml)) => Arc::new(
             Scenario::parse("figure.toml", toml).map_err(|error| format!("The scenario can't be used: {error}"))?,
@@ -269,7 +279,7 @@ fn source(sources: Sources<'_>, variation: Option<u64>, seed: Option<u64>) -> Re
         (None, Some(link), None) => {
             let fragment = link.rsplit('#').next().unwrap_or(link);
             return match fragment.strip_prefix("/example/") {
-                Some(slug) => source((Some(slug), None, None), None, None),
+                Some(slug) => source(Sources { slug: Some(slug), link: None, toml: None }, None, None),
                 None => {
                     Ok(Source::Link(fragment.trim_start_matches("/view/").trim_end_matches(TABLE_SUFFIX).to_owned()))
                 }

@@ -5,9 +5,9 @@ use replicarium_engine::world::{MessageKind, MessageView};
 
 /// How long a message takes on screen, in milliseconds.
 const FLIGHT_MS: f64 = 1_300.0;
-/// The same for background traffic that has gone on for a while.
+/// The time on screen of a background message, once such traffic has lasted a while.
 const FASTEST_FLIGHT_MS: f64 = 180.0;
-/// The same for a heartbeat.
+/// The time on screen of a heartbeat.
 const HEARTBEAT_FLIGHT_MS: f64 = 400.0;
 /// The rate doubles in this time while messages travel, and while none does.
 const DOUBLING_MS: f64 = 700.0;
@@ -91,8 +91,10 @@ fn limit(PaceInput { now, messages, unread_ms, is_following, shows_heartbeats, .
             whole / flight_ms
         }
     });
-    let heartbeats = messages.iter().filter(|_| shows_heartbeats);
+    if !shows_heartbeats {
+        return rates.reduce(f64::min);
+    }
     let of_heartbeats =
-        heartbeats.map(|message| milliseconds(message.arrives.since(message.sent)) / HEARTBEAT_FLIGHT_MS);
+        messages.iter().map(|message| milliseconds(message.arrives.since(message.sent)) / HEARTBEAT_FLIGHT_MS);
     rates.reduce(f64::min).or_else(|| of_heartbeats.reduce(f64::min))
 }

@@ -41,7 +41,7 @@ pub(crate) fn with_reader<T>(table: T) -> T {
     table
 }
 
-/// The same, with the protocols that the first download lacks: all but primary–replica.
+/// Adds the reader to a part, and the protocols that the first download lacks: all but primary–replica.
 pub(crate) fn with_protocols<T>(table: T) -> T {
     replicarium_engine::replication::load_protocols();
     with_reader(table)

@@ -8,7 +8,7 @@ use replicarium_scenario::{Override, Scenario, ScenarioError};
 pub(crate) struct Selector {
     pub(crate) id: &'static str,
     pub(crate) label: &'static str,
-    /// Each with its text.
+    /// The label and the settings of each option.
     pub(crate) options: Vec<(String, Vec<Override>)>,
     pub(crate) chosen: usize,
 }

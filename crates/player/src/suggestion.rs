@@ -142,10 +142,10 @@ impl Guide<'_> {
     fn variation(&self) -> Option<Suggestion> {
         let scenario = self.run.session().scenario();
         let is_left = scenario.variation.unwrap_or(0) < scenario.tries.len();
-        self.press(Button::Variations, "Try a variation under “What if”.").filter(|_| is_left)
+        if is_left { self.press(Button::Variations, "Try a variation under “What if”.") } else { None }
     }
 
-    /// The way back for a lost file that a backup has, unless a restore has followed the visitor's last fault.
+    /// Suggests restoring a lost file from a backup, unless a restore has followed the visitor's last fault.
     fn restore(&self) -> Option<Suggestion> {
         let session = self.run.session();
         let view = self.run.view();
@@ -171,7 +171,7 @@ impl Guide<'_> {
         }
     }
 
-    /// The way out of a cluster that can't recover by itself.
+    /// Suggests how to revive a cluster that can't recover by itself.
     fn revive(&self) -> Option<Suggestion> {
         let stopped = self.run.view().servers.iter().find_map(|server| match server.status {
             ServerStatus::Crashed => Some((Action::Restart(server.id), format!("Restart {}.", server.id))),
@@ -192,7 +192,8 @@ impl Guide<'_> {
         if run.narrator().is_following() || (reading.is_none() && !run.is_over()) {
             return None;
         }
-        let own_file = self.press(Button::Picture, "Try it with a file of your own.").filter(|_| session.given() == 0);
+        let own_file =
+            if session.given() == 0 { self.press(Button::Picture, "Try it with a file of your own.") } else { None };
         let is_whole = self.running().count() == run.view().servers.len();
         match reading {
             Some(Reading::Decoded { .. }) if is_whole => own_file.or_else(|| self.fail("does the file survive?")),
@@ -208,7 +209,10 @@ impl Guide<'_> {
     fn for_sites(&self) -> Option<Suggestion> {
         let session = self.run.session();
         let view = self.run.view();
-        let site = self.running().next().map(|server| server.id).filter(|_| !self.run.narrator().is_following())?;
+        if self.run.narrator().is_following() {
+            return None;
+        }
+        let site = self.running().next().map(|server| server.id)?;
         let differ = view.ledger.rows.iter().any(|row| live_copies(row, view).len() < self.running().count());
         let is_cut = view.links.iter().any(|link| link.cut);
         let offer = |action, text: &str| self.offer(Button::Offline, NextPress::Act(action), text);
@@ -218,8 +222,11 @@ impl Guide<'_> {
                 self.offer(Button::Read, NextPress::Act(Action::Read), "Read the file to merge its siblings.")
             }
             None if !is_cut => {
-                offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides."))
-                    .filter(|_| self.run.is_over() && view.servers.len() > 1)
+                if self.run.is_over() && view.servers.len() > 1 {
+                    offer(Action::Disconnect(site), &format!("Take {site} offline, and edit on both sides."))
+                } else {
+                    None
+                }
             }
             None if differ => offer(Action::Heal, "Click another copy to edit it, or reconnect."),
             None => offer(Action::Heal, "Click a copy to edit it at that site."),
@@ -230,25 +237,30 @@ impl Guide<'_> {
         let session = self.run.session();
         let last = session.commands()[..session.given()].last();
         let is_unread = last.is_some_and(|timed| !matches!(timed.command, Command::Read { .. }));
-        self.offer(Button::Read, NextPress::Act(Action::Read), "Read the file: what does the client get?")
-            .filter(|_| is_unread)
-            .or_else(|| self.variation().filter(|_| last.is_none()))
-            .or_else(|| self.press(Button::Settings, "Change N, W or R."))
+        let first_choice = if is_unread {
+            self.offer(Button::Read, NextPress::Act(Action::Read), "Read the file: what does the client get?")
+        } else if last.is_none() {
+            self.variation()
+        } else {
+            None
+        };
+        first_choice.or_else(|| self.press(Button::Settings, "Change N, W or R."))
     }
 
-    /// The way back to the opening's update that waits for an ack, if an early failure has cut it short.
+    /// Suggests replaying the opening, if an early failure hid the update that waits for an ack.
     fn missed_ack(&self) -> Option<Suggestion> {
         if self.run.session().scenario().slug != OPENING || self.run.narrator().has_shown_awaited_ack() {
             None
         } else if self.running().count() > 1 {
             self.write_twice()
-        } else {
+        } else if self.run.view().servers.len() < SERVERS_LIMIT {
             self.offer(
                 Button::Add,
                 NextPress::Act(Action::AddServer),
                 "Add a server, so that the primary has a replica.",
             )
-            .filter(|_| self.run.view().servers.len() < SERVERS_LIMIT)
+        } else {
+            None
         }
     }
 
@@ -270,17 +282,30 @@ impl Guide<'_> {
         let is_first_fault = !given[..last_fault].iter().any(|timed| timed.command.is_fault());
         let can_add = view.servers.len() < SERVERS_LIMIT && self.run.scene().topology != Topology::Pair;
         let is_short = self.running().count() < session.scenario().settings.servers.len();
-        let write = self.write("Write a file: does the cluster still work?");
-        let add =
-            self.offer(Button::Add, NextPress::Act(Action::AddServer), "Add a server to replace the one that failed.");
-        let picture = self.press(Button::Picture, "Drop a picture of your own on the page.");
+        let has_written = given[last_fault..].iter().any(|timed| is_request(&timed.command));
+        let write = if is_first_fault && !has_written {
+            self.write("Write a file: does the cluster still work?")
+        } else {
+            None
+        };
+        let add = if is_first_fault && is_short && can_add {
+            self.offer(Button::Add, NextPress::Act(Action::AddServer), "Add a server to replace the one that failed.")
+        } else {
+            None
+        };
+        let picture = if is_first_fault && !has_picture && !is_service(view) {
+            self.press(Button::Picture, "Drop a picture of your own on the page.")
+        } else {
+            None
+        };
         let has_forced = given.iter().any(|timed| matches!(timed.command, Command::ForceTimeout { .. }));
-        let timeout = self.press(Button::Timeout, "Click a follower to make its timer expire.").filter(|_| !has_forced);
+        let timeout =
+            if has_forced { None } else { self.press(Button::Timeout, "Click a follower to make its timer expire.") };
         self.missed_ack()
-            .or(write.filter(|_| is_first_fault && !given[last_fault..].iter().any(|timed| is_request(&timed.command))))
+            .or(write)
             .or(timeout)
-            .or(add.filter(|_| is_first_fault && is_short && can_add))
-            .or(picture.filter(|_| is_first_fault && !has_picture && !is_service(view)))
+            .or(add)
+            .or(picture)
             .or_else(|| {
                 self.fail(if self.running().count() == 1 {
                     "what is left then?"

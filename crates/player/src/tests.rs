@@ -167,7 +167,8 @@ fn every_example_ends_and_each_of_its_captions_stays_long_enough_to_be_read() {
             );
             if visit.run.caption().topic != topic {
                 assert!(visit.seconds - since >= 1.2, "{}:\n{}", scenario.slug, visit.transcript());
-                (topic, since) = (visit.run.caption().topic, visit.seconds);
+                topic = visit.run.caption().topic;
+                since = visit.seconds;
             }
         }
         for (_, text) in &visit.captions {

@@ -1,4 +1,4 @@
-//! A reader's way through the steps of a story: a scenario's own, or those that lead up to a grade.
+//! Moves a run through the steps of a story: a scenario's own, or those that lead up to a grade.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::run::Run;
 use crate::story::{Caption, Topic, in_plain_words};
 
 /// The time to look at the picture, beyond that to read the caption.
-const LOOKING_MS: f64 = 1_500.0;
+const VIEWING_MS: f64 = 1_500.0;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Phase {
@@ -25,7 +25,7 @@ enum Phase {
 /// One moment of a story.
 pub struct Step {
     at: Span,
-    /// The narrator has the word if there is none.
+    /// The step's own caption. Without one, the narrator's is shown.
     pub(crate) caption: Option<Caption>,
     highlight: Vec<Highlight>,
     variation: Option<usize>,
@@ -57,7 +57,7 @@ pub struct Walkthrough {
 pub fn steps_of(session: &Session) -> Result<Vec<Step>, String> {
     let mut steps = Vec::new();
     for (number, (step, result)) in (1..).zip(session.steps().iter().zip(session.check_steps())) {
-        let Some(at) = result.at.filter(|_| result.fulfilment == Fulfilment::Met) else {
+        let (Fulfilment::Met, Some(at)) = (result.fulfilment, result.at) else {
             return Err(format!("Step {number} of the story does not hold. {}", result.problems.join(" ")));
         };
         steps.push(Step {
@@ -83,8 +83,8 @@ impl Walkthrough {
         }))
     }
 
-    /// The same story as one that a search has made: in the stage's words, and after a step with this text that shows
-    /// the cluster just before.
+    /// Adapts a story that a search wrote: it uses the stage's words, and starts with an `opening` step that shows the
+    /// cluster beforehand.
     pub(crate) fn of_search(mut self, opening: &str) -> Self {
         let view = self.untouched.view();
         for caption in self.steps.iter_mut().filter_map(|step| step.caption.as_mut()) {
@@ -117,10 +117,10 @@ impl Walkthrough {
 
     /// A variation to offer at the end, preferably a new one: its number, its title, and whether a step has shown it.
     pub(crate) fn variation(&self) -> Option<(usize, &str, bool)> {
-        let is_told = |number: usize| self.steps().iter().any(|step| step.variation == Some(number));
+        let is_in_story = |number: usize| self.steps().iter().any(|step| step.variation == Some(number));
         let all = (1..).zip(&self.untouched.scenario().tries);
-        all.min_by_key(|(number, _)| is_told(*number))
-            .map(|(number, tried)| (number, tried.title.as_str(), is_told(number)))
+        all.min_by_key(|(number, _)| is_in_story(*number))
+            .map(|(number, tried)| (number, tried.title.as_str(), is_in_story(number)))
     }
 
     /// The index of the step that is shown, that the run moves to, or that the reader left.
@@ -143,10 +143,10 @@ impl Walkthrough {
         matches!(self.phase, Phase::Shown(_)) && self.index + 1 == self.steps.len()
     }
 
-    /// The step's text. It is true only of the step's moment, so there is none on the way there.
+    /// The step's text. It is true only at the step's moment, so it is `None` while the run moves there.
     #[must_use]
     pub fn caption(&self) -> Option<Caption> {
-        self.steps[self.index].caption.clone().filter(|_| matches!(self.phase, Phase::Shown(_)))
+        if matches!(self.phase, Phase::Shown(_)) { self.steps[self.index].caption.clone() } else { None }
     }
 
     /// Goes to a step, or to the last one if there are fewer. If `is_animated`, the run plays to the following step.
@@ -189,7 +189,7 @@ impl Walkthrough {
         }
     }
 
-    /// Lets so many milliseconds of the wall clock pass. Returns whether the step has been shown long enough to go on.
+    /// Advances by one frame. Returns whether the step has been shown long enough to continue.
     pub fn tick(&mut self, run: &mut Run, frame_ms: f64) -> bool {
         match self.phase {
             Phase::Moving => {
@@ -201,7 +201,7 @@ impl Walkthrough {
             }
             Phase::Shown(shown_ms) => {
                 self.phase = Phase::Shown(shown_ms + frame_ms);
-                self.caption().is_some_and(|caption| shown_ms >= caption.reading_ms() + LOOKING_MS)
+                self.caption().is_some_and(|caption| shown_ms >= caption.reading_ms() + VIEWING_MS)
             }
             Phase::Left => false,
         }

@@ -9,11 +9,11 @@ use crate::words::shortened;
 
 /// The most characters of a message's label.
 pub(crate) const LABEL_CHARACTERS: usize = 18;
-/// So much of a file's beginning decides whether it is a text.
+/// The number of leading bytes that decide whether a file is a text.
 const SHORT_BYTES: usize = 500;
 const SHORT_CHARACTERS: usize = 60;
 
-/// The beginning of a text, on one line. A short one that is corrupt keeps what is left of it.
+/// The beginning of a text, on one line. A short corrupt text keeps its readable part.
 #[must_use]
 pub fn short_text(content: &Content) -> Option<String> {
     let all = content.bytes();
@@ -50,8 +50,8 @@ pub(crate) fn edit_label(edit: &Edit) -> String {
 /// A write as its edit if `as_edit`, or else as so many characters of its text, in quotes.
 #[must_use]
 pub fn change_label(session: &Session, write: OperationId, as_edit: bool, characters: usize) -> Option<String> {
-    match session.edit_of(write).filter(|_| as_edit) {
-        Some(edit) => Some(edit_label(edit)),
-        None => Some(format!("“{}”", shortened(&short_text(session.written_by(write)?)?, characters))),
+    match session.edit_of(write) {
+        Some(edit) if as_edit => Some(edit_label(edit)),
+        _ => Some(format!("“{}”", shortened(&short_text(session.written_by(write)?)?, characters))),
     }
 }

@@ -3,7 +3,7 @@
 use replicarium_engine::sim::Time;
 use replicarium_engine::world::{MessageKind, MessageView};
 
-use crate::geometry::{Point, Way};
+use crate::geometry::{Point, Route};
 
 /// The distance from a server to the centre of a departing message. Heartbeats start closer.
 const CLEARANCE: f64 = 12.0;
@@ -27,7 +27,7 @@ impl Flight {
     /// The message's position on its path at this time. With reduced motion it rests, an update past the midpoint so that
     /// two sites' updates don't meet.
     #[must_use]
-    pub fn of(message: &MessageView, way: &Way, now: Time, reduced_motion: bool) -> Self {
+    pub fn of(message: &MessageView, route: &Route, now: Time, reduced_motion: bool) -> Self {
         let share = |from: Time, moment: Time| {
             let whole = message.arrives.since(from).as_micros();
             if whole == 0 { 1.0 } else { ratio(moment.since(from).as_micros().min(whole), whole) }
@@ -35,8 +35,8 @@ impl Flight {
         let rest = if message.kind == MessageKind::Update { 0.8 } else { 0.5 };
         let progress = if reduced_motion { rest } else { share(message.sent, message.lost.unwrap_or(now).min(now)) };
         let clearance = if message.kind == MessageKind::Heartbeat { HEARTBEAT_CLEARANCE } else { CLEARANCE };
-        let margin = (clearance / way.length().max(1.0)).min(0.3);
-        let (at, angle) = in_lane(way, margin + progress * (1.0 - 2.0 * margin));
+        let margin = (clearance / route.length().max(1.0)).min(0.3);
+        let (at, angle) = in_lane(route, margin + progress * (1.0 - 2.0 * margin));
         Self { at, angle, dying: message.lost.map(|lost| share(lost, now)), doomed: message.doomed }
     }
 
@@ -49,8 +49,8 @@ impl Flight {
 }
 
 /// The point and the heading at a fraction of a path, offset into the lane for its direction.
-pub(crate) fn in_lane(way: &Way, share: f64) -> (Point, f64) {
-    let (place, heading) = way.place(share);
+pub(crate) fn in_lane(route: &Route, share: f64) -> (Point, f64) {
+    let (place, heading) = route.place(share);
     (Point { x: place.x - heading.y * LANE, y: place.y + heading.x * LANE }, heading.y.atan2(heading.x))
 }
 

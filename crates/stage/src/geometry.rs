@@ -1,11 +1,11 @@
 //! The stage's geometry: points, rectangles and paths.
 
-mod way;
+mod route;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-pub use way::{CORNERS_LIMIT, Way};
+pub use route::{CORNERS_LIMIT, Route};
 use yew::AttrValue;
 
 /// A point of the stage.

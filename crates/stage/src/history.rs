@@ -37,7 +37,7 @@ fn bar(bar: &Bar, is_judged: bool, select: Option<&Callback<u64>>) -> Html {
     let percent = |share: f32| format!("{:.2}%", share * 100.0);
     let top = |offset: usize| (bar.lane * LANE + offset).to_string();
     let is_blamed = is_judged && bar.blamed;
-    let point = bar.point.filter(|_| is_judged);
+    let point = if is_judged { bar.point } else { None };
     let time = bar.time;
     let status = match bar.status {
         Status::Failed => Some("failed"),

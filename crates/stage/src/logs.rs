@@ -27,11 +27,20 @@ pub enum Cell {
         term: u64,
         /// Whether some server knows that it is committed.
         is_committed: bool,
-        /// What it does.
+        /// A description of the entry.
         label: String,
-        /// The same in a word or two: its text, or the number of voters.
+        /// The entry in a word or two: its text, or the number of voters.
         summary: String,
     },
+}
+
+/// A candidate's votes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Votes {
+    /// The votes granted so far.
+    pub granted: usize,
+    /// The votes needed to win.
+    pub needed: usize,
 }
 
 /// One server.
@@ -46,12 +55,12 @@ pub struct Row {
     /// Its current term.
     pub term: u64,
     /// The votes that it has and needs, while it asks for them.
-    pub votes: Option<(usize, usize)>,
+    pub votes: Option<Votes>,
     /// Whether it believes that it is the leader.
     pub is_leader: bool,
     /// Whether it has an election timer that can be made to expire.
     pub can_time_out: bool,
-    /// From [`Logs::first_index`] on.
+    /// The entries, starting at [`Logs::first_index`].
     pub cells: Vec<Cell>,
 }
 
@@ -119,7 +128,8 @@ impl Logs {
                 name: names.label(server.id),
                 state: names.apply(state(server)),
                 term: server.term.0,
-                votes: (is_up && is_asking).then_some((server.votes.len(), server.votes_needed)),
+                votes: (is_up && is_asking)
+                    .then_some(Votes { granted: server.votes.len(), needed: server.votes_needed }),
                 is_leader: is_up && server.role == Some(ConsensusRole::Leader),
                 can_time_out: is_up && server.timer.is_some(),
                 cells: (first_index..=last).map(|index| cell(view, server, index, session)).collect(),

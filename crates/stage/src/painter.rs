@@ -9,14 +9,14 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 
 use crate::flight::{Flight, in_lane, ratio};
 use crate::flows::{self, Flow};
-use crate::geometry::{Point, Rect, Way};
+use crate::geometry::{Point, Rect, Route};
 use crate::hue::hue_index;
 use crate::shapes::{Palette, burst, shape};
 use crate::sprites::Sprites;
 
 /// With more messages than this their labels would cover each other.
 pub(crate) const LABELS_LIMIT: usize = 40;
-/// With more messages than this each is drawn smaller, by little at a time.
+/// Above this number of messages, their symbols gradually shrink.
 const ROOMY: u32 = 48;
 /// The smallest size of a symbol, relative to its usual one.
 const SIZE_MIN: f64 = 0.6;
@@ -39,8 +39,8 @@ pub trait Surface {
     /// How big the stage is.
     fn extent(&self) -> Extent;
 
-    /// The way of a message; none if one of its ends isn't drawn.
-    fn way(&self, from: NodeId, to: NodeId) -> Option<Way>;
+    /// The route of a message, or `None` if one of its ends isn't drawn.
+    fn route(&self, from: NodeId, to: NodeId) -> Option<Route>;
 
     /// Whether a label may cover this area.
     fn has_room(&self, label: &Rect) -> bool;
@@ -54,7 +54,7 @@ pub trait Surface {
     }
 }
 
-/// What is asked of the browser once for each canvas and theme.
+/// The browser's drawing state, cached for each canvas and theme.
 struct Target {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
@@ -102,7 +102,7 @@ impl Painter {
             return;
         }
         let Some(target) = &self.target else { return };
-        let length = |from, to| surface.way(from, to).map_or(f64::MAX, |way| way.length());
+        let length = |from, to| surface.route(from, to).map_or(f64::MAX, |route| route.length());
         self.flows = flows::busy(messages, &self.flows, length);
         let single: Vec<&MessageView> =
             messages.iter().filter(|message| !self.flows.iter().any(|flow| flow.covers(message))).collect();
@@ -111,15 +111,15 @@ impl Painter {
         let mut labels = Vec::new();
         for flow in &self.flows {
             let first = &messages[flow.first];
-            if let Some(way) = surface.way(flow.from, flow.to) {
-                labels.push((target.flow(&way, first, now, size), Cow::Owned(flow.label())));
+            if let Some(route) = surface.route(flow.from, flow.to) {
+                labels.push((target.flow(&route, first, now, size), Cow::Owned(flow.label())));
             }
         }
         // Heartbeats first, so that data is drawn over them.
         let is_heartbeat = |message: &&&MessageView| message.kind == MessageKind::Heartbeat;
         for message in single.iter().filter(is_heartbeat).chain(single.iter().filter(|one| !is_heartbeat(one))) {
-            let Some(way) = surface.way(message.from, message.to) else { continue };
-            let flight = Flight::of(message, &way, now, target.reduced_motion);
+            let Some(route) = surface.route(message.from, message.to) else { continue };
+            let flight = Flight::of(message, &route, now, target.reduced_motion);
             let is_copied = flight.dying.is_none()
                 && scale <= 3.5
                 && self.sprites.put(&target.context, &target.palette, message, &flight, (scale, size)).is_some();
@@ -192,16 +192,16 @@ impl Target {
     }
 
     /// Draws dashes that move along a lane, and one symbol on them; returns where that is.
-    fn flow(&self, way: &Way, first: &MessageView, now: Time, size: f64) -> Flight {
+    fn flow(&self, route: &Route, first: &MessageView, now: Time, size: f64) -> Flight {
         let context = &self.context;
-        let length = way.length().max(1.0);
+        let length = route.length().max(1.0);
         // The phase follows the clock alone, so that it doesn't jump when the oldest message arrives.
         let phase = if self.reduced_motion { 0.0 } else { ratio(now.as_micros() % 4_000, 4_000) * DASH_PITCH };
         context.begin_path();
         let mut along = phase;
         while along + DASH_PITCH / 2.0 < length {
-            let (start, _) = in_lane(way, along / length);
-            let (end, _) = in_lane(way, (along + DASH_PITCH / 2.0) / length);
+            let (start, _) = in_lane(route, along / length);
+            let (end, _) = in_lane(route, (along + DASH_PITCH / 2.0) / length);
             context.move_to(start.x, start.y);
             context.line_to(end.x, end.y);
             along += DASH_PITCH;
@@ -211,7 +211,7 @@ impl Target {
         context.set_line_width(4.0);
         context.stroke();
         // Past the middle, so that the symbols of the two directions don't meet.
-        let (at, angle) = in_lane(way, 0.64);
+        let (at, angle) = in_lane(route, 0.64);
         let flight = Flight { at, angle, dying: None, doomed: first.doomed };
         self.symbol(first, &flight, size);
         flight

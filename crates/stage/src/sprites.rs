@@ -18,8 +18,14 @@ const HALF_SIDE: f64 = 14.0;
 /// The number of directions in which an arrow can point.
 const DIRECTIONS: f64 = 48.0;
 
-/// A message's kind, its file's hue, whether it will be lost, and its direction.
-type SpriteKey = (MessageKind, Option<usize>, bool, u8);
+/// Everything that a symbol's appearance depends on.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct SpriteKey {
+    kind: MessageKind,
+    hue: Option<usize>,
+    doomed: bool,
+    direction: u8,
+}
 
 /// The symbols as immutable bitmaps. A canvas as the source would be copied on every draw.
 #[derive(Default)]
@@ -49,7 +55,7 @@ impl Sprites {
         } else {
             0
         };
-        let key: SpriteKey = (message.kind, message.file.map(hue_index), flight.doomed, direction);
+        let key = SpriteKey { kind: message.kind, hue: message.file.map(hue_index), doomed: flight.doomed, direction };
         let sprite = self.drawn.entry(key).or_insert_with(|| sprite(palette, key, scale)).as_ref()?;
         let half = HALF_SIDE * size;
         let x = flight.at.x - half;
@@ -59,7 +65,7 @@ impl Sprites {
     }
 }
 
-fn sprite(palette: &Palette, (kind, hue, doomed, direction): SpriteKey, scale: f64) -> Option<ImageBitmap> {
+fn sprite(palette: &Palette, SpriteKey { kind, hue, doomed, direction }: SpriteKey, scale: f64) -> Option<ImageBitmap> {
     let canvas = web_sys::window()?.document()?.create_element("canvas").ok()?.dyn_into::<HtmlCanvasElement>().ok()?;
     // A sprite is some tens of pixels wide.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]

@@ -63,13 +63,13 @@ pub fn short_name(name: &str) -> String {
 
 /// The beginning of a text, in at most so many characters.
 #[must_use]
-pub fn shortened(text: &str, most: usize) -> String {
-    if text.chars().count() <= most { text.to_owned() } else { text.chars().take(most - 1).chain(['…']).collect() }
+pub fn shortened(text: &str, limit: usize) -> String {
+    if text.chars().count() <= limit { text.to_owned() } else { text.chars().take(limit - 1).chain(['…']).collect() }
 }
 
-/// "S1", "S1 and S2", "S1, S2 and S3"; more than `most` are counted as `plural`.
-pub fn list<T: Display>(items: &[T], most: usize, plural: &str) -> String {
-    if items.len() > most.max(1) { format!("{} {plural}", items.len()) } else { listed(items) }
+/// "S1", "S1 and S2", "S1, S2 and S3"; more than `limit` are counted as `plural`.
+pub fn list<T: Display>(items: &[T], limit: usize, plural: &str) -> String {
+    if items.len() > limit.max(1) { format!("{} {plural}", items.len()) } else { listed(items) }
 }
 
 /// "5.80 s". The width stays the same while the time runs.

@@ -3,6 +3,8 @@
 use replicarium_course::Course;
 use replicarium_session::Session;
 
+use crate::act::load_error::LoadError;
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Source {
     BuiltIn,
@@ -71,9 +73,9 @@ pub(crate) enum CourseAct {
     /// Shows the map.
     Map,
     /// The result of fetching the map.
-    MapLoaded(Box<(Source, Result<Course, String>)>),
+    MapLoaded(Box<(Source, Result<Course, LoadError>)>),
     /// The result of fetching an exercise's text.
-    TextLoaded(String, Result<String, String>),
+    TextLoaded(String, Result<String, LoadError>),
     /// Downloads the stored progress that can't be read.
     DownloadUnreadable,
     DeleteUnreadable,

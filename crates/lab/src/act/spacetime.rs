@@ -51,7 +51,7 @@ pub(crate) enum SpaceTimeAct {
     /// Switches to the diagram, or back.
     ToggleView,
     /// Continues the diagram's look-ahead.
-    Look,
+    LookAhead,
     Hover(Option<EventId>),
     Pin(Option<EventId>),
     /// Deselects the event and shows the current time.

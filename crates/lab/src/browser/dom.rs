@@ -91,9 +91,10 @@ fn may_focus() -> bool {
 
 /// Moves the focus to the first element that matches a selector.
 pub(crate) fn focus(selector: &str) {
-    let found = find(selector).filter(|_| may_focus());
     // An SVG element is not an `HtmlElement`, but it has `focus` too, and the call is dispatched by name.
-    if let Some(element) = found {
+    if let Some(element) = find(selector)
+        && may_focus()
+    {
         element.unchecked_into::<HtmlElement>().focus().ok();
     }
 }
@@ -116,14 +117,14 @@ pub(crate) fn show_later(element: yew::NodeRef) {
 }
 
 /// The most event loop turns to wait for an element that should get the focus.
-const TURNS_TO_APPEAR: u32 = 100;
+const POLLS_TO_APPEAR: u32 = 100;
 
 /// The most turns to wait for a render. Yew defers part of a slow render to a later turn.
-const TURNS_TO_DRAW: u32 = 3;
+const POLLS_TO_DRAW: u32 = 3;
 
 /// Waits until a condition holds, for at most this many event loop turns.
-async fn turns(most: u32, condition: impl Fn() -> bool) {
-    for _ in 0..most {
+async fn poll_until(max: u32, condition: impl Fn() -> bool) {
+    for _ in 0..max {
         TimeoutFuture::new(0).await;
         if condition() {
             return;
@@ -134,7 +135,7 @@ async fn turns(most: u32, condition: impl Fn() -> bool) {
 /// Focuses the first element that matches a selector, once it exists.
 pub(crate) fn focus_later(selector: String) {
     spawn_local(async move {
-        turns(TURNS_TO_APPEAR, || exists(&selector)).await;
+        poll_until(POLLS_TO_APPEAR, || exists(&selector)).await;
         focus(&selector);
     });
 }
@@ -142,7 +143,7 @@ pub(crate) fn focus_later(selector: String) {
 /// Restores the focus to an element after the next render, or to the first match of `otherwise` if it is gone.
 pub(crate) fn focus_back_later(element: Option<Element>, otherwise: &'static str) {
     spawn_local(async move {
-        turns(TURNS_TO_DRAW, || false).await;
+        poll_until(POLLS_TO_DRAW, || false).await;
         match element.filter(|element| element.is_connected() && element.tag_name() != "BODY") {
             Some(element) if may_focus() => {
                 element.unchecked_into::<HtmlElement>().focus().ok();
@@ -157,8 +158,10 @@ pub(crate) fn focus_back_later(element: Option<Element>, otherwise: &'static str
 pub(crate) fn focus_if_lost(selector: &'static str) {
     spawn_local(async move {
         let is_lost = || focused().is_none_or(|element| element.tag_name() == "BODY");
-        turns(TURNS_TO_DRAW, is_lost).await;
-        if let Some(element) = find(selector).filter(|_| is_lost()) {
+        poll_until(POLLS_TO_DRAW, is_lost).await;
+        if is_lost()
+            && let Some(element) = find(selector)
+        {
             focus_in_place(element);
         }
     });
@@ -176,7 +179,7 @@ pub(crate) fn focus_in_place(element: Element) {
 /// Focuses the first element that matches a selector, and scrolls it to the top so that what follows is visible too.
 pub(crate) fn focus_and_scroll_later(selector: &'static str) {
     spawn_local(async move {
-        turns(TURNS_TO_APPEAR, || exists(selector)).await;
+        poll_until(POLLS_TO_APPEAR, || exists(selector)).await;
         focus(selector);
         if let Some(element) = find(selector) {
             element.scroll_into_view();

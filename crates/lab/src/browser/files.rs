@@ -13,7 +13,7 @@ pub(crate) const FILE_BYTES_LIMIT: u64 = 4 * 1024 * 1024;
 
 /// How a file can be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Look {
+pub(crate) enum PreviewKind {
     Image,
     Text,
     Bytes,
@@ -35,14 +35,14 @@ pub(crate) fn media_type(name: &str) -> &'static str {
     }
 }
 
-pub(crate) fn look(name: &str, content: &Content) -> Look {
+pub(crate) fn preview_kind(name: &str, content: &Content) -> PreviewKind {
     let media = media_type(name);
     if media.starts_with("image/") {
-        Look::Image
+        PreviewKind::Image
     } else if media != "application/pdf" && std::str::from_utf8(content.bytes()).is_ok() {
-        Look::Text
+        PreviewKind::Text
     } else {
-        Look::Bytes
+        PreviewKind::Bytes
     }
 }
 
@@ -111,8 +111,8 @@ mod tests {
 
     #[test]
     fn the_preview_kind_depends_on_name_and_content() {
-        assert_eq!(look("a.png", &Content::new(b"x")), Look::Image);
-        assert_eq!(look("notes", &Content::new(b"hello")), Look::Text);
-        assert_eq!(look("notes.txt", &Content::new(&[0xff, 0xfe])), Look::Bytes);
+        assert_eq!(preview_kind("a.png", &Content::new(b"x")), PreviewKind::Image);
+        assert_eq!(preview_kind("notes", &Content::new(b"hello")), PreviewKind::Text);
+        assert_eq!(preview_kind("notes.txt", &Content::new(&[0xff, 0xfe])), PreviewKind::Bytes);
     }
 }

@@ -12,8 +12,8 @@ pub(crate) fn grow_ahead() {
     let before_bytes = size_bytes();
     make_room(FREE_BYTES);
     if size_bytes() > before_bytes {
-        let [least, most] = STEPS_BYTES;
-        make_room((before_bytes / 2).clamp(least, most));
+        let [min, max] = STEPS_BYTES;
+        make_room((before_bytes / 2).clamp(min, max));
     }
 }
 

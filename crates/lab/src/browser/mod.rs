@@ -3,12 +3,12 @@
 pub(crate) mod crash;
 pub(crate) mod dismiss;
 pub(crate) mod dom;
+pub(crate) mod embedding;
 pub(crate) mod files;
 pub(crate) mod folder;
 pub(crate) mod history;
 pub(crate) mod memory;
-pub(crate) mod outlet;
-pub(crate) mod shelf;
+pub(crate) mod saved_runs;
 pub(crate) mod slice;
 pub(crate) mod tab;
 pub(crate) mod theme;

@@ -6,7 +6,7 @@ use replicarium_engine::sim::Span;
 use crate::browser::dom;
 
 const RUN: &str = "replicarium-run";
-const LOOK: &str = "replicarium-look";
+const VIEW_SETTINGS: &str = "replicarium-look";
 const RUNS: &str = "replicarium-runs";
 const WATCHED: &str = "replicarium-watched";
 /// The largest run to keep in session storage, whose quota is a few megabytes.
@@ -50,13 +50,13 @@ pub(crate) fn remember_watched(clock: Span) {
 }
 
 /// The view settings, if the fragment is unchanged.
-pub(crate) fn look() -> Option<String> {
-    kept(LOOK)
+pub(crate) fn view_settings() -> Option<String> {
+    kept(VIEW_SETTINGS)
 }
 
 /// Stores the view settings.
-pub(crate) fn remember_view_settings(look: &str) {
-    keep(LOOK, look);
+pub(crate) fn remember_view_settings(view_settings: &str) {
+    keep(VIEW_SETTINGS, view_settings);
 }
 
 fn kept(key: &str) -> Option<String> {
@@ -78,8 +78,9 @@ fn keep(key: &str, text: &str) {
 pub(crate) fn new_id() -> String {
     // Both are non-negative, and the fraction doesn't matter.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-    let time = js_sys::Date::now() as u64;
-    let random = (js_sys::Math::random() * 1e9) as u64;
+    let whole = |number: f64| number as u64;
+    let time = whole(js_sys::Date::now());
+    let random = whole(js_sys::Math::random() * 1e9);
     format!("{time:x}-{random:x}")
 }
 

@@ -64,7 +64,7 @@ impl Attempts {
     }
 
     /// Checks whether the running variation has reached its result. Returns the message to announce, once.
-    pub(crate) fn look(&mut self, session: &Session) -> Option<String> {
+    pub(crate) fn record_result(&mut self, session: &Session) -> Option<String> {
         let scenario = session.scenario();
         let number = scenario.variation?;
         let one = scenario.tried()?;
@@ -117,11 +117,11 @@ mod tests {
         let mut session = varied("split-brain", 1);
         let mut attempts = Attempts::new(&session);
         assert!(matches!(attempts.choices(session.scenario())[0].outcome, Some(VariationOutcome::Due(_))));
-        assert_eq!((attempts.look(&session), attempts.answered()), (None, false));
+        assert_eq!((attempts.record_result(&session), attempts.answered()), (None, false));
         session.advance(session.start() + session.scenario().until);
-        let message = attempts.look(&session).expect("it has come");
+        let message = attempts.record_result(&session).expect("it has come");
         assert!(message.starts_with("Turn fencing on: S3 rejects S1's messages"), "{message}");
-        assert_eq!((attempts.look(&session), attempts.answered()), (None, true));
+        assert_eq!((attempts.record_result(&session), attempts.answered()), (None, true));
         let scenario = Scenario::by_slug("split-brain").expect("a built-in scenario");
         attempts.begin(&Session::new(scenario, 61));
         let choices = attempts.choices(scenario);
@@ -150,7 +150,7 @@ mod tests {
             .apply(replicarium_engine::world::Command::Crash { server: replicarium_engine::sim::ServerId(2) })
             .expect("it runs");
         session.advance(session.start() + session.scenario().until);
-        attempts.look(&session);
+        attempts.record_result(&session);
         assert!(matches!(attempts.choices(session.scenario())[0].outcome, Some(VariationOutcome::Missed(_))));
     }
 

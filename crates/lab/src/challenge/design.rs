@@ -16,7 +16,7 @@ pub(super) struct Design {
     pub(super) scenario: Arc<Scenario>,
     /// Its allowed settings.
     pub(super) settings: Vec<Setting>,
-    /// The later choices, as keys and values. One of them may be waiting for another to fit.
+    /// The changes since then, which may become valid only together with a further change.
     pending: Vec<(String, String)>,
     /// Why they can't run.
     pub(super) conflict: Option<String>,
@@ -80,7 +80,7 @@ impl Design {
             // The rules of one protocol mean nothing to another.
             changes.retain(|(other, _)| other != key && !(key == protocol::KEY && other.starts_with("protocol.")));
             let is_original = original.iter().any(|setting| setting.key == *key && setting.now == *value);
-            let setting = self.settings.iter().find(|setting| setting.key == *key).filter(|_| !is_original);
+            let setting = if is_original { None } else { self.settings.iter().find(|setting| setting.key == *key) };
             changes.extend(setting.map(|setting| (key.clone(), control::written(setting, value))));
         }
         let scenario = fit(&exercise.scenario, &changes, &|key| exercise.allowed.allows_setting(key))?.scenario;

@@ -22,7 +22,7 @@ use yew::prelude::*;
 
 use self::design::Design;
 use self::moves::{Choice, Moves, Verb};
-use self::playback::{Playback, Stride};
+use self::playback::{Advance, Playback};
 use self::review::{Review, decisive};
 use self::takeaway::Takeaway;
 use crate::act::Act;
@@ -39,7 +39,7 @@ pub(crate) struct Props {
     pub(crate) attempt: Shared<Session>,
     /// The name to put in submissions.
     pub(crate) name: Option<String>,
-    pub(crate) onward: Option<Entry>,
+    pub(crate) next_exercise: Option<Entry>,
     /// Shown in place of the stage.
     pub(crate) history: Option<Html>,
     /// Changes whenever the page's size or colours may have.
@@ -53,7 +53,7 @@ pub(crate) enum Message {
     Resized,
     /// Does a slice of the reruns that explain a design.
     Explain,
-    Stride(Stride),
+    Advance(Advance),
     Seek(Span),
     /// Gives a verb's command, or asks for its target.
     Verb(Verb),
@@ -71,19 +71,25 @@ pub(crate) enum Message {
     See(String, Span),
 }
 
+/// A verb that is waiting for its targets.
+struct TargetMenu {
+    verb: Verb,
+    picked: Vec<NodeId>,
+}
+
 pub(crate) struct Challenge {
     own: Playback,
     /// Shown in place of the student's own run.
     review: Option<Review>,
     /// The run that an answer supposes, likewise.
-    supposed: Option<Playback>,
+    hypothetical: Option<Playback>,
     design: Design,
     takeaway: Option<Takeaway>,
     /// The next slice of its reruns.
     explaining: Option<Timeout>,
     is_testing: bool,
-    /// The verb that asks for its target, and the nodes picked so far.
-    menu: Option<(Verb, Vec<NodeId>)>,
+    /// The open menu of targets.
+    menu: Option<TargetMenu>,
     /// Replaces the caption until the next action.
     notice: Option<String>,
     stage: EmbeddedStage,
@@ -154,7 +160,8 @@ impl Component for Challenge {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
-        let shown = self.review.as_ref().map(|review| &review.playback).or(self.supposed.as_ref()).unwrap_or(&self.own);
+        let shown =
+            self.review.as_ref().map(|review| &review.playback).or(self.hypothetical.as_ref()).unwrap_or(&self.own);
         self.stage.rendered(&shown.run, &ctx.link().callback(|()| Message::Resized));
     }
 }
@@ -164,7 +171,7 @@ impl Challenge {
         let mut challenge = Self {
             own: Playback::new(&opened.exercise, Session::clone(attempt)),
             review: None,
-            supposed: None,
+            hypothetical: None,
             design: Design::new(&opened.exercise, attempt.scenario()),
             takeaway: None,
             explaining: None,
@@ -185,7 +192,7 @@ impl Challenge {
 
     /// The run on the stage.
     fn shown(&self) -> &Playback {
-        self.review.as_ref().map(|review| &review.playback).or(self.supposed.as_ref()).unwrap_or(&self.own)
+        self.review.as_ref().map(|review| &review.playback).or(self.hypothetical.as_ref()).unwrap_or(&self.own)
     }
 
     /// What the student can do, unless the run is not theirs to change.
@@ -211,30 +218,30 @@ impl Challenge {
                 let frame_ms = self.ticker.frame(at_ms);
                 match &mut self.review {
                     Some(review) => drop(review.story.tick(&mut review.playback.run, frame_ms)),
-                    None => self.supposed.as_mut().unwrap_or(&mut self.own).run.approach(frame_ms),
+                    None => self.hypothetical.as_mut().unwrap_or(&mut self.own).run.approach(frame_ms),
                 }
             }
             Message::Resized => self.stage.measure(),
             Message::Explain => {}
-            Message::Stride(stride) => self.stride(opened, stride),
+            Message::Advance(advance) => self.advance(opened, advance),
             Message::Seek(to) => {
                 let to = to.min(self.end(opened));
-                self.supposed.as_mut().unwrap_or(&mut self.own).seek(to);
+                self.hypothetical.as_mut().unwrap_or(&mut self.own).seek(to);
             }
             Message::Verb(verb) => {
                 self.own.run.arrive();
                 match self.moves(opened).and_then(|moves| moves.only_command(verb)) {
                     Some(command) => self.give(opened, command),
-                    None if self.menu.as_ref().is_some_and(|(open, _)| *open == verb) => self.menu = None,
+                    None if self.menu.as_ref().is_some_and(|menu| menu.verb == verb) => self.menu = None,
                     None => {
-                        self.menu = Some((verb, Vec::new()));
+                        self.menu = Some(TargetMenu { verb, picked: Vec::new() });
                         dom::focus_later("[data-testid='targets'] button".to_owned());
                     }
                 }
             }
             Message::Choose(Choice::Give(command)) => self.give(opened, command),
             Message::Choose(Choice::Pick(node)) => {
-                if let Some((_, picked)) = &mut self.menu {
+                if let Some(TargetMenu { picked, .. }) = &mut self.menu {
                     match picked.iter().position(|other| *other == node) {
                         Some(place) => drop(picked.remove(place)),
                         None => picked.push(node),
@@ -248,10 +255,10 @@ impl Challenge {
                 dom::focus_if_lost("[data-testid='step-next']");
             }
             Message::Change(key, value) => {
-                let says = self.design.settings.iter().find(|setting| setting.key == key).map(|one| one.says.clone());
+                let help = self.design.settings.iter().find(|setting| setting.key == key).map(|one| one.help.clone());
                 if self.design.change(exercise, key, value) {
                     self.restart(opened);
-                    self.notice = says;
+                    self.notice = help;
                 }
             }
             Message::ToggleTest => {
@@ -263,7 +270,8 @@ impl Challenge {
                 dom::focus_later("[data-testid='step-back']".to_owned());
             }
             Message::EndReview => {
-                (self.review, self.supposed) = (None, None);
+                self.review = None;
+                self.hypothetical = None;
                 dom::focus_later("[data-testid='step-body']".to_owned());
             }
             Message::PickNow(question) => {
@@ -277,15 +285,15 @@ impl Challenge {
         }
     }
 
-    fn stride(&mut self, opened: &Opened, stride: Stride) {
+    fn advance(&mut self, opened: &Opened, advance: Advance) {
         if let Some(review) = &mut self.review {
-            return review.turn(stride != Stride::Back);
+            return review.turn(advance != Advance::Back);
         }
         self.own.run.arrive();
         let can_act = self.moves(opened).is_some_and(|moves| !moves.verbs().is_empty());
         let deadline = opened.last_command_at().filter(|last| can_act && self.own.run.clock() < *last);
         let limit = deadline.unwrap_or(self.end(opened));
-        self.supposed.as_mut().unwrap_or(&mut self.own).stride(stride, limit, can_act);
+        self.hypothetical.as_mut().unwrap_or(&mut self.own).advance(advance, limit, can_act);
     }
 
     fn give(&mut self, opened: &Opened, command: Command) {
@@ -305,16 +313,20 @@ impl Challenge {
         let seed = opened.exercise.seed;
         let session =
             last.map_or_else(|| Session::new(scenario, seed), |at| Attempt::run(scenario, seed, &commands).at(at));
-        (self.own, self.review, self.menu) = (Playback::new(&opened.exercise, session), None, None);
+        self.own = Playback::new(&opened.exercise, session);
+        self.review = None;
+        self.menu = None;
     }
 
     /// Shows the moment that decided the grade.
     fn show_result(&mut self, opened: &Opened) {
         self.takeaway = None;
         let Some(grade) = &opened.grade else { return };
-        let passed = opened.last_submission.as_ref().filter(|_| grade.passed);
+        let passed = if grade.passed { opened.last_submission.as_ref() } else { None };
         self.takeaway = passed.and_then(|submission| Takeaway::new(&opened.exercise, submission));
-        (self.review, self.menu, self.notice) = (None, None, None);
+        self.review = None;
+        self.menu = None;
+        self.notice = None;
         let exercise = &opened.exercise;
         if exercise.kind.is_of_questions() {
             let is_wrong = |question: &&Question| opened.verdicts.get(&question.id).is_some_and(|one| !one.is_right);
@@ -349,12 +361,12 @@ impl Challenge {
         let given =
             question.and_then(|one| one.answers.iter().find(|answer| Some(&answer.id) == opened.answers.get(&one.id)));
         let supposes = given.filter(|answer| !answer.overrides.is_empty() || !answer.commands.is_empty());
-        self.supposed = supposes.and_then(|answer| {
+        self.hypothetical = supposes.and_then(|answer| {
             let scenario = exercise.varied(&answer.overrides).ok()?;
             Some(Playback::new(exercise, Attempt::run(&scenario, exercise.seed, &answer.commands).session))
         });
         let at = (at + JUST_AFTER).min(exercise.scenario.until);
-        self.supposed.as_mut().unwrap_or(&mut self.own).seek(at);
+        self.hypothetical.as_mut().unwrap_or(&mut self.own).seek(at);
     }
 
     fn keep_explaining(&mut self, ctx: &Context<Self>) {
@@ -368,14 +380,15 @@ impl Challenge {
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
         self.keep_explaining(ctx);
         let are_hidden = !ctx.props().opened.is_answered();
-        self.supposed.as_mut().unwrap_or(&mut self.own).run.hide_anomalies(are_hidden);
+        self.hypothetical.as_mut().unwrap_or(&mut self.own).run.hide_anomalies(are_hidden);
         if self.shown().run.is_moving() && Ticker::is_motion_reduced() {
             match &mut self.review {
                 Some(review) => review.story.arrive(&mut review.playback.run),
-                None => self.supposed.as_mut().unwrap_or(&mut self.own).run.arrive(),
+                None => self.hypothetical.as_mut().unwrap_or(&mut self.own).run.arrive(),
             }
         }
-        let shown = self.review.as_ref().map(|review| &review.playback).or(self.supposed.as_ref()).unwrap_or(&self.own);
+        let shown =
+            self.review.as_ref().map(|review| &review.playback).or(self.hypothetical.as_ref()).unwrap_or(&self.own);
         self.ticker.keep_going(shown.run.is_moving(), ctx.link().callback(Message::Frame));
         let narration = shown.run.caption().text();
         let is_new = std::mem::replace(&mut self.narration, narration) != self.narration;

@@ -153,7 +153,7 @@ impl Moves<'_> {
         let is_clear =
             matches!(verb.name, "write" | "read" | "delete" | "call" | "heal_all" | "add_server" | "restore")
                 || verb.name.ends_with("_coordinator");
-        commands.pop().filter(|_| is_clear && commands.is_empty())
+        if is_clear && commands.len() == 1 { commands.pop() } else { None }
     }
 
     pub(super) fn targets(&self, verb: Verb, picked: &[NodeId]) -> Targets {
@@ -188,8 +188,8 @@ impl Moves<'_> {
         let view = self.view();
         let servers = view.servers.iter().map(|server| NodeId::Server(server.id));
         let clients = view.clients.iter().map(|client| NodeId::Client(client.id));
-        let coordinators = view.coordinator.nodes.iter().filter(|_| self.playback.run.shows_coordinator());
-        servers.chain(clients).chain(coordinators.map(|node| NodeId::Coordinator(node.id)))
+        let coordinators = if self.playback.run.shows_coordinator() { &view.coordinator.nodes[..] } else { &[] };
+        servers.chain(clients).chain(coordinators.iter().map(|node| NodeId::Coordinator(node.id)))
     }
 
     /// The scenario's own files, or else those that it has written so far.

@@ -8,7 +8,7 @@ use replicarium_session::command_label;
 use yew::prelude::*;
 
 use super::moves::{Choice, Moves, Verb};
-use super::{Challenge, Message, Props, placement, takeaway};
+use super::{Challenge, Message, Props, TargetMenu, placement, takeaway};
 use crate::course::card::{self, button};
 use crate::course::{CourseAct, ask, graded};
 use crate::markdown::markdown;
@@ -16,7 +16,7 @@ use crate::policy::control::Control;
 use crate::policy::rows::{Setting, ZONES};
 use crate::{labels, names};
 
-/// With more settings than this, all but the first few are folded away.
+/// The most settings that are all shown. A longer list is collapsed to its first few.
 const SETTINGS_LIMIT: usize = 6;
 const FIRST_SETTINGS: usize = 3;
 
@@ -39,7 +39,7 @@ impl Panel<'_> {
                     <div key="work" class="challenge-work">{ if exercise.questions.is_empty() { self.work() } else { self.questions() } }</div>
                     <div key="grade">{ self.grade() }</div>
                     <div key="hints">{ card::hints(opened, act) }</div>
-                    { self.way() }
+                    { self.footer() }
                 </div>
             </section>
         })
@@ -111,13 +111,13 @@ impl Panel<'_> {
         let menu = self.challenge.menu.as_ref();
         let verb = |verb: Verb| {
             let is_open =
-                moves.only_command(verb).is_none().then(|| menu.is_some_and(|(open, _)| *open == verb).to_string());
+                moves.only_command(verb).is_none().then(|| menu.is_some_and(|menu| menu.verb == verb).to_string());
             html! {
                 <button key={verb.name} aria-expanded={is_open} data-testid={format!("move-{}", verb.name)}
                     onclick={self.send.reform(move |_| Message::Verb(verb))}>{ verb.label }</button>
             }
         };
-        let targets = menu.map(|(verb, picked)| {
+        let targets = menu.map(|TargetMenu { verb, picked }| {
             let targets = moves.targets(*verb, picked);
             let choice = |(label, choice): (String, Choice)| {
                 let is_pressed = match &choice {
@@ -152,9 +152,14 @@ impl Panel<'_> {
         let limits = exercise.limits;
         let faults = given.iter().filter(|timed| timed.command.is_fault()).count();
         let used = [("Faults", faults, limits.faults), ("Commands", given.len(), limits.commands)];
-        let mut notes: Vec<String> =
-            used.into_iter().filter_map(|(what, used, most)| Some(format!("{what}: {used} of {}.", most?))).collect();
-        notes.retain(|note| exercise.kind != Kind::Build && !note.ends_with("of 0."));
+        let mut notes = Vec::new();
+        for (name, count, limit) in used {
+            if exercise.kind != Kind::Build
+                && let Some(limit @ 1..) = limit
+            {
+                notes.push(format!("{name}: {count} of {limit}."));
+            }
+        }
         notes.extend(limits.time.map(|time| format!("Act by {}.", shown_span(time))));
         if moves.is_testing {
             notes.push("Your test is not submitted.".to_owned());
@@ -183,7 +188,7 @@ impl Panel<'_> {
     }
 
     fn grade(&self) -> Html {
-        let Props { opened, name, onward, act, .. } = self.props;
+        let Props { opened, name, next_exercise, act, .. } = self.props;
         let is_outdated = opened.grade.is_some() && !opened.is_unchanged_since_submission(self.challenge.own.session());
         let exercise = &opened.exercise;
         let takeaway =
@@ -193,13 +198,13 @@ impl Panel<'_> {
                 if is_outdated {
                     <p key="outdated" class="quiet-note" data-testid="outdated">{ "You have changed your attempt since this result." }</p>
                 }
-                <div key="grade">{ graded::draw(opened, name.as_deref(), onward.as_ref(), takeaway, &self.send.reform(Message::Review), act) }</div>
+                <div key="grade">{ graded::draw(opened, name.as_deref(), next_exercise.as_ref(), takeaway, &self.send.reform(Message::Review), act) }</div>
             </div>
         }
     }
 
     /// The main buttons, which stay in sight.
-    fn way(&self) -> Html {
+    fn footer(&self) -> Html {
         let Props { opened, act, .. } = self.props;
         let challenge = self.challenge;
         let exercise = &opened.exercise;

@@ -16,12 +16,12 @@ use crate::policy::rows;
 const FIRST_COMMAND_AT: Span = Span::from_millis(5);
 /// While a student can act, a step lets no more than this time pass.
 const STEP_LIMIT: Span = Span::from_millis(500);
-/// The same for letting the cluster settle.
+/// The longest time that one wait for the cluster to settle may take.
 const WAIT_LIMIT: Span = Span::from_millis(2_000);
 
 /// Where the run goes next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Stride {
+pub(crate) enum Advance {
     Back,
     Next,
     /// To the next moment at which nothing has happened for a while.
@@ -31,9 +31,9 @@ pub(crate) enum Stride {
 /// A run, and the moment at which it stops.
 pub(super) struct Playback {
     pub(super) run: Run,
-    /// The moment that the last stride led to.
+    /// The moment at which the last advance stopped.
     moment: Option<Moment>,
-    /// The time to which the last stride let the cluster settle.
+    /// The time at which the last wait for the cluster to settle ended.
     settled: Option<Time>,
 }
 
@@ -59,36 +59,36 @@ impl Playback {
     /// What became of the student's last action, once the run has settled or the narrator has nothing newer to say.
     pub(super) fn outcome(&self) -> Option<Caption> {
         let is_due = self.settled == Some(self.session().now()) || self.run.caption().topic == Topic::Summary;
-        (is_due && !self.run.is_moving()).then(|| outcome(self.session(), &self.session().view())).flatten()
+        if is_due && !self.run.is_moving() { outcome(self.session(), &self.session().view()) } else { None }
     }
 
     pub(super) fn seek(&mut self, to: Span) {
         self.run.seek(self.session().start() + to);
     }
 
-    /// Takes a stride, but not past `limit`. If the student `can_act`, quiet times pass in parts.
-    pub(super) fn stride(&mut self, stride: Stride, limit: Span, can_act: bool) {
+    /// Advances the run, but not past `limit`. If the student `can_act`, idle periods pass in several parts.
+    pub(super) fn advance(&mut self, advance: Advance, limit: Span, can_act: bool) {
         self.run.arrive();
         let start = self.session().start();
         let now = self.session().now();
-        let until = match stride {
-            Stride::Back => now,
-            Stride::Next if can_act => (now + STEP_LIMIT).min(start + limit),
-            Stride::Settle => (now + WAIT_LIMIT).min(start + limit),
-            Stride::Next => start + limit,
+        let until = match advance {
+            Advance::Back => now,
+            Advance::Next if can_act => (now + STEP_LIMIT).min(start + limit),
+            Advance::Settle => (now + WAIT_LIMIT).min(start + limit),
+            Advance::Next => start + limit,
         };
         let mut all = moments(self.session(), until).into_iter();
         // A moment ends up to a millisecond after its events, which the stage may be showing already.
         let earlier = now - Span::from_millis(1);
         let later = now + Span::from_millis(1);
-        self.moment = match stride {
-            Stride::Back => all.rfind(|moment| moment.at <= earlier),
-            Stride::Next => all.find(|moment| moment.at > later),
-            Stride::Settle => all.find(|moment| moment.at > later && moment.is_quiet),
+        self.moment = match advance {
+            Advance::Back => all.rfind(|moment| moment.at <= earlier),
+            Advance::Next => all.find(|moment| moment.at > later),
+            Advance::Settle => all.find(|moment| moment.at > later && moment.is_quiet),
         };
-        let otherwise = if stride == Stride::Back { start } else { until.max(now) };
+        let otherwise = if advance == Advance::Back { start } else { until.max(now) };
         let target = self.moment.as_ref().map_or(otherwise, |moment| moment.at);
-        self.settled = (stride == Stride::Settle).then_some(target);
+        self.settled = (advance == Advance::Settle).then_some(target);
         self.run.hurry_to(target);
     }
 
@@ -98,7 +98,8 @@ impl Playback {
         if self.run.clock() < FIRST_COMMAND_AT {
             self.seek(FIRST_COMMAND_AT);
         }
-        (self.moment, self.settled) = (None, None);
+        self.moment = None;
+        self.settled = None;
         self.run.apply(command)
     }
 

@@ -1,15 +1,16 @@
-//! The run that decided a grade, told in steps that end at the deciding moment.
+//! The run that decided a grade, shown in steps that end at the deciding moment.
 
 use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submission};
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_player::moments::moments;
+use replicarium_player::story::Tone;
 use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 use replicarium_session::Session;
 
 use super::playback::Playback;
 
-/// Only so many moments before the deciding one are told.
+/// The most steps that are shown before the deciding moment.
 const STEPS_LIMIT: usize = 11;
 
 pub(super) struct Review {
@@ -21,6 +22,8 @@ pub(super) struct Review {
     pub(super) rerun: Option<String>,
     /// What is true at the deciding moment.
     conclusion: String,
+    /// Whether the conclusion is an audit's finding, which names both the fault and its harm.
+    is_audit: bool,
     pub(super) story: Walkthrough,
 }
 
@@ -35,7 +38,7 @@ pub(super) fn decisive<'a>(
     // An attack is judged best by the student's own run.
     let missed = missed.min_by_key(|criterion| exercise.kind == Kind::Break && criterion.changed_settings().is_some());
     let goal = exercise.criteria.iter().filter(|criterion| !criterion.already).max_by_key(|criterion| criterion.points);
-    missed.or(goal.filter(|_| grade.passed && exercise.kind == Kind::Break))
+    if grade.passed && exercise.kind == Kind::Break { missed.or(goal) } else { missed }
 }
 
 impl Review {
@@ -57,19 +60,21 @@ impl Review {
         let session = run.session.clone();
         // The search writes its run as a scenario of its own, with steps.
         let is_found = session.scenario().source != exercise.scenario.source;
-        let told = if is_found { steps_of(&session).unwrap_or_default() } else { Vec::new() };
+        let written_steps = if is_found { steps_of(&session).unwrap_or_default() } else { Vec::new() };
         // The run of an audit has faults of its own, and ends when their harm has shown.
         let is_audited = session.now() != session.start() + session.scenario().until;
-        let deciding = || criterion.delayed_to(run.from).deciding_moment(&session).filter(|_| !is_audited && !is_found);
-        let (conclusion, steps) = if !told.is_empty() {
-            (session.scenario().teaches.clone(), told)
+        let deciding =
+            || if is_audited || is_found { None } else { criterion.delayed_to(run.from).deciding_moment(&session) };
+        let (conclusion, steps) = if !written_steps.is_empty() {
+            (session.scenario().teaches.clone(), written_steps)
         } else if let Some((at, conclusion)) = deciding() {
             (conclusion, narrated(&session, run.from, at))
         } else {
             let end = session.now().since(session.start());
             (found.to_owned(), narrated(&session, run.from, end))
         };
-        Self::new(exercise, session, criterion, false, conclusion, steps)
+        let review = Self::new(exercise, session, criterion, false, conclusion, steps)?;
+        Some(Self { is_audit: is_audited && !is_found, ..review })
     }
 
     fn new(
@@ -82,13 +87,21 @@ impl Review {
     ) -> Option<Self> {
         let mut playback = Playback::new(exercise, session);
         let story = Walkthrough::at_end(&mut playback.run, steps)?;
-        Some(Self { playback, title: of.title.clone(), is_met, rerun: of.changed_settings(), conclusion, story })
+        let rerun = of.changed_settings_in(&exercise.scenario);
+        Some(Self { playback, title: of.title.clone(), is_met, rerun, conclusion, is_audit: false, story })
     }
 
     /// Goes to the next step or to the previous one.
     pub(super) fn turn(&mut self, is_forward: bool) {
         let index = if is_forward { self.story.index() + 1 } else { self.story.index().saturating_sub(1) };
         self.story.go_to(&mut self.playback.run, index, true);
+    }
+
+    /// Whether the narrator's caption would only repeat the harm that the conclusion reports.
+    pub(super) fn is_narration_redundant(&self) -> bool {
+        let outcome = self.playback.outcome();
+        let narration = outcome.as_ref().unwrap_or(self.playback.run.caption());
+        self.is_audit && self.story.caption().is_none() && narration.parts.iter().any(|(tone, _)| *tone == Tone::Bad)
     }
 
     /// The conclusion, while the deciding moment is shown.
@@ -115,7 +128,7 @@ fn last_step(session: &Session, at: Span) -> Step {
             && matches!(event.kind, EventKind::OperationRefused { .. } | EventKind::OperationUnknown { .. })
     };
     let has_command = session.commands().iter().any(|timed| timed.at == time);
-    let failure = session.events().iter().find(is_failure).filter(|_| has_command);
+    let failure = if has_command { session.events().iter().find(is_failure) } else { None };
     let at = Span::from_micros(at.as_micros().saturating_sub(u64::from(failure.is_some())));
     Step::new(at, failure.map(|event| session.sentence(&event)).as_deref())
 }

@@ -25,9 +25,12 @@ fn value(settings: &[Setting], key: &str) -> Option<String> {
 }
 
 impl Takeaway {
-    /// For a design that passes.
+    /// Starts to explain a design that passes. Returns `None` unless the exercise is a build challenge.
     pub(super) fn new(exercise: &Exercise, submission: &Submission) -> Option<Self> {
-        let own = exercise.varied(&submission.overrides).ok().filter(|_| exercise.kind == Kind::Build)?;
+        if exercise.kind != Kind::Build {
+            return None;
+        }
+        let own = exercise.varied(&submission.overrides).ok()?;
         Some(Self {
             ablation: Ablation::new(exercise, submission),
             original: settings(exercise, &exercise.scenario),
@@ -64,7 +67,8 @@ impl Takeaway {
     /// Each setting in which the author's design differs. `None` if that design is not known.
     pub(super) fn differences(&self) -> Option<Vec<String>> {
         let difference = |authors: &Setting| {
-            let (value, own) = (label_of(authors, &authors.now), value(&self.own, &authors.key)?);
+            let own = value(&self.own, &authors.key)?;
+            let value = label_of(authors, &authors.now);
             (value != own).then(|| format!("{}: {value} (yours: {own})", authors.label))
         };
         Some(self.authors.as_ref()?.iter().filter_map(difference).collect())

@@ -8,7 +8,7 @@ use replicarium_stage::scene::{Detail, Scene};
 
 use super::design::Design;
 use super::moves::{Choice, Moves};
-use super::playback::{Playback, Stride};
+use super::playback::{Advance, Playback};
 use super::review::{Review, decisive};
 use super::takeaway::Takeaway;
 use crate::course::state::Opened;
@@ -38,13 +38,13 @@ fn played(exercise: &Exercise, script: &[&str]) -> Playback {
     let limit = exercise.limits.time.unwrap_or(exercise.scenario.until);
     for line in script {
         if *line == "settle" {
-            playback.stride(Stride::Settle, limit, true);
+            playback.advance(Advance::Settle, limit, true);
             playback.run.arrive();
         } else if let Some(words) = line.strip_prefix("next: ") {
             let mut seen = Vec::new();
             while !seen.last().is_some_and(|last: &String| last.contains(words)) {
                 assert!(seen.len() < 12, "{}: {line}: {seen:#?}", exercise.id);
-                playback.stride(Stride::Next, limit, true);
+                playback.advance(Advance::Next, limit, true);
                 playback.run.arrive();
                 seen.push(caption(&playback));
             }

@@ -5,7 +5,7 @@ use replicarium_player::view::caption;
 use yew::prelude::*;
 
 use super::moves::Choice;
-use super::playback::Stride;
+use super::playback::Advance;
 use super::review::Review;
 use super::{Challenge, Message, Props};
 use crate::course::slider;
@@ -30,7 +30,7 @@ impl Challenge {
                 <div class="challenge-time">
                     { match &self.review {
                         Some(review) => steps(review, send),
-                        None => self.strides(opened, send),
+                        None => self.time_controls(opened, send),
                     } }
                 </div>
             </section>
@@ -47,16 +47,19 @@ impl Challenge {
             let class = if review.is_met { "good" } else { "bad" };
             let own = review.story.caption().map(|caption| caption.text());
             return match review.conclusion() {
-                Some(conclusion) => {
-                    html! { <>{ narration(own.as_deref()) }{ " " }<b {class} data-testid="conclusion">{ text(conclusion) }</b></> }
-                }
+                Some(conclusion) => html! {
+                    <>
+                        if !review.is_narration_redundant() { { narration(own.as_deref()) }{ " " } }
+                        <b {class} data-testid="conclusion">{ text(conclusion) }</b>
+                    </>
+                },
                 None => narration(own.as_deref()),
             };
         }
         if let Some(notice) = &self.notice {
             return text(notice);
         }
-        if self.supposed.is_some() {
+        if self.hypothetical.is_some() {
             return html! { <><b>{ "This is the run that your answer supposes. " }</b>{ narration(shown.sentence()) }</> };
         }
         if shown.run.clock() == Span::ZERO {
@@ -65,7 +68,7 @@ impl Challenge {
         narration(shown.sentence())
     }
 
-    fn strides(&self, opened: &Opened, send: &Callback<Message>) -> Html {
+    fn time_controls(&self, opened: &Opened, send: &Callback<Message>) -> Html {
         let can_act = self.moves(opened).is_some();
         if !can_act && !opened.exercise.kind.is_of_questions() && self.own.session().commands().is_empty() {
             return Html::default();
@@ -76,11 +79,11 @@ impl Challenge {
         html! {
             <>
                 <div class="stepper">
-                    { stride("← Back", "step-back", "", Stride::Back, now > Span::ZERO, send) }
-                    { stride("Next moment →", "step-next", if now < end { "next" } else { "" }, Stride::Next, now < end, send) }
-                    if can_act { { stride("Let it settle", "step-settle", "", Stride::Settle, now < end, send) } }
+                    { step_button("← Back", "step-back", "", Advance::Back, now > Span::ZERO, send) }
+                    { step_button("Next moment →", "step-next", if now < end { "next" } else { "" }, Advance::Next, now < end, send) }
+                    if can_act { { step_button("Let it settle", "step-settle", "", Advance::Settle, now < end, send) } }
                     if is_held { <span class="quiet-note">{ opened.pause_reason() }</span> }
-                    if self.supposed.is_some() {
+                    if self.hypothetical.is_some() {
                         <button data-testid="aside-end" onclick={send.reform(|_| Message::EndReview)}>{ "Back to the real run" }</button>
                     }
                 </div>
@@ -100,9 +103,9 @@ fn steps(review: &Review, send: &Callback<Message>) -> Html {
     html! {
         <>
             <div class="stepper" data-testid="review" data-step={number.to_string()} data-met={review.is_met.to_string()}>
-                { stride("← Back", "step-back", "", Stride::Back, number > 1, send) }
+                { step_button("← Back", "step-back", "", Advance::Back, number > 1, send) }
                 <span class="step-count">{ format!("Step {number} of {count}") }</span>
-                { stride("Next →", "step-next", if number < count { "next" } else { "" }, Stride::Next, number < count, send) }
+                { step_button("Next →", "step-next", if number < count { "next" } else { "" }, Advance::Next, number < count, send) }
             </div>
             <p class="quiet-note" data-testid="aside">
                 { format!("{run} {} “{}”", if review.is_met { "meets" } else { "misses" }, review.title) }
@@ -112,14 +115,14 @@ fn steps(review: &Review, send: &Callback<Message>) -> Html {
 }
 
 /// The button stays when it can't be used, so that it keeps the focus.
-fn stride(
+fn step_button(
     label: &str,
     test: &'static str,
     class: &'static str,
-    to: Stride,
+    to: Advance,
     is_possible: bool,
     send: &Callback<Message>,
 ) -> Html {
-    let onclick = is_possible.then(|| send.reform(move |_| Message::Stride(to)));
+    let onclick = is_possible.then(|| send.reform(move |_| Message::Advance(to)));
     html! { <button {class} data-testid={test} aria-disabled={(!is_possible).to_string()} {onclick}>{ label }</button> }
 }

@@ -30,14 +30,11 @@ impl Summary {
         for contrast in &mut setup.different {
             let key = contrast.key.as_str();
             let has_label = key != protocol::KEY && !key.contains('[');
-            let label = scenarios.iter().filter(|_| has_label).find_map(|scenario| rows::label(scenario, key));
+            let label = if has_label { scenarios.iter().find_map(|scenario| rows::label(scenario, key)) } else { None };
             contrast.key = label.unwrap_or_else(|| {
-                let names = scenarios.map(|scenario| labels::setting_name(scenario, key));
+                let name = scenarios.iter().find_map(|scenario| labels::entry_setting_name(scenario, key));
                 let plain = |key: &str| key.replace(['.', '_', '['], " ").replace(']', "");
-                names
-                    .into_iter()
-                    .find(|name| name.contains(" of "))
-                    .unwrap_or_else(|| plain(key.trim_end_matches(".name")))
+                name.unwrap_or_else(|| plain(key.trim_end_matches(".name")))
             });
             if !names.contains(&contrast.key) {
                 names.push(contrast.key.clone());

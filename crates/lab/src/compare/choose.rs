@@ -27,7 +27,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Line(String),
     Scenario(String),
     Submit,
@@ -47,7 +47,7 @@ impl Choose {
 }
 
 impl Component for Choose {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
@@ -63,17 +63,17 @@ impl Component for Choose {
         Self { line, scenario, error: None, field: NodeRef::default() }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Line(line) => {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Line(line) => {
                 self.line = line;
                 self.error = None;
             }
-            Msg::Scenario(slug) => {
+            Message::Scenario(slug) => {
                 self.scenario.clone_from(&slug);
                 Self::send(ctx.props(), Pick::Scenario(slug));
             }
-            Msg::Submit => match changed(&ctx.props().scenario, &self.line) {
+            Message::Submit => match changed(&ctx.props().scenario, &self.line) {
                 Ok(_) => Self::send(ctx.props(), Pick::Setting(self.line.trim().to_owned())),
                 Err(error) => {
                     self.error = Some(error);
@@ -90,15 +90,15 @@ impl Component for Choose {
         let Props { side, pick, scenario, here, branches, act } = ctx.props();
         let oninput = ctx.link().callback(|event: InputEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
-            Msg::Line(field.value())
+            Message::Line(field.value())
         });
         let onsubmit = ctx.link().callback(|event: SubmitEvent| {
             event.prevent_default();
-            Msg::Submit
+            Message::Submit
         });
         let onchange = ctx.link().callback(|event: Event| {
             let field: HtmlSelectElement = event.target_unchecked_into();
-            Msg::Scenario(field.value())
+            Message::Scenario(field.value())
         });
         let option = |key: String, name: String, note: &str, own: Pick| {
             let is_chosen = own == *pick;
@@ -134,11 +134,11 @@ impl Component for Choose {
                     <form key="form" {onsubmit}>
                         <label><span class="visually-hidden">{ "Setting" }</span>
                             <input ref={self.field.clone()} type="text" value={self.line.clone()} {oninput} spellcheck="false" autocapitalize="off"
-                                data-testid="pick-setting" aria-invalid={self.error.is_some().then_some("true")} aria-describedby={self.error.is_some().then_some("choose-complaint")} />
+                                data-testid="pick-setting" aria-invalid={self.error.is_some().then_some("true")} aria-describedby={self.error.is_some().then_some("choose-error")} />
                         </label>
                         <button class="primary" data-testid="pick-setting-go">{ "Use it" }</button>
                         if let Some(error) = &self.error {
-                            <p key="complaint" id="choose-complaint" class="complaint" role="alert" data-testid="choose-complaint">{ error }</p>
+                            <p key="error-message" id="choose-error" class="error-message" role="alert" data-testid="choose-error">{ error }</p>
                         }
                     </form>
                     <h3 key="other">{ "Another scenario with the same seed" }</h3>

@@ -17,7 +17,7 @@ use crate::time::transport::{back_and_play, icon, speeds};
 const MARKS_LIMIT: usize = 240;
 /// The minimum width of a band with an epoch label, in percent of the track.
 const LABELLED_PERCENT: f64 = 8.0;
-/// The same on a phone, where a label is also hidden if it would overlap a mark.
+/// The space that a label needs on a phone, where it is also hidden if it would overlap a mark.
 const CROWDED_PERCENT: f64 = 17.0;
 
 /// The kinds of mark, in the order of the legend.

@@ -82,7 +82,7 @@ pub(crate) struct ComparisonState {
     opening: Option<Opening>,
     /// `None` until both runs are open.
     pub(crate) arena: Option<OpenedRuns>,
-    pub(crate) complaint: Option<String>,
+    pub(crate) error_message: Option<String>,
     pub(crate) choosing: Option<Side>,
     pub(crate) playing: bool,
     pub(crate) speed: usize,
@@ -108,7 +108,7 @@ impl ComparisonState {
             opened: [None, None],
             opening: None,
             arena: None,
-            complaint: None,
+            error_message: None,
             choosing: None,
             playing: false,
             speed: DEFAULT_SPEED,
@@ -163,7 +163,7 @@ impl ComparisonState {
         self.opened = [None, None];
         self.opening = None;
         self.arena = None;
-        self.complaint = None;
+        self.error_message = None;
         self.playing = false;
         self.hovered = None;
         self.moment = None;
@@ -171,7 +171,7 @@ impl ComparisonState {
 
     /// Opens one run or advances both for one time slice. Returns whether there is more to do.
     pub(crate) fn slice(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
-        if self.complaint.is_some() {
+        if self.error_message.is_some() {
             return false;
         }
         if self.arena.is_none() {
@@ -231,7 +231,7 @@ impl ComparisonState {
         if let Some(place) = self.opened.iter().position(Option::is_none) {
             match self.open(&self.picks[place].clone(), has_time) {
                 Ok(opened) => self.opened[place] = opened,
-                Err(complaint) => self.complaint = Some(complaint),
+                Err(error_message) => self.error_message = Some(error_message),
             }
             return;
         }
@@ -427,7 +427,10 @@ pub(crate) fn changed(scenario: &Scenario, line: &str) -> Result<Scenario, Strin
         return fit::fit(scenario, &[(key, value)], &|_| true).map(|fitted| fitted.scenario);
     }
     protocol::set(scenario, &key, &value).map_err(|error| {
-        let meant = nearest_setting(line).filter(|_| !key.contains(['.', '[']));
-        meant.map_or_else(|| format!("{error}."), |meant| format!("{key} is not a setting. Did you mean {meant}?"))
+        let suggestion = if key.contains(['.', '[']) { None } else { nearest_setting(line) };
+        suggestion.map_or_else(
+            || format!("{error}."),
+            |suggestion| format!("{key} is not a setting. Did you mean {suggestion}?"),
+        )
     })
 }

@@ -65,9 +65,8 @@ pub(crate) fn Outcomes(props: &Props) -> Html {
 
 /// The rows that differ, those with a winner first, and the rows that don't. A row that applies to neither run is left out.
 fn arrange(rows: &[OutcomeRow]) -> (Vec<&OutcomeRow>, Vec<&OutcomeRow>) {
-    let applies = |measure: Measure| !matches!(measure, Measure::Missing | Measure::Of(_, 0));
     let (mut different, same): (Vec<_>, Vec<_>) =
-        rows.iter().filter(|row| applies(row.a) || applies(row.b)).partition(|row| differs(row));
+        rows.iter().filter(|row| row.is_shown()).partition(|row| row.differs());
     different.sort_by_key(|row| match row.judgement {
         Judgement::Better | Judgement::Worse => 0,
         Judgement::Same => 1,
@@ -76,15 +75,10 @@ fn arrange(rows: &[OutcomeRow]) -> (Vec<&OutcomeRow>, Vec<&OutcomeRow>) {
     (different, same)
 }
 
-/// Counts can differ although neither is better. Times and sizes that are judged the same differ by noise only.
-fn differs(row: &OutcomeRow) -> bool {
-    row.judgement != Judgement::Same || (matches!(row.a, Measure::Count(_) | Measure::Of(..)) && row.a != row.b)
-}
-
 /// B − A, where that means something: shares of unequal totals can't be subtracted.
 fn delta(row: &OutcomeRow) -> Option<String> {
     let has_unequal_totals = matches!((row.a, row.b), (Measure::Of(_, a), Measure::Of(_, b)) if a != b);
-    (differs(row) && !has_unequal_totals && row.a.delta(row.b).is_some()).then(|| row.delta_shown())
+    (row.differs() && !has_unequal_totals && row.a.delta(row.b).is_some()).then(|| row.delta_shown())
 }
 
 fn row(row: &OutcomeRow) -> Html {

@@ -1,4 +1,4 @@
-//! The same run with another number of copies from the start, for a file whose copies can't change.
+//! Repeats a run with another number of copies from the start, for a file whose copies can't change.
 
 use std::sync::Arc;
 

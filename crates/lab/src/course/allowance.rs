@@ -13,7 +13,7 @@ pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
     let exercise = &opened.exercise;
     let commands: Vec<String> = exercise.allowed.commands.iter().map(|name| name.replace('_', " ")).collect();
     let settings = settings(exercise);
-    let most = most(exercise);
+    let limits = limits(exercise);
     html! {
         <p key="allowed" class="quiet-note allowance" data-testid="allowance">
             if !commands.is_empty() {
@@ -27,8 +27,8 @@ pub(super) fn draw(opened: &Opened, act: &Callback<Act>) -> Html {
                 }) }
                 { ". " }
             }
-            if !most.is_empty() {
-                { format!("At most {}. ", most.join(", ")) }
+            if !limits.is_empty() {
+                { format!("At most {}. ", limits.join(", ")) }
             }
             if exercise.kind == Kind::Build {
                 { "Test your design with any fault. Tests aren't submitted." }
@@ -56,16 +56,16 @@ fn settings(exercise: &Exercise) -> Vec<(String, String)> {
     exercise.allowed.settings.iter().map(|key| named(key).unwrap_or_else(|| (key.clone(), key.clone()))).collect()
 }
 
-fn most(exercise: &Exercise) -> Vec<String> {
+fn limits(exercise: &Exercise) -> Vec<String> {
     let limits = exercise.limits;
-    let most = [
+    let limits = [
         ("fault", limits.faults),
         ("command", limits.commands),
         ("setting", limits.settings),
         ("server", limits.servers),
     ];
-    let describe = |(what, most): (&str, Option<u32>)| most.map(|most| counted(most.into(), what));
-    most.into_iter().filter_map(describe).collect()
+    let describe = |(what, limit): (&str, Option<u32>)| limit.map(|limit| counted(limit.into(), what));
+    limits.into_iter().filter_map(describe).collect()
 }
 
 #[cfg(test)]

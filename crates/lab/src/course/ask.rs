@@ -85,7 +85,7 @@ pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>
         };
     };
     let (class, mark) = if verdict.is_right { ("right", "✓ Correct: ") } else { ("wrong", "✕ Your answer: ") };
-    let see = verdict.see.filter(|_| !verdict.is_right).map(|at| see.reform(move |_: MouseEvent| at));
+    let see = if verdict.is_right { None } else { verdict.see.map(|at| see.reform(move |_: MouseEvent| at)) };
     html! {
         <div key={question.id.clone()} class={classes!("judged", class)} tabindex="-1" data-testid={format!("judged-{}", question.id)} data-right={verdict.is_right.to_string()}>
             <p key="ask" class="asked">{ with_non_breaking_units(&question.ask) }</p>

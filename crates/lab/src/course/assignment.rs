@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::act::course::CourseAct;
 use crate::browser::dom;
-use crate::course::progress::Kept;
+use crate::course::progress::ExerciseProgress;
 
 /// Random seeds are below this, so that one can be read aloud.
 const SEEDS: f64 = 100_000.0;
@@ -51,17 +51,18 @@ pub(crate) fn assigned(exercise: &Exercise, typed_student: Option<&str>) -> Opti
 }
 
 /// The seed with which an exercise opens, given its saved progress.
-pub(crate) fn seed(exercise: &Exercise, typed_student: Option<&str>, kept: Option<&Kept>) -> u64 {
+pub(crate) fn seed(exercise: &Exercise, typed_student: Option<&str>, kept: Option<&ExerciseProgress>) -> u64 {
     let Some(assigned) = assigned(exercise, typed_student) else {
         let is_first = parameter("variant").as_deref() == Some("first");
         return kept.map_or_else(|| if is_first { exercise.first_seed } else { random_seed() }, |kept| kept.seed);
     };
-    let Some(Kept { streak: Some(streak), seed, .. }) = kept.filter(|kept| kept.revision == Some(exercise.revision))
+    let Some(ExerciseProgress { streak: Some(streak), seed, .. }) =
+        kept.filter(|kept| kept.revision == Some(exercise.revision))
     else {
         return assigned;
     };
     // A reload stays on the variant that was just answered, so that its explanation can still be read.
-    let last = streak.last(exercise).filter(|_| streak.first_seed() == assigned).map(|last| last.seed);
+    let last = if streak.first_seed() == assigned { streak.last(exercise).map(|last| last.seed) } else { None };
     last.filter(|last| last == seed).or_else(|| streak.next_seed(exercise, Some(assigned))).or(last).unwrap_or(assigned)
 }
 

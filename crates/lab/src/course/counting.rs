@@ -1,4 +1,4 @@
-//! Where the student stands in the open exercise's streak.
+//! The student's progress in the open exercise's streak.
 
 use replicarium_course::Streak;
 

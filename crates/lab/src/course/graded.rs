@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::state::Opened;
-use crate::course::{address, assignment, hand_in, onward_label};
+use crate::course::{address, assignment, hand_in, next_exercise_label};
 use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The grade, or the grading progress. `takeaway` replaces the author's explanation, and `review` shows the run that
@@ -14,7 +14,7 @@ use crate::markdown::{markdown, with_non_breaking_units};
 pub(crate) fn draw(
     opened: &Opened,
     name: Option<&str>,
-    onward: Option<&Entry>,
+    next_exercise: Option<&Entry>,
     takeaway: Option<Html>,
     review: &Callback<String>,
     act: &Callback<Act>,
@@ -37,13 +37,13 @@ pub(crate) fn draw(
     let Some(grade) = &opened.grade else {
         let maximum = opened.exercise.maximum();
         let best = opened.best_score(maximum).filter(|best| *best > 0);
-        return best.map_or_else(|| standing(opened, act), |best| {
+        return best.map_or_else(|| streak_progress(opened, act), |best| {
             html! { <p class="quiet-note" data-testid="best">{ format!("Your best result: {best} of {maximum} points.") }</p> }
         });
     };
     let is_right = is_right(grade);
     let exercise = &opened.exercise;
-    // The standing replaces the note on the streak, which comes last.
+    // The streak's progress replaces the note on the streak, which comes last.
     let notes = &grade.notes[..grade.notes.len().saturating_sub(usize::from(opened.open_streak().is_some()))];
     let can_vary =
         opened.counting.next_seed.is_some() || (assignment::key().is_none() && exercise.another(0).is_some());
@@ -53,33 +53,35 @@ pub(crate) fn draw(
     html! {
         <section class={classes!("grade", if is_right { "passed" } else { "missed" })} aria-label="Your result" data-testid="grade" data-passed={grade.passed.to_string()}>
             <h2 key="score" tabindex="-1">{ opened.headline(grade) }</h2>
-            <div key="standing">{ standing(opened, act) }</div>
+            <div key="standing">{ streak_progress(opened, act) }</div>
             if let Some(refusal) = &grade.refusal {
                 <p key="refusal" class="refusal" data-testid="refusal">{ refusal }</p>
             }
             <ul key="criteria">
-                { for grade.criteria.iter().filter(|_| grade.refusal.is_none()).map(|one| html! {
-                    <li key={one.id.clone()} class={if one.passed { "met" } else { "unmet" }}>
-                        <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ &one.title }</b>
-                        if grade.passed || opened.counting.needed.is_none() {
-                            <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
-                        }
-                        if !one.found.is_empty() { <p key="found">{ with_non_breaking_units(&one.found) }</p> }
-                        if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) && !assignment::is_assessment() {
-                            <p key="feedback" class="quiet-note">{ with_non_breaking_units(&one.feedback) }</p>
-                        }
-                        if opened.counterexamples.contains_key(&one.id) {
-                            { counterexample(&one.id, review) }
-                        }
-                    </li>
-                }) }
+                if grade.refusal.is_none() {
+                    { for grade.criteria.iter().map(|one| html! {
+                        <li key={one.id.clone()} class={if one.passed { "met" } else { "unmet" }}>
+                            <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ &one.title }</b>
+                            if grade.passed || opened.counting.needed.is_none() {
+                                <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
+                            }
+                            if !one.found.is_empty() { <p key="found">{ with_non_breaking_units(&one.found) }</p> }
+                            if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) && !assignment::is_assessment() {
+                                <p key="feedback" class="quiet-note">{ with_non_breaking_units(&one.feedback) }</p>
+                            }
+                            if opened.counterexamples.contains_key(&one.id) {
+                                { counterexample(&one.id, review) }
+                            }
+                        </li>
+                    }) }
+                }
             </ul>
             { for notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
-            if let Some(takeaway) = takeaway.filter(|_| grade.passed) {
+            if grade.passed && let Some(takeaway) = takeaway {
                 { takeaway }
             }
             if grade.passed && opened.submitted.is_none() {
-                { for onward.map(|entry| next(entry, "primary")) }
+                { for next_exercise.map(|entry| next(entry, "primary")) }
             }
             if opened.submitted.is_none() {
             <div key="ways" class="ways">
@@ -95,7 +97,7 @@ pub(crate) fn draw(
 
 /// The link to the next exercise.
 fn next(entry: &Entry, class: &'static str) -> Html {
-    html! { <a key="onward" class={classes!("button", class)} data-testid="onward" href={address(Some(&entry.id))}>{ onward_label(entry) }</a> }
+    html! { <a key="onward" class={classes!("button", class)} data-testid="onward" href={address(Some(&entry.id))}>{ next_exercise_label(entry) }</a> }
 }
 
 /// The button that shows a criterion's counterexample.
@@ -110,8 +112,8 @@ fn is_right(grade: &Grade) -> bool {
     grade.criteria.iter().all(|one| one.passed)
 }
 
-/// Where the student stands in the streak, whether this try counts, and the way to the variant that counts next.
-fn standing(opened: &Opened, act: &Callback<Act>) -> Html {
+/// The progress of the streak, whether this attempt counts, and a button for the next variant that counts.
+fn streak_progress(opened: &Opened, act: &Callback<Act>) -> Html {
     let counting = &opened.counting;
     let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Variant));
     let can_continue = opened.grade.is_some() || counting.is_practice;
@@ -151,15 +153,19 @@ fn standing(opened: &Opened, act: &Callback<Act>) -> Html {
 impl Opened {
     /// The length of the student's streak and the length needed, until the challenge is solved.
     fn open_streak(&self) -> Option<(u32, u32)> {
-        let needed = self.counting.needed.filter(|_| self.submitted.is_none() && !self.was_solved_without_streak())?;
+        if self.submitted.is_some() || self.was_solved_without_streak() {
+            return None;
+        }
+        let needed = self.counting.needed?;
         Some((self.counting.length(), needed)).filter(|(length, needed)| length < needed)
     }
 
     /// The student's best score in a build or break challenge.
     fn best_score(&self, maximum: u32) -> Option<u32> {
-        let (best, of) = self.right;
+        let best = self.score.points;
+        let of = self.score.maximum;
         let best = if self.done { Some(maximum) } else { (of == maximum).then_some(best) };
-        best.filter(|_| !self.exercise.kind.is_of_questions() && self.submitted.is_none())
+        if !self.exercise.kind.is_of_questions() && self.submitted.is_none() { best } else { None }
     }
 
     /// The result of a try, in a few words.

@@ -6,53 +6,29 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ReadableStreamDefaultReader, Response};
 
+use crate::act::load_error::LoadError;
 use crate::browser::dom;
-
-/// What every message about a failed download says.
-pub(super) const NOT_LOADED: &str = "can't be loaded";
 
 /// The folder of the built-in course, relative to the page.
 const FOLDER: &str = "exercises";
 
-/// Why a file did not arrive.
-pub(super) struct Failure {
-    pub(super) message: String,
-    /// Whether the server said that it has no such file.
-    pub(super) is_missing: bool,
-}
-
-impl Failure {
-    pub(super) fn missing(file: &str) -> Self {
-        Self { message: format!("there is no {file} in this course"), is_missing: true }
-    }
-}
-
-impl From<String> for Failure {
-    fn from(message: String) -> Self {
-        Self { message, is_missing: false }
-    }
-}
-
-impl From<Failure> for String {
-    fn from(failure: Failure) -> Self {
-        failure.message
-    }
-}
-
 /// Fetches a file of the built-in course.
-pub(super) async fn text(file: &str) -> Result<String, Failure> {
+pub(super) async fn text(file: &str) -> Result<String, LoadError> {
     let answer = fetch(&format!("{FOLDER}/{file}")).await;
-    let answer = answer.ok_or_else(|| format!("{file} {NOT_LOADED}; check your network connection"))?;
+    let answer =
+        answer.ok_or_else(|| LoadError::download(format!("{file} can't be loaded; check your network connection")))?;
     match answer.status() {
-        status @ 500.. => Err(format!("{file} {NOT_LOADED}: the server responded with status {status}").into()),
-        _ if !answer.ok() => Err(Failure::missing(file)),
-        _ => Ok(read(file, &answer).await?),
+        status @ 500.. => {
+            Err(LoadError::download(format!("{file} can't be loaded: the server responded with status {status}")))
+        }
+        _ if !answer.ok() => Err(LoadError::missing(file)),
+        _ => read(file, &answer).await,
     }
 }
 
 /// Falls back from a course's own file to the built-in exercise or workshop task of the same name.
-pub(super) async fn or_built_in(own: Result<String, Failure>, file: &str) -> Result<String, Failure> {
-    let is_missing = |result: &Result<String, Failure>| result.as_ref().is_err_and(|failure| failure.is_missing);
+pub(super) async fn or_built_in(own: Result<String, LoadError>, file: &str) -> Result<String, LoadError> {
+    let is_missing = |result: &Result<String, LoadError>| result.as_ref().is_err_and(|failure| failure.is_missing);
     if is_missing(&own) {
         for path in [file.to_owned(), format!("workshop/{file}")] {
             let built_in = text(&path).await;
@@ -65,17 +41,20 @@ pub(super) async fn or_built_in(own: Result<String, Failure>, file: &str) -> Res
 }
 
 /// Fetches the text at a URL, which may be on another server.
-pub(super) async fn foreign(address: &str) -> Result<String, Failure> {
+pub(super) async fn foreign(address: &str) -> Result<String, LoadError> {
     let shown = replicarium_engine::text::shortened(address);
-    let failed =
-        || format!("{shown} {NOT_LOADED}: the server is unreachable or doesn't allow cross-origin requests (CORS)");
+    let failed = || {
+        LoadError::download(format!(
+            "{shown} can't be loaded: the server is unreachable or doesn't allow cross-origin requests (CORS)"
+        ))
+    };
     let answer = fetch(address).await.ok_or_else(failed)?;
     if !answer.ok() {
-        let message = format!("{shown} {NOT_LOADED}: the server responded with status {}", answer.status());
+        let message = format!("{shown} can't be loaded: the server responded with status {}", answer.status());
         // Object stores answer 403 for a file that they don't have.
-        return Err(Failure { message, is_missing: matches!(answer.status(), 403 | 404) });
+        return Err(LoadError { message, is_missing: matches!(answer.status(), 403 | 404), can_retry: true });
     }
-    Ok(read(&shown, &answer).await?)
+    read(&shown, &answer).await
 }
 
 async fn fetch(address: &str) -> Option<Response> {
@@ -84,8 +63,8 @@ async fn fetch(address: &str) -> Option<Response> {
 }
 
 /// Reads a response in chunks, up to the size limit of an exercise.
-async fn read(file: &str, answer: &Response) -> Result<String, String> {
-    let broken = || format!("the download of {file} was interrupted");
+async fn read(file: &str, answer: &Response) -> Result<String, LoadError> {
+    let broken = || LoadError::download(format!("the download of {file} was interrupted"));
     let body = answer.body().ok_or_else(broken)?;
     let reader: ReadableStreamDefaultReader = body.get_reader().dyn_into().map_err(|_| broken())?;
     let mut bytes: Vec<u8> = Vec::new();
@@ -99,8 +78,8 @@ async fn read(file: &str, answer: &Response) -> Result<String, String> {
         if bytes.len() > EXERCISE_SIZE_LIMIT_BYTES {
             // The rest is never read, so it doesn't matter whether cancelling succeeds.
             drop(reader.cancel());
-            return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes"));
+            return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes").into());
         }
     }
-    crate::text_file::plain_text(file, &bytes)
+    Ok(crate::text_file::plain_text(file, &bytes)?)
 }

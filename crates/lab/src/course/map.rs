@@ -5,9 +5,9 @@ use replicarium_engine::text::counted;
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::act::load_error::LoadError;
 use crate::browser::{dom, files};
-use crate::course::load::NOT_LOADED;
-use crate::course::progress::Kept;
+use crate::course::progress::ExerciseProgress;
 use crate::course::source::{self, Source};
 use crate::course::state::{CourseState, Step};
 use crate::course::{CourseAct, address, hand_in, progress_store};
@@ -23,10 +23,10 @@ const CHALLENGES: [(Kind, &str, &str); 4] = [
 
 pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
     let Some(course) = &state.map else {
-        let status = state.failed.as_ref().map_or("Loading the course…", |failed| failed.as_str());
+        let status = state.failed.as_ref().map_or("Loading the course…", |failed| failed.message.as_str());
         return html! {
             <main key="map" class="course">
-                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ status }</p>if state.failed.is_some() { { retry(status) }{ built_in(state, act) } }</div>
+                <div class="loading" role="status" data-testid="course-waiting"><p class={state.failed.as_ref().map(|_| "alarm")}>{ status }</p>if let Some(failed) = &state.failed { { retry(failed) }{ built_in(state, act) } }</div>
             </main>
         };
     };
@@ -41,7 +41,7 @@ pub(crate) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
                     <p key="awaited" role="status" class="origin">{ "Loading the exercise…" }</p>
                 }
                 if let Some(failed) = &state.failed {
-                    <p key="failed" role="alert" class="alarm">{ failed }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
+                    <p key="failed" role="alert" class="alarm">{ &failed.message }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
                 }
                 if let Some(origin) = state.source.origin() {
                     <p key="origin" class="origin" data-testid="origin">{ "This course is not part of Replicarium. It comes from " }<b>{ origin }</b>{ ". " }{ built_in(state, act) }</p>
@@ -98,8 +98,8 @@ fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
 }
 
 /// After a failed download, the address still names what the student wanted.
-fn retry(failure: &str) -> Html {
-    if !failure.contains(NOT_LOADED) {
+fn retry(failure: &LoadError) -> Html {
+    if !failure.can_retry {
         return Html::default();
     }
     let onclick = |_: MouseEvent| drop(dom::window().map(|window| window.location().reload()));
@@ -119,9 +119,15 @@ fn for_teachers(act: &Callback<Act>) -> Html {
     }
 }
 
-/// An exercise's status: a symbol, a CSS class and a label.
-fn status_of(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
-    match kept {
+/// An exercise's status on the map.
+struct Status {
+    mark: &'static str,
+    class: &'static str,
+    word: String,
+}
+
+fn status_of(kept: Option<&ExerciseProgress>) -> Status {
+    let (mark, class, word) = match kept {
         Some(kept) if kept.done && Step::of(&kept.step) == Some(Step::Work) => ("✓", "done", "finished".to_owned()),
         Some(kept) if kept.done && kept.right < kept.asked => {
             ("•", "done partly", format!("finished, {} of {} correct", kept.right, kept.asked))
@@ -139,11 +145,12 @@ fn status_of(kept: Option<&Kept>) -> (&'static str, &'static str, String) {
             ("▶", "begun", word)
         }
         None => ("", "open", String::new()),
-    }
+    };
+    Status { mark, class, word }
 }
 
 fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
-    let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
+    let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
     let word = match state.progress.kept.get(&entry.id).and_then(|kept| kept.best.as_ref()) {
         Some(best) => format!("{word}, {}", counted(best.score.into(), "point")),
         None if word.is_empty() => format!("{} min", entry.minutes),
@@ -172,7 +179,7 @@ fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &Cou
             <h3><b>{ title }</b>{ " " }<small>{ about }</small><span class="count">{ format!("{done} of {}", of_kind.len()) }</span></h3>
             <ul>
                 { for of_kind.into_iter().map(|entry| {
-                    let (mark, class, word) = status_of(state.progress.kept.get(&entry.id));
+                    let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
                     html! {
                         <li key={entry.id.clone()} class={class}>
                             <a href={address(Some(&entry.id))} title={entry.summary.clone()} data-testid={format!("challenge-{}", entry.id)}>
@@ -204,7 +211,7 @@ fn continue_link(state: &CourseState, course: &Course) -> Html {
         };
         return html! { <p key="all" class="go-on">{ praise }</p> };
     };
-    let (_, _, word) = status_of(state.progress.kept.get(&entry.id));
+    let Status { word, .. } = status_of(state.progress.kept.get(&entry.id));
     let (label, status) = if word.is_empty() {
         ("Start", format!("{} min", entry.minutes))
     } else {

@@ -65,7 +65,7 @@ pub(crate) fn address(id: Option<&str>) -> String {
 }
 
 /// The text of the link to the next exercise.
-pub(crate) fn onward_label(entry: &Entry) -> String {
+pub(crate) fn next_exercise_label(entry: &Entry) -> String {
     format!("Next {}: {}", if entry.kind == Kind::Lesson { "lesson" } else { "challenge" }, entry.title)
 }
 

@@ -18,7 +18,7 @@ const SIZE_LIMIT_BYTES: usize = 1 << 20;
 /// The progress in one exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Kept {
+pub(crate) struct ExerciseProgress {
     pub(crate) seed: u64,
     /// The revision of the exercise; fa610d4f didn't store it.
     pub(crate) revision: Option<u32>,
@@ -79,7 +79,7 @@ impl Best {
     }
 }
 
-impl Kept {
+impl ExerciseProgress {
     pub(super) fn has_known_step(&self) -> bool {
         Step::of(&self.step).is_some()
     }
@@ -94,7 +94,7 @@ pub(crate) struct Progress {
     pub(crate) name: Option<String>,
     /// The ID that was typed for an assignment.
     pub(crate) student: Option<String>,
-    pub(crate) kept: BTreeMap<String, Kept>,
+    pub(crate) kept: BTreeMap<String, ExerciseProgress>,
 }
 
 #[derive(Deserialize)]
@@ -105,7 +105,7 @@ struct ProgressForm {
     name: Option<String>,
     student: Option<String>,
     #[serde(default)]
-    exercise: BTreeMap<String, Kept>,
+    exercise: BTreeMap<String, ExerciseProgress>,
 }
 
 impl Progress {
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn exported_progress_round_trips() {
-        let kept = Kept {
+        let kept = ExerciseProgress {
             seed: 7,
             revision: Some(2),
             revealed: vec![3, 4],
@@ -266,13 +266,13 @@ mod tests {
 
     #[test]
     fn merging_keeps_completed_exercises_and_every_try() {
-        let of = |done, tries| Kept { done, tries, step: "work".to_owned(), ..Kept::default() };
+        let of = |done, tries| ExerciseProgress { done, tries, step: "work".to_owned(), ..ExerciseProgress::default() };
         let mut own = Progress { kept: BTreeMap::from([("a".to_owned(), of(true, 1))]), ..Progress::default() };
         let other = BTreeMap::from([("a".to_owned(), of(false, 9)), ("b".to_owned(), of(false, 3))]);
         own.merge(Progress { kept: other, ..Progress::default() });
         assert_eq!((own.kept["a"].tries, own.kept["b"].tries), (9, 3));
         assert!(own.kept["a"].done);
-        let older = Kept { seed: 5, ..of(false, 2) };
+        let older = ExerciseProgress { seed: 5, ..of(false, 2) };
         own.merge(Progress { kept: BTreeMap::from([("b".to_owned(), older)]), ..Progress::default() });
         assert_eq!(own.kept["b"], of(false, 3));
     }

@@ -2,7 +2,7 @@
 
 use replicarium_course::Submission;
 
-use crate::browser::{dom, outlet};
+use crate::browser::{dom, embedding};
 use crate::course::progress::Progress;
 
 /// The prefix that identifies progress of any version in a frame's name.
@@ -64,18 +64,18 @@ impl ProgressStore {
 
     fn text(&self) -> Option<String> {
         let key = self.key.as_ref()?;
-        outlet::held(HELD_PREFIX).or_else(|| storage()?.get_item(key).ok()?)
+        embedding::held(HELD_PREFIX).or_else(|| storage()?.get_item(key).ok()?)
     }
 
     fn write(&mut self, progress: &Progress) {
         let Some(key) = &self.key else { return };
         let text = progress.text();
         if is_held() {
-            outlet::hold(&text);
+            embedding::hold(&text);
         } else if let Some(storage) = storage() {
             storage.set_item(key, &text).ok();
         }
-        outlet::emit("replicarium-progress", &text);
+        embedding::emit("replicarium-progress", &text);
         self.checked = Some(text);
     }
 
@@ -108,14 +108,17 @@ impl ProgressStore {
 
     /// Progress that an embedding page holds has no backups: the next user of this browser must not find it.
     fn backup_key(&self, number: usize) -> Option<String> {
-        let key = self.key.as_ref().filter(|_| !is_held())?;
+        if is_held() {
+            return None;
+        }
+        let key = self.key.as_ref()?;
         Some(format!("unreadable-{number}:{key}"))
     }
 }
 
 /// Whether an embedding page, such as a SCORM package, stores the progress instead of the browser.
 pub(crate) fn is_held() -> bool {
-    outlet::held(HELD_PREFIX).is_some()
+    embedding::held(HELD_PREFIX).is_some()
 }
 
 /// Whether reading a text and storing it again loses neither an exercise nor an attempt.

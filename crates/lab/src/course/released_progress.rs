@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use replicarium_course::Submission;
 
-use super::progress::{Kept, Progress};
+use super::progress::{ExerciseProgress, Progress};
 
 const VERSION_1: &str = include_str!("../../../../tests/fixtures/released/fa610d4f/progress.toml");
 const WITH_REVISIONS: &str = include_str!("../../../../tests/fixtures/released/44d605f6/progress.toml");
@@ -26,7 +26,7 @@ fn version_1_keeps_every_step_answer_and_attempt() {
     assert_eq!(steps, expected);
 
     let answer = |question: &str, answer: &str| BTreeMap::from([(question.to_owned(), answer.to_owned())]);
-    let lesson = Kept {
+    let lesson = ExerciseProgress {
         seed: 61,
         step: "happened".to_owned(),
         tries: 1,
@@ -34,7 +34,7 @@ fn version_1_keeps_every_step_answer_and_attempt() {
         asked: 4,
         picked: answer("waited", "both"),
         answers: answer("version", "v1"),
-        ..Kept::default()
+        ..ExerciseProgress::default()
     };
     assert_eq!(progress.kept["the-ack"], lesson);
 
@@ -53,18 +53,24 @@ fn version_1_keeps_the_student_the_revisions_and_the_revealed_seeds() {
     assert_eq!(texts, [Some("lose-an-ok"), Some("Ada \"L.\" Müller"), Some("S1042")]);
 
     let answers = |pairs: &[(&str, &str)]| pairs.iter().map(|&(id, answer)| (id.into(), answer.into())).collect();
-    let at = |step: &str, seed, revision| Kept { seed, step: step.into(), revision: Some(revision), ..Kept::default() };
+    let at = |step: &str, seed, revision| ExerciseProgress {
+        seed,
+        step: step.into(),
+        revision: Some(revision),
+        ..ExerciseProgress::default()
+    };
     let attempt = "submission = 1\nexercise = \"lose-an-ok\"\nrevision = 1\nengine = \"0.1.0+cbb45abf\"\n\
                    seed = 2029950135\n\n[[at]]\ntime = \"0 us\"\nkill = \"S1\"\n";
-    let second_try = Kept {
+    let second_try = ExerciseProgress {
         tries: 2,
         revealed: vec![1_277_430_451],
         graded: true,
         answers: answers(&[("wait", "second")]),
         ..at("work", 2_376_819_160, 1)
     };
-    let challenge = Kept { tries: 1, hints: 1, graded: true, attempt: attempt.into(), ..at("work", 2_029_950_135, 1) };
-    let finished_lesson = Kept {
+    let challenge =
+        ExerciseProgress { tries: 1, hints: 1, graded: true, attempt: attempt.into(), ..at("work", 2_029_950_135, 1) };
+    let finished_lesson = ExerciseProgress {
         done: true,
         tries: 1,
         right: 1,
@@ -73,10 +79,10 @@ fn version_1_keeps_the_student_the_revisions_and_the_revealed_seeds() {
         ..at("why", 2_199_487_775, 3)
     };
     let expected = [
-        ("failover", Kept { answers: answers(&[("request", "fails")]), ..at("observe", 3_114_474_854, 3) }),
+        ("failover", ExerciseProgress { answers: answers(&[("request", "fails")]), ..at("observe", 3_114_474_854, 3) }),
         ("how-long-it-waits", second_try),
         ("lose-an-ok", challenge),
-        ("one-copy", Kept { picked: answers(&[("read", "older")]), ..at("predict", 616_643_636, 3) }),
+        ("one-copy", ExerciseProgress { picked: answers(&[("read", "older")]), ..at("predict", 616_643_636, 3) }),
         ("waiting-for-some", finished_lesson),
     ];
     assert_eq!(progress.kept, BTreeMap::from(expected.map(|(id, kept)| (id.to_owned(), kept))));

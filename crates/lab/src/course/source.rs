@@ -1,12 +1,12 @@
 //! The source of a course: built in, a URL, the user's files, or the editor's draft.
 
-use replicarium_course::{COURSE_FILE, Course, Exercise, ExerciseError, Manuscript, Outline, short_name};
+use replicarium_course::{COURSE_FILE, Course, Exercise, Manuscript, Outline, short_name};
 use wasm_bindgen::JsValue;
 use web_sys::Url;
 
 pub(crate) use crate::act::course::Source;
+use crate::act::load_error::LoadError;
 use crate::browser::dom;
-use crate::course::load::Failure;
 use crate::course::{assignment, load};
 
 /// The session storage key for the files that were opened as a course.
@@ -72,10 +72,10 @@ impl Source {
     ///
     /// # Errors
     /// If it can't be fetched or is invalid.
-    pub(crate) async fn map(&self) -> Result<Course, String> {
+    pub(crate) async fn map(&self) -> Result<Course, LoadError> {
         match self {
             Self::BuiltIn | Self::Draft => self.read(COURSE_FILE, &load::text(COURSE_FILE).await?).await,
-            Self::Files(folder, files) => Course::gather(folder, files).map_err(|error| error.to_string()),
+            Self::Files(folder, files) => Ok(Course::gather(folder, files)?),
             Self::Address(address) => {
                 let text = load::foreign(address).await?;
                 self.read(file_of(address), &text).await
@@ -87,13 +87,13 @@ impl Source {
     ///
     /// # Errors
     /// If it can't be fetched.
-    pub(crate) async fn text(&self, id: &str) -> Result<String, String> {
+    pub(crate) async fn text(&self, id: &str) -> Result<String, LoadError> {
         let file = format!("{id}.toml");
         let own = match self {
-            Self::BuiltIn | Self::Draft => return Ok(load::text(&file).await?),
+            Self::BuiltIn | Self::Draft => return load::text(&file).await,
             Self::Files(_, files) => {
                 let found = files.iter().find(|(name, _)| short_name(name) == id);
-                found.map(|(_, text)| text.clone()).ok_or_else(|| Failure::missing(&file))
+                found.map(|(_, text)| text.clone()).ok_or_else(|| LoadError::missing(&file))
             }
             Self::Address(address) => {
                 let beside =
@@ -101,24 +101,23 @@ impl Source {
                 load::foreign(&beside.href()).await
             }
         };
-        Ok(load::or_built_in(own, &file).await?)
+        load::or_built_in(own, &file).await
     }
 
     /// Parses a course map, or wraps a single exercise in one. A map that only lists its exercises needs their files.
-    async fn read(&self, file: &str, text: &str) -> Result<Course, String> {
-        let sentence = |error: ExerciseError| error.to_string();
-        if Manuscript::read(file, text).map_err(sentence)?.get("kind").is_some() {
-            let exercise = Exercise::parse(file, text).map_err(sentence)?;
+    async fn read(&self, file: &str, text: &str) -> Result<Course, LoadError> {
+        if Manuscript::read(file, text)?.get("kind").is_some() {
+            let exercise = Exercise::parse(file, text)?;
             return Ok(Course::of(&exercise.title.clone(), &[exercise]));
         }
-        let outline = Outline::read(file, text).map_err(sentence)?;
+        let outline = Outline::read(file, text)?;
         let mut exercises = Vec::new();
         if !outline.is_complete() {
             for id in outline.ids() {
-                exercises.push(Exercise::parse(&format!("{id}.toml"), &self.text(id).await?).map_err(sentence)?);
+                exercises.push(Exercise::parse(&format!("{id}.toml"), &self.text(id).await?)?);
             }
         }
-        outline.course(&exercises).map_err(sentence)
+        Ok(outline.course(&exercises)?)
     }
 }
 
@@ -129,7 +128,7 @@ pub(crate) async fn with_built_in(mut files: Vec<(String, String)>) -> Result<Ve
     for id in outline.ids() {
         if !files.iter().any(|(name, _)| short_name(name) == id) {
             let file = format!("{id}.toml");
-            let text = load::or_built_in(Err(Failure::missing(&file)), &file).await?;
+            let text = load::or_built_in(Err(LoadError::missing(&file)), &file).await?;
             files.push((file, text));
         }
     }

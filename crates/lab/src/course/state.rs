@@ -13,8 +13,9 @@ use replicarium_scenario::{TimedCommand, shown_span};
 use replicarium_session::Session;
 
 pub(crate) use crate::act::course::Step;
+use crate::act::load_error::LoadError;
 use crate::course::counting::Counting;
-use crate::course::progress::{Best, Kept, Progress};
+use crate::course::progress::{Best, ExerciseProgress, Progress};
 use crate::course::progress_store::ProgressStore;
 use crate::course::source::{Source, is_course_site};
 use crate::labels::Shared;
@@ -27,7 +28,7 @@ const REVEALED_LIMIT: usize = 20;
 
 /// The verdict on a locked-in answer.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Judged {
+pub(crate) struct AnswerVerdict {
     pub(crate) is_right: bool,
     pub(crate) because: String,
     /// After a wrong answer, the right one and why it is right.
@@ -35,7 +36,7 @@ pub(crate) struct Judged {
     pub(crate) see: Option<Span>,
 }
 
-impl Judged {
+impl AnswerVerdict {
     fn of(question: &Question, right: &Right, answer: &str) -> Self {
         let (is_right, because) = question.judge(right, answer);
         let option = |id: &str| question.answers.iter().find(|one| one.id == id);
@@ -53,10 +54,17 @@ impl Judged {
         Self {
             is_right,
             because: with_note(answer, because),
-            correction: correction.filter(|_| !is_right),
+            correction: if is_right { None } else { correction },
             see: option(answer).and_then(|one| one.see).or(moment),
         }
     }
+}
+
+/// The points earned in an exercise.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Score {
+    pub(crate) points: u32,
+    pub(crate) maximum: u32,
 }
 
 /// An exercise that is open.
@@ -71,7 +79,7 @@ pub(crate) struct Opened {
     /// The locked-in answers.
     pub(crate) answers: BTreeMap<String, String>,
     /// The verdicts on the locked-in answers that have been checked so far.
-    pub(crate) verdicts: BTreeMap<String, Judged>,
+    pub(crate) verdicts: BTreeMap<String, AnswerVerdict>,
     pub(crate) hints: usize,
     /// The grading progress as (done, total), while grading runs.
     pub(crate) graded: Option<(usize, usize)>,
@@ -80,8 +88,8 @@ pub(crate) struct Opened {
     pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
     pub(crate) tries: u32,
     pub(crate) counting: Counting,
-    /// A graded lesson's points, or the best of a build or break challenge, and the maximum.
-    pub(crate) right: (u32, u32),
+    /// A graded lesson's score, or the best score of a build or break challenge.
+    pub(crate) score: Score,
     best: Option<Best>,
     /// Whether the exercise has been completed, in this attempt or an earlier one.
     pub(crate) done: bool,
@@ -128,7 +136,7 @@ impl Opened {
             counterexamples: Shared::new(BTreeMap::new()),
             tries: 0,
             counting: Counting::default(),
-            right: (0, 0),
+            score: Score::default(),
             best: None,
             done: false,
             last_submission: None,
@@ -154,7 +162,7 @@ impl Opened {
     }
 
     /// Begins a new try, and remembers the results of the earlier ones.
-    pub(crate) fn follow(&mut self, kept: &Kept) {
+    pub(crate) fn follow(&mut self, kept: &ExerciseProgress) {
         self.remember(kept);
         let was_answered =
             !kept.answers.is_empty() && self.exercise.asked().all(|one| kept.answers.contains_key(&one.id));
@@ -165,8 +173,10 @@ impl Opened {
         }
     }
 
-    fn remember(&mut self, kept: &Kept) {
-        (self.tries, self.done, self.right) = (kept.tries, kept.done, (kept.right, kept.asked));
+    fn remember(&mut self, kept: &ExerciseProgress) {
+        self.tries = kept.tries;
+        self.done = kept.done;
+        self.score = Score { points: kept.right, maximum: kept.asked };
         self.best.clone_from(&kept.best);
         if self.fits(kept) {
             self.revealed.clone_from(&kept.revealed);
@@ -175,7 +185,7 @@ impl Opened {
     }
 
     /// Whether the saved answers belong to this revision. Earlier releases didn't store the revision.
-    pub(super) fn fits(&self, kept: &Kept) -> bool {
+    pub(super) fn fits(&self, kept: &ExerciseProgress) -> bool {
         let exists = |(id, answer): (&String, &String)| {
             let question = self.questions().find(|question| question.id == *id);
             question.is_some_and(|one| one.moment.is_some() || one.answers.iter().any(|option| option.id == *answer))
@@ -185,7 +195,7 @@ impl Opened {
     }
 
     /// Resumes from saved progress. If the revision or the variant has changed, only the results remain.
-    pub(crate) fn restore(&mut self, kept: &Kept) {
+    pub(crate) fn restore(&mut self, kept: &ExerciseProgress) {
         if kept.seed != self.exercise.seed || !self.fits(kept) {
             return self.follow(kept);
         }
@@ -219,10 +229,10 @@ impl Opened {
     }
 
     /// The progress to save.
-    pub(crate) fn kept(&self, session: &Session) -> Kept {
+    pub(crate) fn kept(&self, session: &Session) -> ExerciseProgress {
         let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
         let open = self.picked.iter().filter(|(question, _)| !self.answers.contains_key(*question));
-        Kept {
+        ExerciseProgress {
             seed: self.exercise.seed,
             revision: Some(self.exercise.revision),
             revealed: self.revealed.clone(),
@@ -231,8 +241,8 @@ impl Opened {
             tries: self.tries,
             streak: self.counting.streak.clone(),
             hints: self.hints,
-            right: self.right.0,
-            asked: self.right.1,
+            right: self.score.points,
+            asked: self.score.maximum,
             // A lesson explains its answers one by one instead.
             graded: self.exercise.is_challenge() && self.is_unchanged_since_submission(session),
             picked: open.map(|(question, answer)| (question.clone(), answer.clone())).collect(),
@@ -260,7 +270,7 @@ impl Opened {
     /// How far a challenge's run may go.
     pub(crate) fn bound(&self) -> Option<Span> {
         if self.exercise.kind.is_of_questions() {
-            self.asks_at().filter(|_| !self.is_answered())
+            if self.is_answered() { None } else { self.asks_at() }
         } else {
             // What happens later isn't graded.
             Some(self.exercise.scenario.until)
@@ -289,7 +299,10 @@ impl Opened {
     /// Locks in the selected answer to a question; returns whether there was one.
     pub(crate) fn lock(&mut self, question: &str) -> bool {
         let is_asked = self.questions().any(|one| one.id == question);
-        let Some(answer) = self.picked.get(question).filter(|_| is_asked).cloned() else { return false };
+        if !is_asked {
+            return false;
+        }
+        let Some(answer) = self.picked.get(question).cloned() else { return false };
         self.answers.insert(question.to_owned(), answer);
         true
     }
@@ -316,10 +329,10 @@ impl Opened {
         let Some((question, answer)) = open else { return false };
         let verdict = match deciding.step(&exercise, question) {
             Ok(None) => return true,
-            Ok(Some(right)) => Judged::of(question, &right, answer),
+            Ok(Some(right)) => AnswerVerdict::of(question, &right, answer),
             Err(error) => {
                 let because = format!("This can't be checked: {error}.");
-                Judged { is_right: false, because, correction: None, see: None }
+                AnswerVerdict { is_right: false, because, correction: None, see: None }
             }
         };
         self.verdicts.insert(question.id.clone(), verdict);
@@ -404,7 +417,7 @@ pub(crate) struct CourseState {
     pub(crate) is_writing: bool,
     pub(crate) map: Option<Shared<Course>>,
     /// Why the map or an exercise could not be opened.
-    pub(crate) failed: Option<String>,
+    pub(crate) failed: Option<LoadError>,
     pub(crate) progress: Progress,
     pub(crate) progress_store: ProgressStore,
     /// How many unreadable texts were downloaded. They can be deleted once all of them were.
@@ -449,7 +462,7 @@ impl CourseState {
             source,
             is_writing: false,
             map: None,
-            failed,
+            failed: failed.map(LoadError::from),
             opened: None,
             workshop: None,
             grading: None,
@@ -468,7 +481,7 @@ impl CourseState {
 
     /// What comes after the exercise that is open: the next lesson for a student who follows the lessons, else the next
     /// challenge that isn't solved. In a sequence, it is simply the next exercise.
-    pub(crate) fn onward(&self) -> Option<&Entry> {
+    pub(crate) fn next_exercise(&self) -> Option<&Entry> {
         let map = self.map.as_ref()?;
         let exercise = self.opened.as_ref().map(|opened| &opened.exercise).or(self.workshop.as_ref())?;
         let position = map.entries.iter().position(|entry| entry.id == exercise.id);

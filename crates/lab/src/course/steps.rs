@@ -8,6 +8,20 @@ use crate::course::CourseAct;
 use crate::course::locked::Locked;
 use crate::course::state::{Opened, Step};
 
+/// Whether a course numbers its lessons and challenges together.
+fn is_mixed(course: &Course) -> bool {
+    course.is_sequence() && course.lessons().count() < course.entries.len()
+}
+
+/// A label such as "Exercise 3 of 4", if the course numbers all its exercises together.
+pub(crate) fn position_label(course: &Course, id: &str) -> Option<String> {
+    if !is_mixed(course) {
+        return None;
+    }
+    let index = course.entries.iter().position(|entry| entry.id == id)?;
+    Some(format!("Exercise {} of {}", index + 1, course.entries.len()))
+}
+
 /// The bar. For a draft, it links back to the editor.
 pub(crate) fn draw(
     opened: &Opened,
@@ -18,14 +32,16 @@ pub(crate) fn draw(
 ) -> Html {
     let emit = |make: fn() -> CourseAct| act.reform(move |_: MouseEvent| Act::Course(make()));
     let exercise = &opened.exercise;
-    // In such a course, lessons and challenges are numbered together.
-    let mixed = course.filter(|course| course.is_sequence() && course.lessons().count() < course.entries.len());
-    let in_sequence = mixed.and_then(|course| {
-        let index = course.entries.iter().position(|entry| entry.id == exercise.id)?;
-        Some(format!("Exercise {} of {}", index + 1, course.entries.len()))
-    });
-    let back =
-        |label: &'static str| if is_draft { "Back to the editor" } else { mixed.map_or(label, |_| "All exercises") };
+    let in_sequence = course.and_then(|course| position_label(course, &exercise.id));
+    let back = |label: &'static str| {
+        if is_draft {
+            "Back to the editor"
+        } else if course.is_some_and(is_mixed) {
+            "All exercises"
+        } else {
+            label
+        }
+    };
     let place = match exercise.kind {
         Kind::Lesson => {
             let number = course.and_then(|course| {

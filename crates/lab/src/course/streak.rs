@@ -1,14 +1,14 @@
-//! Which tries at the open exercise's questions count.
+//! Decides which attempts at the open exercise's questions count towards its streak.
 
 use replicarium_course::{Grade, Provenance, Streak, Submission};
 
 use crate::course::counting::Counting;
-use crate::course::progress::Kept;
+use crate::course::progress::ExerciseProgress;
 use crate::course::state::Opened;
 
 impl Opened {
     /// Continues the stored streak. `assigned` is the seed that an assignment gives the student.
-    pub(crate) fn resume_streak(&mut self, kept: Option<&Kept>, assigned: Option<u64>) {
+    pub(crate) fn resume_streak(&mut self, kept: Option<&ExerciseProgress>, assigned: Option<u64>) {
         if !self.exercise.kind.is_of_questions() {
             return;
         }
@@ -29,7 +29,7 @@ impl Opened {
                     && last.answers.iter().all(|(id, one)| self.answers.get(id) == Some(one))
             });
         // A reload may have interrupted the grading of a lesson.
-        self.is_regrade |= is_last_try && !self.exercise.is_challenge() && self.right.1 == 0;
+        self.is_regrade |= is_last_try && !self.exercise.is_challenge() && self.score.maximum == 0;
         self.counting.is_practice = !is_last_try && !streak.counts(&self.exercise, assigned);
         self.counting.next_seed = streak.next_seed(&self.exercise, assigned);
         self.counting.streak = Some(streak);
@@ -56,7 +56,9 @@ impl Opened {
         // A reload may have interrupted the first grading.
         let is_new = !*is_practice && (!self.is_regrade || streak.length() > before);
         self.counting.next_seed = streak.next_seed(&self.exercise, *assigned);
-        if let Some(needed) = self.counting.needed.filter(|_| !self.was_solved_without_streak()) {
+        if !self.was_solved_without_streak()
+            && let Some(needed) = self.counting.needed
+        {
             grade.require_streak(self.counting.length(), needed);
         }
         is_new

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::browser::dom;
 use crate::course::progress::Best;
-use crate::course::{CourseAct, address, assignment, onward_label};
+use crate::course::{CourseAct, address, assignment, next_exercise_label};
 use crate::labels::Shared;
 
 /// What the frame reports once it has checked the code.
@@ -58,16 +58,18 @@ impl Checked {
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) exercise: Shared<Exercise>,
+    /// The task's number in its course, as a label.
+    pub(crate) position: Option<String>,
     pub(crate) best: Option<Best>,
     pub(crate) name: Option<String>,
-    pub(crate) onward: Option<Entry>,
+    pub(crate) next_exercise: Option<Entry>,
     /// Shown below the toolbar.
     pub(crate) notices: Html,
     pub(crate) act: Callback<Act>,
 }
 
 #[component]
-pub(crate) fn WorkshopTask(Props { exercise, best, name, onward, notices, act }: &Props) -> Html {
+pub(crate) fn WorkshopTask(Props { exercise, position, best, name, next_exercise, notices, act }: &Props) -> Html {
     use_effect_with(act.clone(), |act| {
         let act = act.clone();
         let report = move |event: &Event| {
@@ -78,7 +80,7 @@ pub(crate) fn WorkshopTask(Props { exercise, best, name, onward, notices, act }:
         let listener = dom::window().map(|window| EventListener::new(&window, "replicarium-checked", report));
         move || drop(listener)
     });
-    let standing = best.as_ref().map_or_else(
+    let summary = best.as_ref().map_or_else(
         || "Your code counts once you press “Try to break it”.".to_owned(),
         |best| {
             format!("Your best code has {} of {} points, and counts for the course.", best.score, exercise.maximum())
@@ -90,14 +92,14 @@ pub(crate) fn WorkshopTask(Props { exercise, best, name, onward, notices, act }:
         <div class="page on-lesson">
             <div class="top">
                 <section class="lesson-head" aria-label="Toolbar" data-testid="steps">
-                    <span>{ "Challenge · Program it" }</span>
+                    <span>{ position.as_deref().unwrap_or("Challenge · Program it") }</span>
                     <button data-testid="course-map" onclick={act.reform(|_| Act::Course(CourseAct::Map))}>{ "All exercises" }</button>
                 </section>
                 { notices.clone() }
                 <p class="workshop-standing" role="status" data-testid="workshop-standing">
-                    { standing }{ " " }
-                    if let Some(entry) = onward {
-                        <a href={address(Some(&entry.id))} data-testid="onward">{ onward_label(entry) }</a>
+                    { summary }{ " " }
+                    if let Some(entry) = next_exercise {
+                        <a href={address(Some(&entry.id))} data-testid="onward">{ next_exercise_label(entry) }</a>
                     }
                 </p>
             </div>

@@ -120,9 +120,9 @@ impl Design {
             return Err(format!("{title} can start with {} to {} servers here.", range.start(), range.end()));
         }
         match self.servers.min(ZONES_LIMIT) {
-            most if (1..=most).contains(&self.zones) => Ok(()),
+            max if (1..=max).contains(&self.zones) => Ok(()),
             1 => Err("A single server needs exactly one zone.".to_owned()),
-            most => Err(format!("Choose 1 to {most} zones for {} servers.", self.servers)),
+            max => Err(format!("Choose 1 to {max} zones for {} servers.", self.servers)),
         }
     }
 }

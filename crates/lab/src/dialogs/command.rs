@@ -180,7 +180,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Line(String),
     Try(AttrValue),
     Submit,
@@ -195,33 +195,33 @@ pub(crate) struct CommandDialog {
 }
 
 impl Component for CommandDialog {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
         Self { line: String::new(), field: NodeRef::default(), error_message: None, help: None }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Line(line) => {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Line(line) => {
                 self.line = line;
                 self.error_message = None;
             }
-            Msg::Try(line) => {
+            Message::Try(line) => {
                 self.line = line.to_string();
                 self.error_message = None;
                 if let Some(field) = self.field.cast::<HtmlInputElement>() {
                     field.focus().ok();
                 }
             }
-            Msg::Submit => ctx.props().scenario.names().resolving(|| self.submit(ctx.props())),
+            Message::Submit => ctx.props().scenario.names().resolving(|| self.submit(ctx.props())),
         }
         true
     }
 
     fn rendered(&mut self, _: &Context<Self>, first_render: bool) {
-        if let Some(field) = self.field.cast::<HtmlInputElement>().filter(|_| first_render) {
+        if first_render && let Some(field) = self.field.cast::<HtmlInputElement>() {
             field.focus().ok();
         }
     }
@@ -230,11 +230,11 @@ impl Component for CommandDialog {
         let act = &ctx.props().act;
         let on_line = ctx.link().callback(|event: InputEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
-            Msg::Line(field.value())
+            Message::Line(field.value())
         });
         let on_submit = ctx.link().callback(|event: SubmitEvent| {
             event.prevent_default();
-            Msg::Submit
+            Message::Submit
         });
         let (commands, settings) = self.listed(&ctx.props().scenario);
         let note = if self.help.is_some() { HELP_NOTE } else { NOTE };
@@ -245,7 +245,7 @@ impl Component for CommandDialog {
                         <input type="text" data-testid="command-line" autocomplete="off" autocapitalize="off" spellcheck="false"
                             placeholder="kill S1" value={self.line.clone()} oninput={on_line} ref={self.field.clone()} />
                     </label>
-                    <p key="note" class={if self.error_message.is_some() { "complaint" } else { "note" }} role="status" data-testid="command-note">
+                    <p key="note" class={if self.error_message.is_some() { "error-message" } else { "note" }} role="status" data-testid="command-note">
                         { self.error_message.as_deref().unwrap_or(note) }
                     </p>
                     if let Some(note) = ctx.props().locks.note() {
@@ -318,7 +318,7 @@ impl CommandDialog {
                     { for examples.into_iter().map(|(line, meaning)| {
                         let locked = is_locked(&line, ctx.props());
                         let tried = line.clone();
-                        let onclick = ctx.link().callback(move |_: MouseEvent| Msg::Try(tried.clone()));
+                        let onclick = ctx.link().callback(move |_: MouseEvent| Message::Try(tried.clone()));
                         html! {
                             <li key={line.to_string()}>
                                 <button type="button" class="quiet" aria-disabled={locked} {onclick}>

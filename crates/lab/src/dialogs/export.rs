@@ -6,35 +6,58 @@ use super::modal::Modal;
 use crate::act::spacetime::View;
 use crate::act::{Act, Export};
 
-/// An export's title, description and file formats.
-type ExportRow = (&'static str, &'static str, &'static [(Export, &'static str, &'static str)]);
+struct ExportRow {
+    title: &'static str,
+    description: &'static str,
+    formats: &'static [Format],
+}
+
+struct Format {
+    export: Export,
+    label: &'static str,
+    slug: &'static str,
+}
 
 const ROWS: [ExportRow; 5] = [
-    (
-        "The run",
-        "Every event so far, one object per line, with its time, cause and description.",
-        &[(Export::JsonLines, "JSON lines", "json-lines")],
-    ),
-    ("The metrics", "Every measurement so far, with its name, value and unit.", &[(Export::Figures, "CSV", "csv")]),
-    ("The scenario", "A file that you can open again, edit, or run as a test.", &[(Export::Scenario, "TOML", "toml")]),
-    (
-        "The stage",
-        "The stage as it looks now, in the current theme.",
-        &[(Export::Svg(View::Stage), "SVG", "stage-svg"), (Export::Png(View::Stage), "PNG", "stage-png")],
-    ),
-    (
-        "The space-time diagram",
-        "The visible part of the diagram, in light colours for printing.",
-        &[(Export::Svg(View::SpaceTime), "SVG", "diagram-svg"), (Export::Png(View::SpaceTime), "PNG", "diagram-png")],
-    ),
+    ExportRow {
+        title: "The run",
+        description: "Every event so far, one object per line, with its time, cause and description.",
+        formats: &[Format { export: Export::JsonLines, label: "JSON lines", slug: "json-lines" }],
+    },
+    ExportRow {
+        title: "The metrics",
+        description: "Every measurement so far, with its name, value and unit.",
+        formats: &[Format { export: Export::Figures, label: "CSV", slug: "csv" }],
+    },
+    ExportRow {
+        title: "The scenario",
+        description: "A file that you can open again, edit, or run as a test.",
+        formats: &[Format { export: Export::Scenario, label: "TOML", slug: "toml" }],
+    },
+    ExportRow {
+        title: "The stage",
+        description: "The stage as it looks now, in the current theme.",
+        formats: &[
+            Format { export: Export::Svg(View::Stage), label: "SVG", slug: "stage-svg" },
+            Format { export: Export::Png(View::Stage), label: "PNG", slug: "stage-png" },
+        ],
+    },
+    ExportRow {
+        title: "The space-time diagram",
+        description: "The visible part of the diagram, in light colours for printing.",
+        formats: &[
+            Format { export: Export::Svg(View::SpaceTime), label: "SVG", slug: "diagram-svg" },
+            Format { export: Export::Png(View::SpaceTime), label: "PNG", slug: "diagram-png" },
+        ],
+    },
 ];
 
 pub(crate) fn draw(act: &Callback<Act>) -> Html {
-    let rows = ROWS.iter().map(|(title, description, kinds)| {
-        let buttons = kinds.iter().map(|(what, label, slug)| {
+    let rows = ROWS.iter().map(|ExportRow { title, description, formats }| {
+        let buttons = formats.iter().map(|Format { export, label, slug }| {
             let act = act.clone();
-            let what = *what;
-            let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Export(what)));
+            let export = *export;
+            let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Export(export)));
             html! {
                 <button key={*slug} data-testid={format!("export-{slug}")} aria-label={format!("{title} as {label}")} {onclick}>{ *label }</button>
             }

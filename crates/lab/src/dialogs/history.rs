@@ -28,7 +28,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Slice,
     Key(usize),
     /// Shows the key's operations starting at this index.
@@ -83,7 +83,7 @@ fn file_of(ctx: &Context<HistoryDialog>) -> Option<&HistoryFile> {
 }
 
 impl Component for HistoryDialog {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
@@ -115,28 +115,32 @@ impl Component for HistoryDialog {
         true
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Slice => self.slice(ctx),
-            Msg::Key(key) => (self.key, self.view) = (key, default_view()),
-            Msg::From(first) => {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Slice => self.slice(ctx),
+            Message::Key(key) => {
+                self.key = key;
+                self.view = default_view();
+            }
+            Message::From(first) => {
                 let operations = self.shown().map_or(&[][..], |key| &key.operations[first.min(key.operations.len())..]);
                 let shown = || operations.iter().take(BARS).map(|index| &self.history.operations()[*index]);
                 let end = shown().map(|operation| operation.outcome.moment().unwrap_or(operation.invoked).time).max();
                 let window = shown().next().map(|operation| operation.invoked.time).zip(end);
                 self.view.window = window;
             }
-            Msg::Anomaly(index) => {
+            Message::Anomaly(index) => {
                 let operations =
                     self.shown().and_then(|key| key.anomalies.get(index)).map(|one| one.operations.clone());
-                (self.view.highlight, self.view.window) = (operations, None);
+                self.view.highlight = operations;
+                self.view.window = None;
             }
-            Msg::TypeInitial(text) => self.options.initial = text,
-            Msg::SetMismatch(is_mismatch) => {
+            Message::TypeInitial(text) => self.options.initial = text,
+            Message::SetMismatch(is_mismatch) => {
                 self.options.is_mismatch = is_mismatch;
                 self.judge_file(ctx);
             }
-            Msg::UseHint => {
+            Message::UseHint => {
                 if let Some(hint) = self.search.as_ref().and_then(InitialSearch::hint) {
                     self.options.initial.clone_from(&hint.value);
                 }
@@ -144,11 +148,11 @@ impl Component for HistoryDialog {
                 self.options.initial_field.cast::<HtmlInputElement>().and_then(|field| field.focus().ok());
                 self.judge_file(ctx);
             }
-            Msg::CheckAgain => self.judge_file(ctx),
-            Msg::SaveHistory => {
+            Message::CheckAgain => self.judge_file(ctx),
+            Message::SaveHistory => {
                 files::download("history.jsonl", &Content::new(write_json_lines(&self.history).as_bytes()));
             }
-            Msg::SavePicture => {
+            Message::SavePicture => {
                 let svg = self.shown().map(|key| Picture::new(&self.history, key, &self.view).to_svg());
                 svg.and_then(|svg| files::download("history.svg", &Content::new(svg.as_bytes())));
             }
@@ -185,8 +189,8 @@ impl Component for HistoryDialog {
                     <key="notes">{ for self.notes.iter().map(|note| html! { <p class="quiet-note">{ note }</p> }) }</>
                     <div key="ways" class="ways">
                         if self.shown().is_some() {
-                            <button data-testid="history-save" onclick={ctx.link().callback(|_| Msg::SaveHistory)}>{ "Save as JSON lines" }</button>
-                            <button data-testid="history-svg" onclick={ctx.link().callback(|_| Msg::SavePicture)}>{ "Save as SVG" }</button>
+                            <button data-testid="history-save" onclick={ctx.link().callback(|_| Message::SaveHistory)}>{ "Save as JSON lines" }</button>
+                            <button data-testid="history-svg" onclick={ctx.link().callback(|_| Message::SavePicture)}>{ "Save as SVG" }</button>
                         }
                         <label class="button" title="Jepsen's log, EDN or JSON, Porcupine's key-value text, or JSON lines">{ "Check a history file…" }
                             <input class="hidden" type="file" data-testid="history-file" onchange={files::on_chosen(act, Act::HistoryChosen)} /></label>
@@ -208,7 +212,9 @@ impl HistoryDialog {
         let file = if self.options.is_mismatch { file.with_failed_cas_as_mismatch() } else { file };
         self.notes.clone_from(&file.notes);
         self.judge(file.history.clone());
-        (self.file, self.search, self.view) = (Some(file), None, default_view());
+        self.file = Some(file);
+        self.search = None;
+        self.view = default_view();
         self.slice(ctx);
     }
 
@@ -245,7 +251,7 @@ impl HistoryDialog {
             }
             if !has_time() {
                 let link = ctx.link().clone();
-                self.next = Some(slice::next(move || link.send_message(Msg::Slice)));
+                self.next = Some(slice::next(move || link.send_message(Message::Slice)));
                 return;
             }
         }
@@ -260,17 +266,18 @@ impl HistoryDialog {
         let link = ctx.link();
         let onsubmit = link.callback(|event: SubmitEvent| {
             event.prevent_default();
-            Msg::CheckAgain
+            Message::CheckAgain
         });
-        let oninput = link
-            .callback(|event: InputEvent| Msg::TypeInitial(event.target_unchecked_into::<HtmlInputElement>().value()));
-        let onchange =
-            link.callback(|event: Event| Msg::SetMismatch(event.target_unchecked_into::<HtmlInputElement>().checked()));
+        let oninput = link.callback(|event: InputEvent| {
+            Message::TypeInitial(event.target_unchecked_into::<HtmlInputElement>().value())
+        });
+        let onchange = link
+            .callback(|event: Event| Message::SetMismatch(event.target_unchecked_into::<HtmlInputElement>().checked()));
         html! {
             <form class="history-options" {onsubmit}>
                 if let Some(hint) = self.search.as_ref().and_then(InitialSearch::hint) {
                     <p role="status" data-testid="history-hint">{ &hint.sentence }{ " " }
-                        <button type="button" class="link" data-testid="history-use-hint" onclick={link.callback(|_| Msg::UseHint)}>{ "Use this initial value" }</button></p>
+                        <button type="button" class="link" data-testid="history-use-hint" onclick={link.callback(|_| Message::UseHint)}>{ "Use this initial value" }</button></p>
                 }
                 if file.accepts_initial() {
                     <label>{ "Initial value " }
@@ -305,17 +312,19 @@ impl HistoryDialog {
         let first =
             key.operations.partition_point(|index| self.history.operations()[*index].invoked.time < picture.window.0);
         let page = |label: &'static str, to: usize, is_there: bool| {
-            html! { <button disabled={!is_there} onclick={link.callback(move |_| Msg::From(to))}>{ label }</button> }
+            html! { <button disabled={!is_there} onclick={link.callback(move |_| Message::From(to))}>{ label }</button> }
         };
         let option = |(index, one): (usize, &KeyReport)| {
             let mark = if one.holds(Level::Linearizable) == Answer::No { " (not linearizable)" } else { "" };
             html! { <option selected={index == self.key}>{ format!("{}{mark}", one.key) }</option> }
         };
         let onchange = link.callback(|event: Event| {
-            Msg::Key(usize::try_from(event.target_unchecked_into::<HtmlSelectElement>().selected_index()).unwrap_or(0))
+            Message::Key(
+                usize::try_from(event.target_unchecked_into::<HtmlSelectElement>().selected_index()).unwrap_or(0),
+            )
         });
         let anomalies = key.anomalies.iter().enumerate().take(ANOMALIES_SHOWN).map(|(index, anomaly)| {
-            html! { <li>{ &anomaly.sentence }{ " " }<button class="link" onclick={link.callback(move |_| Msg::Anomaly(index))}>{ "Show" }</button></li> }
+            html! { <li>{ &anomaly.sentence }{ " " }<button class="link" onclick={link.callback(move |_| Message::Anomaly(index))}>{ "Show" }</button></li> }
         });
         html! {
             <>

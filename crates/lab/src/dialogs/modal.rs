@@ -14,7 +14,7 @@ pub(crate) struct ModalProps {
     pub(crate) children: Html,
     #[prop_or_default]
     pub(crate) wide: bool,
-    /// Whether it may be about another run, to which the names of this one don't apply.
+    /// Whether the dialog may show another run, so that this run's server names must not be applied.
     #[prop_or_default]
     pub(crate) is_foreign: bool,
 }

@@ -36,7 +36,7 @@ pub(crate) struct NewClusterDialog {
 const USUAL: usize = 3;
 
 impl NewClusterDialog {
-    /// What is no whole number counts as 0, which is refused with the possible range.
+    /// A field without a whole number counts as 0, so that its error gives the valid range.
     fn design(&self) -> Design {
         let servers: usize = self.servers.parse().unwrap_or(0);
         let zones = self.zones.as_ref().map_or(servers.clamp(1, USUAL), |zones| zones.parse().unwrap_or(0));
@@ -111,7 +111,7 @@ impl Component for NewClusterDialog {
                     <div class="cluster-preview" role="status" data-testid="cluster-preview">
                         { match &scenario {
                             Ok(scenario) => preview(scenario),
-                            Err(error) => html! { <p class="complaint">{ error.clone() }</p> },
+                            Err(error) => html! { <p class="error-message">{ error.clone() }</p> },
                         } }
                     </div>
                     <p class="note">{ "The servers of a zone lose power together. The cluster starts without files, and with default settings that you can change under Policy." }</p>

@@ -16,7 +16,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Toggle(NodeId),
     Direct(Direction),
     Cut,
@@ -35,22 +35,22 @@ const DIRECTIONS: [(Direction, &str, &str); 3] = [
 ];
 
 impl Component for PartitionDialog {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
         Self { side: BTreeSet::new(), direction: Direction::Both }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Toggle(node) => {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Toggle(node) => {
                 if !self.side.remove(&node) {
                     self.side.insert(node);
                 }
             }
-            Msg::Direct(direction) => self.direction = direction,
-            Msg::Cut => {
+            Message::Direct(direction) => self.direction = direction,
+            Message::Cut => {
                 let act = &ctx.props().act;
                 let side = self.side.iter().copied().collect();
                 act.emit(Act::CloseDialog);
@@ -70,16 +70,16 @@ impl Component for PartitionDialog {
             html! {
                 <label key={slug.clone()} class="side-choice">
                     <input type="checkbox" checked={self.side.contains(&node)} data-testid={format!("side-{slug}")}
-                        onchange={ctx.link().callback(move |_| Msg::Toggle(node))} />
+                        onchange={ctx.link().callback(move |_| Message::Toggle(node))} />
                     <b>{ labels::node_name(node, view) }</b><small>{ about }</small>
                 </label>
             }
         });
-        let ways = DIRECTIONS.map(|(direction, slug, sentence)| {
+        let directions = DIRECTIONS.map(|(direction, slug, sentence)| {
             html! {
                 <label key={slug} class="side-choice">
                     <input type="radio" name="direction" checked={self.direction == direction} data-testid={format!("direction-{slug}")}
-                        onchange={ctx.link().callback(move |_| Msg::Direct(direction))} />
+                        onchange={ctx.link().callback(move |_| Message::Direct(direction))} />
                     <span>{ sentence }</span>
                 </label>
             }
@@ -93,11 +93,11 @@ impl Component for PartitionDialog {
                 </fieldset>
                 <fieldset class="directions">
                     <legend>{ "Direction" }</legend>
-                    { for ways }
+                    { for directions }
                 </fieldset>
                 <div class="modal-actions">
                     <button class="primary" data-testid="partition-cut" disabled={!is_possible}
-                        onclick={ctx.link().callback(|_| Msg::Cut)}>{ "Cut them off" }</button>
+                        onclick={ctx.link().callback(|_| Message::Cut)}>{ "Cut them off" }</button>
                 </div>
             </Modal>
         }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::modal::Modal;
 use crate::act::{Act, FilePreview};
-use crate::browser::files::{self, Look};
+use crate::browser::files::{self, PreviewKind};
 use crate::labels;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -31,14 +31,14 @@ impl Component for Preview {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let PreviewProps { file_preview, act } = ctx.props();
         let FilePreview { name, origin, content } = file_preview;
-        let body = match files::look(name, content) {
-            Look::Image => {
+        let body = match files::preview_kind(name, content) {
+            PreviewKind::Image => {
                 html! { <img class="preview-image" src={self.url.to_string()} alt={format!("{name}, {origin}")} /> }
             }
-            Look::Text => {
+            PreviewKind::Text => {
                 html! { <pre class="preview-text" tabindex="0">{ String::from_utf8_lossy(content.bytes()).into_owned() }</pre> }
             }
-            Look::Bytes => html! {
+            PreviewKind::Bytes => html! {
                 <>
                     if files::media_type(name) == "application/pdf" {
                         <p><a href={self.url.to_string()} target="_blank" rel="noopener">{ "Open it in a new tab" }</a></p>

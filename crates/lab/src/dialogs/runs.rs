@@ -3,19 +3,19 @@
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::{Act, Kept, SavedRunsAct};
-use crate::browser::shelf::Entry;
+use crate::act::{Act, SavedRunList, SavedRunsAct};
+use crate::browser::saved_runs::Entry;
 
-pub(crate) fn draw(kept: &Kept, act: &Callback<Act>) -> Html {
+pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
     let body = match kept {
-        Kept::Asked => html! { <p key="asked" class="note">{ "Loading…" }</p> },
-        Kept::Nothing(reason) => {
+        SavedRunList::Loading => html! { <p key="asked" class="note">{ "Loading…" }</p> },
+        SavedRunList::Unavailable(reason) => {
             html! { <p key="nothing" class="note">{ format!("This browser can't save runs: {reason}.") }</p> }
         }
-        Kept::List(entries, own) if entries.is_empty() => {
+        SavedRunList::List(entries, own) if entries.is_empty() => {
             html! { <p key="none" class="note" data-own={own.clone()}>{ "No saved runs yet." }</p> }
         }
-        Kept::List(entries, own) => html! {
+        SavedRunList::List(entries, own) => html! {
             <ul key="list" class="kept-runs">
                 { for entries.iter().map(|entry| row(entry, entry.id == *own, act)) }
             </ul>

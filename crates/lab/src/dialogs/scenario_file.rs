@@ -47,7 +47,7 @@ fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> H
     };
     html! {
         <Modal key="scenario-file" is_foreign=true title="Scenario not opened" act={act.clone()}>
-            <p class="complaint" data-testid="scenario-complaint">{ sentence }</p>
+            <p class="error-message" data-testid="scenario-error">{ sentence }</p>
             <p class="note">{ "The current run has not changed." }</p>
             <div class="modal-actions">
                 if candidate.may_be_stored {

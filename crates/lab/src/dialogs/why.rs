@@ -130,11 +130,11 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
             <div data-testid="remedy">
                 <p><b>{ &report.sentence }</b></p>
                 if let Some(remedy) = &report.remedy {
-                    { proof(remedy, act) }
+                    { evidence(remedy, act) }
                 }
                 if let Some(alternative) = &report.alternative {
-                    <p>{ format!("A cheaper option is to refuse the write instead of acknowledging and losing it. {}", alternative.sentence) }</p>
-                    { proof(alternative, act) }
+                    <p>{ format!("A cheaper alternative: {}", alternative.sentence) }</p>
+                    { evidence(alternative, act) }
                 }
             </div>
         };
@@ -158,7 +158,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
 }
 
 /// The evidence for a remedy, and the settings to rerun with.
-fn proof(remedy: &Remedy, act: &Callback<Act>) -> Html {
+fn evidence(remedy: &Remedy, act: &Callback<Act>) -> Html {
     let settings: Vec<String> = remedy.settings.iter().map(ToString::to_string).collect();
     let onclick = {
         let act = act.clone();

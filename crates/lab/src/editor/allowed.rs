@@ -49,7 +49,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                 { form.line("limits.time", "Time limit", "For example, 2 s.") }
             </div>
             if let Some(fault) = form.fault("allow") {
-                <p key="fault" class="amiss">{ fault }</p>
+                <p key="fault" class="field-error">{ fault }</p>
             }
         </section>
     }

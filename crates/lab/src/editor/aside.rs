@@ -3,25 +3,25 @@
 use yew::prelude::*;
 
 use super::fields::{Form, id_of, sentence};
-use super::{Msg, PREVIEW, place};
+use super::{Message, PREVIEW, place};
 use crate::browser::{dom, files};
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
     let editor = form.editor;
     let title = form.manuscript().said("title").trim();
-    let chosen = files::chosen(&form.link.callback(Msg::Chosen));
+    let chosen = files::chosen(&form.link.callback(Message::Chosen));
     html! {
         <aside key="aside" class="whole" aria-label="The whole exercise">
             <h2 key="title">{ if title.is_empty() { "Your exercise" } else { title } }</h2>
             <p key="file" class="quiet-note">{ format!("{}.toml", editor.draft.name) }</p>
             <div key="ways" class="whole-ways">
-                { form.button("Check", "check", "primary", || Msg::Check) }
+                { form.button("Check", "check", "primary", || Message::Check) }
                 <a key="preview" class="button" href={format!("#{PREVIEW}")} data-testid="preview">{ "Try it as a learner" }</a>
-                { form.button("Save the file", "save-exercise", "", || Msg::Download) }
+                { form.button("Save the file", "save-exercise", "", || Message::Download) }
             </div>
             <div key="told" role="status" data-testid="editor-told">
-                if let Some((status, is_complaint)) = &editor.status {
-                    <p class={if *is_complaint { "amiss" } else { "quiet-note" }}>{ status }</p>
+                if let Some(status) = &editor.status {
+                    <p class={if status.is_error { "field-error" } else { "quiet-note" }}>{ &status.text }</p>
                 }
             </div>
             <div key="working" class="working">
@@ -33,9 +33,9 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
             <div key="others" class="others">
                 <label key="open" class="button">{ "Open a file…" }
                     <input class="hidden" type="file" accept=".toml" data-testid="editor-open" onchange={chosen} /></label>
-                { form.button("Start over", "editor-fresh", "", || Msg::Fresh) }
+                { form.button("Start over", "editor-fresh", "", || Message::Fresh) }
                 if editor.before.is_some() {
-                    { form.button("Restore the previous draft", "editor-restore", "", || Msg::Restore) }
+                    { form.button("Restore the previous draft", "editor-restore", "", || Message::Restore) }
                 }
             </div>
             <p key="after" class="quiet-note">{ "Then put the file on a web server and give learners this page’s address, followed by ?course= and the file’s address. Grade submissions with " }<code>{ format!("replicarium grade {}.toml", editor.draft.name) }</code>{ "." }</p>
@@ -58,16 +58,16 @@ fn findings(form: &Form<'_>) -> Html {
         let message = form.fault(field).unwrap_or_else(|| sentence(message));
         (field.clone(), message)
     });
-    let complaints = editor.lint.iter().flat_map(|lint| &lint.complaints);
     // Lint would report the placeholders of missing fields a second time.
-    let complaints = complaints.filter(|_| editor.reading.faults.is_empty());
+    let lint = if editor.reading.faults.is_empty() { editor.lint.as_ref() } else { None };
+    let complaints = lint.into_iter().flat_map(|lint| &lint.complaints);
     let all: Vec<(String, String)> = faults
         .chain(complaints.map(|one| (place::field(form.manuscript(), &one.part), sentence(&one.message))))
         .collect();
     let is_clean = all.is_empty() && editor.work.is_none() && editor.lint.is_some();
-    let standing = if is_clean { "well" } else { "open" };
+    let summary = if is_clean { "well" } else { "open" };
     html! {
-        <div key="findings" class="to-dos" tabindex="-1" data-testid="findings" data-standing={standing} data-old={editor.is_changed.to_string()}>
+        <div key="findings" class="to-dos" tabindex="-1" data-testid="findings" data-standing={summary} data-old={editor.is_changed.to_string()}>
             if is_clean {
                 <p key="well" class="well">{ "✓ No problems found." }{ if editor.is_changed { " You have made changes since this check." } else { "" } }</p>
             } else if !all.is_empty() {

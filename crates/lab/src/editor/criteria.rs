@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::facts::conditions;
 use super::fields::{Form, change, sentence};
-use super::{Msg, facts};
+use super::{Message, facts};
 
 /// The most facts that are offered as buttons.
 const OFFERED: usize = 6;
@@ -28,7 +28,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
             { audited(form) }
             <div key="entries" class="entries">{ for (1..=count).map(|number| criterion(form, number)) }</div>
             if let Some(fault) = form.fault("criterion") {
-                <p key="fault" class="amiss">{ fault }</p>
+                <p key="fault" class="field-error">{ fault }</p>
             }
             { form.findings("criterion") }
         </section>
@@ -71,7 +71,7 @@ fn offered(form: &Form<'_>) -> Html {
                 { form.button("All guarantees hold", "criterion-invariants", "", || change(|manuscript| {
                     add(manuscript, "The cluster breaks none of its guarantees", ("invariants", Field::Plain("true".to_owned())));
                 })) }
-                { form.button("Try every single fault", "audit-run", "", || Msg::Audit) }
+                { form.button("Try every single fault", "audit-run", "", || Message::Audit) }
             </div>
         </div>
     }
@@ -130,7 +130,7 @@ fn criterion(form: &Form<'_>, number: usize) -> Html {
                 { form.number(&own("seeds.to"), "To seed", "…for example, 1 to 20.") }
             </div>
             if let Some(fault) = form.fault(&path) {
-                <p key="fault" class="amiss">{ fault }</p>
+                <p key="fault" class="field-error">{ fault }</p>
             }
             { form.findings(&format!("criterion {id}")) }
         </div>
@@ -139,7 +139,8 @@ fn criterion(form: &Form<'_>, number: usize) -> Html {
 
 /// The checkbox for a criterion that holds even if nothing is done, and so only counts together with the others.
 fn already(form: &Form<'_>, path: &str) -> Html {
-    let (path, checked) = (path.to_owned(), form.manuscript().said(path) == "true");
+    let checked = form.manuscript().said(path) == "true";
+    let path = path.to_owned();
     let id = super::fields::id_of(&path);
     let onchange =
         form.link.callback(move |_: Event| {

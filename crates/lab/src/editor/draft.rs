@@ -101,6 +101,14 @@ impl Draft {
         self.manuscript.get("scenario").is_some()
     }
 
+    /// Whether the author fills in this field by typing, unlike a list or a table.
+    pub(super) fn takes_text(&self, path: &str) -> bool {
+        match self.manuscript.get(path) {
+            Some(field) => matches!(field, Field::Text(_)),
+            None => REQUIRED.iter().any(|(required, _)| *required == path),
+        }
+    }
+
     /// Parses the draft and collects all errors, by replacing each invalid field with a placeholder and trying again.
     pub(super) fn read(&self) -> Reading {
         let mut reading = Reading::default();
@@ -221,8 +229,17 @@ impl Draft {
             manuscript.remove("explain");
         }
         let asks = is_lesson || [Kind::Diagnose, Kind::Order].iter().any(|one| one.word() == kind);
-        let has_no_use = action_parts.iter().filter(|_| asks).chain(lesson.iter().filter(|_| !is_lesson));
-        for part in has_no_use.chain(questions.iter().filter(|_| !asks || is_lesson)) {
+        let mut unused = Vec::new();
+        if asks {
+            unused.extend(action_parts);
+        }
+        if !is_lesson {
+            unused.extend(lesson);
+        }
+        if !asks || is_lesson {
+            unused.extend(questions);
+        }
+        for part in unused {
             manuscript.remove(part);
         }
         let mut need = |part: &str, make: fn() -> Field| {

@@ -51,8 +51,8 @@ pub(super) fn conditions(form: &Form<'_>, path: &str, label: &str) -> Html {
                     </optgroup>
                 }) }
             </select>
-            if let Some(fault) = form.fault(path).filter(|_| form.editor.is_checked) {
-                <small key="fault" class="amiss">{ fault }</small>
+            if form.editor.is_checked && let Some(fault) = form.fault(path) {
+                <small key="fault" class="field-error">{ fault }</small>
             }
         </div>
     }

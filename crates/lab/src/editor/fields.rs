@@ -5,7 +5,7 @@ use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::html::Scope;
 use yew::prelude::*;
 
-use super::{Editor, Msg, Props};
+use super::{Editor, Message, Props};
 
 /// The context for drawing any part of the editor.
 pub(super) struct Form<'a> {
@@ -15,8 +15,8 @@ pub(super) struct Form<'a> {
 }
 
 /// Wraps an edit in a message.
-pub(super) fn change(change: impl FnOnce(&mut Manuscript) + 'static) -> Msg {
-    Msg::Change(Box::new(change))
+pub(super) fn change(change: impl FnOnce(&mut Manuscript) + 'static) -> Message {
+    Message::Change(Box::new(change))
 }
 
 /// Whether a text field is omitted from the file when empty.
@@ -41,7 +41,7 @@ impl Form<'_> {
         label: &str,
         test: &str,
         class: &'static str,
-        make: impl Fn() -> Msg + 'static,
+        make: impl Fn() -> Message + 'static,
     ) -> Html {
         let onclick = self.link.callback(move |_: MouseEvent| make());
         html! { <button key={test.to_owned()} type="button" {class} data-testid={test.to_owned()} {onclick}>{ label }</button> }
@@ -49,7 +49,8 @@ impl Form<'_> {
 
     /// A button that removes a field or an entry.
     pub(super) fn remover(&self, label: &str, path: &str) -> Html {
-        let (path, test) = (path.to_owned(), format!("{}-remove", id_of(path)));
+        let test = format!("{}-remove", id_of(path));
+        let path = path.to_owned();
         let onclick = self.link.callback(move |_: MouseEvent| {
             let path = path.clone();
             change(move |manuscript| manuscript.remove(&path))
@@ -144,7 +145,7 @@ impl Form<'_> {
         let id = format!("{}-says", id_of(path));
         match self.fault(path) {
             Some(fault) => {
-                html! { <small key="says" {id} class="amiss" data-testid={format!("{}-fault", id_of(path))}>{ fault }</small> }
+                html! { <small key="says" {id} class="field-error" data-testid={format!("{}-fault", id_of(path))}>{ fault }</small> }
             }
             None => html! { <small key="says" {id}>{ says }</small> },
         }
@@ -156,7 +157,7 @@ impl Form<'_> {
         let is_empty = self.manuscript().said(path).trim().is_empty();
         match (is_empty, self.editor.is_checked) {
             (true, false) => None,
-            (true, true) if message.starts_with("expected a text") => Some("Not written yet.".to_owned()),
+            (true, true) if self.editor.draft.takes_text(path) => Some("Not written yet.".to_owned()),
             _ => Some(sentence(message)),
         }
     }
@@ -172,7 +173,7 @@ impl Form<'_> {
         if found.is_empty() {
             Html::default()
         } else {
-            html! { <ul key="found" class="amiss">{ for found }</ul> }
+            html! { <ul key="found" class="field-error">{ for found }</ul> }
         }
     }
 }

@@ -30,6 +30,7 @@ use self::work::{AuditResults, Found, Known, Tried, Work};
 use crate::act::Act;
 use crate::browser::{dom, files, slice};
 use crate::names;
+use crate::notice::Notice;
 
 /// The address of the editor.
 pub(crate) const ADDRESS: &str = "/editor";
@@ -59,7 +60,7 @@ pub(crate) struct Props {
 /// An edit of the file.
 type Change = Box<dyn FnOnce(&mut Manuscript)>;
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Change(Change),
     Name(String),
     Kind(Kind),
@@ -98,14 +99,13 @@ pub(crate) struct Editor {
     is_changed: bool,
     is_checked: bool,
     work: Option<Work>,
-    /// A status message, and whether it is an error.
-    status: Option<(String, bool)>,
+    status: Option<Notice>,
     pause: Option<Timeout>,
     next: Option<slice::Next>,
 }
 
 impl Component for Editor {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
@@ -137,17 +137,17 @@ impl Component for Editor {
         editor
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Change(change) => {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Change(change) => {
                 change(&mut self.draft.manuscript);
                 self.changed(ctx);
             }
-            Msg::Name(name) => {
+            Message::Name(name) => {
                 self.draft.name = name;
                 self.changed(ctx);
             }
-            Msg::Kind(kind) => {
+            Message::Kind(kind) => {
                 let before = self.draft.clone();
                 self.draft.manuscript.set("kind", Field::text(kind.word()));
                 self.draft.prepare();
@@ -160,43 +160,43 @@ impl Component for Editor {
                 }
                 self.changed(ctx);
             }
-            Msg::Take => self.take(ctx),
-            Msg::Fresh => self.replace(ctx, Draft::new(), "Started a new exercise.".to_owned()),
-            Msg::Chosen(list) => self.open(ctx, list),
-            Msg::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, &bytes)) {
+            Message::Take => self.take(ctx),
+            Message::Fresh => self.replace(ctx, Draft::new(), "Started a new exercise.".to_owned()),
+            Message::Chosen(list) => self.open(ctx, list),
+            Message::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, &bytes)) {
                 Ok(draft) => self.replace(ctx, draft, format!("Opened {file}.")),
-                Err(error) => self.status = Some((format!("{error}. Your draft has not changed."), true)),
+                Err(error) => self.status = Some(Notice::error(format!("{error}. Your draft has not changed."))),
             },
-            Msg::Restore => {
+            Message::Restore => {
                 if let Some(before) = self.before.take() {
                     self.replace(ctx, before, "Restored the previous draft.".to_owned());
                 }
             }
-            Msg::Paused => self.read(ctx),
-            Msg::Slice => return self.slice(ctx),
-            Msg::Audit => self.begin(ctx, |exercise, _| Work::audit(&exercise)),
-            Msg::Near => {
+            Message::Paused => self.read(ctx),
+            Message::Slice => return self.slice(ctx),
+            Message::Audit => self.begin(ctx, |exercise, _| Work::audit(&exercise)),
+            Message::Near => {
                 let lab_run = &ctx.props().lab_run;
                 self.begin(ctx, |exercise, _| {
                     let run = lab_run.tried(&exercise);
                     Work::near(exercise, run)
                 });
             }
-            Msg::AddWrong(index) => {
+            Message::AddWrong(index) => {
                 if index < self.near.len() {
                     let (trial, misses) = self.near.remove(index);
                     self.draft.add_wrong(&trial, &misses);
                     self.changed(ctx);
                 }
             }
-            Msg::Check => {
+            Message::Check => {
                 self.is_checked = true;
                 self.read(ctx);
                 self.begin(ctx, |exercise, known| Work::lint(exercise, &|id| known.iter().any(|one| one == id)));
             }
-            Msg::Download => {
+            Message::Download => {
                 files::download(&self.draft.file(), &Content::new(self.draft.manuscript.text().as_bytes()));
-                self.status = Some((format!("Saved {}.", self.draft.file()), false));
+                self.status = Some(Notice::info(format!("Saved {}.", self.draft.file())));
             }
         }
         true
@@ -237,33 +237,36 @@ impl Editor {
         self.status = Some(match taken {
             Ok(()) => {
                 self.taken = Some(ctx.props().lab_run.clone());
-                ("Your run was imported into the exercise.".to_owned(), false)
+                Notice::info("Your run was imported into the exercise.".to_owned())
             }
-            Err(error) => (error, true),
+            Err(error) => Notice::error(error),
         });
         self.changed(ctx);
     }
 
     fn replace(&mut self, ctx: &Context<Self>, draft: Draft, status: String) {
         self.before = Some(core::mem::replace(&mut self.draft, draft));
-        (self.taken, self.kept, self.near, self.lint) = (None, AuditResults::new(), Vec::new(), None);
+        self.taken = None;
+        self.kept = AuditResults::new();
+        self.near = Vec::new();
+        self.lint = None;
         self.is_checked = false;
         self.changed(ctx);
         self.read(ctx);
-        self.status = Some((status, false));
+        self.status = Some(Notice::info(status));
     }
 
     fn open(&mut self, ctx: &Context<Self>, list: Vec<web_sys::File>) {
         let Some(file) = list.into_iter().next() else { return };
         let name = file.name();
         if let Some(refusal) = files::refusal(&name, file.size()) {
-            self.status = Some((refusal, true));
+            self.status = Some(Notice::error(refusal));
             return;
         }
         let link = ctx.link().clone();
         wasm_bindgen_futures::spawn_local(async move {
             let bytes = gloo::file::futures::read_as_bytes(&gloo::file::Blob::from(file)).await;
-            link.send_message(Msg::Read(name, bytes.map_err(|error| error.to_string())));
+            link.send_message(Message::Read(name, bytes.map_err(|error| error.to_string())));
         });
     }
 
@@ -271,10 +274,11 @@ impl Editor {
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
         if !self.draft.store() {
-            self.status = Some(("This browser can’t store drafts. Save the file before you leave.".to_owned(), true));
+            self.status =
+                Some(Notice::error("This browser can’t store drafts. Save the file before you leave.".to_owned()));
         }
         let link = ctx.link().clone();
-        self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Msg::Paused)));
+        self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Message::Paused)));
     }
 
     /// Parses the draft, and recomputes the facts if its run has changed.
@@ -299,7 +303,7 @@ impl Editor {
 
     fn later(&mut self, ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        self.next = Some(slice::next(move || link.send_message(Msg::Slice)));
+        self.next = Some(slice::next(move || link.send_message(Message::Slice)));
     }
 
     fn slice(&mut self, ctx: &Context<Self>) -> bool {
@@ -317,7 +321,10 @@ impl Editor {
         };
         self.work = None;
         match found {
-            Found::Known(known) => (self.known, self.is_known_stale) = (known, false),
+            Found::Known(known) => {
+                self.known = known;
+                self.is_known_stale = false;
+            }
             Found::AuditResults(kept) => self.kept = kept,
             Found::Near(near) => self.near = near,
             Found::Lint(lint) => {

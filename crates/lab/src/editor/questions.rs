@@ -57,7 +57,7 @@ fn question(form: &Form<'_>, path: &str, title: &str, is_removable: bool) -> Htm
                 }) }
             }
             if let Some(fault) = form.fault(path) {
-                <p key="fault" class="amiss">{ fault }</p>
+                <p key="fault" class="field-error">{ fault }</p>
             }
             { form.findings(&format!("question {id}")) }
         </div>
@@ -68,7 +68,7 @@ fn answer(form: &Form<'_>, path: &str, question: &str, is_removable: bool) -> Ht
     let own = |field: &str| format!("{path}.{field}");
     let id = form.manuscript().said(&own("id")).to_owned();
     let is_asked = !form.manuscript().entries(&own("expect")).is_empty();
-    let right = form.editor.known.right.get(&(question.to_owned(), id)).filter(|_| is_asked);
+    let right = if is_asked { form.editor.known.right.get(&(question.to_owned(), id)) } else { None };
     let (class, verdict) = match right {
         Some(true) => ("right", "✓ correct in this run"),
         Some(false) => ("wrong", "✕ incorrect in this run"),

@@ -5,7 +5,7 @@ use replicarium_session::command_label;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::Msg;
+use super::Message;
 use super::fields::{Form, change};
 use crate::act::Act;
 use crate::act::course::CourseAct;
@@ -30,7 +30,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
             <fieldset key="kinds" class="roles">
                 <legend key="legend">{ "Type of exercise" }</legend>
                 { for KINDS.into_iter().map(|(kind, title, says)| {
-                    let onchange = form.link.callback(move |_: Event| Msg::Kind(kind));
+                    let onchange = form.link.callback(move |_: Event| Message::Kind(kind));
                     html! {
                         <label key={title} class={classes!("answer", (kind == chosen).then_some("picked"))}>
                             <input key="radio" type="radio" name="kind" checked={kind == chosen} data-testid={format!("kind-{}", kind.word())} {onchange} />
@@ -47,9 +47,9 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                     { form.number("minutes", "Minutes", "Estimated time to complete.") }
                 </div>
             }
-            <div key="notes">{ for form.editor.known.notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="amiss">{ note }</p> }) }</div>
+            <div key="notes">{ for form.editor.known.notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="field-error">{ note }</p> }) }</div>
             if let Some(fault) = form.fault("scenario") {
-                <p key="fault" class="amiss">{ fault }</p>
+                <p key="fault" class="field-error">{ fault }</p>
             }
         </section>
     }
@@ -82,7 +82,7 @@ fn current_run(form: &Form<'_>) -> Html {
                 if is_taken {
                     <span key="taken" class="taken">{ "✓ Imported" }</span>
                 } else {
-                    { form.button("Import this run", "take-run", if form.editor.draft.has_run() { "" } else { "primary" }, || Msg::Take) }
+                    { form.button("Import this run", "take-run", if form.editor.draft.has_run() { "" } else { "primary" }, || Message::Take) }
                 }
                 <button key="leave" type="button" data-testid="to-playground" onclick={leave}>{ "Go to the lab" }</button>
             </div>

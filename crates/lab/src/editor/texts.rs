@@ -4,7 +4,7 @@ use replicarium_course::Kind;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::Msg;
+use super::Message;
 use super::fields::Form;
 use crate::markdown::markdown;
 
@@ -44,8 +44,9 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
 
 /// The field for the short name, which is also the file's name.
 fn name(form: &Form<'_>) -> Html {
-    let oninput =
-        form.link.callback(|event: InputEvent| Msg::Name(event.target_unchecked_into::<HtmlInputElement>().value()));
+    let oninput = form
+        .link
+        .callback(|event: InputEvent| Message::Name(event.target_unchecked_into::<HtmlInputElement>().value()));
     let name = &form.editor.draft.name;
     let says = if replicarium_course::is_id(name) {
         "Used in links and submissions."
@@ -57,7 +58,7 @@ fn name(form: &Form<'_>) -> Html {
             <label key="label" for="edit-name">{ "Short name" }</label>
             <input key="input" id="edit-name" data-testid="edit-name" type="text" value={name.clone()} {oninput} aria-describedby="edit-name-says"
                 aria-invalid={(!replicarium_course::is_id(name)).then_some("true")} />
-            <small key="says" id="edit-name-says" class={if replicarium_course::is_id(name) { "" } else { "amiss" }}>{ says }</small>
+            <small key="says" id="edit-name-says" class={if replicarium_course::is_id(name) { "" } else { "field-error" }}>{ says }</small>
         </div>
     }
 }

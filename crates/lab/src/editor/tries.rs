@@ -3,7 +3,7 @@
 use replicarium_course::Field;
 use yew::prelude::*;
 
-use super::Msg;
+use super::Message;
 use super::fields::Form;
 
 pub(super) fn draw(form: &Form<'_>) -> Html {
@@ -24,7 +24,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                         <p key="says" class="quiet-note">{ "The simulator searches for attempts that are close to your solution but fail. It also tries your current run in the lab." }</p>
                     } else {
                         <ul key="rows">{ for form.editor.near.iter().enumerate().map(|(index, (trial, misses))| {
-                            let onclick = form.link.callback(move |_: MouseEvent| Msg::AddWrong(index));
+                            let onclick = form.link.callback(move |_: MouseEvent| Message::AddWrong(index));
                             html! {
                                 <li key={trial.title.clone()}><button type="button" class="fact" data-testid={format!("near-{index}")} {onclick}>
                                     <span aria-hidden="true">{ "+" }</span><span>{ &trial.title }<small>{ format!("fails “{}”", titles(form, misses)) }</small></span>
@@ -32,7 +32,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
                             }
                         }) }</ul>
                     }
-                    { form.button("Find wrong attempts", "near-run", "", || Msg::Near) }
+                    { form.button("Find wrong attempts", "near-run", "", || Message::Near) }
                 </div>
             }
         </section>

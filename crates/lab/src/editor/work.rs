@@ -52,7 +52,7 @@ enum Job {
 struct Runs {
     exercise: Exercise,
     running: Running,
-    undone: Option<Running>,
+    baseline: Option<Running>,
     done: Option<Attempt>,
 }
 
@@ -61,13 +61,13 @@ impl Runs {
         if self.running.step() {
             return None;
         }
-        if let Some(next) = self.undone.take() {
+        if let Some(next) = self.baseline.take() {
             self.done = Some(core::mem::replace(&mut self.running, next).finish());
             return None;
         }
         let done = self.done.take()?;
-        let undone = core::mem::replace(&mut self.running, with_nothing(&self.exercise)).finish();
-        Some(known(&self.exercise, &done, &undone))
+        let baseline = core::mem::replace(&mut self.running, with_nothing(&self.exercise)).finish();
+        Some(known(&self.exercise, &done, &baseline))
     }
 }
 
@@ -75,8 +75,8 @@ impl Work {
     /// Finds the facts that hold at the end of the run.
     pub(super) fn run(exercise: Exercise) -> Self {
         let running = with_solution(&exercise);
-        let undone = Some(untouched(&exercise));
-        Self::new(Job::Run(Box::new(Runs { exercise, running, undone, done: None })))
+        let baseline = Some(untouched(&exercise));
+        Self::new(Job::Run(Box::new(Runs { exercise, running, baseline, done: None })))
     }
 
     /// Tries every single fault at the end of the run.
@@ -190,10 +190,10 @@ fn untouched(exercise: &Exercise) -> Running {
     Running::new(&Arc::new(scenario), exercise.seed, &[])
 }
 
-fn known(exercise: &Exercise, done: &Attempt, undone: &Attempt) -> Known {
+fn known(exercise: &Exercise, done: &Attempt, baseline: &Attempt) -> Known {
     let mut right = BTreeMap::new();
     // Questions refer to the run as the exercise defines it.
-    let own = if exercise.kind.is_of_questions() { done } else { undone };
+    let own = if exercise.kind.is_of_questions() { done } else { baseline };
     for question in exercise.predict.iter().chain(exercise.asked()) {
         if let Ok(Right::Answers(are)) = question.right(exercise, own) {
             let answers = question.answers.iter().zip(are);
@@ -201,5 +201,5 @@ fn known(exercise: &Exercise, done: &Attempt, undone: &Attempt) -> Known {
         }
     }
     let notes = done.refused.iter().cloned().chain(done.full.map(|full| format!("The run can’t continue: {full}.")));
-    Known { facts: Fact::all(&done.session, &undone.session), right, notes: notes.collect() }
+    Known { facts: Fact::all(&done.session, &baseline.session), right, notes: notes.collect() }
 }

@@ -28,7 +28,7 @@ pub(crate) struct Props {
     /// The challenge to offer beside the next exercise.
     pub(crate) challenge: Option<String>,
     /// The exercise that comes next.
-    pub(crate) onward: Option<Entry>,
+    pub(crate) next_exercise: Option<Entry>,
     /// Its story and its page of the manual, if it belongs to the built-in course.
     pub(crate) related: Option<Related>,
     /// Changes whenever the page's size or colours may have.
@@ -83,7 +83,8 @@ impl Component for Lesson {
     fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
         let Props { opened, measurements, .. } = ctx.props();
         if opened.exercise != old.opened.exercise {
-            (self.playback, self.shows_hint) = (Playback::new(&opened.exercise), false);
+            self.playback = Playback::new(&opened.exercise);
+            self.shows_hint = false;
             self.enter(opened, None);
         } else if opened.step != old.opened.step {
             self.enter(opened, Some(old.opened.step));
@@ -111,13 +112,13 @@ impl Component for Lesson {
         let step = props.opened.step;
         let buttons = self.server_buttons(&props.opened);
         let button = |server: ServerId| {
-            let (_, label, message) = buttons.iter().find(|(on, ..)| *on == server)?.clone();
+            let CardButton { label, message, .. } = buttons.iter().find(|button| button.server == server)?.clone();
             Some((label, send.reform(move |_| message.clone())))
         };
         let is_review = matches!(step, Step::Happened | Step::Why);
-        let seek = (is_review && !self.playback.is_supposed)
+        let seek = (is_review && !self.playback.is_hypothetical)
             .then(|| send.reform(|micros| Message::Seek(Span::from_micros(micros))));
-        let highlighted = buttons.first().filter(|_| step != Step::Challenge).map(|(server, ..)| *server);
+        let highlighted = if step == Step::Challenge { None } else { buttons.first().map(|button| button.server) };
         html! {
             <main class="lesson" data-testid="exercise" data-step={step.word()}>
                 { panel::Panel { props, playback: &self.playback, shows_hint: self.shows_hint, send: &send }.draw() }
@@ -135,13 +136,23 @@ impl Component for Lesson {
     }
 }
 
+/// A button on a server's card.
+#[derive(Clone)]
+struct CardButton {
+    server: ServerId,
+    label: &'static str,
+    message: Message,
+}
+
 /// The server that a single command is about, with the label of its button and the states in which it has that button.
 fn on_server<'a>(
     mut commands: impl ExactSizeIterator<Item = &'a Command>,
 ) -> Option<(ServerId, &'static str, &'static [ServerStatus])> {
     use ServerStatus::{Crashed, Killed, Paused, Up};
-    let is_single = commands.len() == 1;
-    Some(match *commands.next().filter(|_| is_single)? {
+    if commands.len() != 1 {
+        return None;
+    }
+    Some(match *commands.next()? {
         Command::Kill { server } => (server, "Kill", &[Up, Paused, Crashed]),
         Command::Crash { server } => (server, "Crash", &[Up, Paused]),
         Command::Pause { server } => (server, "Pause", &[Up]),
@@ -219,11 +230,11 @@ impl Lesson {
     }
 
     /// The actions that belong on a server's card.
-    fn server_buttons(&self, opened: &Opened) -> Vec<(ServerId, &'static str, Message)> {
+    fn server_buttons(&self, opened: &Opened) -> Vec<CardButton> {
         let playback = &self.playback;
         let of_pause = |pause: Option<&Pause>| {
             let (server, label, _) = on_server(pause?.commands.iter())?;
-            Some((server, label, Message::Proceed))
+            Some(CardButton { server, label, message: Message::Proceed })
         };
         match opened.step {
             Step::Predict if !opened.picked.is_empty() => {
@@ -237,12 +248,16 @@ impl Lesson {
                     .filter_map(|(index, action)| {
                         let (id, label, states) = on_server(action.commands.iter().map(|timed| &timed.command))?;
                         let server = playback.run.view().servers.iter().find(|server| server.id == id)?;
-                        states.contains(&server.status).then_some((id, label, Message::Move(index)))
+                        states.contains(&server.status).then_some(CardButton {
+                            server: id,
+                            label,
+                            message: Message::Move(index),
+                        })
                     })
                     .collect();
                 // A card has room for one button, and choosing one of several would be a hint.
-                let is_only = |server: ServerId| possible.iter().filter(|(other, ..)| *other == server).count() == 1;
-                possible.iter().filter(|(server, ..)| is_only(*server)).cloned().collect()
+                let is_only = |server: ServerId| possible.iter().filter(|other| other.server == server).count() == 1;
+                possible.iter().filter(|button| is_only(button.server)).cloned().collect()
             }
             _ => Vec::new(),
         }
@@ -258,7 +273,7 @@ impl Lesson {
                 Some(Outcome::NotYet(said)) => text(&said),
                 None => Html::default(),
             },
-            _ if playback.is_supposed => text("This is the run that the question supposes."),
+            _ if playback.is_hypothetical => text("This is the run that the question supposes."),
             _ if !playback.plan.has_captions => caption::parts(playback.run.caption()),
             Step::Observe => match (playback.pause(), &opened.exercise.observation) {
                 // The focus rests on the panel's button, whose new label a screen reader would not read.

@@ -8,7 +8,7 @@ use super::playback::{Outcome, Playback};
 use super::{Message, Props};
 use crate::act::Act;
 use crate::course::state::Step;
-use crate::course::{CourseAct, address, ask, hand_in, onward_label};
+use crate::course::{CourseAct, address, ask, hand_in, next_exercise_label};
 use crate::markdown::{markdown, with_non_breaking_units};
 
 /// The ID of a step's main text, which a screen reader reads when the step gets the focus.
@@ -57,7 +57,7 @@ impl Panel<'_> {
                     <div class="ways lesson-hand-in">{ hand_in::one_exercise(self.props.name.as_deref(), &self.props.act) }</div>
                 }
                 // Any earlier, they would give the prediction away.
-                if let Some(related) = self.props.related.filter(|_| matches!(opened.step, Step::Why | Step::Challenge)) {
+                if matches!(opened.step, Step::Why | Step::Challenge) && let Some(related) = self.props.related {
                     <nav class="lesson-related" aria-label="More on this subject">
                         <a href={format!("#/example/{}", related.story())} data-testid="to-story">{ "Watch an example" }</a>
                         <a href={related.manual_address()} data-testid="to-manual">{ "Read more in the manual" }</a>
@@ -109,7 +109,7 @@ impl Panel<'_> {
                 Message::Proceed,
             ),
         };
-        let unscripted = opened.exercise.observation.as_ref().filter(|_| !playback.plan.has_captions);
+        let unscripted = if playback.plan.has_captions { None } else { opened.exercise.observation.as_ref() };
         html! {
             <>
                 <div class="lesson-recap">
@@ -146,7 +146,7 @@ impl Panel<'_> {
                     if self.has_task() {
                         { self.course_button("Try it yourself", "go-on", "primary", || CourseAct::NextStep) }
                     } else {
-                        { self.onward(true) }
+                        { self.next_exercise(true) }
                     }
                 </div>
             </>
@@ -170,25 +170,25 @@ impl Panel<'_> {
                     if task.hint.is_some() && !self.shows_hint && !is_solved { { self.button("Show a hint", "hint-more", "quiet", Message::Hint) } }
                     { self.course_button("Back to the explanation", "step-why", "quiet", || CourseAct::Back(Step::Why)) }
                 </div>
-                if let Some(hint) = task.hint.as_deref().filter(|_| self.shows_hint) {
+                if self.shows_hint && let Some(hint) = task.hint.as_deref() {
                     <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ with_non_breaking_units(hint) }</p>
                 }
-                <div class="lesson-way">{ self.onward(is_solved) }</div>
+                <div class="lesson-way">{ self.next_exercise(is_solved) }</div>
             </>
         }
     }
 
     /// The links to the next lesson and to the lesson's challenge.
-    fn onward(&self, is_due: bool) -> Html {
+    fn next_exercise(&self, is_due: bool) -> Html {
         let class = classes!("button", is_due.then_some("primary"));
         html! {
             <>
-                if let Some(entry) = &self.props.onward {
-                    <a {class} data-testid="onward" href={address(Some(&entry.id))}>{ onward_label(entry) }</a>
+                if let Some(entry) = &self.props.next_exercise {
+                    <a {class} data-testid="onward" href={address(Some(&entry.id))}>{ next_exercise_label(entry) }</a>
                 } else {
                     { self.course_button("Finish", "finish", if is_due { "primary" } else { "" }, || CourseAct::Map) }
                 }
-                if let Some(id) = self.props.challenge.as_deref().filter(|_| is_due) {
+                if is_due && let Some(id) = self.props.challenge.as_deref() {
                     <a class="button" data-testid="open-challenge" href={address(Some(id))}>{ "Try the challenge" }</a>
                 }
             </>

@@ -13,7 +13,7 @@ pub(super) struct Playback {
     /// The pause at which the run waits, or which it approaches.
     pause: usize,
     /// Whether the run is an answer's hypothetical one instead of the lesson's.
-    pub(super) is_supposed: bool,
+    pub(super) is_hypothetical: bool,
     /// The task so far, and the action that was chosen last.
     played: Option<(Played, Option<usize>)>,
     /// Why the last action of the task wasn't possible.
@@ -41,7 +41,7 @@ impl Playback {
         let mut session = Session::new(&exercise.scenario, exercise.seed);
         session.advance(session.start() + plan.starts_at);
         let run = run_of(&plan, session);
-        Self { plan, run, pause: 0, is_supposed: false, played: None, refusal: None }
+        Self { plan, run, pause: 0, is_hypothetical: false, played: None, refusal: None }
     }
 
     /// The time of the last pause.
@@ -51,14 +51,14 @@ impl Playback {
 
     /// The pause at which the run waits.
     pub(super) fn pause(&self) -> Option<&Pause> {
-        self.plan.pauses.get(self.pause).filter(|_| !self.run.is_moving())
+        if self.run.is_moving() { None } else { self.plan.pauses.get(self.pause) }
     }
 
     pub(super) fn is_at_last_pause(&self) -> bool {
         !self.run.is_moving() && self.pause + 1 >= self.plan.pauses.len()
     }
 
-    /// Starts to move to the pause that is due.
+    /// Starts moving to the current pause.
     pub(super) fn approach(&mut self) {
         if let Some(pause) = self.plan.pauses.get(self.pause) {
             self.run.play_to(self.run.session().start() + pause.stops_at());
@@ -67,7 +67,10 @@ impl Playback {
 
     /// Leaves the pause at which the run waits.
     pub(super) fn proceed(&mut self) {
-        let Some(pause) = self.pause().filter(|_| !self.is_at_last_pause()) else { return };
+        if self.is_at_last_pause() {
+            return;
+        }
+        let Some(pause) = self.pause() else { return };
         // The click causes the failure at once.
         let at = self.run.session().start() + pause.at;
         self.run.seek(at);
@@ -77,7 +80,7 @@ impl Playback {
 
     /// Shows a moment of the lesson's own run.
     pub(super) fn review(&mut self, exercise: &Exercise, at: Span) {
-        if self.is_supposed || self.played.is_some() {
+        if self.is_hypothetical || self.played.is_some() {
             *self = Self::new(exercise);
         }
         self.run.seek(self.run.session().start() + at);
@@ -85,12 +88,13 @@ impl Playback {
 
     /// Shows a moment of the run in which an answer is judged.
     pub(super) fn show_evidence(&mut self, exercise: &Exercise, answer: Option<&PossibleAnswer>, at: Span) {
-        let supposed = answer.filter(|answer| !answer.overrides.is_empty() || !answer.commands.is_empty());
-        let Some((answer, Ok(scenario))) = supposed.map(|answer| (answer, exercise.varied(&answer.overrides))) else {
+        let hypothetical = answer.filter(|answer| !answer.overrides.is_empty() || !answer.commands.is_empty());
+        let Some((answer, Ok(scenario))) = hypothetical.map(|answer| (answer, exercise.varied(&answer.overrides)))
+        else {
             return self.review(exercise, at);
         };
         self.run = run_of(&self.plan, Attempt::run(&scenario, exercise.seed, &answer.commands).at(at));
-        self.is_supposed = true;
+        self.is_hypothetical = true;
     }
 
     /// The author's caption for the present moment of the lesson's run.
@@ -105,7 +109,8 @@ impl Playback {
         let Some(practice) = &self.plan.practice else { return };
         let played = practice.start();
         self.run = run_of(&self.plan, played.session.clone());
-        (self.played, self.refusal) = (Some((played, None)), None);
+        self.played = Some((played, None));
+        self.refusal = None;
     }
 
     /// Makes a move of the task. A move that is still being shown counts as complete.
@@ -118,7 +123,8 @@ impl Playback {
                 session.seek(played.began);
                 self.run = run_of(&self.plan, session);
                 self.run.play_to(played.session.now());
-                (self.played, self.refusal) = (Some((played, Some(index))), None);
+                self.played = Some((played, Some(index)));
+                self.refusal = None;
             }
             Err(error) => {
                 self.refusal = Some(format!("That isn't possible now: {error}."));
@@ -148,8 +154,10 @@ impl Playback {
         if let Some(refusal) = &self.refusal {
             return Some(Outcome::NotYet(refusal.clone()));
         }
-        let (practice, (played, last)) =
-            self.plan.practice.as_ref().zip(self.played.as_ref()).filter(|_| !self.run.is_moving())?;
+        if self.run.is_moving() {
+            return None;
+        }
+        let (practice, (played, last)) = self.plan.practice.as_ref().zip(self.played.as_ref())?;
         if played.is_solved {
             return Some(Outcome::Solved(practice.success.clone()));
         }

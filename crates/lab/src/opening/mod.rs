@@ -72,13 +72,13 @@ impl Pending {
 
     /// The progress card, or nothing if it isn't due yet.
     pub(crate) fn draw(&self, cancel: Callback<MouseEvent>) -> Html {
-        let doing = self.opening.doing().filter(|_| self.shows_card);
+        let doing = if self.shows_card { self.opening.doing() } else { None };
         doing.map(|doing| waiting::draw(&self.what, doing, cancel)).unwrap_or_default()
     }
 }
 
 /// Why a run was not opened, in a sentence.
-pub(crate) fn complaint(error: &OpeningError) -> String {
+pub(crate) fn error_message(error: &OpeningError) -> String {
     match error {
         OpeningError::Link(error) => format!("This link can't be opened: {error}."),
         OpeningError::Stored(error) => format!("This run can't be opened: {error}."),

@@ -95,7 +95,7 @@ impl Component for AuditPane {
         names::shown(html! {
             <div class="audit">
                 <p key="intro" class="pane-note">
-                    { "The audit starts from the current moment and tries every single failure, then every pair of failures, also with writes in flight. It works on copies of the cluster, so your run is not affected." }
+                    { "The audit starts from the current moment and tries single failures, then pairs of failures, also with writes in flight. It works on copies of the cluster, so your run is not affected." }
                 </p>
                 <button key="go" class={(!running).then_some("primary")} data-testid="audit" {onclick}>{ label }</button>
                 <p key="search-note" class="pane-note">{ "The search tries longer sequences of faults and requests." }</p>
@@ -121,35 +121,29 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
     let (singles, pairs): (Vec<&Finding>, Vec<&Finding>) =
         report.findings.iter().partition(|finding| finding.faults.len() == 1);
     let tried = format!(
-        "Starting at {}, the audit tried {} single failures and {} pairs{}.",
+        "Starting at {}, the audit tried {} single failures and {} pairs{}. Stale reads and edits were not examined.",
         labels::clock(shown.from, shown.start),
         report.singles_tried,
         report.pairs_tried,
         if report.is_complete { "" } else { " before it was stopped" }
     );
-    let (no_single, no_pair) = match (report.unsettled.is_empty(), singles.is_empty()) {
-        (true, true) => (
-            "None. No single failure loses data or stops reads, writes or services.",
-            "None. No pair of failures does either.",
-        ),
-        (true, false) => ("", "None. No pair does more damage than its two failures do separately."),
-        (false, _) => ("None found before the audit stopped.", "None found before the audit stopped."),
-    };
     html! {
         <div data-testid="audit-report" data-singles={singles.len().to_string()} data-pairs={pairs.len().to_string()}>
-            <p class="pane-note">{ tried }</p>
+            <p data-testid="audit-summary"><strong>{ report.summary() }</strong></p>
             if !report.already.is_empty() {
                 <h2>{ "Already damaged" }</h2>
                 <ul class="findings">
                     { for report.already_sentences().into_iter().map(|text| html! { <li>{ text }</li> }) }
                 </ul>
             }
-            { list("Single points of failure", no_single, &singles, shown, act) }
-            if report.pairs_tried > 0 {
-                { list("Pairs of failures", no_pair, &pairs, shown, act) }
+            if !singles.is_empty() {
+                { list("Single points of failure", &singles, shown, act) }
             }
-            if !report.survived.is_empty() {
-                <p class="pane-note">{ format!("{} single failures lost no write and blocked no client. Stale reads and edits were not examined.", report.survived.len()) }</p>
+            if !pairs.is_empty() {
+                { list("Pairs of failures", &pairs, shown, act) }
+            }
+            if !report.survived.is_empty() && report.already.is_empty() {
+                <p class="pane-note">{ format!("{} single failures lost no write and blocked no client.", report.survived.len()) }</p>
             }
             if !report.unsettled.is_empty() {
                 <p class="pane-note">
@@ -159,6 +153,7 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
                     ) }
                 </p>
             }
+            <p class="pane-note">{ tried }</p>
             { for report.notes.iter().map(|note| html! { <p class="pane-note">{ note }</p> }) }
         </div>
     }
@@ -167,14 +162,11 @@ fn result(shown: &Shown, act: &Callback<Act>) -> Html {
 /// The number of findings shown per group. The rest are collapsed.
 const UNFOLDED: usize = 3;
 
-fn list(title: &'static str, none: &'static str, findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
+fn list(title: &'static str, findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
     let groups = group_by_harm(findings);
     html! {
         <>
             <h2>{ title }</h2>
-            if findings.is_empty() {
-                <p class="pane-note">{ none }</p>
-            }
             { for groups.iter().map(|(heading, findings)| html! {
                 <section key={heading.clone()} class="victim">
                     <h3>{ heading }</h3>
@@ -250,9 +242,9 @@ mod tests {
     fn findings_are_grouped_by_harm_and_existing_damage_is_listed_once() {
         let scenario = Scenario::by_slug("three-copies").expect("a built-in scenario");
         let mut session = Session::new(scenario, 61);
-        let mut inquiry = AuditRun::new(&session);
-        while inquiry.slice(|| true) {}
-        let report = inquiry.shown.report.clone().expect("it has ended");
+        let mut audit_run = AuditRun::new(&session);
+        while audit_run.slice(|| true) {}
+        let report = audit_run.shown.report.clone().expect("it has ended");
         let findings: Vec<&Finding> = report.findings.iter().collect();
         let groups = group_by_harm(&findings);
         assert_eq!(groups.iter().map(|(_, found)| found.len()).sum::<usize>(), findings.len());
@@ -263,9 +255,9 @@ mod tests {
                 .expect("it runs");
         }
         session.advance(session.now() + replicarium_engine::sim::Span::from_millis(500));
-        let mut inquiry = AuditRun::new(&session);
-        while inquiry.slice(|| true) {}
-        let text = inquiry.shown.report.expect("it has ended").already_sentences();
+        let mut audit_run = AuditRun::new(&session);
+        while audit_run.slice(|| true) {}
+        let text = audit_run.shown.report.expect("it has ended").already_sentences();
         let mut once = text.clone();
         once.dedup();
         assert!(!text.is_empty() && text == once, "{text:?}");

@@ -5,9 +5,9 @@ use replicarium_engine::replication::{Contract, Description, Property};
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::broken::ViolationView;
 use crate::labels::{self, Shared};
 use crate::names;
+use crate::violations::ViolationView;
 
 /// The invariants that are checked after every step, without those about roles or logs that the protocol lacks.
 fn checked(contracts: &[Contract], protocol: Description) -> impl Iterator<Item = Invariant> {
@@ -58,7 +58,9 @@ fn summary(
     let failed =
         checked(contracts, protocol).filter(|invariant| broken.iter().any(|one| one.invariant == *invariant)).count();
     let promised = checked(contracts, protocol).filter(|invariant| is_promised(*invariant, contracts)).count();
-    if let (0, Some(clause)) = (failed, unpromised_loss) {
+    if failed == 0
+        && let Some(clause) = unpromised_loss
+    {
         return format!("{promised} invariants hold, but {clause}");
     }
     match (failed, all - promised) {
@@ -178,7 +180,7 @@ mod tests {
         );
         let with_lease = Promises { reads: ReadsForward::UnderLease, ..one_copy };
         assert_eq!(summary(&[], &[contract(with_lease)], None), "All 9 invariants hold after every step");
-        let clause = "this policy does not guarantee that a will survive these faults";
+        let clause = "this policy does not guarantee that a survives";
         assert_eq!(summary(&[], &[contract(one_copy)], Some(clause)), format!("8 invariants hold, but {clause}"));
         let once = ViolationView {
             invariant: Invariant::OnePrimaryPerEpoch,

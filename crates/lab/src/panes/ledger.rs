@@ -1,13 +1,14 @@
 //! The survival ledger: which files survive, and why.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::replication::{Description, Layout, Roles};
+use replicarium_engine::replication::{Description, Failover, Layout, Roles, Successor};
+use replicarium_engine::sim::FileId;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, View};
+use replicarium_session::Session;
 use yew::prelude::*;
 
 use crate::act::{Act, FilePreview, PolicyAct};
-use crate::broken::ViolationView;
 use crate::copies::stepper::WantedCopies;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
@@ -16,16 +17,24 @@ use crate::names;
 use crate::panes::backups::Backups;
 use crate::panes::invariants::Invariants;
 use crate::stage::service;
+use crate::violations::ViolationView;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
     pub(crate) view: Shared<View>,
     pub(crate) wanted: WantedCopies,
     pub(crate) backups: Backups,
+    pub(crate) applied_twice: Vec<FileId>,
     pub(crate) broken: Shared<Vec<ViolationView>>,
     #[prop_or_default]
     pub(crate) locks: Locks,
     pub(crate) act: Callback<Act>,
+}
+
+/// The files whose contents include an edit more than once.
+pub(crate) fn applied_twice(session: &Session, view: &View) -> Vec<FileId> {
+    let existing = view.ledger.rows.iter().filter(|row| row.verdict != Verdict::Deleted);
+    existing.map(|row| row.file).filter(|file| session.applied_twice(*file).is_some()).collect()
 }
 
 /// A note on how the protocol chooses its leader.
@@ -35,6 +44,13 @@ fn leadership_note(view: &View) -> Option<Html> {
         let note = "No server leads. A client asks one of a file's servers, which talks to the others.";
         return protocol.waits_for_quorums().then(|| Html::from(note));
     };
+    let control = &view.policy.control;
+    let picks_in_sync = control.failover == Failover::Automatic
+        && control.successor != Successor::BestReachable
+        && !control.unclean_election;
+    if is_appointed && !picks_in_sync {
+        return None;
+    }
     let note = if is_appointed {
         format!("In each {epoch}, the coordinator picks one of the in-sync servers as the {leader}.")
     } else {
@@ -54,12 +70,12 @@ impl Component for LedgerPane {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { view, wanted, backups, broken, locks, act } = ctx.props();
+        let Props { view, backups, broken, locks, act, .. } = ctx.props();
         if service::serves_only(view) {
             return services(view, broken, act);
         }
         let (verdict, title, sentence) = view.ledger.headline();
-        let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, view, wanted, locks, act)) }</ul> };
+        let rows = html! { <ul key="rows" class="ledger">{ for view.ledger.rows.iter().map(|line| row(line, ctx.props())) }</ul> };
         let invariants = html! { <Invariants key="invariants" broken={broken.clone()} contracts={view.contracts.clone()} protocol={view.policy.description()}
         unpromised_loss={view.ledger.unpromised_loss()} act={act.clone()} /> };
         // The invariants go below the files, unless one is violated.
@@ -68,11 +84,7 @@ impl Component for LedgerPane {
             <>
                 <div key="headline" class={classes!("headline", headline_tone(verdict))} data-testid="headline">
                     <b>{ title }</b>
-                    <small>
-                        { sentence }
-                        // Explain why data can be lost while every promised invariant holds.
-                        if verdict == Verdict::LostAcknowledged && broken.is_empty() { { " This policy doesn't protect against these faults." } }
-                    </small>
+                    <small>{ sentence }</small>
                 </div>
                 <div key="parts">{ for parts }</div>
                 if !backups.is_empty() {
@@ -103,12 +115,12 @@ impl Component for LedgerPane {
 /// The pane for a cluster without files, which shows the serving instances instead of copies.
 fn services(view: &View, broken: &Shared<Vec<ViolationView>>, act: &Callback<Act>) -> Html {
     let serving = service::serving(view);
-    let is_available = !serving.is_empty();
+    let is_serving = !serving.is_empty();
     html! {
         <>
-            <div key="headline" class={classes!("headline", if is_available { "safe" } else { "lost" })}
+            <div key="headline" class={classes!("headline", if is_serving { "safe" } else { "lost" })}
                 data-testid="headline">
-                <b>{ if is_available { "The service is available." } else { "No instance is serving." } }</b>
+                <b>{ if is_serving { "An instance is serving." } else { "No instance is serving." } }</b>
                 <small>{ "A service stores no files, so any instance can replace another." }</small>
             </div>
             <Invariants key="invariants" broken={broken.clone()} contracts={Vec::new()} protocol={Description::new(Layout::Fan).with_roles(Roles::PRIMARY)} act={act.clone()} />
@@ -164,9 +176,10 @@ fn condition(row: &LedgerRow) -> &'static str {
     }
 }
 
-fn row(row: &LedgerRow, view: &View, wanted: &WantedCopies, locks: &Locks, act: &Callback<Act>) -> Html {
+fn row(row: &LedgerRow, props: &Props) -> Html {
+    let Props { view, wanted, locks, act, .. } = props;
     let acknowledged = match row.acknowledged {
-        None => "not acknowledged yet".to_owned(),
+        None => "not acknowledged".to_owned(),
         Some(version) if row.is_deletion => format!("deletion acknowledged as {version}"),
         Some(version) => format!("{version} acknowledged"),
     };
@@ -198,7 +211,7 @@ fn row(row: &LedgerRow, view: &View, wanted: &WantedCopies, locks: &Locks, act: 
                 <p key="reason" class="reason" title={row.reason.clone()}>{ &row.reason }</p>
             }
             <div class="row-actions">
-                { actions(row, view, locks, act) }
+                { actions(row, props) }
                 if has_stepper { { wanted.stepper(row, act) } }
             </div>
         </li>
@@ -206,13 +219,14 @@ fn row(row: &LedgerRow, view: &View, wanted: &WantedCopies, locks: &Locks, act: 
 }
 
 /// Whether there is something to explain: a lost or unavailable file, an edit that counts twice, or a bad copy.
-fn is_in_trouble(row: &LedgerRow) -> bool {
+fn is_in_trouble(row: &LedgerRow, applied_twice: &[FileId]) -> bool {
     let lost = matches!(row.verdict, Verdict::LostAcknowledged | Verdict::LostUnacknowledged | Verdict::Unavailable);
     let is_bad = |health: &CopyHealth| matches!(health, CopyHealth::Stale | CopyHealth::Corrupt | CopyHealth::Diverged);
-    lost || row.reason.contains("applied more than once") || row.copies.iter().any(|(_, health)| is_bad(health))
+    lost || applied_twice.contains(&row.file) || row.copies.iter().any(|(_, health)| is_bad(health))
 }
 
-fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> Html {
+fn actions(row: &LedgerRow, props: &Props) -> Html {
+    let Props { view, applied_twice, locks, act, .. } = props;
     let send = |make: Box<dyn Fn() -> Act>| {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(make()))
@@ -237,7 +251,7 @@ fn actions(row: &LedgerRow, view: &View, locks: &Locks, act: &Callback<Act>) -> 
                 onclick={send(Box::new(move || Act::Apply(Command::Read { file: read.clone(), from: ReadFrom::Primary })))}>
                 { "Read" }
             </button>
-            if is_in_trouble(row) {
+            if is_in_trouble(row, applied_twice) {
                 <button key="why" class="quiet why" data-testid={format!("why-{}", row.name)} aria-disabled={locks.marks(&Act::Why(row.name.clone()))}
                     onclick={send(Box::new(move || Act::Why(why.clone())))}>{ "Why?" }</button>
             }

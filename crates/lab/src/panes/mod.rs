@@ -10,12 +10,11 @@ pub(crate) mod invariants;
 pub(crate) mod ledger;
 
 use replicarium_engine::check::Statement;
-use replicarium_engine::sim::{OperationId, ServerId, Time};
+use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
 use replicarium_engine::world::View;
 use yew::prelude::*;
 
 use crate::act::{Act, Tab};
-use crate::broken::ViolationView;
 use crate::browser::dom;
 use crate::copies::stepper::WantedCopies;
 use crate::labels::Shared;
@@ -28,6 +27,7 @@ use crate::panes::inspector::Inspector;
 use crate::panes::ledger::LedgerPane;
 use crate::spacetime::card::{EventCard, EventDetails};
 use crate::spacetime::moment::{Moment, MomentStage};
+use crate::violations::ViolationView;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -46,6 +46,9 @@ pub(crate) struct Props {
     pub(crate) failures: Vec<(OperationId, Statement)>,
     #[prop_or_default]
     pub(crate) backups: backups::Backups,
+    /// The files whose contents include an edit more than once.
+    #[prop_or_default]
+    pub(crate) applied_twice: Vec<FileId>,
     pub(crate) wanted: WantedCopies,
     pub(crate) audit: Option<Shown>,
     /// The details of the event selected in the space-time diagram.
@@ -78,6 +81,7 @@ impl Component for Panes {
             lines,
             failures,
             backups,
+            applied_twice,
             wanted,
             audit,
             event,
@@ -87,7 +91,7 @@ impl Component for Panes {
         } = ctx.props();
         let pane = match tab {
             Tab::Ledger => {
-                html! { <LedgerPane key="ledger" view={view.clone()} wanted={wanted.clone()} backups={backups.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
+                html! { <LedgerPane key="ledger" view={view.clone()} wanted={wanted.clone()} backups={backups.clone()} applied_twice={applied_twice.clone()} broken={broken.clone()} locks={locks.clone()} act={act.clone()} /> }
             }
             Tab::Figures => html! { <FiguresPane key="figures" figures={figures.clone()} /> },
             Tab::Inspect => {
@@ -96,8 +100,8 @@ impl Component for Panes {
                         if let Some(moment) = moment {
                             <MomentStage key="moment" moment={moment.clone()} act={act.clone()} />
                         }
-                        if let Some(told) = event {
-                            <EventCard key="event" told={told.clone()} act={act.clone()} />
+                        if let Some(details) = event {
+                            <EventCard key="event" details={details.clone()} act={act.clone()} />
                         }
                         <Inspector key="inspect" view={view.clone()} selected={*selected} lines={lines.clone()} locks={locks.clone()} act={act.clone()} />
                     </>

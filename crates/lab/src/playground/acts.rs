@@ -24,14 +24,14 @@ use crate::pieces;
 use crate::route;
 use crate::stage::handle::Frame;
 use crate::stage::service;
+use crate::time::throttle::Due;
 use crate::time::timeline::Timeline;
-use crate::time::turns::Due;
 
 impl Playground {
     // One arm for each message reads better than several partial matches.
     #[allow(clippy::too_many_lines, clippy::result_large_err)]
     pub(super) fn act(&mut self, act: Act) -> bool {
-        let act = self.meant(act);
+        let act = self.resolve_write(act);
         // The course goes first, so that an exercise's locks apply to everything else.
         let act = match self.in_course(act).or_else(|act| self.in_comparison(act)) {
             Ok(render) => return render,
@@ -58,8 +58,8 @@ impl Playground {
                 let to = Timeline::before(self.session()).unwrap_or(self.session().start());
                 self.seek(to);
                 let last = self.session().events().last().map(|event| self.session().sentence(&event));
-                self.unspoken.extend(last.map(|last| format!("Back to: {last}")));
-                self.speak();
+                self.pending_announcements.extend(last.map(|last| format!("Back to: {last}")));
+                self.schedule_announcement();
             }
             Act::ToStart => self.seek(self.session().start()),
             Act::Seek(to) => self.seek(to),
@@ -92,7 +92,7 @@ impl Playground {
             Act::HistoryChosen(list) => self.take_histories(list),
             Act::HistoryLoaded(source) => self.history_loaded(source),
             Act::Audit | Act::AuditSlice | Act::StopAudit | Act::Why(_) | Act::SeekRemedy | Act::RemedySlice => {
-                self.inquire(act);
+                self.on_audit(act);
             }
             Act::Open(dialog) => self.dialog = Some(dialog),
             Act::CloseDialog => self.close_dialog(),
@@ -154,7 +154,7 @@ impl Playground {
     }
 
     /// In a scenario without files, turns the write action into a call of the service.
-    fn meant(&self, act: Act) -> Act {
+    fn resolve_write(&self, act: Act) -> Act {
         match act {
             Act::Open(Dialog::Write(draft)) if draft == Draft::default() => match service::only(&self.scene.live) {
                 Some(service) => Act::Apply(Command::Call { service }),
@@ -166,7 +166,7 @@ impl Playground {
 
     /// Closes the dialog, and resumes playback if the dialog paused it.
     fn close_dialog(&mut self) {
-        let question = self.question.as_ref().filter(|_| self.dialog == Some(Dialog::Why));
+        let question = if self.dialog == Some(Dialog::Why) { self.question.as_ref() } else { None };
         let should_continue = question.is_some_and(|question| question.paused_playback)
             || matches!(self.dialog, Some(Dialog::Share { paused_playback: true, .. }));
         self.dialog = None;
@@ -183,20 +183,20 @@ impl Playground {
     }
 
     /// Handles audits and *Why* questions, which run on copies of the world in slices.
-    fn inquire(&mut self, act: Act) {
+    fn on_audit(&mut self, act: Act) {
         match act {
             Act::Audit => {
                 self.play(false);
-                self.inquiry = Some(AuditRun::new(self.session()));
+                self.audit_run = Some(AuditRun::new(self.session()));
                 self.later(Act::AuditSlice);
             }
             Act::AuditSlice => {
-                let should_continue = self.inquiry.as_mut().is_some_and(|inquiry| inquiry.slice(slice::begin()));
+                let should_continue = self.audit_run.as_mut().is_some_and(|audit_run| audit_run.slice(slice::begin()));
                 if should_continue {
                     self.later(Act::AuditSlice);
-                } else if self.inquiry.is_some() {
-                    self.unspoken.push("The audit has finished.".to_owned());
-                    self.speak();
+                } else if self.audit_run.is_some() {
+                    self.pending_announcements.push("The audit has finished.".to_owned());
+                    self.schedule_announcement();
                 }
             }
             Act::Why(file) => {
@@ -227,8 +227,8 @@ impl Playground {
                 }
             }
             Act::StopAudit => {
-                if let Some(inquiry) = &mut self.inquiry {
-                    inquiry.stop();
+                if let Some(audit_run) = &mut self.audit_run {
+                    audit_run.stop();
                 }
             }
             _ => {}
@@ -236,7 +236,7 @@ impl Playground {
     }
 
     /// Requests the next animation frame during playback, unless one is pending.
-    pub(super) fn arm(&mut self) {
+    pub(super) fn request_frame(&mut self) {
         let playing = self.comparing.as_ref().map_or(self.playing, |comparing| comparing.playing);
         if playing && self.frame.is_none() && !crash::stopped() {
             let act = self.act.clone();
@@ -256,7 +256,7 @@ impl Playground {
         }
         self.playing = playing;
         self.pacer.pause();
-        self.frames.owed = Span::ZERO;
+        self.frames.backlog = Span::ZERO;
         if !playing {
             self.frame = None;
             self.refresh();
@@ -277,7 +277,7 @@ impl Playground {
     /// frames only move the messages.
     pub(super) fn refresh(&mut self) -> bool {
         // During playback, text changes only a few times a second.
-        let due = if self.playing { self.turns.at(dom::now_ms(), self.scene.is_crowded()) } else { Due::ALL };
+        let due = if self.playing { self.throttle.at(dom::now_ms(), self.scene.is_crowded()) } else { Due::ALL };
         self.refresh_due(due)
     }
 
@@ -293,10 +293,10 @@ impl Playground {
         let news = self.timeline.refresh(self.runs.session(), self.due);
         // A variation's result can be due even if nothing has changed.
         self.answer();
-        self.unspoken.extend(news.iter().map(|line| line.sentence.clone()));
+        self.pending_announcements.extend(news.iter().map(|line| line.sentence.clone()));
         let is_stage_alone = self.playing && self.due.is_none();
-        if before == self.scene.still && drawn == self.scene.scene {
-            self.speak();
+        if before == self.scene.last_changed && drawn == self.scene.scene {
+            self.schedule_announcement();
             return !is_stage_alone;
         }
         let ended: Vec<String> = self
@@ -317,33 +317,33 @@ impl Playground {
             .collect();
         let has_toast = !ended.is_empty();
         if let Some(last) = ended.last().cloned() {
-            self.unspoken.extend(ended);
+            self.pending_announcements.extend(ended);
             // Don't replace an error that the user may not have seen yet.
             if !self.toast.as_ref().is_some_and(|toast| toast.error) {
                 self.notify(last, false);
             }
         }
-        self.speak();
+        self.schedule_announcement();
         !(is_stage_alone && !has_toast && self.stage.show(self.scene.frame()))
     }
 
     /// Schedules a screen reader announcement: about one a second at most, with only the latest sentences.
-    pub(super) fn speak(&mut self) {
-        let extra = self.unspoken.len().saturating_sub(3);
-        self.unspoken.drain(..extra);
-        let is_silent = self.unspoken.is_empty() && self.announced.is_empty();
-        if !is_silent && self.speaking.is_none() {
+    pub(super) fn schedule_announcement(&mut self) {
+        let extra = self.pending_announcements.len().saturating_sub(3);
+        self.pending_announcements.drain(..extra);
+        let is_silent = self.pending_announcements.is_empty() && self.announced.is_empty();
+        if !is_silent && self.announcement_timer.is_none() {
             let act = self.act.clone();
-            self.speaking = Some(Timeout::new(900, move || act.emit(Act::Announce)));
+            self.announcement_timer = Some(Timeout::new(900, move || act.emit(Act::Announce)));
         }
     }
 
     /// Moves the queued sentences into the live region.
     fn announce(&mut self) {
-        self.speaking = None;
+        self.announcement_timer = None;
         let mut sentences = std::mem::take(&mut self.announced);
-        sentences.append(&mut self.unspoken);
-        self.spoken = sentences.join(" ");
+        sentences.append(&mut self.pending_announcements);
+        self.announcement = sentences.join(" ");
     }
 
     pub(super) fn apply(&mut self, mut command: Command) {
@@ -385,7 +385,7 @@ impl Playground {
         }
         self.asked.extend(begun.iter().filter_map(|one| one.operation));
         self.scene.hurry();
-        self.turns.hurry();
+        self.throttle.hurry();
         self.refresh();
         self.changed();
         if begun.iter().any(|one| one.operation.is_some()) && !self.playing {
@@ -407,8 +407,8 @@ impl Playground {
         if route::is_lab(&fragment) {
             return true;
         }
-        if let Some(complaint) = route::unknown(&fragment) {
-            self.notify(complaint, true);
+        if let Some(error_message) = route::unknown(&fragment) {
+            self.notify(error_message, true);
             return true;
         }
         if fragment == self.session().to_link() {

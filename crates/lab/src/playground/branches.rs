@@ -9,7 +9,7 @@ use replicarium_stage::scene::Detail;
 
 use super::Playground;
 use super::opening::Trigger;
-use super::survey::{Progress, Survey, Surveying};
+use super::summary::{BranchScan, BranchSummary, Progress};
 use crate::act::{Act, BranchAct, Dialog};
 use crate::browser::crash;
 use crate::browser::dom;
@@ -24,10 +24,10 @@ use crate::time::tree::BranchRow;
 
 /// The tracks and outcomes of the branches, computed in the background.
 #[derive(Default)]
-pub(super) struct Surveys {
-    known: BTreeMap<BranchId, Survey>,
-    /// The survey in progress.
-    running: Option<(BranchId, Surveying)>,
+pub(super) struct BranchSummaries {
+    known: BTreeMap<BranchId, BranchSummary>,
+    /// The scan in progress.
+    running: Option<(BranchId, BranchScan)>,
     /// The branches that can't be run, perhaps because another version stored them.
     failed: BTreeSet<BranchId>,
 }
@@ -58,7 +58,7 @@ impl Playground {
                 self.report_error(deleted.err());
                 self.changed();
             }
-            BranchAct::Survey => self.survey(),
+            BranchAct::Scan => self.scan_slice(),
         }
     }
 
@@ -88,7 +88,7 @@ impl Playground {
 
     fn switch_to(&mut self, session: Session) -> bool {
         let name = self.name_of(&session);
-        self.cache_survey();
+        self.cache_summary();
         match self.runs.begin(session, &name) {
             Ok(_) => {
                 self.reset_views();
@@ -128,11 +128,12 @@ impl Playground {
     /// Handles a fork caused by a command in the past. `before` is the previous branch and its track.
     pub(super) fn forked(&mut self, branch: BranchId, before: (BranchId, Shared<Track>)) {
         let (left, track) = before;
-        if let (Ok(run), start) = (self.runs.run(left), self.session().start()) {
-            let known = self.surveys.known.get(&left).filter(|survey| survey.is_of(&run));
-            let outcome = known.map_or(BranchOutcome::Unknown, |survey| survey.outcome);
-            let survey = Survey { end: run.end, commands: run.commands.len(), start, track, outcome };
-            self.surveys.known.insert(left, survey);
+        let start = self.session().start();
+        if let Ok(run) = self.runs.run(left) {
+            let known = self.summaries.known.get(&left).filter(|summary| summary.is_of(&run));
+            let outcome = known.map_or(BranchOutcome::Unknown, |summary| summary.outcome);
+            let summary = BranchSummary { end: run.end, commands: run.commands.len(), start, track, outcome };
+            self.summaries.known.insert(left, summary);
         }
         let list = self.runs.list();
         let name = |id: BranchId| list.iter().find(|other| other.id == id).map_or("", |other| other.name.as_str());
@@ -157,7 +158,7 @@ impl Playground {
         match self.runs.opening_for(turn) {
             Ok(None) => {
                 self.abandon_opening();
-                self.turned(turn, None, is_new_visit);
+                self.finish_turn(turn, None, is_new_visit);
             }
             Ok(Some(opening)) => {
                 let what = match turn {
@@ -165,15 +166,17 @@ impl Playground {
                     Turn::Undo => "the run before your last action".to_owned(),
                     Turn::Redo => "the run after your last action".to_owned(),
                 };
-                self.open_session(&what, opening, move |page, session| page.turned(turn, Some(session), is_new_visit));
+                self.open_session(&what, opening, move |page, session| {
+                    page.finish_turn(turn, Some(session), is_new_visit);
+                });
             }
             Err(error) => self.report_error(Some(error)),
         }
     }
 
-    fn turned(&mut self, turn: Turn, opened: Option<Session>, is_new_visit: bool) {
+    fn finish_turn(&mut self, turn: Turn, opened: Option<Session>, is_new_visit: bool) {
         if matches!(turn, Turn::To(_)) {
-            self.cache_survey();
+            self.cache_summary();
         }
         match (self.runs.turn(turn, opened), turn) {
             (Ok(_), Turn::To(branch)) => {
@@ -206,13 +209,13 @@ impl Playground {
     }
 
     /// Remembers the track of the current run, before it is left.
-    fn cache_survey(&mut self) {
+    fn cache_summary(&mut self) {
         let current = self.runs.current();
-        let known = self.surveys.known.get(&current).zip(self.runs.run(current).ok());
-        let is_known = known.is_some_and(|(survey, run)| survey.is_of(&run));
+        let known = self.summaries.known.get(&current).zip(self.runs.run(current).ok());
+        let is_known = known.is_some_and(|(summary, run)| summary.is_of(&run));
         if !is_known && self.session().now() == self.session().end() && !self.timeline.is_behind(self.session()) {
-            let survey = Survey::of(self.session(), &self.timeline);
-            self.surveys.known.insert(current, survey);
+            let summary = BranchSummary::of(self.session(), &self.timeline);
+            self.summaries.known.insert(current, summary);
         }
     }
 
@@ -226,59 +229,59 @@ impl Playground {
         self.timeline = Timeline::new(self.session());
         self.timeline.show_all(self.show_all, self.runs.session());
         let current = self.runs.current();
-        if let (Some(survey), Ok(run)) = (self.surveys.known.get(&current), self.runs.run(current))
-            && survey.is_of(&run)
+        if let (Some(summary), Ok(run)) = (self.summaries.known.get(&current), self.runs.run(current))
+            && summary.is_of(&run)
         {
-            self.timeline.take_track(&survey.track);
+            self.timeline.take_track(&summary.track);
         }
-        self.inquiry = None;
+        self.audit_run = None;
         self.open = None;
         self.inspected = None;
         self.asked.clear();
         self.toast = None;
         self.refresh_engine_notice();
-        self.unspoken = vec![match &self.texts.story {
+        self.pending_announcements = vec![match &self.texts.story {
             Some(story) => format!("{}. {}", story.title, story.invitation),
             None => format!("{}.", self.session().scenario().title),
         }];
-        self.speak();
+        self.schedule_announcement();
         self.changed();
     }
 
-    /// Updates the crash link, the tree, the saved runs and the surveys after an action.
+    /// Updates the crash link, the tree, the saved runs and the branches' summaries after an action.
     pub(super) fn changed(&mut self) {
         crash::remember(self.session().to_link());
         self.rebuild_tree();
         self.schedule_save();
-        if self.surveys.running.is_none() && self.unsurveyed().is_some() {
-            self.later(Act::Branch(BranchAct::Survey));
+        if self.summaries.running.is_none() && self.without_summary().is_some() {
+            self.later(Act::Branch(BranchAct::Scan));
         }
     }
 
     /// Rebuilds the branch tree, which is empty unless there are several branches.
     pub(super) fn rebuild_tree(&mut self) {
         let family = self.runs.family();
-        let twigs: Vec<BranchRow> =
-            if family.len() < 2 { Vec::new() } else { family.iter().map(|branch| self.twig(branch)).collect() };
-        if *self.tree != twigs {
-            self.tree = Shared::new(twigs);
+        let branch_rows: Vec<BranchRow> =
+            if family.len() < 2 { Vec::new() } else { family.iter().map(|branch| self.branch_row(branch)).collect() };
+        if *self.tree != branch_rows {
+            self.tree = Shared::new(branch_rows);
         }
     }
 
-    /// The outcome of the current run: live at its end, and from its survey when rewound.
+    /// The outcome of the current run: live at its end, and from its summary when rewound.
     pub(super) fn outcome(&self) -> BranchOutcome {
         if self.session().now() == self.session().end() {
             return BranchOutcome::of(&self.scene.live);
         }
-        let known = self.surveys.known.get(&self.runs.current());
+        let known = self.summaries.known.get(&self.runs.current());
         known
-            .filter(|survey| survey.end == self.session().end())
-            .map_or(BranchOutcome::Unknown, |survey| survey.outcome)
+            .filter(|summary| summary.end == self.session().end())
+            .map_or(BranchOutcome::Unknown, |summary| summary.outcome)
     }
 
-    fn twig(&self, branch: &Branch) -> BranchRow {
+    fn branch_row(&self, branch: &Branch) -> BranchRow {
         let is_current = branch.id == self.runs.current();
-        let survey = self.surveys.known.get(&branch.id).filter(|survey| is_current || survey.is_of(&branch.run));
+        let summary = self.summaries.known.get(&branch.id).filter(|summary| is_current || summary.is_of(&branch.run));
         let fork = match branch.fork {
             Fork::At { branch: parent, at } => Some((parent, at)),
             Fork::Root | Fork::Anew { .. } => None,
@@ -288,54 +291,54 @@ impl Playground {
             name: branch.name.clone(),
             is_current,
             fork,
-            start: survey.map_or(self.session().start(), |survey| survey.start),
+            start: summary.map_or(self.session().start(), |summary| summary.start),
             end: branch.run.end,
-            track: survey.map_or_else(|| Shared::new(Track::default()), |survey| survey.track.clone()),
-            outcome: survey.map_or(BranchOutcome::Unknown, |survey| survey.outcome),
+            track: summary.map_or_else(|| Shared::new(Track::default()), |summary| summary.track.clone()),
+            outcome: summary.map_or(BranchOutcome::Unknown, |summary| summary.outcome),
         }
     }
 
     /// A related branch whose outcome is still unknown.
-    fn unsurveyed(&self) -> Option<Branch> {
+    fn without_summary(&self) -> Option<Branch> {
         let is_known = |branch: &Branch| {
-            self.surveys
+            self.summaries
                 .known
                 .get(&branch.id)
-                .is_some_and(|survey| survey.is_of(&branch.run) && survey.outcome != BranchOutcome::Unknown)
+                .is_some_and(|summary| summary.is_of(&branch.run) && summary.outcome != BranchOutcome::Unknown)
         };
         let current = self.runs.current();
         let is_open = |branch: &Branch| branch.id != current || branch.run.now < branch.run.end;
-        let can_be_run = |branch: &Branch| !self.surveys.failed.contains(&branch.id);
+        let can_be_run = |branch: &Branch| !self.summaries.failed.contains(&branch.id);
         self.runs.family().into_iter().find(|branch| is_open(branch) && can_be_run(branch) && !is_known(branch))
     }
 
-    /// Runs one slice of a survey, starting the next survey if none is in progress.
-    fn survey(&mut self) {
-        if self.surveys.running.is_none() {
-            let Some(branch) = self.unsurveyed() else { return };
+    /// Runs one slice of a branch's scan, starting the next scan if none is in progress.
+    fn scan_slice(&mut self) {
+        if self.summaries.running.is_none() {
+            let Some(branch) = self.without_summary() else { return };
             let opening = Opening::of_run(&branch.run, Some(branch.run.end));
-            self.surveys.running = Some((branch.id, Surveying::Running(Box::new(opening))));
+            self.summaries.running = Some((branch.id, BranchScan::Running(Box::new(opening))));
         }
-        let Some((branch, running)) = self.surveys.running.take() else { return };
+        let Some((branch, running)) = self.summaries.running.take() else { return };
         match running.slice(slice::begin()) {
-            Ok(Progress::Pending(running)) => self.surveys.running = Some((branch, running)),
-            Ok(Progress::Done(survey)) => self.take_survey(branch, survey),
+            Ok(Progress::Pending(running)) => self.summaries.running = Some((branch, running)),
+            Ok(Progress::Done(summary)) => self.store_summary(branch, summary),
             Err(_) => {
-                self.surveys.failed.insert(branch);
+                self.summaries.failed.insert(branch);
             }
         }
-        if self.surveys.running.is_some() || self.unsurveyed().is_some() {
-            self.later(Act::Branch(BranchAct::Survey));
+        if self.summaries.running.is_some() || self.without_summary().is_some() {
+            self.later(Act::Branch(BranchAct::Scan));
         }
     }
 
-    /// Records a finished survey.
-    fn take_survey(&mut self, branch: BranchId, survey: Survey) {
-        let current = self.runs.run(branch).is_ok_and(|run| survey.is_of(&run));
+    /// Records the result of a finished scan.
+    fn store_summary(&mut self, branch: BranchId, summary: BranchSummary) {
+        let current = self.runs.run(branch).is_ok_and(|run| summary.is_of(&run));
         if current && branch == self.runs.current() {
-            self.timeline.take_track(&survey.track);
+            self.timeline.take_track(&summary.track);
         }
-        self.surveys.known.insert(branch, survey);
+        self.summaries.known.insert(branch, summary);
         self.rebuild_tree();
     }
 }

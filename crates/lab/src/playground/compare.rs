@@ -35,7 +35,7 @@ impl Playground {
                 let Some(comparing) = &mut self.comparing else { return Ok(false) };
                 let before = situations(comparing);
                 let draws = comparing.playing && comparing.frame(at_ms);
-                self.speak_situations(before);
+                self.announce_situations(before);
                 return Ok(draws);
             }
             Act::TogglePlay => self.with_comparing(|comparing| comparing.play(!comparing.playing)),
@@ -94,11 +94,14 @@ impl Playground {
     /// Seeks to the time that `to` returns, if any.
     fn go(&mut self, to: impl FnOnce(&ComparisonState) -> Option<Span>) {
         let Some(comparing) = &mut self.comparing else { return };
-        let Some(to) = to(comparing).filter(|_| comparing.is_ready()) else { return };
+        if !comparing.is_ready() {
+            return;
+        }
+        let Some(to) = to(comparing) else { return };
         let before = situations(comparing);
         comparing.play(false);
         comparing.seek(to);
-        self.speak_situations(before);
+        self.announce_situations(before);
     }
 
     fn move_comparison(&mut self, what: Move) {
@@ -154,7 +157,7 @@ impl Playground {
     /// Applies a change that restarts both runs, and schedules a slice unless one is pending.
     fn begin(&mut self, change: impl FnOnce(&mut ComparisonState)) {
         let Some(comparing) = &mut self.comparing else { return };
-        let idle = comparing.is_ready() || comparing.complaint.is_some();
+        let idle = comparing.is_ready() || comparing.error_message.is_some();
         change(comparing);
         if idle {
             self.later(Act::Compare(Move::Slice));
@@ -170,10 +173,12 @@ impl Playground {
             self.later(Act::Compare(Move::Slice));
             return;
         }
-        if let Some(arena) = comparing.arena.as_ref().filter(|_| comparing.is_ready()) {
+        if comparing.is_ready()
+            && let Some(arena) = comparing.arena.as_ref()
+        {
             let [a, b] = situations(comparing).unwrap_or_default();
-            self.unspoken.push(format!("Comparison ready. {} A now: {a} B now: {b}", arena.summary));
-            self.speak();
+            self.pending_announcements.push(format!("Comparison ready. {} A now: {a} B now: {b}", arena.summary));
+            self.schedule_announcement();
             self.later(Act::Measure);
         }
     }
@@ -206,15 +211,15 @@ impl Playground {
     }
 
     /// Announces each side's situation if it has changed.
-    fn speak_situations(&mut self, before: Option<[String; 2]>) {
+    fn announce_situations(&mut self, before: Option<[String; 2]>) {
         let after = self.comparing.as_ref().and_then(situations);
         let (Some(before), Some(after)) = (before, after) else { return };
         for ((side, old), new) in Side::BOTH.into_iter().zip(before).zip(after) {
             if old != new {
-                self.unspoken.push(format!("{}: {new}", side.letter()));
+                self.pending_announcements.push(format!("{}: {new}", side.letter()));
             }
         }
-        self.speak();
+        self.schedule_announcement();
     }
 
     /// The page in comparison mode.
@@ -229,7 +234,7 @@ impl Playground {
                 { bar::draw(setup, act) }
                 { self.worlds(comparing) }
                 <div key="toasts" class="toasts">{ self.toast() }</div>
-                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
+                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.announcement }</div>
                 <div key="dialogs">
                     { self.dialog() }
                     if let Some(side) = comparing.choosing {
@@ -244,7 +249,10 @@ impl Playground {
 
     fn worlds(&self, comparing: &ComparisonState) -> Html {
         let act = &self.act;
-        let Some(arena) = comparing.arena.as_ref().filter(|_| comparing.is_ready()) else {
+        if !comparing.is_ready() {
+            return waiting(comparing, act);
+        }
+        let Some(arena) = comparing.arena.as_ref() else {
             return waiting(comparing, act);
         };
         let comparison = &arena.comparison;
@@ -285,8 +293,8 @@ fn waiting(comparing: &ComparisonState, act: &Callback<Act>) -> Html {
     html! {
         <main key="main" class="worlds waiting">
             <div key="waiting" class="compare-waiting" data-testid="compare-waiting">
-                if let Some(complaint) = &comparing.complaint {
-                    <p key="complaint" role="alert">{ complaint }</p>
+                if let Some(error_message) = &comparing.error_message {
+                    <p key="error" role="alert">{ error_message }</p>
                 } else if let Some(progress) = comparing.progress() {
                     <label key="running">
                         { format!("Running both to {}…", replicarium_engine::sim::Time::from_millis(progress.total as u64)) }

@@ -23,7 +23,7 @@ use super::Playground;
 use super::opening::Trigger;
 use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
 use crate::browser::{dom, files, history};
-use crate::course::progress::{Kept, Progress};
+use crate::course::progress::{ExerciseProgress, Progress};
 use crate::course::source::Source;
 use crate::course::state::{CourseState, Opened};
 use crate::course::{CourseAct, Place, addressed, is_lab_address};
@@ -45,7 +45,9 @@ impl Playground {
         };
         let Some(course) = &self.course else { return Err(act) };
         if leaves(&act) {
-            if let (Act::Seed(seed), true) = (&act, course.opened.is_some()) {
+            if course.opened.is_some()
+                && let Act::Seed(seed) = &act
+            {
                 self.draw_variant(*seed);
                 return Ok(true);
             }
@@ -53,7 +55,8 @@ impl Playground {
             return Err(act);
         }
         // The simple view plays its own run, so like the map it ignores the lab's actions.
-        let Some(opened) = course.opened.as_ref().filter(|_| course.simple.is_none()) else {
+        let opened = if course.simple.is_none() { course.opened.as_ref() } else { None };
+        let Some(opened) = opened else {
             return match act {
                 Act::Measure => {
                     self.with_course(|course| course.measurements = course.measurements.wrapping_add(1));
@@ -235,8 +238,8 @@ impl Playground {
     }
 
     fn announce_text(&mut self, message: &str) {
-        self.unspoken.push(message.to_owned());
-        self.speak();
+        self.pending_announcements.push(message.to_owned());
+        self.schedule_announcement();
     }
 
     /// Opens a course address; returns whether the fragment is one.
@@ -252,7 +255,9 @@ impl Playground {
         self.abandon_opening();
         self.enter_course(place == Place::Preview);
         self.with_course(|course| {
-            (course.erasing, course.asks_student, course.awaits_revision) = (false, false, false);
+            course.erasing = false;
+            course.asks_student = false;
+            course.awaits_revision = false;
             course.is_writing = place == Place::Editor;
             course.is_in_lab = is_lab_address(fragment);
         });
@@ -274,7 +279,7 @@ impl Playground {
 
     /// Adds a browser history entry for a branch, except in an exercise, which keeps its own address.
     pub(super) fn enter_in_history(&self, branch: BranchId) {
-        if self.parked.is_none() {
+        if self.suspended.is_none() {
             history::push(branch);
         }
     }
@@ -336,7 +341,7 @@ impl Playground {
     }
 
     /// The open exercise and the learner's work on it, unless the progress has that already.
-    fn unsaved_attempt(&self) -> Option<(String, Kept)> {
+    fn unsaved_attempt(&self) -> Option<(String, ExerciseProgress)> {
         // Someone else's submission is not the learner's own progress.
         let opened = self.opened().filter(|opened| opened.submitted.is_none())?;
         let id = opened.exercise.id.clone();
@@ -353,10 +358,10 @@ impl Playground {
             course.grading = None;
             course.simple = None;
         });
-        if let Some(runs) = self.parked.take() {
+        if let Some(runs) = self.suspended.take() {
             self.close_overlays();
             self.runs = runs;
-            self.surveys = super::Surveys::default();
+            self.summaries = super::BranchSummaries::default();
             self.play(false);
             self.reset_views();
         }

@@ -27,7 +27,10 @@ impl Playground {
 
     pub(super) fn view_engine_notice(&self) -> Option<Html> {
         let EngineNotice { current, dismissed } = &self.engine_notice;
-        let text = current.as_ref().filter(|_| current != dismissed)?;
+        if current == dismissed {
+            return None;
+        }
+        let text = current.as_ref()?;
         let onclick = self.act.reform(|_: MouseEvent| Act::DismissEngineNotice);
         Some(html! {
             <div key="engine-notice" class="notice-bar" role="status" data-testid="engine-notice">

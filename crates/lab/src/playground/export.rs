@@ -7,7 +7,7 @@ use replicarium_report as report;
 use replicarium_stage::export::{Drawing, Surroundings};
 
 use super::Playground;
-use super::writing::Writing;
+use super::event_export::EventExport;
 use crate::act::{Act, Export};
 use crate::browser::files;
 use crate::spacetime::{SpaceTimeAct, View, export};
@@ -22,11 +22,11 @@ impl Playground {
         let slug = session.scenario().slug().to_owned();
         match what {
             Export::JsonLines => {
-                self.writing = Some(Writing::new(format!("{slug}.jsonl"), session));
+                self.writing = Some(EventExport::new(format!("{slug}.jsonl"), session));
                 self.write_slice();
             }
             Export::Figures => self.save(&format!("{slug}-figures.csv"), report::figures_csv(session).as_bytes()),
-            Export::Scenario if self.parked.is_none() => self.share(Page::File),
+            Export::Scenario if self.suspended.is_none() => self.share(Page::File),
             // In an exercise, the outcome would give the answer away.
             Export::Scenario => self.save(&format!("{slug}.toml"), session.scenario().to_toml().as_bytes()),
             Export::Svg(view) | Export::Png(view) if self.comparing.is_some() => {

@@ -13,7 +13,7 @@ use super::Playground;
 use crate::act::{Act, Dialog, OpeningAct};
 use crate::browser::{dom, history};
 use crate::header;
-use crate::opening::{Pending, Slice, complaint};
+use crate::opening::{Pending, Slice, error_message};
 
 /// Called once the run is open.
 type Then = Box<dyn FnOnce(&mut Playground, Opened)>;
@@ -48,7 +48,7 @@ pub(super) enum Trigger {
 impl Playground {
     /// Opens a run, replacing any opening in progress. A run that fits in one slice opens before this returns.
     pub(super) fn open_run(&mut self, what: &str, opening: Opening, then: impl FnOnce(&mut Self, Opened) + 'static) {
-        self.open_run_or(what, opening, then, |page, error| page.notify(complaint(error), true));
+        self.open_run_or(what, opening, then, |page, error| page.notify(error_message(error), true));
     }
 
     /// Like [`Self::open_run`], with a callback for failure.
@@ -210,7 +210,7 @@ impl Playground {
     /// Queues a screen reader announcement that is never dropped.
     fn announce_always(&mut self, message: String) {
         self.announced.push(message);
-        self.speak();
+        self.schedule_announcement();
     }
 
     /// The progress card, if it is shown.

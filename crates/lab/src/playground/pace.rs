@@ -5,7 +5,7 @@ use replicarium_engine::sim::Span;
 use super::Playground;
 use crate::browser::{dom, memory};
 use crate::time::speed::REAL_TIME;
-use crate::time::turns::Due;
+use crate::time::throttle::Due;
 
 /// The real time that a frame may spend on simulation. The rest is for drawing.
 const BUDGET_MS: f64 = 6.0;
@@ -18,7 +18,7 @@ const NEGLIGIBLE_MS: f64 = 0.5;
 #[derive(Default)]
 pub(super) struct Frames {
     /// The virtual time that draw-only frames skipped and later frames have yet to make up.
-    pub(super) owed: Span,
+    pub(super) backlog: Span,
     /// The real time needed to simulate one frame.
     ran_ms: f64,
     /// Whether this frame skips repainting the messages.
@@ -35,10 +35,10 @@ impl Playground {
     }
 
     /// The deferred time to make up in this frame: at most half of the frame's own, so that no frame is slow.
-    fn pay_back(&mut self, own: Span) -> Span {
-        let paid = self.frames.owed.min(Span::from_micros(own.as_micros().div_ceil(2)));
-        self.frames.owed = Span::from_micros(self.frames.owed.as_micros() - paid.as_micros());
-        paid
+    fn catch_up(&mut self, own: Span) -> Span {
+        let extra = self.frames.backlog.min(Span::from_micros(own.as_micros().div_ceil(2)));
+        self.frames.backlog = Span::from_micros(self.frames.backlog.as_micros() - extra.as_micros());
+        extra
     }
 
     /// Simulates one frame, as far as the budget allows; returns whether more than the messages changed.
@@ -51,17 +51,17 @@ impl Playground {
         if span.as_micros() == 0 {
             return false;
         }
-        let is_owing = self.frames.owed > Span::ZERO;
-        let due = if is_owing { Due::default() } else { self.turns.at(dom::now_ms(), self.scene.is_crowded()) };
-        if !is_owing && self.is_draw_only(due) {
+        let has_backlog = self.frames.backlog > Span::ZERO;
+        let due = if has_backlog { Due::default() } else { self.throttle.at(dom::now_ms(), self.scene.is_crowded()) };
+        if !has_backlog && self.is_draw_only(due) {
             let has_more = self.refresh_due(due);
-            self.frames.owed = span;
+            self.frames.backlog = span;
             self.scene.look_ahead(span);
             // At this speed a message arrives within a frame or two, so its motion is invisible.
             self.frames.is_resting = self.speed <= REAL_TIME;
             return has_more;
         }
-        let span = span + self.pay_back(span);
+        let span = span + self.catch_up(span);
         memory::grow_ahead();
         let began_ms = dom::now_ms();
         let from = self.session().now();
@@ -84,10 +84,10 @@ impl Playground {
             self.play(false);
             return true;
         }
-        self.frames.ran_ms = if is_owing { passed_ms / 1.5 } else { passed_ms };
-        let has_more = if is_owing {
+        self.frames.ran_ms = if has_backlog { passed_ms / 1.5 } else { passed_ms };
+        let has_more = if has_backlog {
             self.scene.follow_messages(self.runs.session());
-            self.scene.look_ahead(self.frames.owed);
+            self.scene.look_ahead(self.frames.backlog);
             false
         } else {
             self.refresh_due(due)

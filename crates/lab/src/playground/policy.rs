@@ -63,7 +63,7 @@ impl Playground {
                 for command in commands(&changes) {
                     match command {
                         Ok(command) => self.apply(command),
-                        Err(complaint) => self.notify(labels::sentence(&complaint), true),
+                        Err(error_message) => self.notify(labels::sentence(&error_message), true),
                     }
                 }
                 let is_change = |event: &&Event| {
@@ -225,7 +225,7 @@ mod tests {
 
     use super::*;
     use crate::policy::fit_tests::set_if_it_fits;
-    use crate::policy::rows::{self, Live, Look};
+    use crate::policy::rows::{self, Live, Widget};
 
     fn pair(key: &str, value: &str) -> (String, String) {
         (key.to_owned(), value.to_owned())
@@ -252,10 +252,10 @@ mod tests {
     fn every_choice_can_be_set_and_every_live_setting_has_a_command() {
         for scenario in crate::depth::sample(Scenario::all(), 15) {
             for setting in rows::sections(&scenario.settings, scenario).into_iter().flat_map(|one| one.settings) {
-                assert!(!setting.says.is_empty() && !setting.label.is_empty(), "{}", setting.key);
+                assert!(!setting.help.is_empty() && !setting.label.is_empty(), "{}", setting.key);
                 let has_now = setting.choices.iter().any(|choice| choice.value == setting.now);
                 assert!(
-                    has_now || setting.look == Look::Text,
+                    has_now || setting.widget == Widget::Text,
                     "{}: {} of {}",
                     setting.key,
                     setting.now,

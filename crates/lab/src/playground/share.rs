@@ -16,7 +16,7 @@ impl Playground {
             self.play(false);
         }
         let narration = if page == Page::Caption { self.narration() } else { String::new() };
-        let host = if self.parked.is_some() { Host::Exercise } else { Host::Lab };
+        let host = if self.suspended.is_some() { Host::Exercise } else { Host::Lab };
         let run = RunSnapshot::new(self.session(), narration, self.diagram.view == View::Table);
         self.dialog = Some(Dialog::Share { page, host, run, paused_playback });
     }

@@ -13,7 +13,7 @@ use crate::browser::dom;
 use crate::faults;
 use crate::labels::{self, Shared};
 use crate::spacetime::card::EventDetails;
-use crate::spacetime::frame::Way;
+use crate::spacetime::frame::Orientation;
 use crate::spacetime::{LaneRole, SpaceTime, SpaceTimeAct, View, bar, legend};
 use crate::stage::tools::{self, Tools};
 
@@ -32,7 +32,7 @@ impl Playground {
                 let other = if diagram.is_shown() { self.cluster_view() } else { View::SpaceTime };
                 self.show(other);
             }
-            SpaceTimeAct::Look => diagram.awaits_room = false,
+            SpaceTimeAct::LookAhead => diagram.awaits_room = false,
             SpaceTimeAct::Hover(event) => {
                 diagram.hovered = event;
                 diagram.update_highlights(self.runs.session());
@@ -106,11 +106,13 @@ impl Playground {
         let before = self.diagram.pinned;
         if self.diagram.draw(self.runs.session(), self.playing, (width, height)) {
             let act = self.act.clone();
-            Timeout::new(0, move || act.emit(Act::SpaceTime(SpaceTimeAct::Look))).forget();
+            Timeout::new(0, move || act.emit(Act::SpaceTime(SpaceTimeAct::LookAhead))).forget();
         }
-        if let Some(details) = self.diagram.details.as_ref().filter(|_| self.diagram.pinned != before) {
-            self.unspoken.push(details.summary());
-            self.speak();
+        if self.diagram.pinned != before
+            && let Some(details) = self.diagram.details.as_ref()
+        {
+            self.pending_announcements.push(details.summary());
+            self.schedule_announcement();
         }
         self.take_moment();
     }
@@ -138,7 +140,11 @@ impl Playground {
                     dom::focus_later("[data-testid=view-stage]".to_owned());
                 }
                 // Keep the tab if the user chose another one meanwhile.
-                self.tab = self.tab_before.take().filter(|_| self.tab == Tab::Inspect).unwrap_or(self.tab);
+                if let Some(before) = self.tab_before.take()
+                    && self.tab == Tab::Inspect
+                {
+                    self.tab = before;
+                }
             }
             _ => {}
         }
@@ -149,7 +155,7 @@ impl Playground {
         // The other view's tools change the container's height.
         let then = match view {
             View::Table | View::Stage => Act::Measure,
-            View::SpaceTime => Act::SpaceTime(SpaceTimeAct::Look),
+            View::SpaceTime => Act::SpaceTime(SpaceTimeAct::LookAhead),
         };
         let act = self.act.clone();
         Timeout::new(0, move || act.emit(then)).forget();
@@ -159,8 +165,8 @@ impl Playground {
         match moved {
             Ok(()) => self.reveal_pinned(),
             Err(reason) => {
-                self.unspoken.push(reason.to_owned());
-                self.speak();
+                self.pending_announcements.push(reason.to_owned());
+                self.schedule_announcement();
             }
         }
     }
@@ -171,8 +177,8 @@ impl Playground {
         if let Some(found) = diagram.pinned.and_then(|event| diagram.causality.event(self.runs.session(), event)) {
             diagram.reveal(self.runs.session(), found.at);
             self.tab = Tab::Inspect;
-            self.unspoken.push(found.sentence);
-            self.speak();
+            self.pending_announcements.push(found.sentence);
+            self.schedule_announcement();
         }
         self.diagram.update_highlights(self.runs.session());
     }
@@ -210,8 +216,8 @@ impl Playground {
     pub(super) fn foot(&self) -> Html {
         match self.diagram.view {
             View::Table | View::Stage => html! {
-                <Tools key="tools" can_heal={faults::is_anything_to_heal(&self.scene.still)}
-                    service={crate::stage::service::only(&self.scene.still)}
+                <Tools key="tools" can_heal={faults::is_anything_to_heal(&self.scene.last_changed)}
+                    service={crate::stage::service::only(&self.scene.last_changed)}
                     protocol={self.scene.scene.protocol} topology={self.scene.scene.topology}
                     locks={self.locked()} act={self.act.clone()} />
             },
@@ -229,7 +235,7 @@ impl Playground {
 
     /// The details of the pinned event, while the diagram is shown.
     pub(super) fn pinned_details(&self) -> Option<Shared<EventDetails>> {
-        self.diagram.details.clone().filter(|_| self.diagram.is_shown())
+        if self.diagram.is_shown() { self.diagram.details.clone() } else { None }
     }
 
     /// When a server became or stopped being the primary, unless it has been the primary from the start.
@@ -247,7 +253,7 @@ impl Playground {
 
     /// The time ranges that the diagram shows to scale, for the timeline.
     pub(super) fn shown(&self) -> Vec<(Time, Time)> {
-        let picture = self.diagram.picture.as_ref().filter(|_| self.diagram.is_shown());
+        let picture = if self.diagram.is_shown() { self.diagram.picture.as_ref() } else { None };
         picture.map(|picture| picture.frame.scale.open().collect()).unwrap_or_default()
     }
 
@@ -273,7 +279,7 @@ impl Playground {
                     _ => "",
                 };
                 let number = if view.coordinator.nodes.len() > 1 { format!(" {}", id.0) } else { String::new() };
-                let word = if picture.frame.way == Way::Down { "Coord." } else { "Coordinator" };
+                let word = if picture.frame.orientation == Orientation::Down { "Coord." } else { "Coordinator" };
                 (format!("{word}{number}"), role.to_owned())
             }
         };

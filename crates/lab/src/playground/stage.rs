@@ -33,7 +33,7 @@ impl Playground {
         self.arrangements.get(self.session().scenario().title()).cloned().unwrap_or_default()
     }
 
-    /// What happens to an update, where all updates go one way.
+    /// The steps of an update, if all updates take the same route.
     pub(super) fn ripple(&self) -> Html {
         let view = &self.scene.live;
         // The initial writes happened before the user arrived.

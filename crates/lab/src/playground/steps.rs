@@ -83,8 +83,8 @@ impl Playground {
         self.stepping = None;
         if is_found {
             let last = self.session().events().last().map(|event| self.session().sentence(&event));
-            self.unspoken.extend(last);
-            self.speak();
+            self.pending_announcements.extend(last);
+            self.schedule_announcement();
         }
         match (is_found, has_failed, is_full) {
             // Reaching the size limit is reported elsewhere.

@@ -21,7 +21,7 @@ use crate::time::speed::{DEFAULT_SPEED, REAL_TIME};
 pub(super) struct ScenarioTexts {
     scenario: Arc<Scenario>,
     software: Software,
-    /// What stands beside the stage. The user's own cluster has no story.
+    /// The scenario whose story is shown beside the stage. The user's own cluster has none.
     pub(super) story: Option<Arc<Scenario>>,
 }
 
@@ -121,7 +121,7 @@ impl Playground {
 
     /// The line above the table.
     pub(super) fn view_design(&self) -> Html {
-        let zones: Vec<_> = self.scene.still.servers.iter().map(|server| server.zone).collect();
+        let zones: Vec<_> = self.scene.last_changed.servers.iter().map(|server| server.zone).collect();
         html! { <span key="design" class="design-summary" data-testid="design-summary">{ self.texts.software.summary(&zones) }</span> }
     }
 

@@ -112,14 +112,14 @@ impl Playground {
 
     /// Announces the running variation's result once it is known.
     pub(super) fn answer(&mut self) {
-        if let Some(message) = self.attempts.look(self.runs.session()) {
+        if let Some(message) = self.attempts.record_result(self.runs.session()) {
             self.say(message);
         }
     }
 
     /// Queues a screen reader announcement.
     fn say(&mut self, message: String) {
-        self.unspoken.push(message);
-        self.speak();
+        self.pending_announcements.push(message);
+        self.schedule_announcement();
     }
 }

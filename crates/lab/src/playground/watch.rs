@@ -6,12 +6,12 @@ use replicarium_engine::world::View;
 
 use super::Playground;
 use crate::act::Tab;
-use crate::broken::ViolationView;
 use crate::browser::dom;
 use crate::labels::Shared;
 use crate::panes::figures::Figures;
 use crate::pieces;
-use crate::time::turns::Topic;
+use crate::time::throttle::Topic;
+use crate::violations::ViolationView;
 
 /// The longest interval between updates of the metrics during playback.
 const METRICS_EVERY_MS: f64 = 250.0;
@@ -35,7 +35,7 @@ impl Playground {
 
     /// Updates the inspected server's details if they are visible, at the same rate as the other panes.
     pub(super) fn inspect(&mut self) {
-        let server = self.inspected.filter(|_| self.tab == Tab::Inspect);
+        let server = if self.tab == Tab::Inspect { self.inspected } else { None };
         if !self.playing || self.due.has(Topic::Panes) || self.lines.0 != server {
             let session = self.session();
             let view = &self.scene.live;
@@ -50,13 +50,16 @@ impl Playground {
 
     /// Why each failed operation failed, while the client's pane is shown.
     pub(super) fn failures(&self, view: &View) -> Vec<(OperationId, Statement)> {
-        let shown = view.operations.iter().filter(|_| self.tab == Tab::Client);
+        if self.tab != Tab::Client {
+            return Vec::new();
+        }
+        let shown = view.operations.iter();
         shown.filter_map(|operation| Some((operation.id, self.session().failure(operation.id)?.clone()))).collect()
     }
 
     /// Records the invariant violations so far, and reports the new ones.
     pub(super) fn judge(&mut self) {
-        let Some(broken) = ViolationView::news(self.session(), &self.broken) else { return };
+        let Some(broken) = ViolationView::updated(self.session(), &self.broken) else { return };
         let sentences: Vec<String> = broken
             .iter()
             .skip(self.broken.len())
@@ -66,7 +69,7 @@ impl Playground {
         if let Some(last) = sentences.last() {
             self.notify(last.clone(), true);
         }
-        self.unspoken.extend(sentences);
-        self.speak();
+        self.pending_announcements.extend(sentences);
+        self.schedule_announcement();
     }
 }

@@ -4,7 +4,7 @@ use replicarium_engine::world::BackupSettings;
 use replicarium_scenario::values;
 
 use super::reading::Value;
-use super::table::{Live, Look, Row, row};
+use super::table::{Live, Row, Widget, row};
 
 const INTERVALS: &[(&str, &str)] = &[
     ("never", "never"),
@@ -21,7 +21,7 @@ const ZONES: &[(&str, &str)] = &[("\"A\"", "zone A"), ("\"B\"", "zone B"), ("\"C
 /// The rows that apply to a backup, each with its value. Their keys are relative to its table.
 pub(super) fn rows(backup: &BackupSettings) -> Vec<(Row, Value)> {
     let of_setting = |(key, value): (&'static str, _)| {
-        let (label, choices, says) = match key {
+        let (label, choices, help) = match key {
             "zone" => ("Backup location", ZONES, "A backup fails together with its zone."),
             "delay" => (
                 "Delay",
@@ -37,7 +37,7 @@ pub(super) fn rows(backup: &BackupSettings) -> Vec<(Row, Value)> {
             ),
             _ => return None,
         };
-        Some((row(key, label, Look::List, Live::Beginning, choices, says), Value::from(value)))
+        Some((row(key, label, Widget::List, Live::Beginning, choices, help), Value::from(value)))
     };
     values::of_backup(backup).into_iter().filter_map(of_setting).collect()
 }

@@ -16,7 +16,7 @@ const RATES: [u32; 6] = [0, 2, 5, 10, 20, 40];
 /// The durations on offer, in seconds.
 const SPANS: [u64; 4] = [10, 20, 60, 300];
 /// The slider's maximum, in operations per second.
-const RATE_MOST: u32 = 100;
+const RATE_LIMIT: u32 = 100;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -31,7 +31,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Rate(RandomFaultKind, u32),
     Span(u64),
 }
@@ -43,7 +43,7 @@ pub(crate) struct ChaosPanel {
 }
 
 impl Component for ChaosPanel {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
@@ -54,16 +54,16 @@ impl Component for ChaosPanel {
         Self { rates: RandomFaultKind::ALL.iter().map(|kind| (*kind, usual(*kind))).collect(), seconds: 20 }
     }
 
-    fn update(&mut self, _: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Rate(kind, rate) => {
+    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Rate(kind, rate) => {
                 for (known, of) in &mut self.rates {
                     if *known == kind {
                         *of = rate;
                     }
                 }
             }
-            Msg::Span(seconds) => self.seconds = seconds,
+            Message::Span(seconds) => self.seconds = seconds,
         }
         true
     }
@@ -149,7 +149,7 @@ impl ChaosPanel {
         };
         let on_span = link.callback(|event: Event| {
             let field: web_sys::HtmlSelectElement = event.target_unchecked_into();
-            Msg::Span(field.value().parse().unwrap_or(20))
+            Message::Span(field.value().parse().unwrap_or(20))
         });
         let nothing = self.rates(ctx.props()).iter().all(|(_, rate)| *rate == 0);
         html! {
@@ -186,7 +186,7 @@ impl ChaosPanel {
 fn rate_field(link: &yew::html::Scope<ChaosPanel>, kind: RandomFaultKind, rate: u32) -> Html {
     let onchange = link.callback(move |event: Event| {
         let field: web_sys::HtmlSelectElement = event.target_unchecked_into();
-        Msg::Rate(kind, field.value().parse().unwrap_or(0))
+        Message::Rate(kind, field.value().parse().unwrap_or(0))
     });
     let (_, name) = kind.names();
     html! {
@@ -223,7 +223,7 @@ fn workloads(settings: &WorldSettings, act: &Callback<Act>) -> Html {
         html! {
             <div key={number} class="workload">
                 <label key="rate"><span>{ format!("C{number}: {rate} operations per second") }</span>
-                    <input type="range" min="0" max={RATE_MOST.max(rate).to_string()} step="1" value={rate.to_string()}
+                    <input type="range" min="0" max={RATE_LIMIT.max(rate).to_string()} step="1" value={rate.to_string()}
                         data-testid={format!("rate-C{number}")} onchange={set_rate} /></label>
                 <label key="reads"><span>{ format!("{reads} % reads") }</span>
                     <input type="range" min="0" max="100" step="5" value={reads.to_string()}

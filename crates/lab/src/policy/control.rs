@@ -4,7 +4,7 @@ use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::reading;
-use super::rows::{Choice, Live, Look, Setting};
+use super::rows::{Choice, Live, Setting, Widget};
 use crate::browser::dom;
 use crate::glossary::explained;
 use crate::names;
@@ -37,7 +37,7 @@ pub(crate) fn Control(props: &Props) -> Html {
     let Props { setting, pending, is_locked, change } = props;
     let value = pending.as_ref().unwrap_or(&setting.now);
     let id = id_of(&setting.key);
-    let says = format!("{id}-says");
+    let help = format!("{id}-says");
     let was = pending.as_ref().map(|_| label_of(setting, &setting.now));
     let only = pending.is_some() && setting.live == Live::Beginning;
     names::shown(html! {
@@ -48,8 +48,8 @@ pub(crate) fn Control(props: &Props) -> Html {
             } else {
                 { input(setting, value, &id, change) }
             }
-            <p key="says" id={says}>
-                { &setting.says }
+            <p key="says" id={help}>
+                { &setting.help }
                 if *is_locked {
                     <b>{ " Locked here." }</b>
                 }
@@ -65,28 +65,32 @@ pub(crate) fn Control(props: &Props) -> Html {
 fn named(setting: &Setting, was: Option<&str>, id: &str, is_locked: bool) -> Html {
     let label = format!("{id}-label");
     let was = was.map(|was| html! { <small class="was">{ format!(" was {was}") }</small> });
-    match setting.look {
-        Look::List | Look::Text if !is_locked => html! {
+    match setting.widget {
+        Widget::List | Widget::Text if !is_locked => html! {
             <label key="label" class="control-label" id={label} for={id.to_owned()}>{ &setting.label }{ for was }</label>
         },
-        Look::List | Look::Text | Look::Segments | Look::Switch | Look::Steps => html! {
+        Widget::List | Widget::Text | Widget::Segments | Widget::Switch | Widget::Steps => html! {
             <span key="label" class="control-label" id={label}>{ explained(&setting.label, 1) }{ for was }</span>
         },
     }
 }
 
 fn input(setting: &Setting, value: &str, id: &str, change: &Callback<(String, String)>) -> Html {
-    let labels = (format!("{id}-label"), format!("{id}-says"));
-    match setting.look {
-        Look::Segments => segments(setting, value, id, labels, change),
-        Look::Switch => switch(setting, value, id, labels, change),
-        Look::Steps => steps(setting, value, id, labels, change),
-        Look::List => list(setting, value, id, labels, change),
-        Look::Text => text(setting, value, id, labels, change),
+    let labels = LabelIds { label: format!("{id}-label"), help: format!("{id}-says") };
+    match setting.widget {
+        Widget::Segments => segments(setting, value, id, labels, change),
+        Widget::Switch => switch(setting, value, id, labels, change),
+        Widget::Steps => steps(setting, value, id, labels, change),
+        Widget::List => list(setting, value, id, labels, change),
+        Widget::Text => text(setting, value, id, labels, change),
     }
 }
 
-type Labels = (String, String);
+/// The IDs of the elements that name and describe a control.
+struct LabelIds {
+    label: String,
+    help: String,
+}
 
 fn emit(change: &Callback<(String, String)>, key: &str, value: &str) -> Callback<MouseEvent> {
     let change = change.clone();
@@ -100,7 +104,7 @@ fn segments(
     setting: &Setting,
     value: &str,
     id: &str,
-    (label, says): Labels,
+    LabelIds { label, help }: LabelIds,
     change: &Callback<(String, String)>,
 ) -> Html {
     let at = setting.choices.iter().position(|choice| choice.value == value).unwrap_or(0);
@@ -123,7 +127,7 @@ fn segments(
         })
     };
     html! {
-        <span key="input" class="segments" role="radiogroup" aria-labelledby={label} aria-describedby={says} {onkeydown}>
+        <span key="input" class="segments" role="radiogroup" aria-labelledby={label} aria-describedby={help} {onkeydown}>
             { for setting.choices.iter().enumerate().map(|(index, choice)| html! {
                 <button key={choice.value.clone()} type="button" role="radio" aria-checked={(index == at).to_string()}
                     tabindex={if index == at { "0" } else { "-1" }} data-choice={index.to_string()}
@@ -137,21 +141,27 @@ fn switch(
     setting: &Setting,
     value: &str,
     id: &str,
-    (label, says): Labels,
+    LabelIds { label, help }: LabelIds,
     change: &Callback<(String, String)>,
 ) -> Html {
     let is_on = value == "true";
     let other = if is_on { "false" } else { "true" };
     html! {
         <button key="input" type="button" class="switch" role="switch" aria-checked={is_on.to_string()} id={id.to_owned()}
-            aria-labelledby={label} aria-describedby={says} onclick={emit(change, &setting.key, other)}>
+            aria-labelledby={label} aria-describedby={help} onclick={emit(change, &setting.key, other)}>
             <i class="knob"></i><span>{ if is_on { "on" } else { "off" } }</span>
         </button>
     }
 }
 
 /// A stepper with minus and plus buttons, which also responds to the arrow keys.
-fn steps(setting: &Setting, value: &str, id: &str, (label, says): Labels, change: &Callback<(String, String)>) -> Html {
+fn steps(
+    setting: &Setting,
+    value: &str,
+    id: &str,
+    LabelIds { label, help }: LabelIds,
+    change: &Callback<(String, String)>,
+) -> Html {
     let at = setting.choices.iter().position(|choice| choice.value == value).unwrap_or(0);
     let shown = setting.choices.get(at).map_or("", |choice| choice.label.as_str()).to_owned();
     let button = |name: &'static str, sign: &'static str, to: Option<&Choice>| {
@@ -179,7 +189,7 @@ fn steps(setting: &Setting, value: &str, id: &str, (label, says): Labels, change
     };
     html! {
         <span key="input" class="steps">
-            <span key="value" role="spinbutton" tabindex="0" id={id.to_owned()} aria-labelledby={label} aria-describedby={says}
+            <span key="value" role="spinbutton" tabindex="0" id={id.to_owned()} aria-labelledby={label} aria-describedby={help}
                 aria-valuenow={at.to_string()} aria-valuemin="0" aria-valuemax={(setting.choices.len() - 1).to_string()}
                 aria-valuetext={shown.clone()} {onkeydown}>{ &shown }</span>
             { button("less", "−", at.checked_sub(1).and_then(|before| setting.choices.get(before))) }
@@ -188,7 +198,13 @@ fn steps(setting: &Setting, value: &str, id: &str, (label, says): Labels, change
     }
 }
 
-fn list(setting: &Setting, value: &str, id: &str, (label, says): Labels, change: &Callback<(String, String)>) -> Html {
+fn list(
+    setting: &Setting,
+    value: &str,
+    id: &str,
+    LabelIds { label, help }: LabelIds,
+    change: &Callback<(String, String)>,
+) -> Html {
     let onchange = {
         let change = change.clone();
         let key = setting.key.clone();
@@ -198,7 +214,7 @@ fn list(setting: &Setting, value: &str, id: &str, (label, says): Labels, change:
         })
     };
     html! {
-        <select key="input" id={id.to_owned()} aria-labelledby={label} aria-describedby={says} {onchange}>
+        <select key="input" id={id.to_owned()} aria-labelledby={label} aria-describedby={help} {onchange}>
             { for setting.choices.iter().map(|choice| html! {
                 <option key={choice.value.clone()} value={choice.value.clone()} selected={choice.value == value}>{ &choice.label }</option>
             }) }
@@ -206,7 +222,13 @@ fn list(setting: &Setting, value: &str, id: &str, (label, says): Labels, change:
     }
 }
 
-fn text(setting: &Setting, value: &str, id: &str, (label, says): Labels, change: &Callback<(String, String)>) -> Html {
+fn text(
+    setting: &Setting,
+    value: &str,
+    id: &str,
+    LabelIds { label, help }: LabelIds,
+    change: &Callback<(String, String)>,
+) -> Html {
     let onchange = {
         let change = change.clone();
         let key = setting.key.clone();
@@ -217,7 +239,7 @@ fn text(setting: &Setting, value: &str, id: &str, (label, says): Labels, change:
     };
     html! {
         <input key="input" type="text" id={id.to_owned()} value={value.to_owned()} autocomplete="off" spellcheck="false"
-            aria-labelledby={label} aria-describedby={says} {onchange} />
+            aria-labelledby={label} aria-describedby={help} {onchange} />
     }
 }
 
@@ -235,7 +257,7 @@ pub(crate) fn show_later(key: &str) {
 
 /// The value as [`replicarium_scenario::Scenario::set`] takes it.
 pub(crate) fn written(setting: &Setting, value: &str) -> String {
-    if setting.look == Look::Text { reading::zones(value) } else { value.to_owned() }
+    if setting.widget == Widget::Text { reading::zones(value) } else { value.to_owned() }
 }
 
 /// Focuses the editor's first control, unless the focus is already inside the editor.

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::control::{self, Control, label_of};
 use super::fit::{Fitted, fit};
 use super::protocol;
-use super::rows::{self, Live, Look, Section, Setting};
+use super::rows::{self, Live, Section, Setting, Widget};
 use crate::act::{Act, PolicyAct};
 use crate::labels::Shared;
 use crate::names;
@@ -26,7 +26,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Change(String, String),
     Discard,
     Reset,
@@ -52,7 +52,7 @@ pub(crate) struct Drawer {
 }
 
 impl Component for Drawer {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
@@ -75,33 +75,33 @@ impl Component for Drawer {
         }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         let act = &ctx.props().act;
         let emit = |what: PolicyAct| act.emit(Act::Policy(what));
-        match msg {
-            Msg::Change(key, value) => self.change(key, value, ctx.props()),
-            Msg::Discard => {
+        match message {
+            Message::Change(key, value) => self.change(key, value, ctx.props()),
+            Message::Discard => {
                 self.pending.clear();
                 self.rebuild(ctx.props());
             }
-            Msg::Reset => self.reset(ctx.props()),
-            Msg::Again => emit(PolicyAct::Again(self.written(|_| true))),
-            Msg::Now => emit(PolicyAct::Now(self.written(|live| live != Live::Beginning))),
-            Msg::Close if self.pending.is_empty() => emit(PolicyAct::Close),
-            Msg::Close => self.is_confirming = true,
-            Msg::CloseAnyway(true) => emit(PolicyAct::Close),
-            Msg::CloseAnyway(false) => self.is_confirming = false,
+            Message::Reset => self.reset(ctx.props()),
+            Message::Again => emit(PolicyAct::Again(self.written(|_| true))),
+            Message::Now => emit(PolicyAct::Now(self.written(|live| live != Live::Beginning))),
+            Message::Close if self.pending.is_empty() => emit(PolicyAct::Close),
+            Message::Close => self.is_confirming = true,
+            Message::CloseAnyway(true) => emit(PolicyAct::Close),
+            Message::CloseAnyway(false) => self.is_confirming = false,
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let link = ctx.link();
-        let change = link.callback(|(key, value)| Msg::Change(key, value));
+        let change = link.callback(|(key, value)| Message::Change(key, value));
         let onkeydown = link.batch_callback(|event: KeyboardEvent| {
             (event.key() == "Escape").then(|| {
                 event.prevent_default();
-                Msg::Close
+                Message::Close
             })
         });
         names::shown(html! {
@@ -109,10 +109,10 @@ impl Component for Drawer {
                 <header key="header">
                     <h2>{ "Policy" }</h2>
                     <span class="protocol">{ rows::title(&ctx.props().settings, &ctx.props().scenario) }</span>
-                    <button type="button" class="quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Msg::Reset)}>
+                    <button type="button" class="quiet" data-testid="policy-reset" onclick={link.callback(|_: MouseEvent| Message::Reset)}>
                         { "Reset" }</button>
                     <button type="button" class="icon quiet close" aria-label="Close" data-testid="policy-close"
-                        onclick={link.callback(|_: MouseEvent| Msg::Close)}>{ "✕" }</button>
+                        onclick={link.callback(|_: MouseEvent| Message::Close)}>{ "✕" }</button>
                 </header>
                 <div key="groups" class="groups">
                     if let Some(allowed) = &ctx.props().allowed {
@@ -243,8 +243,8 @@ impl Drawer {
             return html! {
                 <footer key="footer" role="alert">
                     <p>{ "You have changes that are not applied yet." }</p>
-                    <button key="stay" type="button" class="quiet" data-testid="policy-stay" onclick={link.callback(|_: MouseEvent| Msg::CloseAnyway(false))}>{ "Keep editing" }</button>
-                    <button key="drop" type="button" class="primary" data-testid="policy-drop" onclick={link.callback(|_: MouseEvent| Msg::CloseAnyway(true))}>{ "Discard and close" }</button>
+                    <button key="stay" type="button" class="quiet" data-testid="policy-stay" onclick={link.callback(|_: MouseEvent| Message::CloseAnyway(false))}>{ "Keep editing" }</button>
+                    <button key="drop" type="button" class="primary" data-testid="policy-drop" onclick={link.callback(|_: MouseEvent| Message::CloseAnyway(true))}>{ "Discard and close" }</button>
                 </footer>
             };
         }
@@ -288,11 +288,11 @@ impl Drawer {
                     }) }
                     <span class={matches!(self.fitted, Some(Err(_))).then_some("conflict")}>{ note }</span>
                 </p>
-                <button key="discard" type="button" class="quiet" data-testid="policy-discard" onclick={link.callback(|_: MouseEvent| Msg::Discard)}>{ "Discard" }</button>
-                <button key="again" type="button" class="primary" data-testid="policy-again" disabled={matches!(self.fitted, Some(Err(_)))} onclick={link.callback(|_: MouseEvent| Msg::Again)}>
+                <button key="discard" type="button" class="quiet" data-testid="policy-discard" onclick={link.callback(|_: MouseEvent| Message::Discard)}>{ "Discard" }</button>
+                <button key="again" type="button" class="primary" data-testid="policy-again" disabled={matches!(self.fitted, Some(Err(_)))} onclick={link.callback(|_: MouseEvent| Message::Again)}>
                     { rerun }</button>
                 if !switches_protocol {
-                    <button key="now" type="button" data-testid="policy-now" disabled={!only.is_empty() || !may_be_given} onclick={link.callback(|_: MouseEvent| Msg::Now)}>
+                    <button key="now" type="button" data-testid="policy-now" disabled={!only.is_empty() || !may_be_given} onclick={link.callback(|_: MouseEvent| Message::Now)}>
                         { "Apply now" }</button>
                 }
             </footer>
@@ -302,7 +302,7 @@ impl Drawer {
 
 /// The summary of a collapsed section.
 fn summary(section: &Section) -> String {
-    if section.title.starts_with("Chaos") {
+    if section.settings.iter().any(|setting| setting.key.starts_with("chaos.")) {
         let has_some = |setting: &&Setting| !setting.now.contains("per_minute = 0,");
         let some = section.settings.iter().filter(has_some).count();
         return if some == 0 { "none".to_owned() } else { format!("{some} kinds") };
@@ -315,9 +315,9 @@ fn summary_of(setting: &Setting) -> String {
     let label = label_of(setting, &setting.now);
     match setting.key.strip_suffix(".read_percent") {
         Some(_) => format!("{label} reads"),
-        None if setting.key.rsplit('.').next() == Some("rate") && label == "none" => "no workload".to_owned(),
+        None if setting.key.rsplit('.').next() == Some("rate") && setting.now == "0" => "no workload".to_owned(),
         None if setting.key.starts_with("system.") => format!("{} {label}", setting.label),
-        None if setting.look == Look::Switch => {
+        None if setting.widget == Widget::Switch => {
             format!("{}{}", setting.brief, if setting.now == "true" { "on" } else { "off" })
         }
         None => format!("{}{label}", setting.brief),

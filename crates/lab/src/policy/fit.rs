@@ -10,7 +10,6 @@ use replicarium_scenario::{Scenario, ScenarioError};
 
 use super::rows::{self, ZONES};
 use super::{protocol, reading, relevance};
-use crate::labels;
 
 type FitChange = (String, String);
 
@@ -38,7 +37,7 @@ pub(crate) fn fit(
     let is_about_protocol = changes.iter().any(|(key, _)| key.starts_with("protocol."));
     let may_adjust = |key: &str| is_about_protocol && may_set(key) && changes.iter().all(|(chosen, _)| chosen != key);
     let mut adjustments = Adjustments { base: scenario.clone(), settings: Vec::new(), servers: 0, skipped: Vec::new() };
-    let restored = restored_servers(scenario, changes).filter(|_| may_set(SERVERS));
+    let restored = if may_set(SERVERS) { restored_servers(scenario, changes) } else { None };
     let mut previous = None;
     loop {
         // The requested changes come last, because the last override names the branch.
@@ -93,8 +92,10 @@ impl Adjustments {
         }
         if let Some((number, noun)) = skippable(field) {
             let plan = number.parse().ok().and_then(|number| without_entry(&self.base, number));
-            let Some(Ok(base)) = plan.filter(|_| may_adjust("at")).map(|plan| self.base.set(&plan.key, &plan.value))
-            else {
+            if !may_adjust("at") {
+                return false;
+            }
+            let Some(Ok(base)) = plan.map(|plan| self.base.set(&plan.key, &plan.value)) else {
                 return false;
             };
             // Removing an entry renumbers the later ones.
@@ -166,12 +167,13 @@ impl Adjustments {
 
 /// The file or client whose number of copies a key sets, if any.
 fn owner_of_copies(scenario: &Scenario, key: &str) -> Option<String> {
-    let name = labels::setting_name(scenario, key);
-    key.ends_with(".copies").then(|| match name.strip_prefix("copies of ") {
-        Some(client) if key.starts_with("clients") => format!("{client}'s files"),
-        Some(file) => file.to_owned(),
-        None => "a planned write".to_owned(),
-    })
+    let entry = key.strip_suffix(".copies")?;
+    let number_in = |list: &str| entry.strip_prefix(list)?.trim_matches(['[', ']']).parse::<usize>().ok();
+    if let Some(client) = number_in("clients") {
+        return Some(format!("C{client}'s files"));
+    }
+    let file = number_in("files").and_then(|number| scenario.files.get(number.checked_sub(1)?));
+    Some(file.map_or("a planned write", |(name, ..)| name.as_str()).to_owned())
 }
 
 /// Lists the settings and planned commands that stay in the scenario, for a switch back, but do nothing now.

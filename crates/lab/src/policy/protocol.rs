@@ -16,7 +16,7 @@ pub(crate) fn set(scenario: &Scenario, key: &str, value: &str) -> Result<Scenari
     set_all(scenario, &[(key.to_owned(), value.to_owned())])
 }
 
-/// The same for several settings at once, which may be possible only together.
+/// Changes several settings at once, because they may be valid only together.
 pub(crate) fn set_all(scenario: &Scenario, changes: &[(String, String)]) -> Result<Scenario, ScenarioError> {
     let mut overrides = scenario.overrides.clone();
     for (key, value) in changes {
@@ -55,7 +55,10 @@ fn moved_rules(scenario: &Scenario, new: &str) -> Vec<Override> {
     let mut overrides = vec![Override { key: "protocol".to_owned(), value: "{}".to_owned() }];
     let mut any_moves = false;
     for (key, value) in scenario.named_settings() {
-        let Some(rule) = key.strip_prefix("protocol.").filter(|_| key != KEY) else { continue };
+        if key == KEY {
+            continue;
+        }
+        let Some(rule) = key.strip_prefix("protocol.") else { continue };
         let new_key = moved(rule);
         any_moves |= new_key != key;
         overrides.push(Override { key: new_key, value });

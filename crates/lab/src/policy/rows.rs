@@ -5,13 +5,13 @@ mod wording;
 
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::replication::{ProtocolKind, offered};
-use replicarium_engine::world::WorldSettings;
+use replicarium_engine::world::{Placement, WorldSettings};
 use replicarium_scenario::{Scenario, values};
 
 use super::protocol;
 use super::reading::{self, Value};
 use super::table::{CHAOS, CLIENT, FILE, GROUPS, Group, PER_MINUTE, Row, brief, row};
-pub(crate) use super::table::{Live, Look};
+pub(crate) use super::table::{Live, Widget};
 use crate::labels;
 
 /// The key of the servers' zones.
@@ -30,8 +30,8 @@ pub(crate) struct Choice {
 pub(crate) struct Setting {
     pub(crate) key: String,
     pub(crate) label: String,
-    pub(crate) says: String,
-    pub(crate) look: Look,
+    pub(crate) help: String,
+    pub(crate) widget: Widget,
     pub(crate) live: Live,
     /// The prefix of the value in a section's summary, if it needs one.
     pub(crate) brief: &'static str,
@@ -71,7 +71,7 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
     if !scenario.files.is_empty() {
         let files = (1..).zip(&scenario.files).map(|(number, (name, _, placement))| {
             let key = FILE.key.replace('#', &usize::to_string(&number));
-            Setting { label: name.clone(), ..setting(&FILE, &key, values::of_placement(*placement).into()) }
+            Setting { label: name.clone(), ..copies(&key, *placement) }
         });
         sections.push(Section { title: "Initial files".to_owned(), is_open: false, settings: files.collect() });
     }
@@ -115,13 +115,13 @@ fn protocols(settings: &WorldSettings) -> Section {
     let files = Setting {
         key: protocol::KEY.to_owned(),
         label: "Replication protocol".to_owned(),
-        says: "Decides how an update reaches the other servers. Each protocol has its own settings below.".to_owned(),
+        help: "Decides how an update reaches the other servers. Each protocol has its own settings below.".to_owned(),
         ..protocol_choice(&of_files, settings.policy.files)
     };
     let services = (1..).zip(&settings.services).map(|(number, service): (usize, _)| Setting {
         key: format!("services[{number}].mode"),
         label: format!("Mode of {}", service.name),
-        says: "Decides which instances of the service handle calls.".to_owned(),
+        help: "Decides which instances of the service handle calls.".to_owned(),
         ..protocol_choice(&of_services, service.protocol)
     });
     Section { title: "Protocol".to_owned(), is_open: true, settings: [files].into_iter().chain(services).collect() }
@@ -134,8 +134,8 @@ fn protocol_choice(all: &[(&str, ProtocolKind)], now: ProtocolKind) -> Setting {
     Setting {
         key: String::new(),
         label: String::new(),
-        says: String::new(),
-        look: Look::List,
+        help: String::new(),
+        widget: Widget::List,
         live: Live::Beginning,
         brief: "",
         choices: all.iter().map(choice).collect(),
@@ -190,11 +190,11 @@ fn fold_away_files(sections: &mut Vec<Section>) {
 fn own_rules(group: &Group, settings: &WorldSettings) -> impl Iterator<Item = Setting> {
     let here = settings.policy.files.offered().iter().filter(|offered| Some(offered.about) == group.about);
     here.map(|offered| {
-        let look = match offered.choice {
-            offered::Choice::Switch => Look::Switch,
-            offered::Choice::Few(_) => Look::Segments,
-            offered::Choice::Ordered(_) => Look::Steps,
-            offered::Choice::Listed(_) => Look::List,
+        let widget = match offered.choice {
+            offered::Choice::Switch => Widget::Switch,
+            offered::Choice::Few(_) => Widget::Segments,
+            offered::Choice::Ordered(_) => Widget::Steps,
+            offered::Choice::Listed(_) => Widget::List,
         };
         let choices = offered.choice.values();
         let live = if settings.policy.change(offered.name).is_some() { Live::Rule } else { Live::Beginning };
@@ -202,7 +202,7 @@ fn own_rules(group: &Group, settings: &WorldSettings) -> impl Iterator<Item = Se
         let now = reading::value(&key, settings);
         Setting {
             brief: offered.brief,
-            ..setting(&row("", offered.label, look, live, choices, offered.says), &key, now)
+            ..setting(&row("", offered.label, widget, live, choices, offered.says), &key, now)
         }
     })
 }
@@ -210,6 +210,18 @@ fn own_rules(group: &Group, settings: &WorldSettings) -> impl Iterator<Item = Se
 /// Whether a row applies to a client. Without a workload, the only workload setting is the rate.
 fn has(row: &Row, client: &ClientSettings) -> bool {
     client.workload.is_some() || !row.key.contains(".workload.") || row.key.rsplit('.').next() == Some("rate")
+}
+
+/// The copies of an initial file. If its only copy is on a named server, that is the one choice for a single copy.
+fn copies(key: &str, placement: Placement) -> Setting {
+    let mut copies = setting(&FILE, key, values::of_placement(placement).into());
+    if let Placement::OneServer(server) = placement.fixed() {
+        copies.choices.retain(|choice| choice.value != copies.now);
+        if let Some(single) = copies.choices.iter_mut().find(|choice| choice.value == "1") {
+            *single = Choice { value: copies.now.clone(), label: format!("1, on {server}") };
+        }
+    }
+    copies
 }
 
 fn of_client(row: &Row, number: usize, client: &ClientSettings) -> Setting {
@@ -223,7 +235,7 @@ fn chaos(kind: &str, label: &str, scenario: &Scenario) -> Setting {
     let row = row(
         "",
         "",
-        Look::Steps,
+        Widget::Steps,
         Live::Beginning,
         PER_MINUTE,
         "Each kind of fault hits every server at random times. Two designs with the same seed get the same faults.",
@@ -246,7 +258,7 @@ fn setting(row: &Row, key: &str, now: Value) -> Setting {
         .iter()
         .map(|(value, label)| Choice { value: reading::whole(row.key, value, &now), label: (*label).to_owned() })
         .collect();
-    if row.look != Look::Text && !choices.iter().any(|choice| choice.value == now.value) {
+    if row.widget != Widget::Text && !choices.iter().any(|choice| choice.value == now.value) {
         let rank = reading::rank(&now.value);
         let place = choices.iter().position(|choice| reading::rank(&choice.value) > rank).unwrap_or(choices.len());
         choices.insert(place, Choice { value: now.value.clone(), label: now.label });
@@ -254,8 +266,8 @@ fn setting(row: &Row, key: &str, now: Value) -> Setting {
     Setting {
         key: key.to_owned(),
         label: row.label.to_owned(),
-        says: row.says.to_owned(),
-        look: row.look,
+        help: row.help.to_owned(),
+        widget: row.widget,
         live: row.live,
         brief: brief(row.key),
         choices,

@@ -21,7 +21,7 @@ const HEARTBEAT_INTERVALS: &[(&str, &str)] = &[
 
 /// How a setting is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Look {
+pub(crate) enum Widget {
     /// A segmented control with a few values.
     Segments,
     /// On or off.
@@ -51,8 +51,8 @@ pub(crate) struct Row {
     pub(crate) key: &'static str,
     pub(crate) label: &'static str,
     /// A sentence about the trade-off.
-    pub(crate) says: &'static str,
-    pub(crate) look: Look,
+    pub(crate) help: &'static str,
+    pub(crate) widget: Widget,
     pub(crate) live: Live,
     /// The choices, each in scenario syntax and with a label.
     pub(crate) choices: &'static [(&'static str, &'static str)],
@@ -90,12 +90,12 @@ pub(crate) struct Group {
 pub(super) const fn row(
     key: &'static str,
     label: &'static str,
-    look: Look,
+    widget: Widget,
     live: Live,
     choices: &'static [(&'static str, &'static str)],
-    says: &'static str,
+    help: &'static str,
 ) -> Row {
-    Row { key, label, says, look, live, choices }
+    Row { key, label, help, widget, live, choices }
 }
 
 const LATENCIES: &[(&str, &str)] = &[
@@ -127,7 +127,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.failover",
                 "Failover mode",
-                Look::Segments,
+                Widget::Segments,
                 Live::Rule,
                 &[("\"automatic\"", "automatic"), ("\"manual\"", "manual")],
                 "The coordinator fails over in a fraction of a second, but it can mistake a slow server for a dead one.",
@@ -135,7 +135,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.detector",
                 "Failure timeout",
-                Look::Steps,
+                Widget::Steps,
                 Live::Rule,
                 TIMES,
                 "A shorter timeout means less downtime. If it is too short, a slow link looks like a dead server.",
@@ -143,7 +143,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.heartbeat_every",
                 "Heartbeat interval",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 HEARTBEAT_INTERVALS,
                 "Frequent heartbeats detect failures sooner, but each one costs a message per server.",
@@ -151,7 +151,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.unclean_election",
                 "Unclean election",
-                Look::Switch,
+                Widget::Switch,
                 Live::Rule,
                 SWITCH,
                 "If every in-sync disk is lost, any running server may be promoted. Service resumes sooner, but data can be lost.",
@@ -159,7 +159,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.disk_timeout",
                 "Disk timeout",
-                Look::List,
+                Widget::List,
                 Live::Beginning,
                 &[("never", "never"), ("200 ms", "200 ms"), ("500 ms", "500 ms"), ("1 s", "1 s"), ("5 s", "5 s")],
                 "A leader whose disk stalls for this long steps down. Otherwise it keeps sending heartbeats and commits nothing.",
@@ -167,7 +167,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.commit_before_change",
                 "Commit before change",
-                Look::Switch,
+                Widget::Switch,
                 Live::Beginning,
                 SWITCH,
                 "A new leader commits an entry of its own term before it changes the membership. Without this rule, two leaders can have majorities that don't overlap.",
@@ -183,7 +183,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.read_lease",
                 "Read lease",
-                Look::List,
+                Widget::List,
                 Live::Beginning,
                 &[
                     ("never", "no lease"),
@@ -197,7 +197,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.blocking_read_repair",
                 "Blocking read repair",
-                Look::Switch,
+                Widget::Switch,
                 Live::Beginning,
                 SWITCH,
                 "A read is answered only after R replicas have its result on disk. Majority reads become monotonic, but slower.",
@@ -212,7 +212,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "cluster.zones",
                 "Zone of each server",
-                Look::Text,
+                Widget::Text,
                 Live::Beginning,
                 &[],
                 "Servers in the same zone fail together. Servers in different zones have higher latency between them.",
@@ -220,7 +220,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "cluster.coordinators",
                 "Coordinators",
-                Look::Segments,
+                Widget::Segments,
                 Live::Beginning,
                 &[("1", "1"), ("3", "3")],
                 "Three coordinators survive the loss of one. With a single coordinator, there is no failover while it is down.",
@@ -228,7 +228,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.hint_lifetime",
                 "Hints expire after",
-                Look::List,
+                Widget::List,
                 Live::Beginning,
                 &[("never", "never"), ("1 s", "1 s"), ("2 s", "2 s"), ("5 s", "5 s"), ("10800 s", "3 h")],
                 "Expiry frees disk space, but a replica that was away for longer stays stale until it is repaired.",
@@ -236,7 +236,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.repair_after",
                 "Recreate copies after",
-                Look::Steps,
+                Widget::Steps,
                 Live::Rule,
                 TIMES,
                 "A short delay restores redundancy sooner. If it is too short, a simple restart moves all the data.",
@@ -244,7 +244,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.repairs_at_once",
                 "Concurrent repairs",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 COUNTS,
                 "More concurrent repairs restore redundancy sooner, but leave less network and disk bandwidth for clients.",
@@ -259,7 +259,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.checksums",
                 "Checksums",
-                Look::Switch,
+                Widget::Switch,
                 Live::Rule,
                 SWITCH,
                 "The server detects a corrupt copy when it is read and doesn't serve it. This costs one checksum per read.",
@@ -267,7 +267,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "policy.scrub_every",
                 "Scrub interval",
-                Look::List,
+                Widget::List,
                 Live::Rule,
                 &[("never", "never"), ("50 ms", "50 ms"), ("200 ms", "200 ms"), ("1 s", "1 s"), ("5 s", "5 s")],
                 "Scrubbing finds bit rot before anyone needs the copy. Each check costs a read.",
@@ -275,7 +275,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "disk.sync_time",
                 "Sync time",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 LATENCIES,
                 "Every on-disk ack waits for a sync.",
@@ -283,7 +283,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "disk.bandwidth_per_second",
                 "Disk bandwidth",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 BANDWIDTHS,
                 "A large file delays everything written after it.",
@@ -291,7 +291,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "disk.capacity",
                 "Disk capacity",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 CAPACITIES,
                 "A server with a full disk can't acknowledge writes. A larger disk means paying for unused space.",
@@ -306,7 +306,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "network.between_zones",
                 "Latency between zones",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 LATENCIES,
                 "An ack from another zone needs a round trip, which takes twice this long.",
@@ -314,7 +314,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "network.within_zone",
                 "Latency within a zone",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 LATENCIES,
                 "Nearby servers respond sooner, but they also fail together.",
@@ -322,7 +322,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "network.outside_zones",
                 "Latency outside the zones",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 LATENCIES,
                 "This applies to every node that is in no zone. Its messages take this long to reach any server.",
@@ -330,7 +330,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "network.bandwidth_per_second",
                 "Link bandwidth",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 BANDWIDTHS,
                 "Lower bandwidth makes full copies take longer.",
@@ -338,7 +338,7 @@ pub(super) const GROUPS: &[Group] = &[
             row(
                 "cluster.service_time",
                 "Service time per request",
-                Look::Steps,
+                Widget::Steps,
                 Live::Beginning,
                 SHORT_TIMES,
                 "Requests queue at a busy server. If they arrive faster than it can serve them, latency grows without limit.",

@@ -10,6 +10,20 @@ use crate::act::Act;
 use crate::labels::Shared;
 use crate::names;
 
+#[derive(Clone, Debug, PartialEq)]
+struct ChainLink {
+    event: EventId,
+    clock: String,
+    sentence: String,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+struct RelatedLoss {
+    file: String,
+    version: String,
+    at: Time,
+}
+
 /// The details of an event.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct EventDetails {
@@ -19,16 +33,16 @@ pub(crate) struct EventDetails {
     pub(crate) sentence: String,
     /// The event's node, followed by the nodes of its causes, without duplicates.
     pub(crate) places: Vec<NodeId>,
-    /// The id, time and description of each event in the causal chain, ending with the event itself.
-    chain: Vec<(EventId, String, String)>,
+    /// The causal chain, ending with the event itself.
+    chain: Vec<ChainLink>,
     left_out: usize,
     conclusion: Conclusion,
     has_cause: bool,
     pub(crate) has_effect: bool,
     /// The number of losses known when this was built. A new loss may change the details.
     losses: usize,
-    /// The file and version of a loss related to the event, and the time of that loss.
-    lost: Option<(String, String, Time)>,
+    /// A loss that is related to the event.
+    lost: Option<RelatedLoss>,
 }
 
 impl EventDetails {
@@ -41,11 +55,17 @@ impl EventDetails {
                 places.push(place);
             }
         }
-        let chain =
-            links.into_iter().map(|link| (link.event, causality.clock(session, link.at), link.sentence)).collect();
+        let chain = links
+            .into_iter()
+            .map(|link| ChainLink {
+                event: link.event,
+                clock: causality.clock(session, link.at),
+                sentence: link.sentence,
+            })
+            .collect();
         let lost = causality.lost_file(session, event).and_then(|(name, loss)| {
             let at = causality.event(session, loss.carried_out)?.at;
-            Some((name, loss.version.to_string(), at))
+            Some(RelatedLoss { file: name, version: loss.version.to_string(), at })
         });
         Some(Self {
             event,
@@ -73,7 +93,7 @@ impl EventDetails {
 
     /// The descriptions of the event and its causes.
     pub(crate) fn sentences(&self) -> impl Iterator<Item = &str> {
-        self.chain.iter().map(|(_, _, sentence)| sentence.as_str()).chain([self.sentence.as_str()])
+        self.chain.iter().map(|link| link.sentence.as_str()).chain([self.sentence.as_str()])
     }
 
     /// The event's description and the conclusion about its past, as one text.
@@ -86,30 +106,30 @@ impl EventDetails {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) told: Shared<EventDetails>,
+    pub(crate) details: Shared<EventDetails>,
     pub(crate) act: Callback<Act>,
 }
 
 #[component]
-pub(crate) fn EventCard(Props { told, act }: &Props) -> Html {
+pub(crate) fn EventCard(Props { details, act }: &Props) -> Html {
     let on = |what: fn() -> SpaceTimeAct| {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(what())))
     };
-    let links = told.chain.iter().map(|(event, clock, sentence)| {
-        let is_it = *event == told.event;
+    let links = details.chain.iter().map(|ChainLink { event, clock, sentence }| {
+        let is_selected = *event == details.event;
         let act = act.clone();
         let event = *event;
         let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SpaceTime(SpaceTimeAct::Pin(Some(event)))));
         html! {
-            <li key={event.0} class={is_it.then_some("it")} aria-current={is_it.then_some("true")}>
+            <li key={event.0} class={is_selected.then_some("it")} aria-current={is_selected.then_some("true")}>
                 <button class="quiet" title="Select this event" {onclick}><time>{ clock.clone() }</time></button>
                 <i aria-hidden="true"></i>
                 <span>{ sentence.clone() }</span>
             </li>
         }
     });
-    let why = told.lost.clone().map(|(file, version, at)| {
+    let why = details.lost.clone().map(|RelatedLoss { file, version, at }| {
         let act = act.clone();
         let words = format!("Why is {version} lost?");
         let onclick =
@@ -118,22 +138,22 @@ pub(crate) fn EventCard(Props { told, act }: &Props) -> Html {
     });
     names::shown(html! {
         <section class="event-card" aria-label="Selected event" data-testid="spacetime-event">
-            <p key="kicker" class="kicker">{ format!("Selected · {} · event {}", told.clock, told.event.0) }</p>
-            <h2 key="sentence">{ told.sentence.clone() }</h2>
-            if !told.conclusion.headline.is_empty() {
+            <p key="kicker" class="kicker">{ format!("Selected · {} · event {}", details.clock, details.event.0) }</p>
+            <h2 key="sentence">{ details.sentence.clone() }</h2>
+            if !details.conclusion.headline.is_empty() {
                 <p key="finding" class="finding" data-testid="spacetime-finding">
-                    <b>{ told.conclusion.headline.clone() }</b>
-                    { for told.conclusion.details.iter().map(|detail| format!(" {detail}")) }
+                    <b>{ details.conclusion.headline.clone() }</b>
+                    { for details.conclusion.details.iter().map(|detail| format!(" {detail}")) }
                 </p>
             }
             <h3 key="title" class="visually-hidden">{ "What led to it" }</h3>
-            if told.left_out > 0 {
-                <p key="before" class="kicker">{ format!("{} earlier events are not shown.", told.left_out) }</p>
+            if details.left_out > 0 {
+                <p key="before" class="kicker">{ format!("{} earlier events are not shown.", details.left_out) }</p>
             }
             <ol key="chain" class="chain" data-testid="spacetime-chain">{ for links }</ol>
             <div key="buttons" class="event-buttons">
-                <button key="cause" disabled={!told.has_cause} data-testid="spacetime-cause" onclick={on(|| SpaceTimeAct::Cause)}><kbd>{ "←" }</kbd>{ " Cause" }</button>
-                <button key="effect" disabled={!told.has_effect} data-testid="spacetime-effect" onclick={on(|| SpaceTimeAct::Effect)}><kbd>{ "→" }</kbd>{ " Effect" }</button>
+                <button key="cause" disabled={!details.has_cause} data-testid="spacetime-cause" onclick={on(|| SpaceTimeAct::Cause)}><kbd>{ "←" }</kbd>{ " Cause" }</button>
+                <button key="effect" disabled={!details.has_effect} data-testid="spacetime-effect" onclick={on(|| SpaceTimeAct::Effect)}><kbd>{ "→" }</kbd>{ " Effect" }</button>
                 <button key="go" data-testid="spacetime-go" onclick={on(|| SpaceTimeAct::OpenMenu)}><kbd>{ "Enter" }</kbd>{ " Go to this moment" }</button>
                 <button key="release" data-testid="spacetime-release" onclick={on(|| SpaceTimeAct::Release)}><kbd>{ "Esc" }</kbd>{ " Back to now" }</button>
                 { for why }

@@ -8,7 +8,7 @@ use replicarium_session::analysis::{Absence, Fate, Loss};
 use yew::prelude::*;
 
 use super::LaneRole;
-use super::frame::{Frame, Way};
+use super::frame::{Frame, Orientation};
 use super::labels::Anchor;
 use super::picture::{DrawnArrow, Label, Picture};
 use super::shapes;
@@ -67,7 +67,10 @@ pub(crate) fn highlights(picture: &Picture, trace: &Trace, preview: bool) -> Htm
         })
     });
     let labels = picture.labels.iter().filter_map(|found| {
-        let rank = trace.rank(found.event).filter(|_| !preview)?;
+        if preview {
+            return None;
+        }
+        let rank = trace.rank(found.event)?;
         // Highlight a message's label only if the message is highlighted, not just the event that sent it.
         let drawn = picture.arrows.iter().find(|drawn| found.is_message && drawn.arrow.sent == found.event);
         let rank = if found.is_message { trace.rank_of(drawn?)? } else { rank };
@@ -129,7 +132,7 @@ fn arrow(drawn: &DrawnArrow, rank: Option<Rank>) -> Html {
             } else if drawn.arrow.fate != Fate::UnderWay {
                 <g key="burst">{ shapes::burst(drawn.ends) }</g>
             }
-            if let Some(place) = drawn.shape.filter(|_| cargo.kind != MessageKind::Heartbeat) {
+            if cargo.kind != MessageKind::Heartbeat && let Some(place) = drawn.shape {
                 <g key="shape">{ shapes::message(cargo, place, drawn.angle()) }</g>
             }
         </g>
@@ -161,16 +164,16 @@ fn epochs(picture: &Picture) -> Html {
     let diagram = &picture.diagram;
     let frame = &picture.frame;
     let begins: Vec<_> = diagram.epochs();
-    let band = match frame.way {
-        Way::Right => (18.0, 40.0),
-        Way::Down => (frame.across.0 - 12.0, frame.across.0 - 3.0),
+    let band = match frame.orientation {
+        Orientation::Right => (18.0, 40.0),
+        Orientation::Down => (frame.across.0 - 12.0, frame.across.0 - 3.0),
     };
     let bands = begins.iter().enumerate().filter_map(|(index, (at, epoch))| {
         let from = frame.scale.place((*at).max(diagram.from)).max(frame.time.0);
         let until = begins.get(index + 1).map_or(frame.time.1, |(next, _)| frame.scale.place((*next).max(diagram.from)));
         let ends_before = begins.get(index + 1).is_some_and(|(next, _)| *next <= diagram.from);
         let class = if index % 2 == 0 { "epoch" } else { "epoch later" };
-        let wide = until - from > 70.0 && frame.way == Way::Right;
+        let wide = until - from > 70.0 && frame.orientation == Orientation::Right;
         (!ends_before && until > from).then(|| {
             html! {
                 <g key={epoch.0}>
@@ -196,7 +199,7 @@ fn epochs(picture: &Picture) -> Html {
 
 fn axis(picture: &Picture) -> Html {
     let frame = &picture.frame;
-    let apart = if frame.way == Way::Right { 56.0 } else { 44.0 };
+    let apart = if frame.orientation == Orientation::Right { 56.0 } else { 44.0 };
     let ticks = frame.scale.ticks(picture.zero, apart);
     // Use just enough decimals to distinguish adjacent ticks.
     let decimals = match frame.scale.micros_per_pixel() * apart {
@@ -210,9 +213,9 @@ fn axis(picture: &Picture) -> Html {
         let passed = at.since(picture.zero).as_micros();
         let fraction = passed % 1_000_000 / 10_u64.pow(6 - decimals);
         let words = format!("{}.{fraction:0width$}", passed / 1_000_000, width = decimals as usize);
-        let (x, y, anchor) = match frame.way {
-            Way::Right => (along.min(frame.width - 24.0), frame.height - 14.0, Anchor::Middle),
-            Way::Down => (4.0, along + 4.0, Anchor::Start),
+        let (x, y, anchor) = match frame.orientation {
+            Orientation::Right => (along.min(frame.width - 24.0), frame.height - 14.0, Anchor::Middle),
+            Orientation::Down => (4.0, along + 4.0, Anchor::Start),
         };
         html! {
             <g key={at.as_micros().to_string()}>
@@ -225,7 +228,7 @@ fn axis(picture: &Picture) -> Html {
 }
 
 fn unit(frame: &Frame) -> Html {
-    let (x, y) = if frame.way == Way::Right { (10.0, frame.height - 14.0) } else { (4.0, 14.0) };
+    let (x, y) = if frame.orientation == Orientation::Right { (10.0, frame.height - 14.0) } else { (4.0, 14.0) };
     text("unit", classes!("tick-word"), "seconds", x, y, Anchor::Start)
 }
 
@@ -275,10 +278,10 @@ fn lane_names(picture: &Picture, roles: &[LaneRole]) -> Html {
     let drawn = roles.iter().filter_map(|LaneRole { node, name, role, change }| {
         let lane = frame.lane(*node)?;
         let given = names::text(name);
-        let room = if frame.way == Way::Right { 13 } else { 8 };
+        let room = if frame.orientation == Orientation::Right { 13 } else { 8 };
         let name = &if given == *name { given } else { crate::labels::fit(&given, room) };
-        Some(match frame.way {
-            Way::Right => html! {
+        Some(match frame.orientation {
+            Orientation::Right => html! {
                 <g key={node.to_string()}>
                     { text("name", classes!("lane-name"), name, 10.0, lane - 1.0, Anchor::Start) }
                     { text("role", classes!("lane-role"), role, 10.0, lane + 14.0, Anchor::Start) }
@@ -287,7 +290,7 @@ fn lane_names(picture: &Picture, roles: &[LaneRole]) -> Html {
                     }
                 </g>
             },
-            Way::Down => html! {
+            Orientation::Down => html! {
                 <g key={node.to_string()}>
                     if let Some(change) = change { <title>{ change.clone() }</title> }
                     { text("name", classes!("lane-name"), name, lane, 32.0, Anchor::Middle) }
@@ -340,7 +343,7 @@ fn folds(picture: &Picture) -> Html {
     let frame = &picture.frame;
     let drawn = frame.scale.folds().enumerate().map(|(index, (from, to, hidden))| {
         let middle = frame.xy(f64::midpoint(from, to), f64::midpoint(frame.across.0, frame.across.1));
-        let turn = if frame.way == Way::Right {
+        let turn = if frame.orientation == Orientation::Right {
             format!("rotate(-90 {:.1} {:.1})", middle.0, middle.1)
         } else {
             String::new()
@@ -369,7 +372,8 @@ fn tear(picture: &Picture, along: f64) -> String {
         let verb = if path.is_empty() { 'M' } else { 'L' };
         // Writing to a string can't fail.
         let _ = write!(path, "{verb}{x:.1} {y:.1}");
-        (at, out) = (at + 13.0, 4.0 - out);
+        at += 13.0;
+        out = 4.0 - out;
     }
     path
 }

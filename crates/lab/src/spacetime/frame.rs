@@ -9,7 +9,7 @@ use super::scale::Scale;
 
 /// The direction of the time axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Way {
+pub(crate) enum Orientation {
     Right,
     Down,
 }
@@ -32,7 +32,7 @@ const EDGE: f64 = 12.0;
 /// The diagram's dimensions and coordinates.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Frame {
-    pub(crate) way: Way,
+    pub(crate) orientation: Orientation,
     pub(crate) width: f64,
     pub(crate) height: f64,
     pub(crate) scale: Scale,
@@ -47,14 +47,14 @@ impl Frame {
     pub(crate) fn new(diagram: &Diagram, room: (f64, f64), folds: &[Quiet]) -> Self {
         #[allow(clippy::cast_precision_loss)]
         let count = diagram.lanes.len().max(1) as f64;
-        let way = if room.0 < NARROW { Way::Down } else { Way::Right };
-        let (width, height, time, across, step) = match way {
-            Way::Right => {
+        let orientation = if room.0 < NARROW { Orientation::Down } else { Orientation::Right };
+        let (width, height, time, across, step) = match orientation {
+            Orientation::Right => {
                 let height = room.1.max(TOP + AXIS + count * ROW);
                 let step = (height - TOP - AXIS) / count;
                 (room.0, height, (NAMES, room.0 - EDGE), (TOP, height - AXIS), step)
             }
-            Way::Down => {
+            Orientation::Down => {
                 let width = room.0.max(TIMES + EDGE + count * COLUMN);
                 let height = room.1.max(720.0);
                 (width, height, (HEADS, height - EDGE), (TIMES, width - EDGE), (width - TIMES - EDGE) / count)
@@ -65,7 +65,7 @@ impl Frame {
         #[allow(clippy::cast_precision_loss)]
         let lanes = lanes.map(|(index, node)| (*node, across.0 + step * (index as f64 + 0.5))).collect();
         let scale = Scale::new(diagram.from, diagram.to, time.0 + 8.0, time.1 - 4.0, folds);
-        Self { way, width, height, scale, time, across, lanes }
+        Self { orientation, width, height, scale, time, across, lanes }
     }
 
     /// A lane's position across the time axis.
@@ -75,17 +75,17 @@ impl Frame {
 
     /// Converts positions along and across the time axis to x and y.
     pub(crate) fn xy(&self, along: f64, across: f64) -> (f64, f64) {
-        match self.way {
-            Way::Right => (along, across),
-            Way::Down => (across, along),
+        match self.orientation {
+            Orientation::Right => (along, across),
+            Orientation::Down => (across, along),
         }
     }
 
     /// A point's position along the time axis.
     pub(crate) fn along(&self, x: f64, y: f64) -> f64 {
-        match self.way {
-            Way::Right => x,
-            Way::Down => y,
+        match self.orientation {
+            Orientation::Right => x,
+            Orientation::Down => y,
         }
     }
 

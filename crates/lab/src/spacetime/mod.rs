@@ -20,7 +20,7 @@ use replicarium_session::analysis::Loss;
 use web_sys::Element;
 use yew::prelude::*;
 
-use self::frame::Way;
+use self::frame::Orientation;
 use self::picture::Picture;
 use self::trace::Trace;
 use crate::act::Act;
@@ -140,12 +140,15 @@ impl Component for SpaceTime {
 
     /// Scrolls the selected event into view. The first render also focuses the diagram, so that its keys work at once.
     fn rendered(&mut self, ctx: &Context<Self>, is_first: bool) {
-        if let Some(room) = self.room.cast::<Element>().filter(|_| is_first) {
+        if is_first && let Some(room) = self.room.cast::<Element>() {
             dom::focus_in_place(room);
         }
         let Props { picture, pinned, .. } = ctx.props();
         let mark = pinned.as_ref().and_then(|trace| picture.mark_of(trace.event));
-        if let (true, Some(mark), Some(room)) = (self.needs_scroll, mark, self.room.cast::<Element>()) {
+        if self.needs_scroll
+            && let Some(mark) = mark
+            && let Some(room) = self.room.cast::<Element>()
+        {
             // A diagram is at most a few thousand pixels in size.
             #[allow(clippy::cast_possible_truncation)]
             let (x, y) = (mark.x as i32, mark.y as i32);
@@ -189,7 +192,7 @@ impl Component for SpaceTime {
         names::shown(html! {
             <div class="spacetime" ref={self.room.clone()} tabindex="0" role="group" data-testid="spacetime" {onkeydown}
                 aria-label="Space-time diagram. Left and right arrows follow cause and effect, up and down arrows change lines, Enter jumps to the moment, Escape clears the selection, and plus and minus zoom.">
-                if frame.way == Way::Down {
+                if frame.orientation == Orientation::Down {
                     <svg key="heads" class="dia heads" width={width.clone()} height={frame::HEADS.to_string()} aria-hidden="true" data-testid="spacetime-heads">
                         { draw::heads(picture, roles) }
                     </svg>

@@ -8,7 +8,7 @@ use replicarium_engine::world::{Importance, LossReason, MessageKind};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Arrow, Diagram, Fate, Quiet, Sort};
 
-use super::frame::{Frame, Way};
+use super::frame::{Frame, Orientation};
 use super::labels::{Anchor, Box, Places, Spot};
 use super::options::{Filter, Options};
 
@@ -106,7 +106,7 @@ impl Picture {
         let marks = self.marks.iter().map(|mark| ((mark.x, mark.y), mark.event));
         // A message's shape selects its arrival, or its sending if it never arrived.
         let shapes = self.arrows.iter().filter_map(|drawn| {
-            let arrived = drawn.arrow.ended.filter(|_| drawn.arrow.fate == Fate::Delivered);
+            let arrived = if drawn.arrow.fate == Fate::Delivered { drawn.arrow.ended } else { None };
             Some((drawn.shape?, arrived.filter(|id| self.mark_of(*id).is_some()).unwrap_or(drawn.arrow.sent)))
         });
         let distance = |(to_x, to_y): (f64, f64)| (to_x - x).hypot(to_y - y);
@@ -153,16 +153,16 @@ fn left_out(diagram: &Diagram, arrows: (usize, usize), marks: (usize, usize)) ->
     nearest.or(window.or(nothing).map(str::to_owned))
 }
 
-/// Keeps the `most` items that are nearest to the anchor, in their order; returns how many are left out.
-fn nearest<T>(mut items: Vec<T>, most: usize, anchor: Time, at: impl Fn(&T) -> Time) -> (Vec<T>, usize) {
-    let left = items.len().saturating_sub(most);
+/// Keeps the `max_count` items that are nearest to the anchor, in their order; returns how many are left out.
+fn nearest<T>(mut items: Vec<T>, max_count: usize, anchor: Time, at: impl Fn(&T) -> Time) -> (Vec<T>, usize) {
+    let left = items.len().saturating_sub(max_count);
     if left > 0 {
         let far = |item: &T| at(item).since(anchor).as_micros().max(anchor.since(at(item)).as_micros());
         let mut distances: Vec<u64> = items.iter().map(&far).collect();
         distances.sort_unstable();
-        let limit = distances[most - 1];
+        let limit = distances[max_count - 1];
         items.retain(|item| far(item) <= limit);
-        items.truncate(most);
+        items.truncate(max_count);
     }
     (items, left)
 }
@@ -229,7 +229,8 @@ fn marks(diagram: &Diagram, frame: &Frame, options: Options, anchor: Time) -> (V
         mark.events.push(point.event);
         let rank = |importance: Importance, label: &str| (!label.is_empty(), importance);
         if rank(point.importance, &point.label) >= rank(mark.importance, &mark.label) {
-            (mark.event, mark.sort) = (point.event, point.sort);
+            mark.event = point.event;
+            mark.sort = point.sort;
             mark.importance = point.importance;
             mark.label.clone_from(&point.label);
         }
@@ -254,7 +255,7 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
     let mut named: Vec<&Mark> = marks.iter().filter(|mark| !mark.label.is_empty()).collect();
     named.sort_by_key(|mark| (std::cmp::Reverse(mark.importance), mark.at));
     for mark in named {
-        if let Some(spot) = places.find(&mark.label, &around(frame.way, mark.x, mark.y)) {
+        if let Some(spot) = places.find(&mark.label, &around(frame.orientation, mark.x, mark.y)) {
             let text = mark.label.clone();
             let event = mark.event;
             let importance = mark.importance;
@@ -285,10 +286,10 @@ fn labels(frame: &Frame, marks: &[Mark], arrows: &[DrawnArrow]) -> Vec<Label> {
 }
 
 /// The candidate positions for a mark's label, best first.
-fn around(way: Way, x: f64, y: f64) -> Vec<Spot> {
+fn around(orientation: Orientation, x: f64, y: f64) -> Vec<Spot> {
     let spot = |dx: f64, dy: f64, anchor| Spot { x: x + dx, y: y + dy, anchor };
-    match way {
-        Way::Right => vec![
+    match orientation {
+        Orientation::Right => vec![
             spot(-2.0, -12.0, Anchor::Start),
             spot(0.0, -12.0, Anchor::Middle),
             spot(2.0, -12.0, Anchor::End),
@@ -297,7 +298,7 @@ fn around(way: Way, x: f64, y: f64) -> Vec<Spot> {
             spot(-2.0, -27.0, Anchor::Start),
             spot(-2.0, 37.0, Anchor::Start),
         ],
-        Way::Down => vec![
+        Orientation::Down => vec![
             spot(10.0, 4.0, Anchor::Start),
             spot(-10.0, 4.0, Anchor::End),
             spot(0.0, -12.0, Anchor::Middle),

@@ -42,7 +42,8 @@ impl Scale {
         let mut push = |to: Time, is_fold: bool| {
             let width = if is_fold { FOLD_WIDTH } else { micros(to.since(at)) * per_micro };
             pieces.push(Piece { from: at, to, begins: place, ends: place + width, is_fold });
-            (at, place) = (to, place + width);
+            at = to;
+            place += width;
         };
         for fold in folds {
             push(fold.from, false);

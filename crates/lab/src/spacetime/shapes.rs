@@ -10,7 +10,7 @@ use crate::labels::{HUES, hue_index};
 pub(crate) fn message(cargo: &Cargo, (x, y): (f64, f64), angle: f64) -> Html {
     // A request and its answer look the same whatever file they are about.
     let has_hue = matches!(cargo.kind, MessageKind::Update | MessageKind::FullCopy);
-    let hue = cargo.file.filter(|_| has_hue).map(|file| format!("fill:var({})", HUES[hue_index(file)]));
+    let hue = if has_hue { cargo.file.map(|file| format!("fill:var({})", HUES[hue_index(file)])) } else { None };
     let turn = if cargo.kind == MessageKind::Update { format!(" rotate({angle:.1})") } else { String::new() };
     let transform = format!("translate({x:.1} {y:.1}) scale(.8){turn}");
     html! { <g class={class(cargo.kind)} {transform} style={hue}>{ outline(cargo.kind) }</g> }

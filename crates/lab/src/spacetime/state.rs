@@ -84,8 +84,8 @@ pub(crate) struct DiagramState {
     pub(crate) pinned_trace: Option<Shared<Trace>>,
     pub(crate) hovered_trace: Option<Shared<Trace>>,
     pub(crate) details: Option<Shared<EventDetails>>,
-    /// The last known event when `told` was built.
-    told_from: Option<EventId>,
+    /// The last known event when `details` was built.
+    details_known_to: Option<EventId>,
 }
 
 impl DiagramState {
@@ -97,7 +97,10 @@ impl DiagramState {
     pub(crate) fn note(&mut self, session: &Session) {
         if self.causality.refresh_some(session, INDEX_BATCH) {
             self.pin(None);
-            (self.hovered, self.window, self.inputs, self.picture) = (None, None, None, None);
+            self.hovered = None;
+            self.window = None;
+            self.inputs = None;
+            self.picture = None;
         }
         self.is_behind = self.causality.is_behind(session);
     }
@@ -148,22 +151,25 @@ impl DiagramState {
         let known = self.causality.last(session);
         let has_details = |event| {
             let details = self.details.as_ref().filter(|details| details.is_of(event, &self.causality));
-            details.is_some_and(|details| details.has_effect || self.told_from == known)
+            details.is_some_and(|details| details.has_effect || self.details_known_to == known)
         };
         if !self.pinned.is_some_and(has_details) {
-            self.told_from = known;
+            self.details_known_to = known;
             let details = self.pinned.and_then(|event| EventDetails::new(&self.causality, session, event));
             if details.as_ref() != self.details.as_deref() {
                 self.details = details.map(Shared::new);
             }
         }
-        (self.pinned_trace, self.hovered_trace) = (pinned, hovered);
+        self.pinned_trace = pinned;
+        self.hovered_trace = hovered;
     }
 
     pub(crate) fn pin(&mut self, event: Option<EventId>) {
-        (self.pinned, self.tip) = (event, event);
+        self.pinned = event;
+        self.tip = event;
         if event.is_none() {
-            (self.pinned_trace, self.details) = (None, None);
+            self.pinned_trace = None;
+            self.details = None;
         }
     }
 
@@ -201,9 +207,9 @@ impl DiagramState {
         let here = self.spot(session, pinned);
         let elsewhere = |event: &EventId| self.spot(session, *event) != here;
         let back = self.tip.map(|tip| self.causality.chain(session, tip)).unwrap_or_default();
-        let on_way = back.iter().position(|event| *event == pinned);
-        let along =
-            on_way.and_then(|index| back[index + 1..].iter().find(|event| elsewhere(event)).or(back.get(index + 1)));
+        let pinned_index = back.iter().position(|event| *event == pinned);
+        let along = pinned_index
+            .and_then(|index| back[index + 1..].iter().find(|event| elsewhere(event)).or(back.get(index + 1)));
         if let Some(next) = along {
             self.pinned = Some(*next);
             return Ok(());
@@ -290,7 +296,8 @@ impl DiagramState {
     pub(crate) fn reopen(&mut self, now: Time) {
         if self.last_playback.now != now {
             self.pin(None);
-            (self.window, self.picture) = (None, None);
+            self.window = None;
+            self.picture = None;
         }
     }
 
@@ -320,7 +327,8 @@ impl DiagramState {
             Some((from, span)) if has_moved && (now < from || now > from + span) => (back(span, 60), span),
             Some(window) => window,
         };
-        (self.window, self.last_playback) = (Some(window), DrawnPlayback { now, playing });
+        self.window = Some(window);
+        self.last_playback = DrawnPlayback { now, playing };
         window
     }
 }

@@ -55,7 +55,7 @@ pub(crate) enum Message {
 }
 
 pub(crate) struct LabStage {
-    /// That of the properties, or a newer one.
+    /// The frame from the properties, or a newer one from the handle.
     frame: Frame,
     /// The open menu, unless it is a server's: the page knows that one.
     menu: Option<Target>,
@@ -116,7 +116,8 @@ impl Component for LabStage {
                 self.open(ctx, Some(target));
             }
             Message::PointerDown(event) => {
-                (self.drag, self.has_dragged) = (Drag::begin(&event, &self.frame, &handle.stage()), false);
+                self.drag = Drag::begin(&event, &self.frame, &handle.stage());
+                self.has_dragged = false;
                 return false;
             }
             Message::PointerMove(event) => return self.drag.as_mut().is_some_and(|drag| drag.follow(&event)),
@@ -164,7 +165,7 @@ impl Component for LabStage {
                     onpointerdown={link.callback(Message::PointerDown)} onpointermove={link.callback(Message::PointerMove)}
                     onpointerup={link.callback(Message::PointerUp)} onpointercancel={link.callback(|_| Message::PointerCancel)}>
                     { stage.draw(scene, &controls) }
-                    if let Some(logs) = scene.logs.as_ref().filter(|_| scene.topology == Topology::Crowd) {
+                    if scene.topology == Topology::Crowd && let Some(logs) = scene.logs.as_ref() {
                         <div class="crowd-logs" role="group" aria-label="Logs" tabindex="0">{ logs.table(COLUMNS_LIMIT, false) }</div>
                     }
                 </div>
@@ -195,7 +196,7 @@ impl LabStage {
         if ctx.props().selected != server {
             ctx.props().act.emit(Act::Select(server));
         }
-        self.menu = target.filter(|_| server.is_none());
+        self.menu = if server.is_none() { target } else { None };
     }
 }
 

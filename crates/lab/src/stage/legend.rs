@@ -104,15 +104,17 @@ fn applies(entry: &LegendEntry, protocol: Description, topology: Topology) -> bo
 
 /// The symbols that apply, in groups.
 pub(crate) fn draw(protocol: Description, topology: Topology) -> Html {
-    let groups: [(&str, &[LegendEntry]); 6] = [
+    let mut groups: Vec<(&str, &[LegendEntry])> = vec![
         ("Messages", &MESSAGES),
         ("Servers", &SERVERS),
         ("Copies", &COPIES),
         ("Links", &LINKS),
         ("Timeline", &TRACK),
-        ("Heat map", &CELLS),
     ];
-    let groups = groups.into_iter().filter(|(title, _)| *title != "Heat map" || topology == Topology::Crowd).map(|(title, entries)| {
+    if topology == Topology::Crowd {
+        groups.push(("Heat map", &CELLS));
+    }
+    let groups = groups.into_iter().map(|(title, entries)| {
         html! {
             <section key={title}>
                 <h3>{ labels::reword(title, protocol) }</h3>

@@ -198,9 +198,11 @@ impl MenuContext<'_> {
                 format!("{} · {state} · {}", pieces::version(copy, self.view), labels::size(copy.content.size_bytes()));
             self.submenu(format!("copy-of-{}", copy.name), &copy.name, hint, Target::Copy(id, copy.name.clone()))
         });
-        let replaced = labels::successor(server, self.view)
-            .filter(|_| has_files)
-            .map_or_else(String::new, |by| format!(", unaware of {by}"));
+        let replaced = if has_files {
+            labels::successor(server, self.view).map_or_else(String::new, |by| format!(", unaware of {by}"))
+        } else {
+            String::new()
+        };
         Menu {
             title: id.to_string(),
             about: format!("{} · {}{replaced}", server.zone, labels::state(server, self.view)),

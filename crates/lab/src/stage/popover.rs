@@ -109,7 +109,7 @@ impl Component for Popover {
                     { for menu.sections.into_iter().filter(|section| !section.items.is_empty())
                         .map(|section| draw_section(section, go)) }
                 </div>
-                if let Some(note) = locks.note().filter(|_| is_locked) {
+                if is_locked && let Some(note) = locks.note() {
                     <p key="locked" id={LOCKS_NOTE} class="locked-note" data-testid="menu-locks">{ note }</p>
                 }
             </div>

@@ -16,7 +16,7 @@ use crate::time::speed::{DEFAULT_SPEED, label};
 const IN_FLIGHT_LIMIT: usize = 2;
 /// More replicas than this are counted instead of named.
 const NAMES_LIMIT: usize = 3;
-/// A replica's last ack is looked for among so many events.
+/// The number of recent events that are searched for a replica's last ack.
 const EVENTS_LIMIT: usize = 1_000;
 /// An update that began more events ago than this is no longer marked.
 const HISTORY_EVENTS_LIMIT: usize = 10_000;
@@ -30,10 +30,14 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-/// What is shown of an update. If nobody can follow it, that is nothing that changes from frame to frame.
+/// The steps of an update as shown. If updates are too fast to follow, the parts that change with each frame are left
+/// out.
 pub(crate) fn followed(mut ripple: Ripple, view: &View, session: &Session, can_follow: bool) -> Ripple {
-    let update =
-        shown_update(view, ripple.file.as_deref()).filter(|_| can_follow && ripple.under_way <= IN_FLIGHT_LIMIT);
+    let update = if can_follow && ripple.under_way <= IN_FLIGHT_LIMIT {
+        shown_update(view, ripple.file.as_deref())
+    } else {
+        None
+    };
     let Some((update, history)) = update.and_then(|update| Some((update, history(update, session)?))) else {
         return unmarked(ripple);
     };
@@ -183,7 +187,7 @@ fn step_text(ripple: &Ripple, roles: Roles, step: RippleStep, is_followed: bool)
     }
 }
 
-/// The same for a chain, where only the tail acks.
+/// The text of a step in a chain, where only the tail acks.
 fn passed_on(ripple: &Ripple, step: RippleStep, last: ServerId, is_followed: bool) -> Html {
     match step {
         RippleStep::Asked => html! { <>{ format!("{} gets the update", ripple.primary) }</> },

@@ -1,4 +1,4 @@
-//! Who serves a service, and what its callers saw.
+//! The roles of a service's instances, and the results of its calls.
 
 use replicarium_engine::check::Operations;
 use replicarium_engine::sim::{ServerId, Time};
@@ -11,7 +11,7 @@ use crate::labels;
 
 /// The first service of a cluster that runs services and stores no file.
 pub(crate) fn only(view: &View) -> Option<String> {
-    view.services.first().filter(|_| serves_only(view)).map(|service| service.name.clone())
+    if serves_only(view) { view.services.first().map(|service| service.name.clone()) } else { None }
 }
 
 /// Each service that a server runs, and what it does for it.

@@ -11,13 +11,13 @@ use replicarium_stage::scene::{Detail, Scene};
 use super::handle::Frame;
 use crate::browser::dom;
 use crate::labels::Shared;
-use crate::time::turns::{Due, Topic};
+use crate::time::throttle::{Due, Topic};
 
 /// While time runs the view is refreshed this often: nobody can read versions that change with every frame.
 const REFRESH_MS: f64 = 64.0;
-/// The same under heavy traffic, unless there is an incident. The messages keep moving in between.
+/// The refresh interval under heavy traffic, unless there is an incident. The messages keep moving in between.
 const CROWDED_REFRESH_MS: f64 = 700.0;
-/// With more messages than this, nobody can follow a single one.
+/// The number of messages in flight above which traffic counts as heavy.
 const CROWD: usize = 64;
 /// How much longer a refresh waits for a frame that has nothing else to draw.
 const YIELD_MS: f64 = 16.0;
@@ -26,9 +26,9 @@ pub(crate) struct Snapshot {
     /// The newest view. While time runs, its messages may be out of date.
     pub(crate) live: Shared<View>,
     /// The newest view that differed from the one before in more than its time and its messages.
-    pub(crate) still: Shared<View>,
-    /// The same for the panes, which follow only a few times a second.
-    pub(crate) calm: Shared<View>,
+    pub(crate) last_changed: Shared<View>,
+    /// The view for the panes, which is refreshed only a few times a second.
+    pub(crate) for_panes: Shared<View>,
     /// The hint for the view of the panes.
     pub(crate) hint: Shared<Hint>,
     /// What the stage shows of the newest view.
@@ -52,8 +52,8 @@ impl Snapshot {
             scene: Shared::new(Scene::of(session, &live, detail, None)),
             calls: calls(session, &live),
             hint: Shared::new(hint(session, &live)),
-            still: live.clone(),
-            calm: live.clone(),
+            last_changed: live.clone(),
+            for_panes: live.clone(),
             live,
             messages: None,
             ahead: Span::ZERO,
@@ -63,7 +63,7 @@ impl Snapshot {
     }
 
     pub(crate) fn frame(&self) -> Frame {
-        Frame { view: self.still.clone(), scene: self.scene.clone() }
+        Frame { view: self.last_changed.clone(), scene: self.scene.clone() }
     }
 
     /// Follows a running session: the messages always, and the rest when it is due. Returns whether there is more to
@@ -76,7 +76,7 @@ impl Snapshot {
         } else {
             self.follow_messages(session);
         }
-        if due.has(Topic::Panes) && self.calm != self.still {
+        if due.has(Topic::Panes) && self.for_panes != self.last_changed {
             self.update_panes(session);
         }
         is_due || !due.is_none()
@@ -117,8 +117,8 @@ impl Snapshot {
     }
 
     fn update_panes(&mut self, session: &Session) {
-        self.calm = self.still.clone();
-        self.hint = Shared::new(hint(session, &self.calm));
+        self.for_panes = self.last_changed.clone();
+        self.hint = Shared::new(hint(session, &self.for_panes));
     }
 
     /// The messages in flight.
@@ -133,9 +133,10 @@ impl Snapshot {
     fn take(&mut self, session: &Session) {
         self.live = Shared::new(shown_view(session));
         self.incidents = session.events().incidents().len();
-        (self.messages, self.ahead) = (None, Span::ZERO);
-        if !same(&self.live, &self.still) {
-            self.still = self.live.clone();
+        self.messages = None;
+        self.ahead = Span::ZERO;
+        if !same(&self.live, &self.last_changed) {
+            self.last_changed = self.live.clone();
             self.calls = calls(session, &self.live);
         }
         let scene = Scene::of(session, &self.live, self.scene.detail, Some(&self.scene));

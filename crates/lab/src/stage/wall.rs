@@ -20,8 +20,8 @@ pub(crate) fn heal(partition: &Partition, view: &View) -> Vec<Command> {
 pub(crate) fn cut_by(stroke: &[Point], view: &View, scene: &Scene, layout: &Layout) -> Vec<Command> {
     use crate::geometry::cross;
     let crosses = |first: NodeId, second: NodeId| {
-        let Some(way) = layout.way(first, second) else { return false };
-        let points: Vec<Point> = way.samples().map(|(_, point)| point).collect();
+        let Some(route) = layout.route(first, second) else { return false };
+        let points: Vec<Point> = route.samples().map(|(_, point)| point).collect();
         points.windows(2).any(|piece| stroke.windows(2).any(|part| cross((piece[0], piece[1]), (part[0], part[1]))))
     };
     let (crossed, whole): (Vec<&LinkView>, Vec<&LinkView>) =
@@ -152,7 +152,7 @@ mod tests {
         let (session, layout) = stage();
         let one = NodeId::Server(ServerId(2));
         let other = NodeId::Server(ServerId(3));
-        let middle = layout.way(one, other).expect("both are there").at(0.5);
+        let middle = layout.route(one, other).expect("both are there").at(0.5);
         let stroke = [Point { x: middle.x - 12.0, ..middle }, Point { x: middle.x + 12.0, ..middle }];
         let commands = cut_by(&stroke, &session.view(), &scene(&session), &layout);
         assert_eq!(commands, vec![Command::CutLink { first: one, second: other }]);

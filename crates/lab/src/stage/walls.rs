@@ -58,7 +58,7 @@ pub(super) fn Walls(Props { view, layout, start, act }: &Props) -> Html {
         });
         html! {
             <>
-                { for wall.side.iter().filter(|_| lines.is_empty()).filter_map(|node| layout.node(*node)).map(outline) }
+                if lines.is_empty() { { for wall.side.iter().filter_map(|node| layout.node(*node)).map(outline) } }
                 { button }
             </>
         }

@@ -6,9 +6,9 @@ use replicarium_session::analysis::{Causality, Loss};
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::broken::ViolationView;
 use crate::labels;
 use crate::time::track::Scale;
+use crate::violations::ViolationView;
 
 /// Flags of the same kind are merged if they are closer than this, in percent of the track.
 const APART_PERCENT: f64 = 1.8;
@@ -60,7 +60,7 @@ pub(crate) fn flags(session: &Session, causality: &Causality, broken: &[Violatio
 fn of_loss(session: &Session, causality: &Causality, loss: &Loss) -> Vec<Flag> {
     let name = format!("{} {}", session.file_name(loss.file), loss.version);
     let at = |event| causality.event(session, event).map(|found| found.at);
-    let certain = at(loss.certain).filter(|_| loss.certain != loss.carried_out);
+    let certain = if loss.certain == loss.carried_out { None } else { at(loss.certain) };
     let certain =
         certain.map(|at| Flag { at, kind: Kind::Unavoidable, text: format!("The loss of {name} became unavoidable.") });
     let lost = at(loss.carried_out).map(|at| Flag { at, kind: Kind::Lost, text: format!("{name} was lost.") });

@@ -42,7 +42,7 @@ pub(crate) struct Log {
     last: usize,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     /// The list was scrolled, by the user or programmatically.
     Scrolled,
     /// The user asked to jump to the newest lines.
@@ -50,16 +50,16 @@ pub(crate) enum Msg {
 }
 
 impl Component for Log {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
         Self { list: NodeRef::default(), follows: true, shown: ctx.props().lines.clone(), last: LAST }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         let Some(list) = self.list.cast::<Element>() else { return false };
-        if matches!(msg, Msg::Newest) {
+        if matches!(message, Message::Newest) {
             list.set_scroll_top(0);
         }
         // The list is laid out from its end, at scroll position 0, so only the user can scroll it away from there.
@@ -88,8 +88,8 @@ impl Component for Log {
         let Props { all, act, start, .. } = ctx.props();
         let lines = &self.shown;
         let first = if self.follows { lines.len().saturating_sub(self.last) } else { 0 };
-        let onscroll = ctx.link().callback(|_: Event| Msg::Scrolled);
-        let onnewest = ctx.link().callback(|_: MouseEvent| Msg::Newest);
+        let onscroll = ctx.link().callback(|_: Event| Message::Scrolled);
+        let onnewest = ctx.link().callback(|_: MouseEvent| Message::Newest);
         let onchange = {
             let act = act.clone();
             Callback::from(move |event: Event| {

@@ -10,7 +10,7 @@ use replicarium_session::{EventList, Session};
 use replicarium_stage::scene::focus::Focus;
 
 use crate::labels::Shared;
-use crate::time::turns::{Due, Topic};
+use crate::time::throttle::{Due, Topic};
 
 /// One line of the log.
 #[derive(Clone, Debug, PartialEq)]
@@ -235,7 +235,9 @@ impl Timeline {
                 }
             }
             let word = session.description().roles().map(|roles| roles.epoch);
-            if let Some(word) = word.filter(|_| self.next_track.bands.is_empty()) {
+            if self.next_track.bands.is_empty()
+                && let Some(word) = word
+            {
                 self.next_track.bands.push(Band { from: Time::ZERO, epoch: 1, word });
             }
             let latest = self.next_track.bands.last().map_or(0, |band| band.epoch);
@@ -275,7 +277,8 @@ impl Timeline {
     fn forget_after(&mut self, session: &Session) {
         let end = session.end();
         if end < self.read_to {
-            (self.read, self.read_to) = (self.read.min(self.count), end);
+            self.read = self.read.min(self.count);
+            self.read_to = end;
         }
         let Track { marks, bands } = &mut self.next_track;
         let before = marks.len() + bands.len();

@@ -51,7 +51,7 @@ impl Scale {
     }
 
     /// The time at the track's right end.
-    pub(crate) fn most(self) -> Time {
+    pub(crate) fn max(self) -> Time {
         self.start + self.room
     }
 
@@ -147,6 +147,6 @@ mod tests {
         let scale = Scale::of(Time::from_micros(400_000), Time::from_micros(2_300_000));
         let ticks: Vec<u64> = scale.ticks().iter().map(|tick| tick.since(scale.start).as_micros()).collect();
         assert_eq!(ticks, [500_000, 1_000_000, 1_500_000]);
-        assert!((scale.percent(scale.most()) - 100.0).abs() < f64::EPSILON);
+        assert!((scale.percent(scale.max()) - 100.0).abs() < f64::EPSILON);
     }
 }

@@ -72,7 +72,8 @@ impl Component for Transport {
             ..
         } = ctx.props();
         // All branches share one scale, which has to fit the longest.
-        let longest = tree.iter().map(|twig| *start + twig.end.since(twig.start)).fold(*end, Time::max);
+        let longest =
+            tree.iter().map(|branch_row| *start + branch_row.end.since(branch_row.start)).fold(*end, Time::max);
         let scale = Scale::of(*start, longest);
         names::shown(html! {
             <>
@@ -101,7 +102,7 @@ impl Component for Transport {
                         // On a short screen, some branches are visible only after scrolling.
                         if tree.len() > 2 { <span key="count" class="tree-count">{ format!("{} branches", tree.len()) }</span> }
                     </div>
-                    <Tree key="tree" twigs={tree.clone()} track={track.clone()} flags={flags.clone()} end={*end} outcome={*outcome} {scale} now={*now} seek={seek(ctx.props(), scale)} act={act.clone()} />
+                    <Tree key="tree" branch_rows={tree.clone()} track={track.clone()} flags={flags.clone()} end={*end} outcome={*outcome} {scale} now={*now} seek={seek(ctx.props(), scale)} act={act.clone()} />
                 }
             </>
         })
@@ -227,6 +228,6 @@ fn seek(props: &Props, scale: Scale) -> Html {
     };
     html! {
         <input key="seek" class="seek" type="range" aria-label="Position in the run" aria-valuetext={labels::clock(*at, *start)} data-testid="seek"
-            min={start.as_micros().to_string()} max={scale.most().as_micros().to_string()} step="1000" value={at.as_micros().to_string()} {oninput} />
+            min={start.as_micros().to_string()} max={scale.max().as_micros().to_string()} step="1000" value={at.as_micros().to_string()} {oninput} />
     }
 }

@@ -40,7 +40,7 @@ impl BranchRow {
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
-    pub(crate) twigs: Shared<Vec<BranchRow>>,
+    pub(crate) branch_rows: Shared<Vec<BranchRow>>,
     /// The track of the current branch.
     pub(crate) track: Shared<Track>,
     /// The flags of the current branch.
@@ -55,7 +55,7 @@ pub(crate) struct Props {
     pub(crate) act: Callback<Act>,
 }
 
-pub(crate) enum Msg {
+pub(crate) enum Message {
     Menu(Option<BranchId>),
     Rename(BranchId),
     Renamed(BranchId, Option<String>),
@@ -70,27 +70,27 @@ pub(crate) struct Tree {
 }
 
 impl Component for Tree {
-    type Message = Msg;
+    type Message = Message;
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
         Self { menu: None, naming: None, name: NodeRef::default() }
     }
 
-    fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        match msg {
-            Msg::Menu(branch) => {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        match message {
+            Message::Menu(branch) => {
                 let branch = branch.filter(|branch| !self.is_open(*branch));
                 self.menu = branch.map(|branch| {
-                    let close = ctx.link().callback(|()| Msg::Menu(None));
+                    let close = ctx.link().callback(|()| Message::Menu(None));
                     (branch, Dismiss::new(".twig-menu, [data-branch-menu]", opener(branch), close))
                 });
             }
-            Msg::Rename(branch) => {
+            Message::Rename(branch) => {
                 self.menu = None;
                 self.naming = Some(branch);
             }
-            Msg::Renamed(branch, name) => {
+            Message::Renamed(branch, name) => {
                 self.naming = None;
                 if let Some(name) = name {
                     ctx.props().act.emit(Act::Branch(BranchAct::Rename(branch, name)));
@@ -102,16 +102,18 @@ impl Component for Tree {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
-        if let Some(field) = self.name.cast::<HtmlInputElement>().filter(|_| self.naming.is_some()) {
+        if self.naming.is_some()
+            && let Some(field) = self.name.cast::<HtmlInputElement>()
+        {
             field.focus().ok();
         }
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let twigs = &ctx.props().twigs;
+        let branch_rows = &ctx.props().branch_rows;
         names::shown(html! {
             <ul class="tree" aria-label="Branches" data-testid="tree">
-                { for twigs.iter().enumerate().map(|(place, twig)| self.row(ctx, twig, place)) }
+                { for branch_rows.iter().enumerate().map(|(place, branch_row)| self.row(ctx, branch_row, place)) }
             </ul>
         })
     }
@@ -127,58 +129,61 @@ impl Tree {
         self.menu.as_ref().is_some_and(|(open, _)| *open == branch)
     }
 
-    fn row(&self, ctx: &Context<Self>, twig: &BranchRow, place: usize) -> Html {
-        let Props { twigs, track, flags, end, outcome, scale, now, seek, act, .. } = ctx.props();
-        let id = twig.id;
+    fn row(&self, ctx: &Context<Self>, branch_row: &BranchRow, place: usize) -> Html {
+        let Props { branch_rows, track, flags, end, outcome, scale, now, seek, act, .. } = ctx.props();
+        let id = branch_row.id;
         let number = id.0.to_string();
-        let (drawn, end, outcome) =
-            if twig.is_current { (track, *end, *outcome) } else { (&twig.track, twig.end, twig.outcome) };
+        let (drawn, end, outcome) = if branch_row.is_current {
+            (track, *end, *outcome)
+        } else {
+            (&branch_row.track, branch_row.end, branch_row.outcome)
+        };
         // Align the tracks at their starts, even if their setups took different amounts of time.
-        let own = if twig.is_current { *scale } else { Scale { start: twig.start, room: scale.room } };
-        let from = twig.fork.map(|(_, at)| format!("from {}", labels::clock(at, twig.start)));
+        let own = if branch_row.is_current { *scale } else { Scale { start: branch_row.start, room: scale.room } };
+        let from = branch_row.fork.map(|(_, at)| format!("from {}", labels::clock(at, branch_row.start)));
         let switch = {
             let act = act.clone();
             Callback::from(move |_: MouseEvent| act.emit(Act::Branch(BranchAct::Switch(id))))
         };
-        let open = ctx.link().callback(move |_: MouseEvent| Msg::Menu(Some(id)));
+        let open = ctx.link().callback(move |_: MouseEvent| Message::Menu(Some(id)));
         let is_open = self.is_open(id);
         html! {
-            <li key={number.clone()} class={classes!("twig", twig.is_current.then_some("current"))} data-testid={format!("branch-{number}")}>
+            <li key={number.clone()} class={classes!("twig", branch_row.is_current.then_some("current"))} data-testid={format!("branch-{number}")}>
                 <div key="name" class="twig-name">
                     if self.naming == Some(id) {
-                        { self.name_field(ctx, twig) }
+                        { self.name_field(ctx, branch_row) }
                     } else {
-                        <button key="switch" class="quiet twig-switch" aria-current={twig.is_current.then_some("true")} onclick={switch} title={twig.name.clone()}>
-                            <i class="ring" aria-hidden="true"></i><b dir="auto">{ &twig.name }</b>
+                        <button key="switch" class="quiet twig-switch" aria-current={branch_row.is_current.then_some("true")} onclick={switch} title={branch_row.name.clone()}>
+                            <i class="ring" aria-hidden="true"></i><b dir="auto">{ &branch_row.name }</b>
                             if let Some(from) = from { <small>{ from }</small> }
                         </button>
                     }
-                    <button key="menu" class="icon quiet" aria-label={format!("Rename, compare or delete the branch {}", twig.name)} aria-expanded={is_open.to_string()}
+                    <button key="menu" class="icon quiet" aria-label={format!("Rename, compare or delete the branch {}", branch_row.name)} aria-expanded={is_open.to_string()}
                         data-branch-menu={number} onclick={open}>{ "⋯" }</button>
                     if is_open {
-                        { menu(ctx, twig) }
+                        { menu(ctx, branch_row) }
                     }
                 </div>
                 <div key="lane" class="tree-lane track">
-                    { fork_line(twigs, twig, place, own) }
-                    { track::draw(drawn, own, twig.begin(), end) }
-                    if twig.is_current {
+                    { fork_line(branch_rows, branch_row, place, own) }
+                    { track::draw(drawn, own, branch_row.begin(), end) }
+                    if branch_row.is_current {
                         <i key="cursor" class="cursor" aria-hidden="true" style={format!("left:{:.3}%", own.percent(*now))}></i>
                         { seek.clone() }
                         { flags::draw(flags, own, act) }
                     }
                 </div>
                 <span key="outcome" class={classes!("twig-outcome", outcome.class())}
-                    title={(!twig.is_current).then_some("The outcome if this branch keeps running")}>{ outcome.text() }</span>
+                    title={(!branch_row.is_current).then_some("The outcome if this branch keeps running")}>{ outcome.text() }</span>
             </li>
         }
     }
 
-    fn name_field(&self, ctx: &Context<Self>, twig: &BranchRow) -> Html {
-        let id = twig.id;
+    fn name_field(&self, ctx: &Context<Self>, branch_row: &BranchRow) -> Html {
+        let id = branch_row.id;
         let keep = ctx.link().callback(move |event: KeyboardEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
-            Msg::Renamed(id, (event.key() == "Enter").then(|| field.value()))
+            Message::Renamed(id, (event.key() == "Enter").then(|| field.value()))
         });
         let onkeydown = Callback::from(move |event: KeyboardEvent| {
             if matches!(event.key().as_str(), "Enter" | "Escape") {
@@ -189,17 +194,17 @@ impl Tree {
         });
         html! {
             <input key="rename" type="text" class="twig-rename" aria-label="Branch name" maxlength="60" dir="auto"
-                value={twig.name.clone()} ref={self.name.clone()} {onkeydown} data-testid="branch-rename" />
+                value={branch_row.name.clone()} ref={self.name.clone()} {onkeydown} data-testid="branch-rename" />
         }
     }
 }
 
-fn menu(ctx: &Context<Tree>, twig: &BranchRow) -> Html {
-    let id = twig.id;
-    let rename = ctx.link().callback(move |_: MouseEvent| Msg::Rename(id));
+fn menu(ctx: &Context<Tree>, branch_row: &BranchRow) -> Html {
+    let id = branch_row.id;
+    let rename = ctx.link().callback(move |_: MouseEvent| Message::Rename(id));
     let delete = {
         let act = ctx.props().act.clone();
-        let close = ctx.link().callback(|(): ()| Msg::Menu(None));
+        let close = ctx.link().callback(|(): ()| Message::Menu(None));
         Callback::from(move |_: MouseEvent| {
             close.emit(());
             act.emit(Act::Branch(BranchAct::Delete(id)));
@@ -207,7 +212,7 @@ fn menu(ctx: &Context<Tree>, twig: &BranchRow) -> Html {
     };
     let compare = {
         let act = ctx.props().act.clone();
-        let close = ctx.link().callback(|(): ()| Msg::Menu(None));
+        let close = ctx.link().callback(|(): ()| Message::Menu(None));
         Callback::from(move |_: MouseEvent| {
             close.emit(());
             act.emit(Act::Compare(Move::With(id)));
@@ -215,20 +220,21 @@ fn menu(ctx: &Context<Tree>, twig: &BranchRow) -> Html {
     };
     html! {
         <div key="actions" class="twig-menu">
-            if !twig.is_current {
+            if !branch_row.is_current {
                 <button key="compare" onclick={compare} data-testid="branch-menu-compare"
                     title="Compare with the current branch">{ "Compare" }</button>
             }
             <button key="rename" onclick={rename} data-testid="branch-menu-rename">{ "Rename" }</button>
-            <button key="delete" onclick={delete} disabled={twig.is_current} data-testid="branch-menu-delete"
-                title={if twig.is_current { "Switch to another branch before you delete this one" } else { "You can undo this" }}>{ "Delete" }</button>
+            <button key="delete" onclick={delete} disabled={branch_row.is_current} data-testid="branch-menu-delete"
+                title={if branch_row.is_current { "Switch to another branch before you delete this one" } else { "You can undo this" }}>{ "Delete" }</button>
         </div>
     }
 }
 
 /// The line from the parent's track down to the branch's own.
-fn fork_line(twigs: &[BranchRow], twig: &BranchRow, place: usize, scale: Scale) -> Html {
-    let parent = twig.fork.and_then(|(parent, at)| Some((twigs.iter().position(|other| other.id == parent)?, at)));
+fn fork_line(branch_rows: &[BranchRow], branch_row: &BranchRow, place: usize, scale: Scale) -> Html {
+    let parent =
+        branch_row.fork.and_then(|(parent, at)| Some((branch_rows.iter().position(|other| other.id == parent)?, at)));
     let style = parent
         .filter(|(above, _)| *above < place)
         .map(|(above, at)| format!("left:{:.2}%;--rows:{}", scale.percent(at), place - above));

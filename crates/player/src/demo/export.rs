@@ -27,7 +27,7 @@ pub(crate) struct Export {
     pub(crate) session: Session,
     /// Whether the scenario is the one that was opened, because nothing was changed.
     pub(crate) is_original: bool,
-    /// Whether it has steps of the user's.
+    /// Whether the user has written steps for it.
     pub(crate) is_story: bool,
     pub(crate) omissions: Vec<Omission>,
 }
@@ -174,9 +174,20 @@ impl Exporter {
                 break;
             }
         }
-        // It is the default here, and would forbid a change to a protocol that needs a coordinator.
-        text.replacen("\ncoordinators = 0\n", "\n", 1)
+        // Zero is the default here, and naming it would forbid a change to a protocol that needs a coordinator.
+        if let Some(line) = zero_coordinators_line(&text) {
+            text.replace_range(line, "");
+        }
+        text
     }
+}
+
+/// The bytes of the line `coordinators = 0` in a generated scenario, including its line break.
+fn zero_coordinators_line(text: &str) -> Option<std::ops::RangeInclusive<usize>> {
+    let document = replicarium_scenario::embedding::Document::parse("", text, &[], &[]).ok()?;
+    let cluster = document.root().get("cluster")?.get_ref().as_table()?;
+    let (key, value) = cluster.get_key_value("coordinators")?;
+    (value.get_ref().as_integer()?.as_str() == "0").then(|| key.span().start..=value.span().end)
 }
 
 /// Whether the scenario's own text already says everything about the run.
@@ -244,7 +255,7 @@ fn file_name(title: &str) -> String {
     let words: Vec<&str> =
         title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     match words.join("-").to_lowercase().as_str() {
-        // The front page would take the second for its own run, and tell no story.
+        // The front page would mistake free play's slug for its own run, and show no story.
         "" | free_play::SLUG => "demo.toml".to_owned(),
         slug => format!("{slug}.toml"),
     }

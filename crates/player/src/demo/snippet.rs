@@ -1,6 +1,6 @@
 //! The addresses of a shared run, and the HTML that puts it into another page.
 
-/// Ends the address of a story that is told in the table.
+/// The suffix of the address of a story that is shown in the table.
 pub(crate) const TABLE_SUFFIX: &str = "?table";
 
 /// What is shared. A slug and a link need no escaping.
@@ -8,11 +8,11 @@ pub(crate) const TABLE_SUFFIX: &str = "?table";
 pub(crate) enum Target {
     /// The slug of a built-in scenario.
     Example(String),
-    /// The link to a run, which the narrator tells.
+    /// A link to a run with the narrator's captions.
     Run(String),
-    /// The link to a run, which its own steps tell.
+    /// A link to a run with its own steps.
     Story(String),
-    /// The same, shown in the table.
+    /// A link to a run with its own steps, shown in the table.
     TableStory(String),
 }
 
@@ -69,7 +69,7 @@ impl Site {
         format!(
             "<script type=\"module\" src=\"{}/figure/figure.js\"></script>\n\
              <replicarium-figure {attributes}></replicarium-figure>",
-            in_attribute(self.folder())
+            html_escape::encode_double_quoted_attribute(self.folder())
         )
     }
 
@@ -77,13 +77,9 @@ impl Site {
         format!(
             "<iframe src=\"{}\" title=\"Replicarium figure\" width=\"700\" height=\"450\" \
              style=\"max-width: 100%; border: 0\" loading=\"lazy\"></iframe>",
-            in_attribute(&self.frame_address(target))
+            html_escape::encode_double_quoted_attribute(&self.frame_address(target))
         )
     }
-}
-
-fn in_attribute(address: &str) -> String {
-    address.replace('&', "&amp;").replace('"', "%22")
 }
 
 #[cfg(test)]

@@ -35,8 +35,8 @@ pub(crate) struct Offer {
 pub(crate) struct Advice {
     pub(crate) text: String,
     pub(crate) offer: Option<Offer>,
-    /// Whether it is about something that is broken.
-    pub(crate) is_cure: bool,
+    /// Whether the advice repairs something that is broken.
+    pub(crate) is_remedy: bool,
 }
 
 impl Advice {
@@ -68,9 +68,9 @@ impl Situation<'_> {
             return Advice::hint("This is a replay, and more actions follow. An action of yours takes their place.");
         }
         if self.is_at_rest
-            && let Some(cure) = self.cure()
+            && let Some(remedy) = self.remedy()
         {
-            return Advice { is_cure: true, ..cure };
+            return Advice { is_remedy: true, ..remedy };
         }
         self.undo_loss()
             .or_else(|| self.while_copying())
@@ -78,7 +78,7 @@ impl Situation<'_> {
             .unwrap_or_else(|| self.next_idea())
     }
 
-    fn cure(&self) -> Option<Advice> {
+    fn remedy(&self) -> Option<Advice> {
         if let Some((row, request)) = self.failed_request() {
             if !self.takes_writes(row) {
                 return self.restore_service(row);

@@ -65,7 +65,7 @@ impl<'a> Writer<'a> {
         self.board.files().map(AsRef::as_ref).filter(|row| is_wanted(row)).collect()
     }
 
-    /// Tells the scenario's two writes, the second of which waits for the acks of the first.
+    /// Describes the scenario's two writes. The second waits for the acks of the first.
     fn opening(&mut self) {
         let is_sent = |kind| self.view.messages.iter().any(|message| message.kind == kind);
         let is_pending = self.view.operations.iter().any(|operation| operation.ended.is_none());
@@ -206,7 +206,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Tells of the copies that are being made. Returns whether there are any.
+    /// Describes the copies that are being made. Returns whether there are any.
     fn copying(&mut self) -> bool {
         let rows = self.files(|row| !receivers(row, self.board).is_empty());
         let sentence = match rows[..] {

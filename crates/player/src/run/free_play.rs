@@ -37,7 +37,7 @@ pub(super) struct FreePlay {
 }
 
 impl Run {
-    /// The same run, shown as a table.
+    /// Switches the run to free play, which is shown as a table.
     pub(crate) fn into_free_play(mut self) -> Self {
         self.free_play = Some(FreePlay::default());
         self.show_now();

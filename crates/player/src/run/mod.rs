@@ -49,6 +49,21 @@ pub(crate) struct Shown {
     pub(crate) table: Option<Rc<Table>>,
 }
 
+/// A time that a run is moving to.
+#[derive(Clone, Copy)]
+struct Target {
+    at: Time,
+    /// How long the run has been hurrying. `None` if it plays at the usual speed.
+    hurried_ms: Option<f64>,
+}
+
+/// A write by the visitor that has not reached a server yet.
+#[derive(Clone, Copy)]
+struct AwaitedWrite {
+    operation: OperationId,
+    elapsed_ms: f64,
+}
+
 /// A run that is being watched.
 pub struct Run {
     session: Session,
@@ -74,12 +89,12 @@ pub struct Run {
     judge: Option<Judge>,
     /// What is shown even if the story doesn't need it.
     detail: Detail,
-    /// What the step highlights, while a story is told.
+    /// The parts that the current step of a story highlights.
     highlight: Option<Vec<Highlight>>,
-    /// Where it is going and, if it hurries, for how many milliseconds it has been moving.
-    target: Option<(Time, Option<f64>)>,
-    /// The visitor's write until a server has it, and for how many milliseconds it has been under way.
-    awaited: Option<(OperationId, f64)>,
+    /// The time that the run is moving to.
+    target: Option<Target>,
+    /// The visitor's write, until it reaches a server.
+    awaited: Option<AwaitedWrite>,
     free_play: Option<FreePlay>,
 }
 
@@ -90,7 +105,7 @@ impl Run {
         Self::without(session, Hidden::default())
     }
 
-    /// The same, with some details left out.
+    /// Creates a run that leaves out the `hidden` details.
     #[must_use]
     pub fn without(session: Session, hidden: Hidden) -> Self {
         let narrator = Narrator::new(&session);
@@ -124,14 +139,15 @@ impl Run {
         run
     }
 
-    /// The same run, with the clients' history below the stage if `is_shown`.
+    /// Sets whether the clients' history is shown below the stage.
     #[must_use]
     pub fn with_history(self, is_shown: bool) -> Self {
         self.judged_by(is_shown.then_some(HistoryPanel::of))
     }
 
     pub(crate) fn judged_by(mut self, judge: Option<Judge>) -> Self {
-        (self.judge, self.shown.history) = (judge, judge.map(|judge| judge(&self.session, &self.view, None)));
+        self.judge = judge;
+        self.shown.history = judge.map(|judge| judge(&self.session, &self.view, None));
         self
     }
 
@@ -139,7 +155,7 @@ impl Run {
         self.judge
     }
 
-    /// The same run, without the marks of wrong results if `are_hidden`.
+    /// Sets whether the marks on wrong results are hidden.
     #[must_use]
     pub fn without_anomalies(mut self, are_hidden: bool) -> Self {
         self.hide_anomalies(are_hidden);
@@ -149,21 +165,22 @@ impl Run {
     /// Shows the marks of wrong results, or hides them.
     pub fn hide_anomalies(&mut self, are_hidden: bool) {
         if std::mem::replace(&mut self.hides_anomalies, are_hidden) != are_hidden {
-            self.look();
+            self.refresh_view();
         }
     }
 
-    /// The same run, with these parts on the stage from the start.
+    /// Shows these parts on the stage from the start.
     #[must_use]
     pub fn with_detail(mut self, detail: Detail) -> Self {
         self.detail = detail;
-        self.look();
+        self.refresh_view();
         self
     }
 
     /// Shows a time of a story, with the step's highlights. The narrator's captions no longer hold the run up.
     pub(crate) fn show_step(&mut self, at: Time, highlight: &[Highlight]) {
-        (self.hidden.captions, self.highlight) = (true, Some(highlight.to_vec()));
+        self.hidden.captions = true;
+        self.highlight = Some(highlight.to_vec());
         // A run at its horizon is over, and draws no messages.
         self.horizon = self.horizon.max(at + Span::from_micros(1));
         self.seek(at);
@@ -171,14 +188,18 @@ impl Run {
 
     /// Shows a session without any commands, as a step of a story.
     pub(crate) fn show_opening(&mut self, healthy: Session) {
-        (self.hidden.captions, self.highlight, self.target) = (true, Some(Vec::new()), None);
+        self.hidden.captions = true;
+        self.highlight = Some(Vec::new());
+        self.target = None;
         self.session = healthy;
         self.show_now();
     }
 
     /// Hands the run back to the narrator.
     pub(crate) fn leave_story(&mut self) {
-        (self.hidden.captions, self.highlight, self.target) = (false, None, None);
+        self.hidden.captions = false;
+        self.highlight = None;
+        self.target = None;
         self.has_left_story = true;
         self.show_now();
     }
@@ -263,7 +284,7 @@ impl Run {
         self.session.now().since(self.session.start())
     }
 
-    fn look(&mut self) {
+    fn refresh_view(&mut self) {
         self.view = self.session.view();
         let session = &self.session;
         let view = &self.view;
@@ -316,9 +337,12 @@ impl Run {
         self.caption = caption;
     }
 
-    /// What a variation shows, once it has come true without the visitor's interference.
+    /// A variation's answer, once the run has confirmed it without any action by the visitor.
     fn answer(&self) -> Option<Caption> {
-        let tried = self.session.scenario().tried().filter(|_| self.is_over() && self.session.given() == 0)?;
+        if !self.is_over() || self.session.given() != 0 {
+            return None;
+        }
+        let tried = self.session.scenario().tried()?;
         let is_met = |result: &ExpectationResult| result.fulfilment == Fulfilment::Met;
         let is_true = !settings::is_changed(self.session.scenario())
             && (self.is_built_in_run() || self.session.check_expectations().iter().all(is_met));
@@ -337,7 +361,7 @@ impl Run {
 
     fn show_beat(&mut self) {
         self.beat = self.narrator.number();
-        self.look();
+        self.refresh_view();
         self.write_caption();
         let beat = self.narrator.beat();
         let is_key = matches!(beat, Beat::Failure(..) | Beat::Update { after_ack: true, .. });
@@ -376,7 +400,7 @@ impl Run {
         self.apply(action.command(&self.session, &self.view))
     }
 
-    /// The same for any command.
+    /// Applies a command as an action of the visitor.
     ///
     /// # Errors
     /// If the engine refuses it; nothing changes then.
@@ -416,7 +440,8 @@ impl Run {
     /// Takes back the last action.
     pub fn undo(&mut self) {
         if let Some(before) = self.before_actions.pop() {
-            (self.session, self.awaited) = (before, None);
+            self.session = before;
+            self.awaited = None;
             self.horizon = planned_end(&self.session);
             self.show_now();
         }
@@ -439,7 +464,8 @@ impl Run {
 
     /// Goes to a time, which may be beyond what was run so far.
     pub fn seek(&mut self, to: Time) {
-        (self.target, self.awaited) = (None, None);
+        self.target = None;
+        self.awaited = None;
         self.session.seek(to);
         self.session.advance(to);
         self.horizon = self.horizon.max(self.session.now());

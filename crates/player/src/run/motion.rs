@@ -3,28 +3,28 @@
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{MessageKind, MessageView};
 
-use super::Run;
+use super::{Run, Target};
 use crate::pace::PaceInput;
 use crate::story::{QUIET, Topic};
 
 /// A run moves to a step this much faster than it is narrated, at first.
 const HURRIED_SPEED: f64 = 1.5;
-/// That speed doubles in this time, so that even a distant step is reached in a few seconds.
+/// The hurried speed doubles in this time, so that even a distant step is reached in a few seconds.
 const HURRY_DOUBLING_MS: f64 = 800.0;
-/// After this long, the rest of the way is skipped.
+/// After this long, the run jumps to its target.
 const HURRY_MS_LIMIT: f64 = 4_000.0;
 
 impl Run {
-    /// Lets so many milliseconds of the wall clock pass, at the usual speed.
+    /// Advances by one frame, at the usual speed.
     pub fn tick(&mut self, frame_ms: f64) {
         match self.awaited {
             _ if self.free_play.is_some() => self.tick_table(frame_ms),
-            Some((write, moved_ms)) => self.hurry_write(write, moved_ms, frame_ms),
+            Some(write) => self.hurry_write(write.operation, write.elapsed_ms, frame_ms),
             None => self.tick_until(frame_ms, Time::from_micros(u64::MAX)),
         }
     }
 
-    /// The same, but virtual time stops at `limit`.
+    /// Advances by one frame, but stops virtual time at `limit`.
     pub(super) fn tick_until(&mut self, frame_ms: f64, limit: Time) {
         self.unread_ms -= frame_ms;
         self.written_ms += frame_ms;
@@ -51,31 +51,31 @@ impl Run {
 
     /// Starts to play to a time, which may be past the scenario's end. [`Self::approach`] moves it.
     pub fn play_to(&mut self, target: Time) {
-        self.target = Some((target, None));
+        self.target = Some(Target { at: target, hurried_ms: None });
     }
 
-    /// The same, ever faster. It jumps to a time that has passed.
+    /// Starts moving to `target` at increasing speed. If that time has passed, it jumps there.
     pub fn hurry_to(&mut self, target: Time) {
         if target > self.session.now() {
-            self.target = Some((target, Some(0.0)));
+            self.target = Some(Target { at: target, hurried_ms: Some(0.0) });
         } else {
             self.seek(target);
         }
     }
 
-    /// Whether it is on its way to a time.
+    /// Whether the run is moving to a target time.
     #[must_use]
     pub fn is_moving(&self) -> bool {
         self.target.is_some()
     }
 
-    /// Moves towards that time for one frame.
+    /// Moves towards the target time for one frame.
     pub fn approach(&mut self, frame_ms: f64) {
         let target = self.target;
         match target {
-            Some((target, None)) if self.tick_towards(frame_ms, target) => self.target = None,
-            Some((target, Some(moved_ms))) => {
-                self.target = Some((target, Some(moved_ms + frame_ms)));
+            Some(Target { at: target, hurried_ms: None }) if self.tick_towards(frame_ms, target) => self.target = None,
+            Some(Target { at: target, hurried_ms: Some(moved_ms) }) => {
+                self.target = Some(Target { at: target, hurried_ms: Some(moved_ms + frame_ms) });
                 let speed = HURRIED_SPEED * (moved_ms / HURRY_DOUBLING_MS).exp2();
                 // The run stops at each beat, so a fast one needs several ticks for a frame.
                 let ticks = speed.ceil();
@@ -88,14 +88,14 @@ impl Run {
         }
     }
 
-    /// Jumps to that time.
+    /// Jumps to the target time.
     pub fn arrive(&mut self) {
-        if let Some((target, _)) = self.target {
-            self.seek(target);
+        if let Some(target) = self.target {
+            self.seek(target.at);
         }
     }
 
-    /// Returns whether the run is there.
+    /// Returns whether the run has reached `target`.
     fn tick_towards(&mut self, frame_ms: f64, target: Time) -> bool {
         self.horizon = self.horizon.max(target + Span::from_micros(1));
         self.tick_until(frame_ms, target);
@@ -131,7 +131,7 @@ impl Run {
         let is_ending = self.is_over();
         // A lost message fades without any further event.
         if has_changed || is_ending || self.messages.iter().any(|message| message.arrives <= self.session.now()) {
-            self.look();
+            self.refresh_view();
             // A summary under a workload would change too often to be read.
             let is_due = self.caption.topic != Topic::Summary || self.written_ms >= self.caption.reading_ms();
             if is_due || is_ending {

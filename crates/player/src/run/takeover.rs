@@ -4,13 +4,13 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError};
 
-use super::Run;
+use super::{AwaitedWrite, Run};
 use crate::action::{Action, is_service};
 use crate::story::takeover_time;
 
 /// While a write is on its way to a server, the speed doubles in this time.
 const DOUBLING_MS: f64 = 400.0;
-/// After this long, the rest of its way is skipped.
+/// After this long, the run jumps to the write's arrival.
 const TRAVEL_MS_LIMIT: f64 = 1_300.0;
 
 /// An update crosses any usual link between sites in this time.
@@ -32,16 +32,16 @@ impl Run {
         }
         let operation = self.apply_all(end.into_iter().chain([command]))?;
         // The second of two writes at once is meant to be seen waiting.
-        let is_second = self.awaited.is_some_and(|(_, moved_ms)| moved_ms == 0.0);
+        let is_second = self.awaited.is_some_and(|write| write.elapsed_ms == 0.0);
         if is_write && !is_second {
-            self.awaited = operation.map(|operation| (operation, 0.0));
+            self.awaited = operation.map(|operation| AwaitedWrite { operation, elapsed_ms: 0.0 });
         }
         Ok(())
     }
 
     /// Lets a frame pass ever faster, until a server has the write or the client has given up.
     pub(super) fn hurry_write(&mut self, write: OperationId, moved_ms: f64, frame_ms: f64) {
-        let is_awaited = |run: &Self| run.narrator.is_on_its_way(write) && run.session.check_room().is_ok();
+        let is_awaited = |run: &Self| run.narrator.is_in_flight(write) && run.session.check_room().is_ok();
         if moved_ms < TRAVEL_MS_LIMIT {
             let speed = (1.0 + moved_ms / DOUBLING_MS).exp2();
             // The run stops at each beat, so a fast one needs several ticks for a frame.
@@ -63,6 +63,6 @@ impl Run {
             self.extend_horizon();
             self.show_beat();
         }
-        self.awaited = is_awaited(self).then_some((write, moved_ms + frame_ms));
+        self.awaited = is_awaited(self).then_some(AwaitedWrite { operation: write, elapsed_ms: moved_ms + frame_ms });
     }
 }

@@ -11,12 +11,16 @@ use super::words::{client_subject, short_name, with_client_names};
 use super::{Caption, Claim, Tone};
 
 /// What a read found, and the newest version that had been acknowledged when it began.
-pub(super) type Versions = (Option<Version>, Option<Version>);
+#[derive(Clone, Copy)]
+pub(super) struct Versions {
+    pub(super) found: Option<Version>,
+    pub(super) acknowledged: Option<Version>,
+}
 
 pub(super) fn read(caption: &mut Caption, subject: (&str, &str), request: Request, versions: Versions, corrupt: bool) {
     let (client, file) = subject;
     let read = request.operation;
-    let (found, acknowledged) = versions;
+    let Versions { found, acknowledged } = versions;
     let version = caption.claim(Claim::Found { read, version: found });
     caption.say(&match found {
         Some(_) => format!("{client} reads {file} {version}."),
@@ -24,7 +28,9 @@ pub(super) fn read(caption: &mut Caption, subject: (&str, &str), request: Reques
     });
     if corrupt {
         caption.sentence(Tone::Bad, "The data is corrupt").then(", and nothing warns the client.");
-    } else if let Some(version) = acknowledged.filter(|_| found < acknowledged) {
+    } else if found < acknowledged
+        && let Some(version) = acknowledged
+    {
         let missed = caption.claim(Claim::Missed { read, version });
         match found {
             Some(_) => caption.sentence(Tone::Bad, "This read is stale:"),

@@ -112,7 +112,7 @@ pub(crate) enum Beat {
     Unanswered(Request),
     Failure(Vec<ServerId>, Failure),
     ZoneOutage(Vec<ZoneId>),
-    /// So many links are cut at once, or restored.
+    /// Links are cut or restored at the same moment.
     Links {
         count: usize,
         are_cut: bool,

@@ -27,7 +27,7 @@ pub enum Claim {
     NoIntactCopy(FileId),
     /// This server had the file, and no other server ever did.
     HadOnlyCopy { file: FileId, server: ServerId },
-    /// So many disks have only corrupt shards of the file.
+    /// `count` disks have only corrupt shards of the file.
     CorruptShards { file: FileId, count: usize },
     /// The servers still have what was acknowledged.
     NotLost(FileId),
@@ -57,7 +57,7 @@ pub enum Claim {
     Logged { server: ServerId, file: FileId, version: Version },
     /// This server sent this version to these servers.
     Sent { server: ServerId, file: FileId, version: Version, to: Vec<ServerId> },
-    /// At least so many other servers had sent acks to this server when it confirmed this version.
+    /// At least `count` other servers had sent acks to this server when it confirmed this version.
     Acks { server: ServerId, file: FileId, version: Version, count: usize },
     /// A majority of the voters has stored this version.
     OnMajority { file: FileId, version: Version },
@@ -84,7 +84,7 @@ pub enum Claim {
     TookOver { server: ServerId, group: GroupId, epoch: Epoch },
     /// This running server considers itself the leader of this group.
     ClaimsToLead { server: ServerId, group: GroupId },
-    /// The same in this term, and nobody has been elected for a later one.
+    /// The server is the leader in this term, and no leader has been elected for a later one.
     Leads { server: ServerId, group: GroupId, term: Epoch },
     /// This server asks for votes in this term because its election timer expired.
     TimedOut { server: ServerId, term: Epoch },
@@ -94,7 +94,7 @@ pub enum Claim {
     Votes { server: ServerId, term: Epoch, count: usize, needed: usize },
     /// These servers voted for this server in this term.
     VotedFor { server: ServerId, term: Epoch, voters: Vec<ServerId> },
-    /// So many voters are running, which is less than a majority of so many.
+    /// Only `running` voters are up, and a majority takes `needed`.
     NoMajority { group: GroupId, running: usize, needed: usize },
 
     /// This write or deletion was acknowledged with this version.

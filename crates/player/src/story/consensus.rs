@@ -91,8 +91,8 @@ fn wins(
     session: &Session,
 ) {
     let name = caption.claim(Claim::TookOver { server, group: id, epoch: term });
-    let leaders = || running(group, ConsensusRole::Leader).filter(|_| group.group == id);
-    let winner = leaders().find(|one| one.id == server && one.term == term);
+    let leaders: Vec<_> = if group.group == id { running(group, ConsensusRole::Leader).collect() } else { Vec::new() };
+    let winner = leaders.iter().find(|one| one.id == server && one.term == term);
     let mut voters = winner.map(|winner| winner.votes.clone()).unwrap_or_default();
     voters.retain(|voter| *voter != server);
     voters.sort_unstable();
@@ -103,7 +103,7 @@ fn wins(
     };
     let scope = adjustable_name(id, session).map(|file| format!(" of {file}")).unwrap_or_default();
     caption.sentence(Tone::Good, &format!("{name} is elected leader{scope}")).then(&format!(" for term {term}{by}."));
-    if let Some(rival) = leaders().find(|other| other.id != server && other.term <= term) {
+    if let Some(rival) = leaders.iter().find(|other| other.id != server && other.term <= term) {
         deposed(caption, rival, id);
     }
 }
@@ -113,7 +113,7 @@ fn deposed(caption: &mut Caption, leader: &ConsensusServerView, group: GroupId) 
     caption.sentence(Tone::Bad, &format!("{server} still believes that it leads term {}.", leader.term));
 }
 
-/// Who leads, or why nobody does.
+/// Names the leader, or explains why there is none.
 pub(super) fn leadership(caption: &mut Caption, group: &ConsensusView, session: &Session) {
     let is_up = |id: &&ServerId| group.servers.iter().any(|one| one.id == **id && one.status == ServerStatus::Up);
     let up = group.status.members.iter().filter(is_up).count();

@@ -9,24 +9,41 @@ use super::beat::{Beat, Campaign, Trigger};
 /// A cluster that can't elect anybody would be narrated forever, so only this many beats follow each fault.
 const BEATS_LIMIT: usize = 14;
 
+#[derive(Clone, Copy, PartialEq)]
+struct CampaignId {
+    server: ServerId,
+    term: Epoch,
+    is_pre_vote: bool,
+}
+
+#[derive(Clone, Copy)]
+struct ReceivedTrigger {
+    server: ServerId,
+    at: Time,
+    kind: Trigger,
+}
+
 /// What has been reported since the last fault.
 #[derive(Clone, Default)]
 pub(super) struct Elections {
     beats: usize,
-    /// Each with its term, and whether it is a pre-vote.
-    campaigns: Vec<(ServerId, Epoch, bool)>,
+    /// The campaigns that have been reported.
+    campaigns: Vec<CampaignId>,
     is_refusal_due: bool,
     /// The labels of the facts that were reported.
     labels: Vec<String>,
     /// Each server's last fact, which explains what it does next.
     facts: Vec<(ServerId, Event)>,
-    /// The last message that can make its receiver start an election, with the time at which it arrived.
-    trigger: Option<(ServerId, Time, Trigger)>,
+    /// The last message that can make its receiver start an election.
+    trigger: Option<ReceivedTrigger>,
 }
 
 impl Elections {
     pub(super) fn read(&mut self, event: &Event) -> Option<Beat> {
-        let beat = self.beat(event).filter(|_| self.beats < BEATS_LIMIT)?;
+        let beat = self.beat(event)?;
+        if self.beats >= BEATS_LIMIT {
+            return None;
+        }
         self.beats += 1;
         Some(beat)
     }
@@ -48,9 +65,13 @@ impl Elections {
                 self.labels.extend(is_first.then(|| fact.label()));
                 is_first.then(|| Beat::Other(event.clone()))
             }
-            EventKind::BecameCandidate { server, epoch, .. } => self.campaign((server, epoch, false), event),
+            EventKind::BecameCandidate { server, epoch, .. } => {
+                self.campaign(CampaignId { server, term: epoch, is_pre_vote: false }, event)
+            }
             EventKind::MessageSent { from: NodeId::Server(server), cargo, .. } => match cargo.kind {
-                MessageKind::VoteRequest if cargo.count > 0 => self.campaign((server, cargo.epoch?, true), event),
+                MessageKind::VoteRequest if cargo.count > 0 => {
+                    self.campaign(CampaignId { server, term: cargo.epoch?, is_pre_vote: true }, event)
+                }
                 MessageKind::VoteRefused if std::mem::take(&mut self.is_refusal_due) => {
                     self.facts.iter().find(|(other, _)| *other == server).map(|(_, fact)| Beat::Other(fact.clone()))
                 }
@@ -62,7 +83,7 @@ impl Elections {
                     MessageKind::VoteGranted => Trigger::PreVote,
                     _ => return None,
                 };
-                self.trigger = Some((to, event.at, trigger));
+                self.trigger = Some(ReceivedTrigger { server: to, at: event.at, kind: trigger });
                 None
             }
             EventKind::BecamePrimary { server, group, epoch } => Some(Beat::Takeover(server, group, epoch)),
@@ -79,13 +100,15 @@ impl Elections {
         self.facts.iter().find(|(other, fact)| *other == server && fact.at == event.at).map(|(_, fact)| fact)
     }
 
-    fn campaign(&mut self, campaign: (ServerId, Epoch, bool), event: &Event) -> Option<Beat> {
+    fn campaign(&mut self, campaign: CampaignId, event: &Event) -> Option<Beat> {
         if self.campaigns.contains(&campaign) {
             return None;
         }
-        let (server, term, is_pre_vote) = campaign;
-        let trigger = self.trigger.filter(|(to, at, _)| (*to, *at) == (server, event.at) && !is_pre_vote);
-        let trigger = trigger.map_or(Trigger::Timeout, |(.., trigger)| trigger);
+        let CampaignId { server, term, is_pre_vote } = campaign;
+        let trigger = match self.trigger {
+            Some(received) if received.server == server && received.at == event.at && !is_pre_vote => received.kind,
+            _ => Trigger::Timeout,
+        };
         self.campaigns.push(campaign);
         self.is_refusal_due = true;
         let failed = self.fact_now(server, event).filter(|fact| fact.importance() == Importance::Waiting);

@@ -35,11 +35,11 @@ pub(crate) use words::{client_name, in_plain_words, list, short_name};
 pub enum Tone {
     /// Not at all.
     Plain,
-    /// As neither good nor bad news.
+    /// Emphasized, but neither good nor bad news.
     Strong,
-    /// As good news.
+    /// Good news.
     Good,
-    /// As bad news.
+    /// Bad news.
     Bad,
 }
 

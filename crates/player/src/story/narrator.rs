@@ -50,7 +50,8 @@ struct Followed {
     is_acked: bool,
 }
 
-/// What has been read of a run. It depends only on the events up to now, so any moment has one caption.
+/// Reads a run's events and picks the current beat. It depends only on the events up to now, so any moment has one
+/// caption.
 #[derive(Clone)]
 pub(crate) struct Narrator {
     read: usize,
@@ -72,7 +73,7 @@ pub(crate) struct Narrator {
     last_answerer: Option<ServerId>,
     /// The server of the last call that was served.
     last_server: Option<ServerId>,
-    /// By file.
+    /// The newest acknowledged version of each file.
     acknowledged: Vec<Option<Version>>,
     primaries: Vec<(GroupId, ServerId)>,
     /// The servers whose takeover was reported since the last fault.
@@ -184,15 +185,15 @@ impl Narrator {
             {
                 continue;
             }
-            let is_told = event.at >= session.start() && self.is_shown(&event);
-            let elections = if is_told { self.elections.as_mut() } else { None };
+            let is_narrated = event.at >= session.start() && self.is_shown(&event);
+            let elections = if is_narrated { self.elections.as_mut() } else { None };
             let beat = elections.and_then(|elections| elections.read(&event));
             let follows = |id| self.operations.iter().any(|one| one.id == id && one.is_followed);
             let beat = beat.or_else(|| {
-                self.tracker
-                    .as_mut()
-                    .filter(|_| session.description().has(Property::AnyMemberServes))?
-                    .read(&event, session, follows)
+                if !session.description().has(Property::AnyMemberServes) {
+                    return None;
+                }
+                self.tracker.as_mut()?.read(&event, session, follows)
             });
             let beat = beat.or_else(|| self.operation(&event, session)).or_else(|| self.message(&event));
             let beat = beat.or_else(|| self.fault(&event)).or_else(|| self.reaction(&event, session));
@@ -242,14 +243,14 @@ impl Narrator {
     }
 
     /// Whether no card shows this write yet, and its client still waits.
-    pub(crate) fn is_on_its_way(&self, write: OperationId) -> bool {
+    pub(crate) fn is_in_flight(&self, write: OperationId) -> bool {
         self.operations.iter().any(|one| one.id == write && !one.has_arrived)
     }
 
     /// A caption of the current beat, in which the writes of a visitor who has taken over are named by their texts.
     pub(crate) fn with_texts(&self, caption: Caption, session: &Session) -> Caption {
         let is_of_update = matches!(self.beat, Beat::Update { .. } | Beat::Ack { .. } | Beat::Confirmed { .. });
-        let followed = self.followed.as_ref().filter(|_| is_of_update).map(|followed| followed.operation);
+        let followed = if is_of_update { self.followed.as_ref().map(|followed| followed.operation) } else { None };
         if self.takeover.is_some() || self.variation.is_some() {
             self.own_writes.name(caption, &self.beat, followed, session)
         } else {
@@ -257,7 +258,7 @@ impl Narrator {
         }
     }
 
-    /// The same for any sentence about the run.
+    /// Puts the texts that the visitor wrote into any sentence about the run.
     pub(crate) fn text_with_texts(&self, text: &str, session: &Session) -> String {
         let caption = Caption::plain(Topic::Other, text);
         if self.takeover.is_some() { self.own_writes.name(caption, &Beat::Summary, None, session) } else { caption }
@@ -272,10 +273,11 @@ impl Narrator {
     }
 
     fn report(&mut self, beat: Beat, at: Time) {
-        let beat = self.beat.merged(&beat).filter(|_| at == self.at).unwrap_or(beat);
+        let beat = if at == self.at { self.beat.merged(&beat).unwrap_or(beat) } else { beat };
         if at > self.at || beat.rank() >= self.beat.rank() {
             self.has_shown_awaited_ack |= matches!(beat, Beat::Update { after_ack: true, .. });
-            (self.beat, self.at) = (beat, at);
+            self.beat = beat;
+            self.at = at;
             self.number += 1;
         }
     }
@@ -364,20 +366,20 @@ impl Narrator {
                 self.followed.iter_mut().for_each(|followed| followed.is_acked |= followed.operation == operation);
                 let newest = self.acknowledged.get_mut(file.0 as usize)?;
                 // Version numbers are used again after a loss, so only concurrent writes are ordered by them.
-                let concurrent = newest.filter(|_| *newest != before);
-                *newest = concurrent.max(Some(version)).filter(|_| kind != OperationKind::Delete);
+                let concurrent = if *newest == before { None } else { *newest };
+                *newest = if kind == OperationKind::Delete { None } else { concurrent.max(Some(version)) };
                 None
             }
             EventKind::OperationFound { operation, client, file, version, corrupt } => {
                 let Operation { is_followed, acknowledged_before, .. } = self.end(operation)?;
                 // A deletion since then explains why nothing was found.
                 let newest = *self.acknowledged.get(file.0 as usize)?;
-                let acknowledged = acknowledged_before.filter(|_| newest >= acknowledged_before);
+                let acknowledged = if newest >= acknowledged_before { acknowledged_before } else { None };
                 let request = Request { operation, client, kind: OperationKind::Read, file };
                 let gathered = self.tracker.as_mut().and_then(|tracker| tracker.end(operation));
                 let beat = Beat::Read { request, found: version, acknowledged, is_corrupt: corrupt, gathered };
                 let concludes = is_followed && session.description().compares_copies();
-                if let Some(tracker) = self.tracker.as_mut().filter(|_| concludes) {
+                if concludes && let Some(tracker) = self.tracker.as_mut() {
                     tracker.conclusion = Some(beat.clone());
                 }
                 (is_followed || (beat.is_lasting() && self.is_first(event))).then_some(beat)
@@ -436,7 +438,7 @@ impl Narrator {
         }
     }
 
-    /// What is done to the cluster.
+    /// The beat for an event that a command or a fault caused directly.
     fn fault(&mut self, event: &Event) -> Option<Beat> {
         let beat = match event.kind {
             EventKind::ServerKilled { server } => Beat::Failure(vec![server], Failure::Killed),
@@ -499,7 +501,7 @@ impl Narrator {
         }
     }
 
-    /// What the cluster does about it.
+    /// The beat for the cluster's reaction to a fault.
     fn reaction(&mut self, event: &Event, session: &Session) -> Option<Beat> {
         let beat = match event.kind {
             EventKind::BecamePrimary { server, group, epoch } => {

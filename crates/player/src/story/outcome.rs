@@ -66,7 +66,8 @@ fn request(caption: &mut Caption, own: &OperationView, events: &[Event], session
             }
             EventKind::OperationFound { operation, version, corrupt, .. } if operation == own.id => {
                 let missed = session.missed_by(operation);
-                answers::read(caption, (&client, &file), request, (version, missed), corrupt);
+                let versions = answers::Versions { found: version, acknowledged: missed };
+                answers::read(caption, (&client, &file), request, versions, corrupt);
             }
             EventKind::OperationServed { operation, .. } if operation == own.id => {
                 caption.say("The call was answered.");

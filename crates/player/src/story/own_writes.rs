@@ -11,7 +11,7 @@ use super::beat::{Beat, Request};
 use super::words::short_name;
 
 const TEXT_CHARACTERS: usize = 24;
-/// So many of the latest logged versions are remembered.
+/// The number of recently logged versions that are remembered.
 const VERSIONS_LIMIT: usize = 64;
 
 #[derive(Clone)]

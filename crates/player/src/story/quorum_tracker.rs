@@ -23,7 +23,7 @@ struct Write {
 
 #[derive(Clone, Default)]
 pub(super) struct QuorumTracker {
-    /// The last read, which is told again in the place of a summary until a write or a fault follows it.
+    /// The last read, which is shown again in place of a summary until a write or a fault follows it.
     pub(super) conclusion: Option<Beat>,
     /// The last write of each file.
     written: Vec<Write>,
@@ -76,9 +76,9 @@ impl QuorumTracker {
                 let named = |version: &Version| {
                     let content =
                         copies.iter().find(|copy| copy.version == *version).and_then(|copy| copy.content.as_ref());
-                    match content.and_then(excerpt).filter(|_| versions.len() == 2) {
-                        Some(lines) => format!("{version} ({lines})"),
-                        None => version.to_string(),
+                    match content.and_then(excerpt) {
+                        Some(lines) if versions.len() == 2 => format!("{version} ({lines})"),
+                        _ => version.to_string(),
                     }
                 };
                 let (_, gathered) = self.reads.iter_mut().find(|(known, _)| *known == operation)?;
@@ -98,7 +98,7 @@ impl QuorumTracker {
         None
     }
 
-    /// Whom a read that has ended asked.
+    /// Stops tracking a finished read, and returns what it collected.
     pub(super) fn end(&mut self, operation: OperationId) -> Option<Gathered> {
         let index = self.reads.iter().position(|(known, _)| *known == operation)?;
         Some(self.reads.swap_remove(index).1)

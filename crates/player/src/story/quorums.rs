@@ -12,15 +12,22 @@ use super::words::{client_subject, list, short_name};
 use super::{Caption, Claim, Tone};
 use crate::settings;
 
+/// The number of replicas, and the sizes of the write and read quorums.
+struct Sizes {
+    n: usize,
+    w: usize,
+    r: usize,
+}
+
 /// Claims N, W and R, and returns them; none for a file that has no quorums.
-fn claim_sizes(caption: &mut Caption, protocol: Description, own: OperationOptions) -> Option<(usize, usize, usize)> {
+fn claim_sizes(caption: &mut Caption, protocol: Description, own: OperationOptions) -> Option<Sizes> {
     let (members, Quorums { read, write, .. }) = protocol.servers().zip(protocol.quorums())?;
     let write = own.write_quorum.map_or(write, |size| size.of(members));
     let read = own.read_quorum.map_or(read, |size| size.of(members));
     caption.claim(Claim::Members(members));
     caption.claim(Claim::QuorumSize { is_write: true, count: write });
     caption.claim(Claim::QuorumSize { is_write: false, count: read });
-    Some((members, write, read))
+    Some(Sizes { n: members, w: write, r: read })
 }
 
 /// Writes the caption of a beat that has its own words in a quorum system; returns whether it has.
@@ -32,7 +39,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             if settings::is_changed(session.scenario())
                 && session.settings().policy.clients.iter().next().is_none() =>
         {
-            let Some((n, w, r)) = claim_sizes(caption, session.description(), OperationOptions::default()) else {
+            let Some(Sizes { n, w, r }) = claim_sizes(caption, session.description(), OperationOptions::default())
+            else {
                 return false;
             };
             caption.say(&format!("The same story with N = {n}, W = {w} and R = {r}."));
@@ -43,7 +51,7 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
             });
         }
         Beat::Request(Request { client, kind, file, operation, .. }) if kind != OperationKind::Call => {
-            let Some((n, w, r)) = sizes(caption, file, session.options(operation)) else { return false };
+            let Some(Sizes { n, w, r }) = sizes(caption, file, session.options(operation)) else { return false };
             let (verb, wait) = match kind {
                 OperationKind::Read => ("reads", format!("{r} of the {n} replicas to answer (R = {r})")),
                 OperationKind::Delete => ("deletes", format!("{w} of the {n} replicas to store a tombstone")),
@@ -74,9 +82,15 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
                 caption.say(&format!("{client} reads {} and gets {got}.", name(request.file)));
                 losses(caption, session, view, false);
             } else {
-                let Some((_, w, r)) = sizes(caption, request.file, gathered.options) else { return false };
+                let Some(Sizes { w, r, .. }) = sizes(caption, request.file, gathered.options) else { return false };
                 quorum_sets(caption, request, gathered, (w, r));
-                overlap(caption, request, gathered, (found, acknowledged), row.is_some_and(|row| row.is_deletion));
+                overlap(
+                    caption,
+                    request,
+                    gathered,
+                    Versions { found, acknowledged },
+                    row.is_some_and(|row| row.is_deletion),
+                );
             }
         }
         _ => return false,
@@ -97,7 +111,7 @@ fn quorum_sets(caption: &mut Caption, request: Request, gathered: &Gathered, (w,
 
 fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, versions: Versions, is_deleted: bool) {
     let read = request.operation;
-    let (found, acknowledged) = versions;
+    let Versions { found, acknowledged } = versions;
     let got = caption.claim(Claim::Found { read, version: found });
     let Some(written) = gathered.written.filter(|written| found <= Some(*written)) else {
         caption.say(&format!("The client gets {got}."));
@@ -106,7 +120,7 @@ fn overlap(caption: &mut Caption, request: Request, gathered: &Gathered, version
     let shared = caption.claim(Claim::Overlap(gathered.sets.overlap()));
     let is_latest = found == Some(written) || (is_deleted && found.is_none());
     let missed =
-        acknowledged.filter(|_| found < acknowledged).or((is_deleted && !gathered.is_concurrent).then_some(written));
+        if found < acknowledged { acknowledged } else { (is_deleted && !gathered.is_concurrent).then_some(written) };
     match (is_latest, shared.is_empty(), missed) {
         (true, false, _) => {
             caption.sentence(Tone::Good, &format!("They overlap in {shared},"));

@@ -140,7 +140,8 @@ impl Writer<'_> {
             Beat::Read { request, found, acknowledged, is_corrupt, .. } => {
                 let client = self.client(request.client);
                 let file = self.file(request.file);
-                answers::read(&mut self.caption, (&client, &file), request, (found, acknowledged), is_corrupt);
+                let versions = answers::Versions { found, acknowledged };
+                answers::read(&mut self.caption, (&client, &file), request, versions, is_corrupt);
             }
             Beat::Served { by: Some(server), .. } => self.say(&format!("{server} has answered the call.")),
             Beat::Served { by: None, .. } => self.say("The service has answered the call."),

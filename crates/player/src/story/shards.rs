@@ -65,7 +65,8 @@ pub(super) fn write(caption: &mut Caption, beat: &Beat, session: &Session, view:
     true
 }
 
-/// What is left of the featured file, or else of another one that is split; returns whether there is one to speak of.
+/// Describes the remaining shards of the featured file, or else of another erasure-coded file. Returns whether there is
+/// such a file.
 pub(super) fn survival(caption: &mut Caption, session: &Session, view: &View) -> bool {
     let others = view.ledger.rows.iter().filter_map(|row| session.describe(row.file));
     featured(session, view).into_iter().chain(others).any(|file| {

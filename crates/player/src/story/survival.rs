@@ -55,7 +55,7 @@ pub(super) fn outlook(caption: &mut Caption, session: &Session, view: &View) {
     services(caption, view);
 }
 
-/// Tells of the files that only data in transit can still save, and returns the others.
+/// Describes the files that only data in transit can still save, and returns the others.
 fn in_doubt<'a>(caption: &mut Caption, session: &Session, rows: &[&'a LedgerRow]) -> Vec<&'a LedgerRow> {
     let mut doubtful = Vec::new();
     let mut kept = Vec::new();
@@ -152,7 +152,7 @@ fn is_corrupted(session: &Session, row: &LedgerRow) -> bool {
         && session.ledger_reason(row.file).1.claims().any(is_corrupt)
 }
 
-/// The lost write of a file of which something is left. It need not be the last one that was acknowledged.
+/// Describes a lost write to a file that still exists. It need not be the last acknowledged write.
 fn lost_write(caption: &mut Caption, session: &Session, file: FileId, name: &str) {
     let lost = session.loss_to_explain(file);
     let is_deletion = lost.is_some_and(|lost| lost.deletes);
@@ -201,8 +201,8 @@ pub(super) fn summary(caption: &mut Caption, session: &Session, view: &View) {
     let copies = |row: &LedgerRow| live_copies(row, view).len();
     let (blocked, available): (Vec<&LedgerRow>, Vec<&LedgerRow>) =
         intact(view).partition(|row| row.verdict == Verdict::Unavailable);
-    let with_copies = |least: usize, most: usize| -> Vec<&LedgerRow> {
-        available.iter().copied().filter(|row| (least..=most).contains(&copies(row))).collect()
+    let with_copies = |min: usize, max: usize| -> Vec<&LedgerRow> {
+        available.iter().copied().filter(|row| (min..=max).contains(&copies(row))).collect()
     };
     let redundant = with_copies(2, usize::MAX);
     if let Some(count) = redundant.iter().map(|row| copies(row)).min() {

@@ -1,8 +1,9 @@
-//! Which sentences tell a protocol's story.
+//! Chooses the set of sentences for a protocol's captions.
 
 use replicarium_engine::replication::{Description, Property};
 
-/// Each has a file of the same name. A beat that has no sentence there is told with the roles.
+/// Each variant has a module of the same name. A beat without a sentence there gets a general one that uses the
+/// protocol's roles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Vocabulary {
     Shards,

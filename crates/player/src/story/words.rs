@@ -43,7 +43,7 @@ pub(super) fn with_client_names(text: &str, view: &View) -> String {
     words.join(" ")
 }
 
-/// The same, and with a group's files in place of its number.
+/// Replaces client IDs by their names, and a group's number by its files.
 pub(crate) fn in_plain_words(text: &str, view: &View) -> String {
     let text = with_client_names(text, view);
     let mut parts = text.split("group ");

@@ -62,7 +62,7 @@ fn role(server: &ServerView, protocol: Description) -> ServerRole {
     ServerRole { title: server.station.map_or(title, |station| station.title), is_leader }
 }
 
-/// The way that a write takes.
+/// The lanes along which a write travels.
 fn lanes(board: &Board, protocol: Description, view: &View) -> BTreeSet<[NodeId; 2]> {
     let running = || board.columns.iter().filter(|column| column.is_running()).map(|column| column.id);
     let leaders = || running().filter(|server| board.is_primary(*server));

@@ -74,7 +74,7 @@ fn last_request(session: &Session, view: &View) -> Option<String> {
         OperationKind::Read | OperationKind::Call => "read",
     };
     let outcome = match &operation.outcome {
-        // The summary tells of a first write that has reached a server.
+        // The summary covers a first write that has reached a server.
         OutcomeView::Pending if view.ledger.rows.iter().all(|row| row.acknowledged.is_none()) => return None,
         OutcomeView::Pending => "has no answer yet".to_owned(),
         OutcomeView::Ok { .. } if operation.kind != OperationKind::Read => "is acknowledged".to_owned(),

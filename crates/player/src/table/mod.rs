@@ -29,7 +29,7 @@ pub fn has_room(view: &View) -> bool {
     view.servers.len() <= SERVERS_LIMIT && view.ledger.rows.len() <= FILES_LIMIT && view.services.is_empty()
 }
 
-/// Whether a story can be told in the table. Only the lab puts an author's names on its servers.
+/// Whether a story can be shown in the table. Only the lab puts an author's names on its servers.
 pub(crate) fn suits_story(session: &Session, view: &View) -> bool {
     has_room(view) && session.names().is_empty()
 }

@@ -54,14 +54,14 @@ impl Visit {
                 .flat_map(|chip| &chip.values)
                 .any(|value| value.text.as_deref() == Some(text)),
         };
-        let is_in_sight = scene.clients[0].outcome.as_ref().is_some_and(|told| told.subject.contains(text));
+        let is_in_sight = scene.clients[0].outcome.as_ref().is_some_and(|outcome| outcome.subject.contains(text));
         let is_answered = write.is_none_or(|write| write.ended.is_some());
         assert!(is_in_sight || is_answered, "{}: {text} is out of sight", session.scenario().slug);
         is_drawn || is_answered
     }
 }
 
-/// The same run in a scenario that never had the rest of its script.
+/// Repeats a run in a scenario without the rest of its script.
 fn without_later_script(session: &Session) -> Session {
     let scenario = session.scenario();
     let start = session.start();

@@ -20,7 +20,7 @@ use crate::run::Run;
 /// A bigger text can be downloaded, but not edited.
 const EDITABLE_BYTES: usize = 20_000;
 
-/// So much of it is shown.
+/// The length of the preview of a file that is too long to edit.
 const PREVIEW_BYTES: usize = 2_000;
 
 /// Draws the form for a server's copy, or for a new file.
@@ -40,7 +40,7 @@ fn of_run(run: &Run, copy: Option<(ServerId, FileId)>, act: Callback<Action>) ->
     html! { <FileForm {opened} {act} /> }
 }
 
-/// What a [`FileForm`] shows, and whom it tells.
+/// The properties of a [`FileForm`].
 #[derive(PartialEq, Properties)]
 pub struct Props {
     /// The file. A later value leaves the fields alone, since the user may be typing.
@@ -64,7 +64,7 @@ pub struct Opened {
     existing: Vec<String>,
     /// What is known about the copy and the file. None unless the form is about one copy.
     state: Option<String>,
-    /// The site that takes the requests, and what the file is there.
+    /// The site that takes the requests, and the file's data type there.
     site: Option<(ServerId, Option<DataType>)>,
     can_delete: bool,
     /// The command that takes this copy away.

@@ -76,7 +76,7 @@ pub(crate) struct Front {
     /// Whether the address has changed since the last render.
     has_moved: bool,
     root: NodeRef,
-    /// Counts the changes of the address that make the content anew.
+    /// Counts the changes of the address that recreate the content.
     visits: usize,
     /// None until the stories have arrived, if the address needs them.
     source: Option<Result<Source, String>>,
@@ -141,7 +141,8 @@ impl Component for Front {
             Message::Routed if database::back::take_undo() => {}
             Message::Routed => {
                 self.route();
-                (self.moves, self.has_moved) = (self.moves + 1, true);
+                self.moves += 1;
+                self.has_moved = true;
             }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Ready => {
@@ -182,7 +183,7 @@ impl Component for Front {
         let open = |sheet: Sheet| ctx.link().callback(move |_| Message::Open(Some(sheet.clone())));
         let share = |page: Page| ctx.link().callback(move |_| Message::Share(page));
         let warn = ctx.link().callback(|text| Message::Open(Some(Sheet::Warning(text))));
-        // Without the keys, Yew makes the player anew when a dialog opens, and the run is lost.
+        // Without the keys, Yew recreates the player when a dialog opens, and the run is lost.
         html! {
             <div class="front" ref={self.root.clone()}>
                 <section key="toolbar" class="toolbar" aria-label="Toolbar">
@@ -236,8 +237,10 @@ impl Front {
             self.has_content &= !address::is_route(&self.fragment);
             self.examples = Some(fragment);
         } else if !is_back {
-            (self.source, self.run) = (source(&fragment), SharedRun::default());
-            (self.fragment, self.has_content) = (fragment, true);
+            self.source = source(&fragment);
+            self.run = SharedRun::default();
+            self.fragment = fragment;
+            self.has_content = true;
             self.story_title = None;
             self.visits += 1;
         }

@@ -1,4 +1,4 @@
-//! What stands in for a part of the program until it has arrived.
+//! The placeholder for a part of the program that is still being downloaded.
 
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
 
-/// What a [`Modal`] shows, and whom it tells.
+/// The properties of a [`Modal`].
 #[derive(Debug, PartialEq, Properties)]
 pub struct Props {
     /// Its name for a screen reader.
@@ -15,7 +15,7 @@ pub struct Props {
     /// Whether a click beside it closes it.
     #[prop_or_default]
     pub has_closing_backdrop: bool,
-    /// Told once it is gone, and the focus is back where it was.
+    /// Called once the dialog is removed and the focus is restored.
     #[prop_or_default]
     pub removed: Callback<()>,
     /// Its content.

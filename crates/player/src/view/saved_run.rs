@@ -35,7 +35,7 @@ pub(super) fn load() -> Option<Arc<[u8]>> {
     Some(BASE64_STANDARD.decode(&text).unwrap_or_else(|_| text.into_bytes()).into())
 }
 
-/// Moves a run that can't be opened to another key, so that the page can start anew.
+/// Moves a run that can't be opened to another key, so that the page can start a new one.
 pub(super) fn set_aside() -> Option<()> {
     let storage = storage()?;
     let text = storage.get_item(&key()).ok()??;

@@ -17,7 +17,7 @@ pub(super) struct Props {
 /// Has what the events show at once, and the causes when the reruns have found them.
 pub(super) struct Why {
     search: Result<CauseSearch, String>,
-    /// What the events show, and in the end the causes too.
+    /// The explanation from the events. It gains the causes when their search ends.
     explanation: Option<Explanation>,
     next: Option<NextSlice>,
 }

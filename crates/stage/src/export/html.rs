@@ -137,7 +137,7 @@ impl Writer<'_> {
                 _ => lines.push((rect, letter.into())),
             }
         }
-        if let Some((_, line)) = lines.last_mut().filter(|_| is_cut) {
+        if is_cut && let Some((_, line)) = lines.last_mut() {
             line.pop();
             line.push('…');
         }

@@ -18,8 +18,8 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
     let mut text = String::new();
     let mut labels = Vec::new();
     for message in traffic.messages {
-        let Some(way) = surface.way(message.from, message.to) else { continue };
-        let flight = Flight::of(message, &way, traffic.now, false);
+        let Some(route) = surface.route(message.from, message.to) else { continue };
+        let flight = Flight::of(message, &route, traffic.now, false);
         let Flight { at, angle, .. } = flight;
         let colour = message.file.map_or(palette.accent.as_str(), |file| palette.files[hue_index(file)].as_str());
         let turn = if message.kind == MessageKind::Update { angle * 180.0 / PI } else { 0.0 };

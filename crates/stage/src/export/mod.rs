@@ -39,9 +39,9 @@ pub struct Surroundings<'a> {
 pub struct Drawing {
     /// The text of an SVG file.
     pub svg: String,
-    /// In CSS pixels.
+    /// The width in CSS pixels.
     pub width: f64,
-    /// In CSS pixels.
+    /// The height in CSS pixels.
     pub height: f64,
 }
 
@@ -91,10 +91,9 @@ fn create<T: JsCast>(tag: &str) -> Option<T> {
 fn paint(image: &HtmlImageElement, width: f64, height: f64) -> Option<HtmlCanvasElement> {
     let canvas: HtmlCanvasElement = create("canvas")?;
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "an image has some thousand pixels")]
-    let wide = width as u32;
-    let high = height as u32;
-    canvas.set_width(wide);
-    canvas.set_height(high);
+    let pixels = |length: f64| length as u32;
+    canvas.set_width(pixels(width));
+    canvas.set_height(pixels(height));
     let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
     context.draw_image_with_html_image_element_and_dw_and_dh(image, 0.0, 0.0, width, height).ok()?;
     Some(canvas)
@@ -115,13 +114,13 @@ fn attribute(value: &str) -> String {
         return escaped(&value.replace('"', "'"));
     };
     let mut numbers = channels.split(' ').filter_map(|number| number.parse::<f64>().ok());
-    let [red, green, blue, alpha] = [255.0, 255.0, 255.0, 1.0].map(|most| numbers.next().unwrap_or(1.0) * most);
+    let [red, green, blue, alpha] = [255.0, 255.0, 255.0, 1.0].map(|max| numbers.next().unwrap_or(1.0) * max);
     format!("rgba({red:.0}, {green:.0}, {blue:.0}, {alpha:.2})")
 }
 
 /// A text as it is written in XML.
 fn escaped(text: &str) -> String {
-    let text = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;");
+    let text = html_escape::encode_double_quoted_attribute(text);
     text.replace(|letter: char| letter.is_control(), " ")
 }
 

@@ -10,7 +10,7 @@ use crate::words::{safe_width, wrapped_lines};
 const DISTANCES: [f64; 7] = [4.0, 12.0, 24.0, 40.0, 56.0, 76.0, 100.0];
 /// An annotation with a longer line no longer looks as if it belongs to its node.
 const POINTER_LIMIT: f64 = 130.0;
-/// As `quorums.css` draws them.
+/// The sizes must match `quorums.css`.
 const TYPE_SIZE: f64 = 12.0;
 const LINE_HEIGHT: f64 = 14.0;
 const PADDING: f64 = 12.0;

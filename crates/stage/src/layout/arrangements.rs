@@ -1,4 +1,4 @@
-//! The ways to arrange each topology. They may not fit; the layout judges that.
+//! The candidate arrangements of each topology. The layout checks which of them fit.
 
 mod sites;
 
@@ -227,7 +227,7 @@ fn fan_right(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
     builder
 }
 
-/// The same from top to bottom.
+/// A fan that runs from top to bottom.
 fn fan_down(mut builder: Builder<'_>, hub: usize) -> Builder<'_> {
     let area = builder.area;
     let replicas = others(&builder, hub);
@@ -286,7 +286,7 @@ fn snake(mut builder: Builder<'_>, columns: usize, has_clients_above: bool) -> A
     for server in 0..count {
         let row = server / columns;
         let place = server % columns;
-        let place = if row % 2 == 0 { place } else { columns - 1 - place };
+        let place = if row.is_multiple_of(2) { place } else { columns - 1 - place };
         let centre = Point { x: slot(place, columns, width, across), y: slot(row, rows, height, down) };
         builder.put_server(server, centre, width, 2 * rows + 1);
     }

@@ -11,8 +11,13 @@ const REACH: f64 = 14.0;
 /// How far a simplified line may deviate from the original.
 const TOLERANCE: f64 = 4.0;
 
-/// An edge between two adjacent grid points: the first point's column and row, and whether the edge is vertical.
-type Edge = (u16, u16, bool);
+/// An edge between two adjacent grid points, which starts at `column` and `row`.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Edge {
+    column: u16,
+    row: u16,
+    is_vertical: bool,
+}
 
 /// The lines that separate two sides on a stage of this size.
 pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64, f64)) -> Vec<Vec<Point>> {
@@ -20,7 +25,7 @@ pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64,
     let place = |(column, row): (u16, u16)| Point { x: f64::from(column) * STEP, y: f64::from(row) * STEP };
     // Negative on one side, and positive on the other.
     let signed_distance = |at: (u16, u16)| nearest(behind, place(at)) - nearest(in_front, place(at));
-    let crossing = |(column, row, is_vertical): Edge| {
+    let crossing = |Edge { column, row, is_vertical }| {
         let from = (column, row);
         let to = if is_vertical { (column, row + 1) } else { (column + 1, row) };
         let one = signed_distance(from);
@@ -37,7 +42,9 @@ pub(super) fn between(behind: &[Rect], in_front: &[Rect], (width, height): (f64,
             continue;
         }
         // Marching squares (Lorensen and Cline 1987, in two dimensions).
-        let edges = [(column, row, false), (column + 1, row, true), (column, row + 1, false), (column, row, true)];
+        let top = Edge { column, row, is_vertical: false };
+        let left = Edge { column, row, is_vertical: true };
+        let edges = [top, Edge { column: column + 1, ..left }, Edge { row: row + 1, ..top }, left];
         let crossed: Vec<(Edge, Point)> = edges.into_iter().filter_map(|edge| Some((edge, crossing(edge)?))).collect();
         points.extend(crossed.iter().copied());
         let crossed: Vec<Edge> = crossed.into_iter().map(|(edge, _)| edge).collect();

@@ -20,7 +20,7 @@ const LINE_HEIGHT: f64 = 14.0;
 pub struct Callout {
     pub client: ClientId,
     pub rect: Rect,
-    /// Whether it has the bigger type.
+    /// Whether it uses the larger font.
     pub is_large: bool,
     pub(crate) subject: Subject,
 }
@@ -88,7 +88,7 @@ pub(super) fn covered(rect: &Rect, walls: &[Vec<Point>], points: &[Point]) -> (b
     (hides_wall, points.iter().filter(|point| rect.grown(4.0).contains(**point)).count())
 }
 
-/// As `stage.css` draws it.
+/// The size of a callout, which must match `stage.css`.
 fn size(Outcome { subject, status, earlier_loss, .. }: &Outcome, is_large: bool) -> (f64, f64) {
     let width = subject_width(subject).max(marked_width(status)).max(earlier_loss.as_deref().map_or(0.0, marked_width));
     let height = 35.0 + LINE_HEIGHT * number(usize::from(earlier_loss.is_some()));

@@ -17,7 +17,8 @@ const NAME_WIDTH: f64 = 80.0;
 /// One in which every copy has its name comes first.
 pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
     let may_name = input.servers.iter().all(|server| server.copies <= NAMES_LIMIT) && bounds.width > WIDE;
-    may_name.then(|| best_of(input, bounds, true)).flatten().or_else(|| best_of(input, bounds, false))
+    let named = if may_name { best_of(input, bounds, true) } else { None };
+    named.or_else(|| best_of(input, bounds, false))
 }
 
 /// Whether a server's card has room for the names of so many copies.
@@ -65,7 +66,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
         .map(|(_, style, index)| arrangements::all(input, bounds, Metrics::of(style)).swap_remove(index).nodes)
 }
 
-/// The length of the shortest link that matters; none if something doesn't fit, or such a link has no clear way.
+/// The length of the shortest important link. Returns `None` if a node doesn't fit, or such a link has no clear route.
 fn shortest_link(arrangement: &Arrangement, headroom: f64, bounds: Rect) -> Option<f64> {
     let Arrangement { nodes, links, spare_link, .. } = arrangement;
     if !fits(nodes, headroom, bounds) {
@@ -77,12 +78,12 @@ fn shortest_link(arrangement: &Arrangement, headroom: f64, bounds: Rect) -> Opti
     {
         let from = &nodes[*from];
         let to = &nodes[*to];
-        let way = route::clear(from, to, nodes, bounds)?;
-        let length = way.length();
+        let route = route::clear(from, to, nodes, bounds)?;
+        let length = route.length();
         // A client's link carries less, so it may be shorter; so may one that is only needed after a failover.
         let has_client = [from.id, to.id].iter().any(|id| matches!(id, NodeId::Client(_)));
         // A detour between two servers only hides that they are too close.
-        if way.is_round() && !has_client && !is_spare {
+        if route.is_round() && !has_client && !is_spare {
             return None;
         }
         shortest = shortest.min(

@@ -34,8 +34,8 @@ impl Layout {
             let between_others =
                 self.pairs().filter(|ends| !matches!(ends, (NodeId::Client(_), _) | (_, NodeId::Client(_))));
             let mut points: Vec<Point> = Vec::new();
-            for way in between_others.filter_map(|(from, to)| self.way(from, to)) {
-                points.extend(way.samples().map(|(_, at)| at));
+            for route in between_others.filter_map(|(from, to)| self.route(from, to)) {
+                points.extend(route.samples().map(|(_, at)| at));
             }
             let room = |rect: Rect| {
                 let others = self.taken().filter(|other| ![own, server].contains(other)).map(|other| gap(rect, other));
@@ -57,7 +57,7 @@ impl Layout {
                 }
             }
             self.nodes[index].rect = best.1;
-            self.forget_ways();
+            self.clear_routes();
         }
     }
 }

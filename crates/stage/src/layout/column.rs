@@ -1,9 +1,9 @@
-//! The servers of a quorum system stand in a column: clients and links to the left, brackets to the right.
+//! Places the servers of a quorum system in a column: clients and links to the left, brackets to the right.
 
 use replicarium_engine::sim::NodeId;
 
 use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect, Way};
+use crate::geometry::{Point, Rect, Route};
 
 /// The room for the brackets and their labels.
 pub(crate) const BRACKETS_WIDTH: f64 = 92.0;
@@ -45,7 +45,7 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Vec<Node> {
 }
 
 /// A straight line from a client, or an arc between two servers: the further apart they are, the wider.
-pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
+pub(super) fn route(from: &Node, to: &Node, nodes: &[Node]) -> Route {
     let is_server = |node: &Node| matches!(node.id, NodeId::Server(_));
     let port = |node: &Node| Point {
         x: if is_server(node) { node.rect.x } else { node.rect.right() },
@@ -54,7 +54,7 @@ pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
     let start = port(from);
     let end = port(to);
     if !is_server(from) || !is_server(to) {
-        return Way::straight(start, end);
+        return Route::straight(start, end);
     }
     let clients = nodes
         .iter()
@@ -63,5 +63,5 @@ pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
         .fold(0.0, f64::max);
     let room = start.x - clients;
     let depth = (room * 0.12 + (end.y - start.y).abs() * 0.3).min(room * 0.8);
-    Way::bow(start, end, Point { x: start.x - 2.0 * depth, y: f64::midpoint(start.y, end.y) })
+    Route::bow(start, end, Point { x: start.x - 2.0 * depth, y: f64::midpoint(start.y, end.y) })
 }

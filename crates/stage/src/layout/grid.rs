@@ -48,14 +48,14 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     let Sizes { smallest, wanted, gap, between_zones, heading } = Sizes::of(input, copies);
     let members = |zone| input.servers.iter().filter(move |server| server.zone == zone);
     let zones = input.zones.len();
-    let most = input.zones.iter().map(|zone| members(*zone).count()).max()?;
+    let max = input.zones.iter().map(|zone| members(*zone).count()).max()?;
     let area_size = |across: usize| {
         let height = share(bounds.height - STRIP - 4.0, zones.div_ceil(across), between_zones.1);
         (share(bounds.width - 8.0, across, between_zones.0), height)
     };
     let cell_size = |(across, columns): (usize, usize)| {
         let (width, height) = area_size(across);
-        (share(width - 2.0 * PADDING, columns, gap), share(height - heading - PADDING, most.div_ceil(columns), gap))
+        (share(width - 2.0 * PADDING, columns, gap), share(height - heading - PADDING, max.div_ceil(columns), gap))
     };
     let fits = |shape: &(usize, usize)| cell_size(*shape).0 >= smallest.0 && cell_size(*shape).1 >= smallest.1;
     // Beyond the wanted size, more room counts for little.
@@ -64,7 +64,7 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
         let filled = number(zones) / number(shape.0 * zones.div_ceil(shape.0));
         width.min(1.0).powi(2) * height.min(1.0) * filled + width.min(height) / 100.0
     };
-    let shapes = (1..=zones).flat_map(|across| (1..=most).map(move |columns| (across, columns)));
+    let shapes = (1..=zones).flat_map(|across| (1..=max).map(move |columns| (across, columns)));
     let (across, columns) = shapes.filter(fits).max_by(|one, other| score(one).total_cmp(&score(other)))?;
     let area = area_size(across);
     let cell = cell_size((across, columns));
@@ -77,7 +77,7 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> Option<(Vec<Node>, Vec<Are
     };
     let width = if style == Style::Cell { height } else { cell.0.min(wanted.0 * 1.15) };
     let pitch = if input.topology == Topology::Crowd { (width, height) } else { (cell.0, cell.1.min(height + 40.0)) };
-    let area_height = heading + PADDING + number(most.div_ceil(columns) - 1) * (pitch.1 + gap) + height;
+    let area_height = heading + PADDING + number(max.div_ceil(columns) - 1) * (pitch.1 + gap) + height;
     let mut nodes = Vec::new();
     let mut areas = Vec::new();
     for (index, zone) in input.zones.iter().enumerate() {

@@ -37,15 +37,15 @@ impl Layout {
         }
         let mut taken = [&self.obstacles(), &self.overhangs(scene), reserved].concat();
         for link in faulty {
-            let Some(way) = self.way(link.from, link.to) else { continue };
-            let way = if link.cut_from == Some(link.to) { way.reversed() } else { way };
+            let Some(route) = self.route(link.from, link.to) else { continue };
+            let route = if link.cut_from == Some(link.to) { route.reversed() } else { route };
             let shares = if link.cut_from.is_some() { NEAR_SENDER } else { NEAR_MIDDLE };
             let word = match link.cut_from {
                 Some(_) => "one way",
                 None if link.is_cut() => "",
                 None => link.fault,
             };
-            let mark = |word, share| LinkMark { link, at: way.at(share), word };
+            let mark = |word, share| LinkMark { link, at: route.at(share), word };
             let is_free = |mark: &LinkMark<'_>| {
                 let rect = mark.rect();
                 rect.kept_in(&self.bounds) == rect && !taken.iter().any(|other| other.overlaps(&rect))

@@ -38,7 +38,7 @@ pub(crate) use self::obstacles::Edge;
 pub(crate) use self::ring::{Side, WIDE_LOGS, log_text_height};
 pub(crate) use self::waiting::WaitingPlace;
 pub use self::zones::Area;
-use crate::geometry::{Point, Rect, Way};
+use crate::geometry::{Point, Rect, Route};
 use crate::scene::Topology;
 
 /// How far the coordinator keeps from the servers, so that heartbeats can be seen.
@@ -48,10 +48,10 @@ const SMALLEST_SCALE: f64 = 0.05;
 
 /// Up to three servers are enlarged by the first of these factors that loses no detail.
 const ZOOMS: [f64; 2] = [1.3, 1.15];
-/// They fill a narrower stage anyway.
+/// The narrowest stage that is zoomed. A cluster fills a narrower one without zoom.
 const ZOOMED_WIDTH: f64 = 760.0;
 
-/// How links find their ways.
+/// How links are routed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Routing {
     #[default]
@@ -83,8 +83,9 @@ pub struct Layout {
     /// The places of the buttons of a ring.
     pub(crate) buttons: Vec<(NodeId, Side, Rect)>,
     routing: Routing,
-    /// By the places of their two ends in `nodes`. Each is routed when it is first needed.
-    ways: Vec<OnceCell<Box<Way>>>,
+    /// The links' routes, indexed by the positions of their two ends in `nodes`. Each is computed when it is first
+    /// needed.
+    routes: Vec<OnceCell<Box<Route>>>,
 }
 
 impl Layout {
@@ -146,19 +147,20 @@ impl Layout {
         let bounds = Rect { x: 0.0, y: 0.0, width: input.width / scale, height: input.height / scale };
         let mut layout = Self { bounds, room: bounds, scale, routing, ..Self::default() };
         let is_grid = layout.arrange(input, strip)?;
-        layout.forget_ways();
+        layout.clear_routes();
         let has_strip = is_grid || strip > 0.0;
         let clearance = if has_strip { 4.0 } else { COORDINATOR_CLEARANCE + input.headroom() / 2.0 };
         let is_taken = |block: &Rect| {
-            let is_crossed = |way: Way| !way.is_round() && way.samples().any(|(_, at)| block.grown(6.0).contains(at));
-            let mut ways = layout.pairs().filter_map(|(from, to)| layout.way(from, to));
-            layout.taken().any(|rect| rect.grown(clearance).overlaps(block)) || (!has_strip && ways.any(is_crossed))
+            let is_crossed =
+                |route: Route| !route.is_round() && route.samples().any(|(_, at)| block.grown(6.0).contains(at));
+            let mut routes = layout.pairs().filter_map(|(from, to)| layout.route(from, to));
+            layout.taken().any(|rect| rect.grown(clearance).overlaps(block)) || (!has_strip && routes.any(is_crossed))
         };
         let coordinators = coordinator::place(input, bounds, has_strip, &is_taken)?;
         layout.nodes.extend(coordinators);
         if input.topology != Topology::Crowd {
             if !is_grid {
-                layout.forget_ways();
+                layout.clear_routes();
                 layout.place_clients(input);
             }
             input.offsets.iter().for_each(|(server, offset)| layout.shift(*server, *offset, input.headroom()));
@@ -170,7 +172,7 @@ impl Layout {
         if routing == Routing::Ring {
             layout.buttons = ring::buttons(&layout);
         }
-        layout.forget_ways();
+        layout.clear_routes();
         Some(layout)
     }
 
@@ -229,9 +231,9 @@ impl Layout {
         }
     }
 
-    fn forget_ways(&mut self) {
+    fn clear_routes(&mut self) {
         let has_links = self.nodes.first().is_some_and(|node| !matches!(node.style, Style::Box | Style::Cell));
-        self.ways = vec![OnceCell::new(); if has_links { self.nodes.len().pow(2) } else { 0 }];
+        self.routes = vec![OnceCell::new(); if has_links { self.nodes.len().pow(2) } else { 0 }];
     }
 
     fn pairs(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
@@ -267,24 +269,27 @@ impl Layout {
         self.nodes.get(self.index(id)?)
     }
 
-    /// The way of a link; none if an end isn't drawn, or in a crowd.
+    /// The route of a link. Returns `None` if an end isn't drawn, or in a crowd.
     #[must_use]
-    pub fn way(&self, from: NodeId, to: NodeId) -> Option<Way> {
+    pub fn route(&self, from: NodeId, to: NodeId) -> Option<Route> {
         let from = self.index(from)?;
         let to = self.index(to)?;
         let first = from.min(to);
         let second = from.max(to);
-        let cell = self.ways.get(first * self.nodes.len() + second).filter(|_| from != to)?;
-        let way = **cell.get_or_init(|| Box::new(self.route(&self.nodes[first], &self.nodes[second])));
-        Some(if from < to { way } else { way.reversed() })
+        if from == to {
+            return None;
+        }
+        let cell = self.routes.get(first * self.nodes.len() + second)?;
+        let route = **cell.get_or_init(|| Box::new(self.find_route(&self.nodes[first], &self.nodes[second])));
+        Some(if from < to { route } else { route.reversed() })
     }
 
-    fn route(&self, from: &Node, to: &Node) -> Way {
+    fn find_route(&self, from: &Node, to: &Node) -> Route {
         let has_coordinator = matches!(to.id, NodeId::Coordinator(_));
         match self.routing {
-            Routing::Ring => ring::way(from, to),
-            Routing::Row if !has_coordinator => row::way(from, to, &self.nodes),
-            Routing::Column if !has_coordinator => column::way(from, to, &self.nodes),
+            Routing::Ring => ring::route(from, to),
+            Routing::Row if !has_coordinator => row::route(from, to, &self.nodes),
+            Routing::Column if !has_coordinator => column::route(from, to, &self.nodes),
             _ => route::clear(from, to, &self.nodes, self.room).unwrap_or_else(|| route::direct(from, to)),
         }
     }

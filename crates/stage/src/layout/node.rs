@@ -1,4 +1,4 @@
-//! What a layout takes, and the nodes that it places.
+//! The input of a layout, and the nodes that it places.
 
 use replicarium_engine::notation::Named;
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
@@ -22,7 +22,7 @@ pub const BOXES_LIMIT: usize = 200;
 pub enum Style {
     /// A heading and at most so many rows of copies.
     Roomy(usize),
-    /// The same, smaller.
+    /// A smaller card with this many rows of copies.
     Tight(usize),
     /// One line.
     Line,
@@ -30,7 +30,7 @@ pub enum Style {
     Flat,
     /// Name, shard and button, one above the other.
     Upright {
-        /// Whether it has the bigger type.
+        /// Whether it uses the larger font.
         is_roomy: bool,
     },
     /// In a crowd: its name, its lag, and a bar.
@@ -97,7 +97,7 @@ pub struct Input {
     pub(super) width: f64,
     pub(super) height: f64,
     pub(super) topology: Topology,
-    /// In the order of their places.
+    /// The servers, in the order in which they are placed.
     pub(super) servers: Vec<Server>,
     pub(super) hub: Option<ServerId>,
     pub(super) clients: Vec<NodeId>,
@@ -110,9 +110,9 @@ pub struct Input {
     pub(super) is_heat_map: bool,
     /// The width of the longest name that the author gave to a zone, or 0.
     pub(super) zone_name_width: f64,
-    /// The same for the servers.
+    /// The width of the longest server name.
     pub(super) server_name_width: f64,
-    /// The same for the clients.
+    /// The width of the longest client name.
     pub(super) client_name_width: f64,
     /// The sizes of the panels.
     pub(super) panels: Vec<(f64, f64)>,
@@ -138,8 +138,9 @@ impl Input {
         } else if zones.is_empty() || !scene.topology.groups_zones() {
             // The members of a chain take its places in their order; any other server keeps its own.
             let mut members = scene.chain.iter().filter_map(|id| all.clone().find(|server| server.id == *id));
-            let place =
-                |server: Server| scene.chain.contains(&server.id).then(|| members.next()).flatten().unwrap_or(server);
+            let place = |server: Server| {
+                if scene.chain.contains(&server.id) { members.next().unwrap_or(server) } else { server }
+            };
             all.clone().map(place).collect()
         } else {
             zones.iter().flat_map(|zone| all.clone().filter(|server| server.zone == *zone)).collect()
@@ -161,14 +162,13 @@ impl Input {
             height,
             topology: scene.topology,
             servers,
-            hub: scene.hub.filter(|_| scene.topology == Topology::Fan),
+            hub: if scene.topology == Topology::Fan { scene.hub } else { None },
             clients: scene.clients.iter().map(|client| NodeId::Client(client.id)).collect(),
-            uses: scene
-                .clients
-                .iter()
-                .filter(|_| scene.clients.len() > 1 || scene.topology == Topology::Sites)
-                .filter_map(used)
-                .collect(),
+            uses: if scene.clients.len() > 1 || scene.topology == Topology::Sites {
+                scene.clients.iter().filter_map(used).collect()
+            } else {
+                Vec::new()
+            },
             coordinators: scene.coordinators.iter().map(|node| NodeId::Coordinator(node.id)).collect(),
             zones,
             offsets: adjustments.offsets.clone(),
@@ -194,7 +194,7 @@ impl Input {
         (self.server_name_width * BOLD * 13.0 / 12.0 + 74.0).min(138.0).round()
     }
 
-    /// The same input, with the server in the middle that an earlier one had.
+    /// Keeps the server that an earlier input had in the middle.
     pub(crate) fn with_hub_of(self, earlier: &Self) -> Self {
         Self { hub: earlier.hub, ..self }
     }

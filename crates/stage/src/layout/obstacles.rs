@@ -27,8 +27,8 @@ impl Layout {
     pub(super) fn link_points(&self, scene: &Scene) -> Vec<Point> {
         let visible = scene.links.iter().filter(|link| link.state != "walled");
         let mut points = Vec::new();
-        for way in visible.filter_map(|link| self.way(link.from, link.to)) {
-            points.extend(way.samples().map(|(_, at)| at));
+        for route in visible.filter_map(|link| self.route(link.from, link.to)) {
+            points.extend(route.samples().map(|(_, at)| at));
         }
         points
     }

@@ -1,4 +1,4 @@
-//! Servers that elect their own leader stand in a ring, with their logs beside it or below it.
+//! Places servers that elect their own leader in a ring, with their logs beside it or below it.
 
 use std::f64::consts::TAU;
 
@@ -6,7 +6,7 @@ use replicarium_engine::sim::NodeId;
 
 use super::Layout;
 use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect, Way};
+use crate::geometry::{Point, Rect, Route};
 
 /// The room below the lowest circle, into which its button hangs.
 const BUTTON_OVERHANG: f64 = 18.0;
@@ -118,7 +118,7 @@ pub(super) fn buttons(layout: &Layout) -> Vec<(NodeId, Side, Rect)> {
 }
 
 /// The straight line from rim to rim.
-pub(super) fn way(from: &Node, to: &Node) -> Way {
+pub(super) fn route(from: &Node, to: &Node) -> Route {
     let rim = |node: &Node, other: Point| match node.id {
         NodeId::Server(_) => {
             let centre = node.rect.centre();
@@ -126,5 +126,5 @@ pub(super) fn way(from: &Node, to: &Node) -> Way {
         }
         _ => node.rect.edge_towards(other),
     };
-    Way::straight(rim(from, to.rect.centre()), rim(to, from.rect.centre()))
+    Route::straight(rim(from, to.rect.centre()), rim(to, from.rect.centre()))
 }

@@ -1,23 +1,23 @@
-//! The way of a link: straight if nothing is in between, else around it.
+//! Routes a link: straight if nothing is in between, and otherwise around the obstacle.
 
 use super::node::Node;
-use crate::geometry::{Point, Rect, Way};
+use crate::geometry::{Point, Rect, Route};
 
 /// How far a detour keeps from what it goes around.
 const CLEARANCE: f64 = 16.0;
 /// Neighbours that are closer than this get a detour, on which a message can be seen.
 const SHORTEST: f64 = 30.0;
 
-/// Finds ways between two rectangles, among all.
+/// Finds routes between two rectangles, given the rectangles of all nodes.
 type Candidates = dyn Fn(Rect, Rect, &[Rect]) -> Vec<Vec<Point>>;
 
 /// The straight line between the edges, whatever it crosses.
-pub(super) fn direct(from: &Node, to: &Node) -> Way {
-    Way::straight(from.rect.edge_towards(to.rect.centre()), to.rect.edge_towards(from.rect.centre()))
+pub(super) fn direct(from: &Node, to: &Node) -> Route {
+    Route::straight(from.rect.edge_towards(to.rect.centre()), to.rect.edge_towards(from.rect.centre()))
 }
 
-/// The simplest way that stays on the stage and crosses no node.
-pub(super) fn clear(from: &Node, to: &Node, nodes: &[Node], bounds: Rect) -> Option<Way> {
+/// The simplest route that stays on the stage and crosses no node.
+pub(super) fn clear(from: &Node, to: &Node, nodes: &[Node], bounds: Rect) -> Option<Route> {
     let a = from.rect;
     let b = to.rect;
     let is_clear = |points: &Vec<Point>| {
@@ -40,13 +40,13 @@ pub(super) fn clear(from: &Node, to: &Node, nodes: &[Node], bounds: Rect) -> Opt
     let is_side_by_side = (a.x - b.right()).max(b.x - a.right()) >= 0.6 * (a.y - b.bottom()).max(b.y - a.bottom());
     let mut straight = both(&|a, b, _| facing(a, b).into_iter().collect());
     let straight = if is_side_by_side { straight.into_iter().next() } else { straight.pop() };
-    let either_way = |a, b, all: &[Rect]| {
+    let in_both_orientations = |a, b, all: &[Rect]| {
         let backwards = detours(b, a, all).into_iter().map(|points| points.into_iter().rev().collect());
         detours(a, b, all).into_iter().chain(backwards).collect()
     };
-    let points =
-        straight.or_else(|| both(&either_way).into_iter().min_by(|one, other| cost(one).total_cmp(&cost(other))))?;
-    Some(Way::round(points[0], &points[1..points.len() - 1], points[points.len() - 1]))
+    let points = straight
+        .or_else(|| both(&in_both_orientations).into_iter().min_by(|one, other| cost(one).total_cmp(&cost(other))))?;
+    Some(Route::round(points[0], &points[1..points.len() - 1], points[points.len() - 1]))
 }
 
 fn length(points: &[Point]) -> f64 {
@@ -70,25 +70,25 @@ fn facing(a: Rect, b: Rect) -> Option<Vec<Point>> {
         () => return None,
     };
     let lean = |of: Rect, towards: Rect| {
-        let most = (of.height / 2.0 - 14.0).max(0.0);
-        of.centre().y + ((towards.centre().y - of.centre().y) * 0.22).clamp(-most, most)
+        let max = (of.height / 2.0 - 14.0).max(0.0);
+        of.centre().y + ((towards.centre().y - of.centre().y) * 0.22).clamp(-max, max)
     };
     Some(vec![Point { x: start, y: lean(a, b) }, Point { x: end, y: lean(b, a) }])
 }
 
-/// Ways that leave `a` at its top or bottom: with one corner into a side of `b`, or with two into its top or bottom.
+/// Routes that leave `a` at its top or bottom: with one corner into a side of `b`, or with two into its top or bottom.
 fn detours(a: Rect, b: Rect, all: &[Rect]) -> Vec<Vec<Point>> {
     let from = a.centre();
     let to = b.centre();
     let edge = |of: Rect, y: f64| if y < of.centre().y { of.y } else { of.bottom() };
     let side = if from.x < to.x { b.x } else { b.right() };
-    let mut ways = Vec::new();
+    let mut routes = Vec::new();
     for y in [to.y, b.y + CLEARANCE, b.bottom() - CLEARANCE] {
-        ways.push(vec![Point { x: from.x, y: edge(a, y) }, Point { x: from.x, y }, Point { x: side, y }]);
+        routes.push(vec![Point { x: from.x, y: edge(a, y) }, Point { x: from.x, y }, Point { x: side, y }]);
     }
     for y in all.iter().flat_map(|rect| [rect.y - CLEARANCE, rect.bottom() + CLEARANCE]) {
         let corners = [(from.x, edge(a, y)), (from.x, y), (to.x, y), (to.x, edge(b, y))];
-        ways.push(corners.map(|(x, y)| Point { x, y }).to_vec());
+        routes.push(corners.map(|(x, y)| Point { x, y }).to_vec());
     }
-    ways
+    routes
 }

@@ -1,10 +1,10 @@
-//! The servers of an erasure code stand in a row, with the rebuilt file below them in the client's place.
-//! Where one row doesn't fit, a second one is below the file.
+//! Places the servers of an erasure code in a row, with the rebuilt file below them in the client's place. If one row
+//! doesn't fit, a second one goes below the file.
 
 use replicarium_engine::sim::NodeId;
 
 use super::node::{Input, Node, Style, number};
-use crate::geometry::{Point, Rect, Way};
+use crate::geometry::{Point, Rect, Route};
 
 /// A stage that has less width for each server, or less height, is scaled down.
 const NARROWEST_PITCH: f64 = 61.0;
@@ -23,7 +23,8 @@ fn columns(input: &Input) -> usize {
 }
 
 pub(super) fn largest_scale(input: &Input) -> f64 {
-    let (columns, lowest) = (columns(input), LOWEST[usize::from(columns(input) < input.servers.len())]);
+    let columns = columns(input);
+    let lowest = LOWEST[usize::from(columns < input.servers.len())];
     (input.width / (NARROWEST_PITCH * number(columns)).max(NARROWEST))
         .min(input.height / (lowest + 2.0 * input.headroom()))
 }
@@ -69,7 +70,7 @@ pub(super) fn arrange(input: &Input, bounds: Rect) -> (Vec<Node>, Rect) {
 }
 
 /// A straight line to the file or to the other row, or an arc on the outer side of a row.
-pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
+pub(super) fn route(from: &Node, to: &Node, nodes: &[Node]) -> Route {
     let a = from.rect;
     let b = to.rect;
     if (a.y - b.y).abs() < 1.0 {
@@ -78,14 +79,14 @@ pub(super) fn way(from: &Node, to: &Node, nodes: &[Node]) -> Way {
         let start = Point { x: a.centre().x, y };
         let end = Point { x: b.centre().x, y };
         let depth = (12.0 + start.distance(end) * 0.09).min((nodes[0].rect.y - MESSAGE_REACH).max(4.0));
-        return Way::bow(start, end, Point { x: f64::midpoint(start.x, end.x), y: y + outwards * 2.0 * depth });
+        return Route::bow(start, end, Point { x: f64::midpoint(start.x, end.x), y: y + outwards * 2.0 * depth });
     }
     let port = |node: &Node, other: Rect| {
         let Point { x, y } = node.rect.centre();
         // The lines arrive at the file side by side.
-        let most = if matches!(node.id, NodeId::Client(_)) { node.rect.width / 2.0 - 10.0 } else { 0.0 };
-        let x = x + ((other.centre().x - x) * 0.5).clamp(-most, most);
+        let max = if matches!(node.id, NodeId::Client(_)) { node.rect.width / 2.0 - 10.0 } else { 0.0 };
+        let x = x + ((other.centre().x - x) * 0.5).clamp(-max, max);
         Point { x, y: if other.y < y { node.rect.y } else { node.rect.bottom() } }
     };
-    Way::straight(port(from, b), port(to, a))
+    Route::straight(port(from, b), port(to, a))
 }

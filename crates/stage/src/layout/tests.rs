@@ -61,10 +61,10 @@ fn a_primary_has_a_long_clear_link_to_each_of_up_to_seven_replicas() {
             let hub = NodeId::Server(ServerId(hub));
             let least = if stage.0 > 1_000.0 { 110.0 } else { 45.0 };
             for other in layout.nodes.iter().filter(|node| node.id != hub) {
-                let way = layout.way(hub, other.id).unwrap();
-                assert!(way.length() >= least, "{} to {} in {input:?}", way.length(), other.id);
+                let route = layout.route(hub, other.id).unwrap();
+                assert!(route.length() >= least, "{} to {} in {input:?}", route.length(), other.id);
                 let is_covered = |point| layout.nodes.iter().any(|node| node.rect.grown(-1.0).contains(point));
-                assert!(!way.samples().any(|(_, point)| is_covered(point)), "to {} in {input:?}", other.id);
+                assert!(!route.samples().any(|(_, point)| is_covered(point)), "to {} in {input:?}", other.id);
             }
         }
     }
@@ -98,8 +98,8 @@ fn the_links_of_a_chain_stay_straight_and_long_in_a_figure() {
     for stage in STAGES {
         let layout = Layout::new(&input(Topology::Line, 5, 1, 1, stage));
         for server in 1..5 {
-            let way = layout.way(ServerId(server).into(), ServerId(server + 1).into()).unwrap();
-            assert!(!way.is_round() && way.length() >= 35.0, "{} after S{server} on {stage:?}", way.length());
+            let route = layout.route(ServerId(server).into(), ServerId(server + 1).into()).unwrap();
+            assert!(!route.is_round() && route.length() >= 35.0, "{} after S{server} on {stage:?}", route.length());
         }
     }
 }
@@ -132,11 +132,11 @@ fn a_column_and_a_row_fit_every_stage_with_clear_links() {
                 assert!(!rects[..index].iter().any(|other| other.overlaps(rect)), "{rect:?} in {input:?}");
             }
             for (from, to) in layout.pairs() {
-                let way = layout.way(from, to).unwrap();
+                let route = layout.route(from, to).unwrap();
                 let is_covered = |point| layout.nodes.iter().any(|node| node.rect.grown(-1.0).contains(point));
                 let is_hidden = |point| is_covered(point) || !layout.bounds.contains(point);
                 // The links between two rows pass behind the file.
-                let hidden = way.samples().filter(|(_, point)| is_hidden(*point)).count();
+                let hidden = route.samples().filter(|(_, point)| is_hidden(*point)).count();
                 assert!(hidden <= if topology == Topology::Row { 18 } else { 0 }, "{from} to {to} in {input:?}");
             }
         }
@@ -146,7 +146,7 @@ fn a_column_and_a_row_fit_every_stage_with_clear_links() {
 /// The lab's stage on a laptop, a tablet, a phone, and in a low window.
 const LAB_STAGES: [(f64, f64); 4] = [(737.0, 490.0), (384.0, 440.0), (352.0, 340.0), (690.0, 220.0)];
 
-/// The same cluster with its servers spread over zones in turn, and a coordinator where one is needed.
+/// Spreads a cluster's servers over zones in turn, and adds coordinators if the topology needs them.
 fn in_lab(mut input: Input, zones: u8, coordinators: u8) -> Input {
     for (server, zone) in input.servers.iter_mut().zip((0..zones).cycle()) {
         server.zone = ZoneId(zone);
@@ -156,8 +156,8 @@ fn in_lab(mut input: Input, zones: u8, coordinators: u8) -> Input {
     }
     let is_leaderless = matches!(input.topology, Topology::Ring | Topology::Column | Topology::Row);
     input.zones = (0..zones).map(ZoneId).take(input.servers.len()).collect();
-    input.coordinators =
-        (1..=coordinators).filter(|_| !is_leaderless).map(|id| NodeId::Coordinator(CoordinatorId(id))).collect();
+    let coordinators = if is_leaderless { 0 } else { coordinators };
+    input.coordinators = (1..=coordinators).map(|id| NodeId::Coordinator(CoordinatorId(id))).collect();
     input
 }
 
@@ -242,7 +242,7 @@ fn panels_cover_nothing_and_are_left_out_only_on_the_smallest_stages() {
 fn messages_above_a_row_of_shards_stay_on_the_stage() {
     for stage in &STAGES[1..] {
         let layout = Layout::new(&input(Topology::Row, 6, 1, 1, *stage));
-        let way = layout.way(ServerId(1).into(), ServerId(6).into()).unwrap();
-        assert!(way.samples().all(|(_, at)| at.y > row::MESSAGE_REACH - 0.1), "{stage:?}");
+        let route = layout.route(ServerId(1).into(), ServerId(6).into()).unwrap();
+        assert!(route.samples().all(|(_, at)| at.y > row::MESSAGE_REACH - 0.1), "{stage:?}");
     }
 }

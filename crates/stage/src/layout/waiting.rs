@@ -8,7 +8,7 @@ use crate::geometry::{Point, Rect};
 use crate::scene::{Queue, Scene, Waiting};
 use crate::words::text_width;
 
-/// As `stage.css` draws them.
+/// The sizes must match `stage.css`.
 const QUEUE_HEIGHT: f64 = 30.0;
 const LINE_HEIGHT: f64 = 18.0;
 /// The distances from its server that are tried for a queue. The second one clears the name of a zone.
@@ -67,8 +67,9 @@ impl Layout {
     fn beside(&self, server: ServerId, width: f64) -> Option<Rect> {
         let card = self.node(server.into())?.rect;
         let at = |y: f64| Rect { x: card.centre().x - width / 2.0, y, width, height: 20.0 };
-        let ways = self.nodes.iter().filter_map(|node| self.way(server.into(), node.id));
-        let points: Vec<Point> = ways.flat_map(|way| way.samples().map(|(_, at)| at).collect::<Vec<_>>()).collect();
+        let routes = self.nodes.iter().filter_map(|node| self.route(server.into(), node.id));
+        let points: Vec<Point> =
+            routes.flat_map(|route| route.samples().map(|(_, at)| at).collect::<Vec<_>>()).collect();
         let is_clear = |area: &Rect| self.is_free(area) && !points.iter().any(|point| area.contains(*point));
         let (width, height) = (width / 2.4, 52.0);
         let right = self.room.width - width - 4.0;

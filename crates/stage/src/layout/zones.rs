@@ -25,9 +25,12 @@ impl Area {
     }
 }
 
-/// As few areas as cover no node of another zone, and none of the `taken` places.
+/// Groups each zone's servers into few areas, which cover neither another zone's nodes nor the `taken` places.
 pub(super) fn around(input: &Input, nodes: &[Node], taken: &[Rect], bounds: Rect) -> Vec<Area> {
-    let servers = input.servers.iter().filter(|_| !input.zones.is_empty());
+    if input.zones.is_empty() {
+        return Vec::new();
+    }
+    let servers = input.servers.iter();
     let servers =
         servers.filter_map(|server| Some((server.zone, nodes.iter().find(|node| node.id == server.id.into())?.rect)));
     let others = nodes.iter().filter(|node| !matches!(node.id, NodeId::Server(_))).map(|node| node.rect);

@@ -70,7 +70,9 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
         add(server.id.into(), "asks whether it could win, before it starts an election".to_owned());
     }
     for (server, card) in view.servers.iter().zip(&scene.cards) {
-        if let Some(new) = successor(server, view).filter(|_| scene.topology != Topology::Mesh) {
+        if scene.topology != Topology::Mesh
+            && let Some(new) = successor(server, view)
+        {
             let has_lease = session.lease(server.id).is_some_and(|lease| Some(lease.end) > session.clock(server.id));
             let text = if has_lease {
                 "replaced, but by its own clock it may still serve reads".to_owned()
@@ -87,7 +89,9 @@ pub(super) fn all(scene: &Scene, session: &Session, view: &View, group: Option<&
         }
     }
     let running = view.coordinator.nodes.iter().filter(|node| node.is_up).count();
-    if let Some(first) = scene.coordinators.first().filter(|_| 2 * running <= view.coordinator.nodes.len()) {
+    if 2 * running <= view.coordinator.nodes.len()
+        && let Some(first) = scene.coordinators.first()
+    {
         add(NodeId::Coordinator(first.id), format!("nobody can choose a new {}", roles.leader));
     }
     all

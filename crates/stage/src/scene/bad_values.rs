@@ -9,7 +9,7 @@ use replicarium_session::{Session, Subject};
 
 use super::Scene;
 
-/// A removal is looked for among so many acknowledged writes.
+/// The number of acknowledged writes that are searched for a removal.
 const WRITES_LIMIT: usize = 200;
 
 pub(super) fn mark(scene: &mut Scene, session: &Session, view: &View) {
@@ -58,7 +58,8 @@ fn mark_one(
             read.siblings.iter().any(is_bad) || matches(content)
         };
         if counts && is_bad && session.anomaly(read).is_none() {
-            (outcome.status, outcome.tone) = (format!("read: {label}"), "bad");
+            outcome.status = format!("read: {label}");
+            outcome.tone = "bad";
         }
     }
     Some(())

@@ -28,6 +28,9 @@ const LEADERS_LIMIT: usize = 3;
 /// How long a note on an event stays.
 const NOTE_TIME: Span = Span::from_millis(400);
 
+/// The remark on an intact shard, whose bytes are not the file's.
+const SHARD_REMARK: &str = "shard";
+
 /// A server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
@@ -45,7 +48,7 @@ pub struct Card {
     pub is_notable: bool,
     /// "epoch 2", in full detail.
     pub epoch: Option<String>,
-    /// What is wrong with it that no link shows, the most important first.
+    /// The server's problems that no link shows, the most important first.
     pub notes: Vec<String>,
     /// The newest last.
     pub chips: Vec<Chip>,
@@ -82,7 +85,7 @@ pub(super) struct Cards<'a> {
     focus: Option<Focus>,
     detail: Detail,
     featured: Option<&'a FileDescription>,
-    /// By file, the newest version on a primary.
+    /// The newest version of each file on a primary.
     newest_versions: Vec<u64>,
     newest_index: u64,
     /// The files that have lost an acknowledged write.
@@ -187,7 +190,8 @@ impl<'a> Cards<'a> {
             && server.status == ServerStatus::Up
             && !role.is_empty()
             && !is_crowd;
-        let epoch = self.view.policy.description().roles().filter(|_| has_epoch && self.topology != Topology::Pair);
+        let epoch =
+            if has_epoch && self.topology != Topology::Pair { self.view.policy.description().roles() } else { None };
         Card {
             id: server.id,
             name: self.names.label(server.id),
@@ -275,7 +279,8 @@ impl<'a> Cards<'a> {
         let shard = chips.iter().find(|chip| ["data", "parity"].contains(&chip.kind)).map(|chip| chip.state);
         let hides_copies = matches!(self.topology, Topology::Ring | Topology::Crowd);
         let is_corrupt = hides_copies && server.copies.iter().any(|copy| copy.health == CopyHealth::Corrupt);
-        let clock = values::clock(self.session, server.id).filter(|_| is_up && self.topology != Topology::Crowd);
+        let clock =
+            if is_up && self.topology != Topology::Crowd { values::clock(self.session, server.id) } else { None };
         let drift = if is_up && clock.is_none() { server.clock_drift_ppm } else { 0 };
         let all = [
             (is_corrupt || shard == Some("corrupt"), "corrupt"),
@@ -286,22 +291,26 @@ impl<'a> Cards<'a> {
             (drift < 0, "slow clock"),
             (drift > 0, "fast clock"),
         ];
-        let replaced = successor(server, self.view)
-            .filter(|_| self.detail.is_full && self.topology != Topology::Mesh && !self.has_several_groups);
-        let notes = all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned());
-        replaced
-            .map(|by| format!("replaced by {}", self.names.label(by)))
-            .into_iter()
-            .chain(notes)
-            .chain(
-                self.position(server)
-                    .filter(|_| is_up && clock.is_none() && !self.detail.is_full && self.topology == Topology::Fan),
-            )
-            .chain(self.overwritten(server).filter(|_| is_up && self.topology == Topology::Ring))
-            .chain(clock.into_iter().flatten())
-            .chain((is_up && self.detail.coordinator && server.suspected).then(|| "suspected".to_owned()))
-            .chain(self.other_leadership(server))
-            .collect()
+        let replaced = if self.detail.is_full && self.topology != Topology::Mesh && !self.has_several_groups {
+            successor(server, self.view)
+        } else {
+            None
+        };
+        let mut notes = Vec::new();
+        notes.extend(replaced.map(|by| format!("replaced by {}", self.names.label(by))));
+        notes.extend(all.into_iter().filter(|(applies, _)| *applies).map(|(_, note)| note.to_owned()));
+        if is_up && clock.is_none() && !self.detail.is_full && self.topology == Topology::Fan {
+            notes.extend(self.position(server));
+        }
+        if is_up && self.topology == Topology::Ring {
+            notes.extend(self.overwritten(server));
+        }
+        notes.extend(clock.into_iter().flatten());
+        if is_up && self.detail.coordinator && server.suspected {
+            notes.push("suspected".to_owned());
+        }
+        notes.extend(self.other_leadership(server));
+        notes
     }
 
     /// The first log entry that it has just had to discard.
@@ -368,7 +377,7 @@ impl<'a> Cards<'a> {
             CopyHealth::Fresh => "fresh",
         };
         let is_shard = || {
-            let file = (self.view.contracts.len() > 1).then(|| self.session.describe(copy.file)).flatten();
+            let file = if self.view.contracts.len() > 1 { self.session.describe(copy.file) } else { None };
             file.is_some_and(|file| file.protocol.splits_files())
         };
         let leader = self.view.policy.description().roles().map(|roles| roles.leader);
@@ -379,7 +388,7 @@ impl<'a> Cards<'a> {
             is_stored && self.session.visible_version(server, copy.file).is_some_and(|shown| shown < copy.version)
         };
         let (kind, remark) = match copy.health {
-            CopyHealth::Fresh if is_shard() => ("", Some("shard")),
+            CopyHealth::Fresh if is_shard() => ("", Some(SHARD_REMARK)),
             CopyHealth::Fresh if is_unapplied() => ("pending", Some("not applied")),
             CopyHealth::Fresh if self.detail.is_full && !copy.on_disk => ("pending", Some("arriving")),
             CopyHealth::Fresh if copy.is_dirty => ("pending", Some("dirty")),
@@ -388,8 +397,9 @@ impl<'a> Cards<'a> {
             }
             _ => ("", None),
         };
-        let is_picture = state != "corrupt" && remark != Some("shard") && media_type(copy.content.bytes()).is_some();
-        let content = Some(&copy.content).filter(|_| remark != Some("shard"));
+        let is_picture =
+            state != "corrupt" && remark != Some(SHARD_REMARK) && media_type(copy.content.bytes()).is_some();
+        let content = if remark == Some(SHARD_REMARK) { None } else { Some(&copy.content) };
         Chip {
             values: Value::of(self.session, server, copy.file, copy.version, content).into_iter().collect(),
             versions: vec![copy.version.0],

@@ -5,7 +5,7 @@ use replicarium_engine::sim::{Content, FileId, OperationId};
 
 use super::values::Value;
 
-/// A copy on a server, the place of one that went with the server's disk, or an instance of a service.
+/// A copy on a server, a placeholder for a copy that was lost with the disk, or an instance of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
 pub struct Chip {
@@ -49,7 +49,8 @@ impl Chip {
     /// Marks its value as wrong, unless it has the mark of a loss.
     pub(super) fn mark_value(&mut self, label: &str) {
         if self.anomaly.is_none() || self.is_wrong_value {
-            (self.anomaly, self.is_wrong_value) = (Some(label.to_owned()), true);
+            self.anomaly = Some(label.to_owned());
+            self.is_wrong_value = true;
         }
     }
 

@@ -24,6 +24,9 @@ impl Coordinator {
     pub(super) fn all(view: &View, focus: Option<Focus>, detail: Detail) -> Vec<Self> {
         let is_appointed = view.policy.description().has_appointed_leader();
         let is_needed = is_appointed || view.contracts.len() > 1 || !view.services.is_empty();
+        if !is_needed {
+            return Vec::new();
+        }
         let nodes = &view.coordinator.nodes;
         let node = |node: &CoordinatorNodeView| {
             let word = view.policy.coordinator_word.unwrap_or(if nodes.len() == 1 { "coordinator" } else { "coord." });
@@ -32,7 +35,7 @@ impl Coordinator {
             let (tone, state) = state(*node, view, focus, detail);
             Self { id: node.id, name, state, tone }
         };
-        nodes.iter().filter(|_| is_needed).map(node).collect()
+        nodes.iter().map(node).collect()
     }
 }
 

@@ -27,11 +27,13 @@ fn delta_label(session: &Session, file: FileId, write: OperationId) -> Option<St
 /// What requests and updates carry. Only the servers of a CRDT send each other edits.
 pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String)> {
     let payload = |message: &MessageView| {
-        let file = message.file.filter(|_| matches!(message.kind, MessageKind::Request | MessageKind::Update))?;
+        if !matches!(message.kind, MessageKind::Request | MessageKind::Update) {
+            return None;
+        }
+        let file = message.file?;
         let writes = session.operations_in(message.id);
         let protocol = if session.is_edited(file) { session.describe(file)?.protocol } else { session.description() };
         let label = |write, as_edit| change_label(session, write, as_edit, LABEL_CHARACTERS);
-        let is_batch = message.label.contains(' ');
         match writes[..] {
             [write] if matches!(message.from, NodeId::Client(_)) => {
                 label(write, protocol.has(Property::AppliesEdits) || protocol.has(Property::ResolvesWrites))
@@ -43,7 +45,7 @@ pub(super) fn payloads(session: &Session, view: &View) -> Vec<(MessageId, String
                 }
                 Some(edits.join(", "))
             }
-            [write] if !is_batch && !protocol.splits_files() => label(write, false),
+            [write] if !session.is_batch(message.id) && !protocol.splits_files() => label(write, false),
             _ => None,
         }
     };
@@ -79,7 +81,8 @@ pub(super) fn add_to_cards(Scene { cards, clients, .. }: &mut Scene, session: &S
             .filter(|one| is_harmful && one.tone == "good")
         {
             if card.changes.iter().any(|one| one.operation == outcome.operation && one.fate == "again") {
-                (outcome.status, outcome.tone) = (APPLIED_AGAIN.to_owned(), "bad");
+                APPLIED_AGAIN.clone_into(&mut outcome.status);
+                outcome.tone = "bad";
             }
         }
         if is_crdt && is_harmful && card.changes.iter().any(|one| one.fate == "again") {
@@ -126,7 +129,11 @@ fn change_at(card: &Card, file: FileId, event: &Event, session: &Session, is_crd
         }
         _ => return None,
     };
-    let delta = delta_label(session, file, operation).filter(|_| version.0 > 1 || session.edit_of(operation).is_some());
+    let delta = if version.0 > 1 || session.edit_of(operation).is_some() {
+        delta_label(session, file, operation)
+    } else {
+        None
+    };
     let label = match (delta, session.written_by(operation).and_then(short_text)) {
         (Some(delta), _) => delta,
         (None, Some(text)) if version.0 == 1 => shortened(&text, LABEL_CHARACTERS),

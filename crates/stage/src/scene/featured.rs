@@ -6,7 +6,7 @@ use replicarium_engine::sim::{FileId, ServerId, Span};
 use replicarium_engine::world::{FileDescription, OperationView, OutcomeView, QuorumView, ServerStatus, View};
 use replicarium_session::Session;
 
-/// So many operations in a second are a workload.
+/// The number of operations per second that counts as a workload.
 const BUSY_OPERATIONS: usize = 10;
 
 /// The file with quorums that was used last.
@@ -20,13 +20,13 @@ pub fn featured(session: &Session, view: &View) -> Option<FileDescription> {
     used.filter_map(|file| session.describe(file)).find(|file| file.protocol.waits_for_quorums())
 }
 
-/// The featured file; but the one `before` while operations follow each other too quickly to be told apart.
+/// The featured file. It stays the one from `before` while operations are too frequent to follow.
 pub(super) fn followed(session: &Session, view: &View, before: Option<FileId>) -> Option<FileDescription> {
     if !session.description().waits_for_quorums() {
         return None;
     }
     let recent = view.operations.iter().filter(|one| view.now.since(one.started) < Span::from_millis(1_000));
-    let kept = before.filter(|_| recent.count() >= BUSY_OPERATIONS).and_then(|file| session.describe(file));
+    let kept = if recent.count() >= BUSY_OPERATIONS { before.and_then(|file| session.describe(file)) } else { None };
     kept.or_else(|| featured(session, view))
 }
 

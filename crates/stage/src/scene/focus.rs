@@ -16,7 +16,7 @@ use replicarium_session::Session;
 /// The file is chosen among so many of the first.
 const CANDIDATES_LIMIT: usize = 8;
 
-/// The file that stands for all of them.
+/// The file whose group decides which roles the stage shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say it")]
 pub struct Focus {

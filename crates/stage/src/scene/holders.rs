@@ -27,7 +27,7 @@ pub(super) fn chip(session: &Session, file: &FileDescription, server: &ServerVie
     }
     // The concurrent updates of a CRDT have one value.
     let is_merged = file.protocol.data_type().is_some();
-    let merged = holder.copies.iter().max_by_key(|copy| (copy.content.is_some(), copy.version)).filter(|_| is_merged);
+    let merged = if is_merged { replicarium_engine::replication::Copy::newest(&holder.copies) } else { None };
     let shown = merged.map_or(&holder.copies[..], std::slice::from_ref);
     let copies = shown.iter();
     let values =

@@ -16,7 +16,7 @@ use super::{Scene, carries_data};
 const SPARE_LINKS_LIMIT: usize = 12;
 /// Up to so many servers are linked to the coordinator's leader in any case.
 const HEARTBEAT_LINKS_LIMIT: usize = 4;
-/// A client's last request is looked for among so many events.
+/// The number of recent events that are searched for a client's last request.
 const EVENTS_LIMIT: usize = 1_000;
 
 /// A line between two nodes; `from` is the smaller.
@@ -154,7 +154,7 @@ impl Links<'_> {
         let has_choice = scene.clients.len() > 1 || leaders.len() > 1;
         let is_up = |id: &ServerId| view.servers.iter().any(|one| one.id == *id && one.status == ServerStatus::Up);
         for client in &scene.clients {
-            let used = client.uses.filter(is_up).filter(|_| has_choice).map(NodeId::Server);
+            let used = if has_choice { client.uses.filter(is_up).map(NodeId::Server) } else { None };
             self.add_all(&[NodeId::Client(client.id)], if used.is_some() { used.as_slice() } else { leaders });
         }
     }
@@ -167,7 +167,9 @@ impl Links<'_> {
         let mut leaders: Vec<NodeId> = primaries(group, view).into_iter().map(NodeId::Server).collect();
         match scene.topology {
             Topology::Fan => {
-                leaders.extend(scene.hub.filter(|_| leaders.is_empty()).map(NodeId::Server));
+                if leaders.is_empty() {
+                    leaders.extend(scene.hub.map(NodeId::Server));
+                }
                 self.add_clients(scene, &leaders);
                 if view.ledger.rows.is_empty() || view.ledger.rows.iter().any(|row| row.copies.len() > 1) {
                     self.add_all(&leaders, &servers);
@@ -265,7 +267,10 @@ impl Links<'_> {
 
     /// Adds a line from each shard to the file; it is solid if the picture has that shard.
     fn add_shards(&mut self, rebuilt: &Rebuilt, file: &FileDescription) {
-        let Some(client) = self.view.clients.first().filter(|_| rebuilt.reading != Reading::BeingWritten) else {
+        if rebuilt.reading == Reading::BeingWritten {
+            return;
+        }
+        let Some(client) = self.view.clients.first() else {
             return;
         };
         for holder in &file.holders {

@@ -6,7 +6,7 @@ use replicarium_session::Session;
 
 use super::chip::Chip;
 
-/// Only so many of a file's latest losses are looked for on the servers.
+/// The number of a file's latest losses that are searched for on the servers.
 const LOSSES_LIMIT: usize = 8;
 
 /// Whether the last loss of a file is still to come.
@@ -32,7 +32,8 @@ pub(super) fn mark(chip: &mut Chip, server: ServerId, session: &Session) {
     let all = session.lost_writes(chip.file);
     let latest = &all[all.len().saturating_sub(LOSSES_LIMIT)..];
     if let Some(held) = latest.iter().find(|lost| session.holds_write(server, file, lost.operation)) {
-        (chip.anomaly, chip.is_doomed) = (Some(pending_word(session, held).to_owned()), true);
+        chip.anomaly = Some(pending_word(session, held).to_owned());
+        chip.is_doomed = true;
     } else if let Some(lost) = latest.iter().rfind(|lost| !session.is_write_held(file, lost.operation)) {
         chip.anomaly = Some(match () {
             () if lost.deletes => "deletion lost".to_owned(),

@@ -57,7 +57,7 @@ pub use crate::contents::{change_label, short_text};
 use crate::logs::Logs;
 use crate::words::client_name;
 
-/// The last box of so many stands for all further clients too.
+/// The most client boxes. The last one also represents all further clients.
 const CLIENTS_LIMIT: usize = 3;
 
 /// A client's box.
@@ -82,7 +82,7 @@ pub struct Scene {
     pub topology: Topology,
     pub detail: Detail,
     pub names: Names,
-    /// Whose roles are shown, if each file has its own group.
+    /// The file whose roles are shown, if each file has its own group.
     pub focus: Option<Focus>,
     /// The newest primary.
     pub hub: Option<ServerId>,
@@ -95,7 +95,7 @@ pub struct Scene {
     /// Empty unless the detail includes them.
     pub zones: Vec<Zone>,
     pub links: Vec<Link>,
-    /// Those that are drawn as walls.
+    /// The partitions that are drawn as walls.
     pub partitions: Vec<Partition>,
     /// The edits and short texts that messages carry.
     pub payloads: Vec<(MessageId, String)>,
@@ -135,7 +135,7 @@ impl Scene {
             if is_sharded { Some(Topology::Mesh) } else { before.map(|before| before.topology) },
         );
         let is_crowd = topology == Topology::Crowd;
-        let file = followed(session, view, before.and_then(|before| before.featured)).filter(|_| !is_crowd);
+        let file = if is_crowd { None } else { followed(session, view, before.and_then(|before| before.featured)) };
         let leading = view.servers.iter().filter(|server| server.role == Role::Primary);
         let hub = leading.max_by_key(|server| server.epoch).map(|server| server.id);
         let hub = hub.or(view.coordinator.primary).or(before.and_then(|before| before.hub));
@@ -158,7 +158,11 @@ impl Scene {
             partitions: if is_crowd { Vec::new() } else { partition::partitions(view) },
             payloads: edits::payloads(session, view),
             annotations: Vec::new(),
-            waiting: view.servers.iter().find_map(|server| Waiting::of(server, session, view)).filter(|_| !is_crowd),
+            waiting: if is_crowd {
+                None
+            } else {
+                view.servers.iter().find_map(|server| Waiting::of(server, session, view))
+            },
             logs: None,
             sets: None,
             panels: Vec::new(),
@@ -186,7 +190,7 @@ impl Scene {
         }
         for (file, version) in scene.clients.iter().filter_map(|client| client.outcome.as_ref()?.duplicate) {
             for chip in scene.cards.iter_mut().flat_map(|card| &mut card.chips) {
-                // Of sites that differ, only some have applied it again.
+                // If the sites differ, only some of them have applied the write again.
                 if chip.file == file && chip.versions.contains(&version.0) && session.site_difference(file).is_none() {
                     chip.mark_value(DUPLICATE);
                 }
@@ -243,14 +247,15 @@ impl Scene {
     /// Leaves open which results are wrong, for a reader who is asked just that.
     pub fn hide_anomalies(&mut self) {
         self.annotations.clear();
-        // A caption tells of a loss anyway, and a doomed copy must not look healthy beside it.
+        // A caption reports a loss anyway, and a doomed copy must not look healthy beside it.
         for chip in self.cards.iter_mut().flat_map(|card| &mut card.chips) {
             chip.anomaly.take_if(|_| chip.is_wrong_value);
         }
         for outcome in self.clients.iter_mut().filter_map(|client| client.outcome.as_mut()) {
             outcome.earlier_loss = None;
             if ["good", "bad", "doomed"].contains(&outcome.tone) {
-                (outcome.status, outcome.tone) = (outcome.as_told.clone(), "unjudged");
+                outcome.status = outcome.reported_status.clone();
+                outcome.tone = "unjudged";
             }
         }
     }
@@ -260,7 +265,9 @@ impl Scene {
         self.panels.retain(|panel| !panel.shows_roles());
         self.annotations.clear();
         for card in self.cards.iter_mut().filter(|card| card.status == ServerStatus::Up) {
-            (card.role, card.is_leader, card.is_notable) = ("", false, false);
+            card.role = "";
+            card.is_leader = false;
+            card.is_notable = false;
         }
     }
 }
@@ -290,13 +297,13 @@ fn chain(view: &View, head: Option<ServerId>) -> Vec<ServerId> {
 }
 
 fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, names: &Names) -> Vec<Client> {
-    let most = match topology {
+    let max = match topology {
         Topology::Row => 1,
         Topology::Ring => CLIENTS_LIMIT - 1,
         _ => CLIENTS_LIMIT,
     };
     let client = |(index, id): (usize, ClientId)| {
-        let others = if index + 1 == most { view.clients.len() - most } else { 0 };
+        let others = if index + 1 == max { view.clients.len() - max } else { 0 };
         let name = match (detail.is_full, others) {
             (true, 0) => names.label(id),
             (true, _) => format!("{} +{others}", names.label(id)),
@@ -308,11 +315,16 @@ fn clients(session: &Session, view: &View, topology: Topology, detail: Detail, n
             ends.contains(&NodeId::Client(id)) && ends.iter().any(|end| matches!(end, NodeId::Server(_)))
         });
         let has_own_box = others == 0 || index == 0;
-        let outcome = has_own_box.then(|| Outcome::of(id, session, view, detail)).flatten();
+        let outcome = if has_own_box { Outcome::of(id, session, view, detail) } else { None };
         let has_one_server = has_own_box && matches!(topology, Topology::Fan | Topology::Ring);
-        let uses = has_one_server.then(|| links::used_server(id, session, view)).flatten();
-        let uses = uses.or_else(|| links::own_site(id, session, view).filter(|_| topology == Topology::Sites));
+        let uses = if has_one_server {
+            links::used_server(id, session, view)
+        } else if topology == Topology::Sites {
+            links::own_site(id, session, view)
+        } else {
+            None
+        };
         Client { id, name, outcome, uses, is_cut_off: cuts.count() == view.servers.len().max(1) }
     };
-    view.clients.iter().map(|client| client.id).take(most).enumerate().map(client).collect()
+    view.clients.iter().map(|client| client.id).take(max).enumerate().map(client).collect()
 }

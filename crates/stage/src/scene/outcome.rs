@@ -1,4 +1,4 @@
-//! What a client was told last, and what is wrong with it.
+//! The result of a client's last operation, and any anomaly in it.
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{ClientId, FileId, OperationId, Span};
@@ -13,7 +13,7 @@ use crate::words::{short_name, shortened};
 
 /// Under a workload, an operation counts as waiting only after this long. Otherwise no result would stay in sight.
 const NOTICEABLE_WAIT: Span = Span::from_millis(150);
-/// An earlier loss is looked for among so many writes to files that have lost one.
+/// The number of writes that are searched for an earlier loss. Only files with a lost write count.
 const WRITES_LIMIT: usize = 20;
 const VALUE_CHARACTERS: usize = 26;
 
@@ -31,9 +31,11 @@ pub struct Outcome {
     pub tone: &'static str,
     /// An earlier write of the same client that is lost or doomed.
     pub earlier_loss: Option<String>,
+    /// Whether that write is only doomed so far.
+    pub(crate) is_earlier_loss_pending: bool,
     pub(super) operation: OperationId,
     /// The status as far as the client knows.
-    pub(super) as_told: String,
+    pub(super) reported_status: String,
     /// The version that a retry added.
     pub(super) duplicate: Option<(FileId, Version)>,
 }
@@ -43,7 +45,7 @@ pub(super) fn lost_files(view: &View) -> Vec<FileId> {
 }
 
 impl Outcome {
-    /// Of a client's last operation since the start of the run.
+    /// The outcome of a client's last operation since the start of the run.
     pub(super) fn of(client: ClientId, session: &Session, view: &View, detail: Detail) -> Option<Self> {
         let own = || view.operations.iter().rev().filter(|one| one.client == client && one.started >= session.start());
         let settings = session.settings().clients.get(usize::from(client.0).wrapping_sub(1));
@@ -65,9 +67,11 @@ impl Outcome {
             own().filter(|one| one.kind != OperationKind::Read && lost.contains(&one.file)).take(WRITES_LIMIT);
         let earlier = writes.find(|one| session.anomaly(one) == Some(Anomaly::Lost)).filter(|one| one.id != last.id);
         let pending = |write: &OperationView| loss::pending(session, write.file, write.id);
-        let as_told = status(last, None).0;
-        let (status, tone) = match (anomaly == Some(Anomaly::Lost)).then(|| pending(last)).flatten() {
+        let reported_status = status(last, None).0;
+        let pending_loss = if anomaly == Some(Anomaly::Lost) { pending(last) } else { None };
+        let (status, tone) = match pending_loss {
             Some(word) => (format!("ok, but {word}"), "doomed"),
+            None if anomaly == Some(Anomaly::Stale) && is_destroyed(last, view) => ("file is lost".to_owned(), "bad"),
             None => status(last, anomaly),
         };
         let version = if let OutcomeView::Ok { version, .. } = last.outcome { version } else { None };
@@ -75,8 +79,9 @@ impl Outcome {
             subject: subject(last, session),
             status,
             tone,
-            as_told,
+            reported_status,
             operation: last.id,
+            is_earlier_loss_pending: earlier.and_then(pending).is_some(),
             earlier_loss: earlier.map(|write| {
                 let what = if write.kind == OperationKind::Delete {
                     "the deletion".to_owned()
@@ -85,9 +90,18 @@ impl Outcome {
                 };
                 format!("{what} {}", pending(write).unwrap_or("is lost"))
             }),
-            duplicate: version.filter(|_| anomaly == Some(Anomaly::AppliedTwice)).map(|version| (last.file, version)),
+            duplicate: if anomaly == Some(Anomaly::AppliedTwice) {
+                version.map(|version| (last.file, version))
+            } else {
+                None
+            },
         })
     }
+}
+
+/// Whether a read found nothing because its file is lost. It then returned no old value that could be called stale.
+fn is_destroyed(read: &OperationView, view: &View) -> bool {
+    matches!(read.outcome, OutcomeView::Ok { content: None, .. }) && lost_files(view).contains(&read.file)
 }
 
 fn subject(operation: &OperationView, session: &Session) -> String {

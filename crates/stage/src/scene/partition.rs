@@ -10,7 +10,7 @@ use super::Client;
 pub struct Partition {
     /// The nodes behind the wall.
     pub side: Vec<NodeId>,
-    /// Those in front of it. A client without cut links is on neither side.
+    /// The nodes on the other side of the wall. A client without cut links is on neither side.
     pub others: Vec<NodeId>,
     /// The links that it cuts, including client links.
     pub links: Vec<(NodeId, NodeId)>,

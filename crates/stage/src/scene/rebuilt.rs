@@ -54,8 +54,10 @@ pub struct Shard {
 pub struct Rebuilt {
     pub name: String,
     pub reading: Reading,
-    /// Its numbers of data and parity shards.
-    pub code: (usize, usize),
+    /// The number of data shards.
+    pub data_shards: usize,
+    /// The number of parity shards.
+    pub parity_shards: usize,
     /// The client that reads, if it is cut off from some server and is not the only client.
     pub cut_reader: Option<ClientId>,
     /// The data shards, and then the parity shards.
@@ -117,7 +119,8 @@ impl Rebuilt {
             picture,
             name: name.to_owned(),
             reading,
-            code: (data, all.saturating_sub(data)),
+            data_shards: data,
+            parity_shards: all.saturating_sub(data),
             basis,
         })
     }
@@ -136,16 +139,17 @@ impl Rebuilt {
         if self.joined_from.is_some() && matches!(self.reading, Reading::Decoded { is_corrupt: true, .. }) {
             return "a corrupt shard was used".to_owned();
         }
-        if usable >= self.code.0 && self.reading == Reading::Unavailable {
+        if usable >= self.data_shards && self.reading == Reading::Unavailable {
             return "too few can be reached".to_owned();
         }
-        format!("{usable} of {} usable, {} needed", self.shards.len(), self.code.0)
+        format!("{usable} of {} usable, {} needed", self.shards.len(), self.data_shards)
     }
 
     /// What the code stores, beside the full copies that survive as many failures.
     #[must_use]
     pub fn cost(&self) -> String {
-        let (data, parity) = self.code;
+        let data = self.data_shards;
+        let parity = self.parity_shards;
         let hundredths = ((data + parity) * 100 + data / 2) / data.max(1);
         let factor = format!("{}.{:02}", hundredths / 100, hundredths % 100);
         let copies = match parity + 1 {

@@ -82,8 +82,8 @@ fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
         for stage in STAGES {
             let layout = Layout::new(&Input::of(scene, stage, &Adjustments::default()));
             let callouts = layout.callouts(scene, None, &layout.walls(scene));
-            let told = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
-            if told.count() > callouts.len() && scene.topology != Topology::Crowd {
+            let outcomes = scene.clients.iter().filter(|client| client.outcome.is_some() && scene.rebuilt.is_none());
+            if outcomes.count() > callouts.len() && scene.topology != Topology::Crowd {
                 faults.push(format!("{place} has no room for a result on {stage:?}"));
             }
             // The corners of a circle's box are empty.
@@ -227,7 +227,7 @@ fn a_bad_result_is_never_drawn_as_a_good_one_under_random_faults() {
     assert!(statuses.iter().any(|status| status == "stale read"));
 }
 
-fn told(slug: &str, variation: Option<usize>) -> Vec<String> {
+fn outcomes(slug: &str, variation: Option<usize>) -> Vec<String> {
     let scenario = std::sync::Arc::new(Scenario::by_slug(slug).unwrap().varied(variation).unwrap());
     let mut session = Session::new(&scenario, scenario.seed);
     session.advance(session.start() + scenario.until);
@@ -240,11 +240,21 @@ fn told(slug: &str, variation: Option<usize>) -> Vec<String> {
 }
 
 #[test]
+fn a_read_of_a_destroyed_file_is_not_called_stale() {
+    let plan = "[{ time = '0.5 s', wipe = 'S1' }, { time = '1 s', read = 'draft.txt' }]";
+    let scenario = std::sync::Arc::new(Scenario::by_slug("one-copy").unwrap().set("at", plan).unwrap());
+    let mut session = Session::new(&scenario, scenario.seed);
+    session.advance(session.start() + scenario.until);
+    let outcome = story(&session).clients.remove(0).outcome.unwrap();
+    assert_eq!([outcome.subject, outcome.status], ["no draft.txt", "file is lost"]);
+}
+
+#[test]
 fn each_anomaly_is_named_at_the_client_that_it_concerns() {
-    assert_eq!(told("split-brain", None), ["“12A: Bob” read ok “12A: Ann” is lost", "“12A: Bob” write ok"]);
-    assert_eq!(told("twice", None), ["+10 applied again"]);
-    assert_eq!(told("twice", Some(1)), ["+10 write ok"]);
-    assert_eq!(told("rot-unseen", None), ["“Pay $500” corrupt read"]);
+    assert_eq!(outcomes("split-brain", None), ["“12A: Bob” read ok “12A: Ann” is lost", "“12A: Bob” write ok"]);
+    assert_eq!(outcomes("twice", None), ["+10 applied again"]);
+    assert_eq!(outcomes("twice", Some(1)), ["+10 write ok"]);
+    assert_eq!(outcomes("rot-unseen", None), ["“Pay $500” corrupt read"]);
 }
 
 #[test]
@@ -312,7 +322,7 @@ fn a_partition_is_a_wall_without_cut_links_and_a_client_is_beside_its_server() {
     let scene = story(&at("stale-reads", 0));
     for stage in STAGES {
         let layout = Layout::new(&Input::of(&scene, stage, &Adjustments::default()));
-        let length = |server| layout.way(NodeId::Client(ClientId(2)), ServerId(server).into()).unwrap().length();
+        let length = |server| layout.route(NodeId::Client(ClientId(2)), ServerId(server).into()).unwrap().length();
         assert!(length(3) < length(1).min(length(2)), "{stage:?}");
     }
 }

@@ -15,7 +15,7 @@ const LABELLED_LIMIT: usize = 4;
 #[allow(missing_docs, reason = "the names say it")]
 pub struct Waiting {
     pub server: ServerId,
-    /// Whose acks are missing, as a sentence.
+    /// A sentence that names the servers whose acks are missing.
     pub text: String,
     pub queue: Option<Queue>,
 }
@@ -33,8 +33,10 @@ pub struct Queue {
 
 impl Waiting {
     pub(super) fn of(server: &ServerView, session: &Session, view: &View) -> Option<Self> {
-        let waiting =
-            server.waiting.as_ref().filter(|_| server.status == ServerStatus::Up && server.station.is_none())?;
+        if server.status != ServerStatus::Up || server.station.is_some() {
+            return None;
+        }
+        let waiting = server.waiting.as_ref()?;
         let needed = waiting.acks_needed.checked_sub(waiting.acks).filter(|needed| *needed > 0)?;
         let more = if waiting.acks > 0 { " more" } else { "" };
         let more = if needed == 1 { format!("one{more} ack") } else { format!("{needed}{more} acks") };

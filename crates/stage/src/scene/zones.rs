@@ -16,7 +16,7 @@ pub struct Zone {
 }
 
 impl Zone {
-    /// In the order of their first servers.
+    /// All zones, in the order of their first servers.
     pub(super) fn all(view: &View, is_crowd: bool) -> Vec<Self> {
         let mut zones: Vec<Self> = Vec::new();
         for id in view.servers.iter().map(|server| server.zone) {

@@ -11,17 +11,18 @@ use super::placed::data_box;
 use super::values;
 use crate::hue::hue_index;
 use crate::layout::{Edge, Node, Side, Style, number};
+use crate::logs::Votes;
 use crate::media::media_type;
 use crate::scene::{AppliedChange, Card, Chip};
 use crate::words::{safe_width, text_width};
 
 /// The width of a copy without its name, with the gap after it.
 const MINI_WIDTH: f64 = 30.0;
-/// With this much room for each, the copies on a line keep their names.
+/// The width per copy that a line needs to show the files' names.
 const NAMED_WIDTH: f64 = 60.0;
-/// With this much, they show their texts too.
+/// The width per copy that a line needs to show their texts too.
 const VALUE_WIDTH: f64 = 90.0;
-/// The bar of a box stands for so many of the newest updates.
+/// The number of recent updates that a box's lag bar covers.
 const BAR_UPDATES: u64 = 64;
 
 /// What a server of a ring shows instead of its copies.
@@ -30,7 +31,7 @@ pub(super) struct Member {
     /// Its role or its vote.
     pub(super) state: String,
     /// The votes that it has and needs, while it asks for them.
-    pub(super) votes: Option<(usize, usize)>,
+    pub(super) votes: Option<Votes>,
     pub(super) time_out: Option<Callback<ServerId>>,
     pub(super) button_side: Side,
     pub(super) edge: Option<Edge>,
@@ -156,8 +157,8 @@ fn circle(props: &Props, Member { state, votes, time_out, .. }: &Member) -> Html
             </svg>
             { name(&props.card) }
             <span class={classes!("role", votes.map(|_| "asking"))}>{ state.clone() }</span>
-            if let Some((votes, needed)) = votes { <span class="role">{ format!("{votes} of {needed}") }</span> }
-            if let Some(held) = held.filter(|_| props.node.style.is_roomy() || props.card.notes.is_empty()) {
+            if let Some(Votes { granted, needed }) = votes { <span class="role">{ format!("{granted} of {needed}") }</span> }
+            if (props.node.style.is_roomy() || props.card.notes.is_empty()) && let Some(held) = held {
                 { chip(props, held, Some(0.0)) }
             }
             if let Some(time_out) = time_out {
@@ -306,10 +307,11 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
         _ => version.clone(),
     };
     // A circle is a button of its own, and its chip is too small for another.
-    let open = open
-        .as_ref()
-        .filter(|_| chip.kind != "instance" && member.is_none())
-        .map(|open| open.reform(move |()| (server, file)));
+    let open = if chip.kind != "instance" && member.is_none() {
+        open.as_ref().map(|open| open.reform(move |()| (server, file)))
+    } else {
+        None
+    };
     let onkeydown = open.clone().map(|open| {
         move |event: KeyboardEvent| {
             if matches!(event.key().as_str(), "Enter" | " ") {
@@ -338,7 +340,7 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
                 _ => &chip.name,
             };
             let name = name.to_owned();
-            let name = text.filter(|_| member.is_some() || card.chips.len() + card.more == 1).unwrap_or(name);
+            let name = if member.is_some() || card.chips.len() + card.more == 1 { text.unwrap_or(name) } else { name };
             html! { <><span class="name" dir="auto">{ name }</span><i>{ chip.word().to_owned() }</i><b>{ version }</b></> }
         }
     };
@@ -348,7 +350,7 @@ fn chip(Props { card, member, open, .. }: &Props, chip: &Chip, width: Option<f64
             aria-label={(open.is_none() || width.is_none()).then(|| label.clone())} title={label}
             aria-description={open.as_ref().map(|_| "Opens this copy")} data-testid={format!("copy-{server}-{}", chip.name)}
             data-file={(chip.kind != "instance").then(|| chip.file.0.to_string())} data-health={if state.is_empty() { "fresh" } else { state }}>
-            if let Some(content) = chip.picture.clone().filter(|_| member.is_none()) { <Thumbnail {content} /> }
+            if member.is_none() && let Some(content) = chip.picture.clone() { <Thumbnail {content} /> }
             { inside }
         </div>
     }

@@ -45,9 +45,9 @@ fn directions(scene: &Scene, layout: &Layout) -> Html {
         let from = NodeId::Server(from.id);
         let to = NodeId::Server(to.id);
         scene.links.iter().find(|link| (link.from, link.to) == (from.min(to), from.max(to)) && !link.is_cut())?;
-        let way = layout.way(from, to)?;
-        let tip = way.at(0.75);
-        let behind = way.at(0.7);
+        let route = layout.route(from, to)?;
+        let tip = route.at(0.75);
+        let behind = route.at(0.7);
         let length = tip.distance(behind).max(0.1);
         let (x, y) = (6.0 * (behind.x - tip.x) / length, 6.0 * (behind.y - tip.y) / length);
         let wing = |side: f64| format!("{} {}", px(tip.x + 1.6 * x + side * y), px(tip.y + 1.6 * y - side * x));

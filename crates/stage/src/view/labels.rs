@@ -8,7 +8,7 @@ use replicarium_engine::sim::{FileId, NodeId, ServerId};
 use replicarium_engine::world::{MessageKind, MessageView, OperationKind, View};
 
 use crate::contents::LABEL_CHARACTERS;
-use crate::geometry::{Rect, Way};
+use crate::geometry::{Rect, Route};
 use crate::layout::Layout;
 use crate::painter::{Extent, Surface};
 use crate::scene::{Scene, Topology};
@@ -63,8 +63,8 @@ impl Surface for Labelled<'_> {
         Extent { width: self.layout.bounds.width, height: self.layout.bounds.height, scale: self.layout.scale }
     }
 
-    fn way(&self, from: NodeId, to: NodeId) -> Option<Way> {
-        self.layout.way(from, to)
+    fn route(&self, from: NodeId, to: NodeId) -> Option<Route> {
+        self.layout.route(from, to)
     }
 
     /// A label that overlaps a card by a little is still readable; the card covers the rest.
@@ -87,7 +87,7 @@ impl Surface for Labelled<'_> {
         let version = message.label.as_str();
         let protocol = self.scene.protocol;
         let is_short = matches!(self.scene.topology, Topology::Column | Topology::Row)
-            || self.way(message.from, message.to).is_some_and(|way| way.length() < text_width(&name) + 45.0);
+            || self.route(message.from, message.to).is_some_and(|route| route.length() < text_width(&name) + 45.0);
         let mut operations = self.view.operations.iter().rev();
         let client = if message.kind == MessageKind::Request { message.from } else { message.to };
         let operation = operations.find(|one| NodeId::Client(one.client) == client && Some(one.file) == message.file);
@@ -106,7 +106,7 @@ impl Surface for Labelled<'_> {
         if let Some(text) = payload.filter(|text| !is_short || !text.starts_with('“')) {
             return text.clone().into();
         }
-        if let Some(text) = self.text(message).filter(|_| !is_short) {
+        if !is_short && let Some(text) = self.text(message) {
             return format!("“{}”", shortened(text, LABEL_CHARACTERS)).into();
         }
         match message.kind {

@@ -78,7 +78,9 @@ impl Stage {
     /// Lays the scene out, if it needs another layout than before.
     pub fn prepare(&mut self, scene: &Scene, adjustments: &Adjustments) {
         let mut input = Input::of(scene, self.size, adjustments);
-        if let Some((earlier, _)) = self.layout.as_ref().filter(|_| self.hover.is_on_button()) {
+        if self.hover.is_on_button()
+            && let Some((earlier, _)) = self.layout.as_ref()
+        {
             input = input.with_hub_of(earlier);
         }
         if self.size.0.min(self.size.1) < 1.0 {
@@ -180,16 +182,19 @@ impl Stage {
     pub fn message_at<'a>(&self, traffic: Traffic<'a>, click: Point) -> Option<&'a MessageView> {
         let layout = self.layout()?;
         let distance = |message: &'a MessageView| {
-            let way = layout.way(message.from, message.to).filter(|_| message.lost.is_none())?;
+            if message.lost.is_some() {
+                return None;
+            }
+            let route = layout.route(message.from, message.to)?;
             // With reduced motion it rests on its link.
-            let from = |rests| Flight::of(message, &way, traffic.now, rests).at.distance(click);
+            let from = |rests| Flight::of(message, &route, traffic.now, rests).at.distance(click);
             Some((from(false).min(from(true) + REACH / 2.0), message))
         };
         let near = traffic.messages.iter().filter_map(distance).filter(|(distance, _)| *distance < REACH);
         near.min_by(|one, other| one.0.total_cmp(&other.0)).map(|(_, message)| message)
     }
 
-    /// The ways and labels of messages.
+    /// The routes and labels of messages.
     #[must_use]
     pub fn surface<'a>(&'a self, scene: &'a Scene, view: &'a View) -> Option<Labelled<'a>> {
         Some(Labelled::new(self.layout()?, scene, view, self.notes.borrow()))
@@ -213,7 +218,9 @@ impl Stage {
     pub fn paint(&mut self, scene: &Scene, view: &View, traffic: Traffic<'_>) {
         let (Some(canvas), Some((_, layout))) = (self.canvas.cast(), &self.layout) else { return };
         self.painter.paint(&canvas, &Labelled::new(layout, scene, view, self.notes.borrow()), traffic);
-        if let Some(room) = self.room.cast::<Element>().filter(|_| layout.logs.is_some()) {
+        if layout.logs.is_some()
+            && let Some(room) = self.room.cast::<Element>()
+        {
             ring::turn_timers(&room, scene, traffic.now);
         }
     }
@@ -228,7 +235,7 @@ fn card(card: &Card, scene: &Scene, layout: &Layout, controls: &Controls<'_>) ->
             edge: layout.edge_beside(node.rect),
             state: row.map_or_else(|| card.role.to_owned(), |row| row.state.clone()),
             votes: row.and_then(|row| row.votes),
-            time_out: controls.time_out.clone().filter(|_| row.is_some_and(|row| row.can_time_out)),
+            time_out: if row.is_some_and(|row| row.can_time_out) { controls.time_out.clone() } else { None },
             button_side: layout.button_side(node.id, scene),
         }
     });

@@ -1,4 +1,4 @@
-//! What each client was told, beside its box.
+//! Each client's last result, beside its box.
 
 use yew::prelude::*;
 
@@ -10,8 +10,8 @@ pub(super) fn draw(scene: &Scene, callouts: &[Callout]) -> Html {
     let draw = |callout: &Callout| {
         let client = scene.clients.iter().find(|client| client.id == callout.client)?;
         let outcome = client.outcome.as_ref()?;
-        let loss =
-            outcome.earlier_loss.as_ref().map(|loss| if loss.ends_with("is lost") { "has-loss" } else { "has-doomed" });
+        let class = if outcome.is_earlier_loss_pending { "has-doomed" } else { "has-loss" };
+        let loss = outcome.earlier_loss.is_some().then_some(class);
         let subject = match callout.subject {
             Subject::Wrapped => Some("wraps"),
             Subject::OneLine => None,

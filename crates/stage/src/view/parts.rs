@@ -32,10 +32,8 @@ pub(super) fn clients(scene: &Scene, layout: &Layout, callouts: &[Callout], cont
         .filter_map(|one| Some((one, layout.nodes.iter().find(|node| node.id == NodeId::Client(one.id))?)));
     let all = placed.map(|(client, node)| {
         // A result without a place of its own goes into the box.
-        let outcome = client
-            .outcome
-            .as_ref()
-            .filter(|_| layout.file_text.is_none() && callouts.iter().all(|callout| callout.client != client.id));
+        let has_own_place = layout.file_text.is_some() || callouts.iter().any(|callout| callout.client == client.id);
+        let outcome = if has_own_place { None } else { client.outcome.as_ref() };
         let note = client.is_cut_off.then(|| "cut off".to_owned()).or_else(|| outcome.map(|one| one.status.clone()));
         let is_wrong = outcome.is_some_and(|outcome| outcome.tone == "bad" || outcome.earlier_loss.is_some());
         let title = scene.names.get(client.id).map(str::to_owned);
@@ -101,7 +99,7 @@ pub(super) fn zones(scene: &Scene, layout: &Layout, controls: &Controls<'_>) -> 
 
 pub(super) fn links(scene: &Scene, layout: &Layout, marks: &[LinkMark<'_>], controls: &Controls<'_>) -> Html {
     let link = |link: &Link| {
-        let way = layout.way(link.from, link.to)?;
+        let route = layout.route(link.from, link.to)?;
         let part = Part::Link(link.from, link.to);
         let mark = marks.iter().find(|mark| mark.link == link).map(|LinkMark { at, word, .. }| {
             html! {
@@ -115,9 +113,10 @@ pub(super) fn links(scene: &Scene, layout: &Layout, marks: &[LinkMark<'_>], cont
         });
         let ends = format!("{}-{}", link.from, link.to);
         let has_client = [link.from, link.to].iter().any(|end| matches!(end, NodeId::Client(_)));
-        let handle = controls.menu(part).filter(|_| !has_client).map(|is_open| {
+        let menu = if has_client { None } else { controls.menu(part) };
+        let handle = menu.map(|is_open| {
             html! {
-                <path class="handle" d={way.path()} role="button" tabindex={if scene.links.len() > TAB_STOPS_LIMIT { "-1" } else { "0" }}
+                <path class="handle" d={route.path()} role="button" tabindex={if scene.links.len() > TAB_STOPS_LIMIT { "-1" } else { "0" }}
                     aria-label={scene.names.apply(description(link))} aria-haspopup="dialog" aria-expanded={is_open.to_string()}
                     data-target={part.slug()} data-testid={part.slug()} data-cut={link.is_cut().to_string()} />
             }
@@ -125,7 +124,7 @@ pub(super) fn links(scene: &Scene, layout: &Layout, marks: &[LinkMark<'_>], cont
         // WebKit doesn't repaint a path whose dashes change, so each state gets an element of its own.
         Some(html! {
             <g key={part.slug()}>
-                { for [html! { <path key={link.state} class={classes!("link", link.state)} d={way.path()} data-ends={ends} /> }] }
+                { for [html! { <path key={link.state} class={classes!("link", link.state)} d={route.path()} data-ends={ends} /> }] }
                 { mark.unwrap_or_default() }
                 { handle }
             </g>

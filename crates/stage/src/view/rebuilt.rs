@@ -13,7 +13,7 @@ use crate::scene::rebuilt::{Reading, Rebuilt};
 use crate::shard::shard_name;
 use crate::words::{safe_width, short_name};
 
-/// So much of a text is shown.
+/// The length of a text's preview.
 const PREVIEW_CHARACTERS: usize = 400;
 const TEXT_ENDINGS: [&str; 7] = ["txt", "md", "csv", "json", "log", "toml", "html"];
 
@@ -29,14 +29,15 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
         Reading::Absent => ("not stored", "empty"),
     };
     let content = if let Reading::Decoded { content, .. } = reading { Some(content) } else { None };
-    let reader = rebuilt.cut_reader.filter(|_| *reading == Reading::Unavailable);
+    let reader = if *reading == Reading::Unavailable { rebuilt.cut_reader } else { None };
     let state = reader.map_or_else(|| state.to_owned(), |client| format!("{state} to {}", names.label(client)));
     let width = file.width / number(rebuilt.shards.len());
-    let data = Rect { width: width * number(rebuilt.code.0), ..file };
+    let data = Rect { width: width * number(rebuilt.data_shards), ..file };
     let is_joined = class != "sliced";
     let has_failed = matches!(reading, Reading::Unavailable | Reading::Lost) || class == "failed";
-    let slices = (0_u8..).zip(&rebuilt.shards).filter(|_| *reading != Reading::Absent).map(|(index, shard)| {
-        let is_data = usize::from(index) < rebuilt.code.0;
+    let shards = if *reading == Reading::Absent { &[] } else { &rebuilt.shards[..] };
+    let slices = (0_u8..).zip(shards).map(|(index, shard)| {
+        let is_data = usize::from(index) < rebuilt.data_shards;
         let is_used = shard.server.is_some_and(|one| rebuilt.uses(one));
         let state = match (is_joined, is_data, is_used) {
             (true, true, false) => "rebuilt",
@@ -53,14 +54,14 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
         let place = Rect { x: file.x + width * f64::from(index), width, ..file };
         html! {
             <div class={format!("slice {kind}{}", if width < 60.0 { " thin" } else { "" })} data-state={state} data-box={data_box(place)} aria-hidden="true">
-                <span>{ shard_name(index, rebuilt.code.0) }</span><span>{ word }</span>
+                <span>{ shard_name(index, rebuilt.data_shards) }</span><span>{ word }</span>
             </div>
         }
     });
     html! {
         <>
             <div class={classes!("rebuilt", class)} data-testid="rebuilt" data-box={data_box(data)}>
-                if let Some(content) = rebuilt.picture.as_ref().filter(|_| *reading != Reading::Absent) {
+                if *reading != Reading::Absent && let Some(content) = rebuilt.picture.as_ref() {
                     <Preview name={name.clone()} content={content.clone()} />
                 }
             </div>
@@ -94,8 +95,8 @@ fn Preview(Props { name, content }: &Props) -> Html {
     let media_type = media_type(content.bytes()).or(is_svg.then_some("image/svg+xml"));
     let url = use_memo((content.clone(), media_type), |(content, media)| media.map(|media| address(content, media)));
     let broken = use_state(|| None::<Content>);
-    if let Some(src) =
-        url.as_ref().as_ref().filter(|_| broken.as_ref() != Some(content)).map(|url| String::from(&**url))
+    if broken.as_ref() != Some(content)
+        && let Some(src) = url.as_ref().as_ref().map(|url| String::from(&**url))
     {
         // An SVG that is opened in a tab of its own would run its scripts, so its address ends once it is drawn.
         let onload = {

@@ -63,7 +63,7 @@ fn ending(text: &str, width: f64) -> String {
     if cut == 0 { text.to_owned() } else { std::iter::once('…').chain(text.chars().skip(cut + 1)).collect() }
 }
 
-/// The same in words.
+/// A chip's values in words.
 pub(super) fn description(chip: &Chip) -> String {
     let parts = chip.values.iter().flat_map(|Value { text, timestamp, .. }| {
         [text.as_ref().map(|text| format!("“{text}”")), timestamp.as_ref().map(|at| format!("at {at}"))]

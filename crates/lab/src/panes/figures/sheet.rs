@@ -20,13 +20,10 @@ pub(crate) struct Section {
 }
 
 impl Section {
-    /// The section in a protocol's words, with the rows that apply to it; none if it doesn't apply at all.
+    /// The section in a protocol's words; none if it doesn't apply to the protocol.
     pub(crate) fn for_protocol(mut self, protocol: Description) -> Option<Self> {
-        match protocol.roles() {
-            None if ["lag", "failover"].contains(&self.slug) => return None,
-            // No coordinator suspects an elected leader.
-            Some(roles) if !roles.is_appointed => self.rows.retain(|row| row.label.slug != "from-suspicion"),
-            None | Some(_) => {}
+        if !protocol.has_leader() && ["lag", "failover"].contains(&self.slug) {
+            return None;
         }
         let labels = self.columns.iter_mut().chain(self.rows.iter_mut().map(|row| &mut row.label));
         for text in labels.flat_map(|label| [&mut label.text, &mut label.meaning]).chain([&mut self.note]) {
@@ -164,13 +161,14 @@ fn clients(metrics: &Metrics, has_files: bool) -> Section {
         row(term("ok", "Succeeded", "", mean::OK), &|operations| count(operations.ok)),
         row(term("refused", "Refused", "", mean::REFUSED), &|operations| count(operations.refused)),
         row(term("unknown", "Outcome unknown", "", mean::UNKNOWN), &|operations| count(operations.unknown)),
+        row(term("waiting", "Still waiting", "", mean::WAITING), &|operations| count(operations.pending())),
         row(term("throughput", "Throughput", "per s", mean::THROUGHPUT), &|operations| {
             Cell::Value(hundredths(operations.per_second_hundredths))
         }),
         latency("latency-p50", "Latency p50", mean::LATENCY_P50, |operations| operations.latency.median),
         latency("latency-p90", "Latency p90", mean::LATENCY_P90, |operations| operations.latency.p90),
         latency("latency-p99", "Latency p99", mean::LATENCY_P99, |operations| operations.latency.p99),
-        latency("latency-max", "Latency max", mean::LATENCY_LIMIT, |operations| operations.latency.most),
+        latency("latency-max", "Latency max", mean::LATENCY_LONGEST, |operations| operations.latency.most),
         row(term("gap", "Longest gap", "ms", mean::GAP), &gap),
     ];
     Section {
@@ -194,16 +192,15 @@ fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
             arrived
                 .map(pick)
                 .max()
-                .map_or(Cell::Missing("no update has reached it yet"), |span| Cell::Value(milliseconds(span)))
+                .map_or(Cell::Missing("no update has been timed yet"), |span| Cell::Value(milliseconds(span)))
         };
         let updates = |count: Option<u64>| {
-            count.map_or(Cell::Missing("no update has been logged yet"), |count| Cell::Value(count.to_string()))
+            count.map_or(Cell::Missing("no update has been logged for it"), |count| Cell::Value(count.to_string()))
         };
         Row {
             label: name(&format!("lag-{server}"), &server.to_string()),
             cells: vec![
                 updates(of_server().map(|lag| lag.updates_behind).reduce(|one, other| one + other)),
-                updates(of_server().map(|lag| lag.most_updates_behind).max()),
                 longest(|lag| lag.time.median),
                 longest(|lag| lag.time.p99),
                 longest(|lag| lag.time.most),
@@ -215,7 +212,7 @@ fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
     } else if lags.is_empty() {
         "No updates yet. Write a file."
     } else {
-        "Measured in updates and in ms."
+        "Updates behind, and ms to its disk."
     };
     Section {
         slug: "lag",
@@ -223,10 +220,9 @@ fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
         note: note.to_owned(),
         columns: vec![
             term("lag-now", "now", "", mean::LAG_NOW),
-            term("lag-most", "peak", "", mean::LAG_MOST),
             term("lag-p50", "p50", "", mean::LAG_P50),
             term("lag-p99", "p99", "", mean::LAG_P99),
-            term("lag-max", "max", "", mean::LAG_LIMIT),
+            term("lag-max", "max", "", mean::LAG_LONGEST),
         ],
         rows: servers.iter().map(row).collect(),
     }
@@ -235,13 +231,9 @@ fn lag(lags: &[ReplicaLag], replicas: &[ServerId]) -> Section {
 fn failover(metrics: &Metrics) -> Section {
     let last = metrics.failovers.last();
     let longest = metrics.failovers.iter().max_by_key(|failover| failover.until_primary());
-    let row = |label: Label, pick: fn(&FailoverTimes) -> Option<Span>| {
-        let cell = |failover: Option<&FailoverTimes>| match failover.map(pick) {
-            None => Cell::Missing("no failover yet"),
-            Some(None) => Cell::Missing("no write has been acknowledged since"),
-            Some(Some(span)) => Cell::Value(milliseconds(span)),
-        };
-        Row { label, cells: vec![cell(last), cell(longest)] }
+    let cell = |failover: Option<&FailoverTimes>| match failover {
+        None => Cell::Missing("no failover yet"),
+        Some(failover) => Cell::Value(milliseconds(failover.until_primary())),
     };
     let note = match metrics.failover_count {
         0 => "No failovers yet. Kill the primary to see one.".to_owned(),
@@ -253,18 +245,10 @@ fn failover(metrics: &Metrics) -> Section {
         title: "Failover".to_owned(),
         note,
         columns: vec![name("failover-last", "Last"), name("failover-longest", "Longest")],
-        rows: vec![
-            row(term("until-primary", "New primary", "ms", mean::UNTIL_PRIMARY), |failover| {
-                Some(failover.until_primary())
-            }),
-            row(term("from-suspicion", "Since suspicion", "ms", mean::FROM_SUSPICION), |failover| {
-                Some(failover.from_suspicion())
-            }),
-            row(
-                term("until-acknowledged", "First ack", "ms", mean::UNTIL_ACKNOWLEDGED),
-                FailoverTimes::until_acknowledged,
-            ),
-        ],
+        rows: vec![Row {
+            label: term("until-primary", "New primary", "ms", mean::UNTIL_PRIMARY),
+            cells: vec![cell(last), cell(longest)],
+        }],
     }
 }
 
@@ -275,19 +259,22 @@ fn repair(metrics: &Metrics) -> Section {
         } else {
             Cell::Value(milliseconds(repairs.time.most))
         };
-        Row { label, cells: vec![count(repairs.started), longest] }
+        Row { label, cells: vec![Cell::Value(format!("{} of {}", repairs.time.count, repairs.started)), longest] }
     };
-    let begun = metrics.repairs.started + metrics.rot_repairs.started;
-    let note =
-        if begun == 0 { "No repairs yet." } else { "How many repairs started, and how long the longest one took." };
+    let started = metrics.repairs.started + metrics.rot_repairs.started;
+    let note = if started == 0 {
+        "No repairs measured yet."
+    } else {
+        "How many repairs finished, and how long the longest one took."
+    };
     Section {
         slug: "repair",
         title: "Repair".to_owned(),
         note: note.to_owned(),
-        columns: vec![name("repair-begun", "Started"), Label { unit: "ms", ..name("repair-longest", "Longest") }],
+        columns: vec![name("repair-finished", "Finished"), Label { unit: "ms", ..name("repair-longest", "Longest") }],
         rows: vec![
-            row(term("copies-anew", "Recreated", "", mean::COPIES_ANEW), &metrics.repairs),
-            row(term("copies-corrupt", "Corrupt", "", mean::COPIES_CORRUPT), &metrics.rot_repairs),
+            row(term("rebuilds", "Rebuilds", "", mean::REBUILDS), &metrics.repairs),
+            row(term("copies-corrupt", "Bit rot", "", mean::ROT_REPAIRS), &metrics.rot_repairs),
         ],
     }
 }
@@ -295,9 +282,6 @@ fn repair(metrics: &Metrics) -> Section {
 fn cost(metrics: &Metrics, has_files: bool) -> Section {
     let row = |label: Label, cell: Cell| Row { label, cells: vec![cell] };
     let size = |bytes: u64| Cell::Value(labels::size(bytes));
-    let amplification = metrics
-        .write_amplification_hundredths
-        .map_or(Cell::Missing("no client data has been logged yet"), |value| Cell::Value(hundredths(value)));
     let mut rows = vec![
         row(term("messages-sent", "Messages sent", "", mean::MESSAGES_SENT), count(metrics.messages_sent)),
         row(term("messages-lost", "Messages lost", "", mean::MESSAGES_LOST), count(metrics.messages_lost)),
@@ -307,7 +291,6 @@ fn cost(metrics: &Metrics, has_files: bool) -> Section {
         rows.extend([
             row(term("bytes-written", "Written to disks", "", mean::BYTES_WRITTEN), size(metrics.written_bytes)),
             row(term("bytes-stored", "Stored on disks", "", mean::BYTES_STORED), size(metrics.stored_bytes)),
-            row(term("amplification", "Write amplification", "×", mean::AMPLIFICATION), amplification),
         ]);
     }
     Section {
@@ -365,7 +348,7 @@ mod tests {
             sections.iter().flat_map(|section| &section.columns).map(|one| one.text.as_str()).collect();
         assert_eq!(headings, ["Calls"]);
         let rows = sections.iter().flat_map(|section| &section.rows);
-        let of_files = ["stale", "corrupt", "bytes-written", "bytes-stored", "amplification"];
+        let of_files = ["stale", "corrupt", "bytes-written", "bytes-stored"];
         assert!(rows.clone().count() > 8 && !rows.clone().any(|row| of_files.contains(&row.label.slug.as_str())));
     }
 

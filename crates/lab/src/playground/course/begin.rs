@@ -10,7 +10,7 @@ use replicarium_session::{Branches, Opening, Session};
 
 use super::show_from_the_top;
 use crate::act::{Act, Tab};
-use crate::browser::{dom, outlet};
+use crate::browser::{dom, embedding};
 use crate::course::assignment;
 use crate::course::state::{CourseState, Opened};
 use crate::labels::{self, Shared};
@@ -70,9 +70,9 @@ impl Playground {
         course.deciding = Deciding::default();
         course.opened = Some(opened);
         course.workshop = None;
-        if self.parked.is_none() {
+        if self.suspended.is_none() {
             self.save_now();
-            self.parked = Some(std::mem::replace(&mut self.runs, Branches::new(session, "your attempt")));
+            self.suspended = Some(std::mem::replace(&mut self.runs, Branches::new(session, "your attempt")));
         } else {
             self.runs = Branches::new(session, "your attempt");
         }
@@ -81,7 +81,7 @@ impl Playground {
             self.runs.apply(command).ok();
         }
         self.hand_over();
-        self.surveys = crate::playground::Surveys::default();
+        self.summaries = crate::playground::BranchSummaries::default();
         self.close_overlays();
         self.tab = Tab::Ledger;
         self.reset_views();
@@ -95,7 +95,7 @@ impl Playground {
         self.save_course();
         self.decide_further();
         self.grade_again();
-        outlet::emit("replicarium-opened", &id);
+        embedding::emit("replicarium-opened", &id);
         self.announce_text(&labels::sentence(&title));
         dom::focus_later("[data-testid='exercise'] h1".to_owned());
         show_from_the_top();

@@ -6,7 +6,7 @@ use replicarium_report::GradeReport;
 use serde::Serialize;
 
 use crate::act::Act;
-use crate::browser::{dom, files, outlet};
+use crate::browser::{dom, embedding, files};
 use crate::course::progress::Best;
 use crate::course::state::CourseState;
 use crate::course::{CourseAct, assignment, progress_store};
@@ -30,7 +30,7 @@ pub(super) struct SubmissionResult {
 impl SubmissionResult {
     pub(super) fn emit(&self) {
         if let Ok(text) = serde_json::to_string(self) {
-            outlet::emit("replicarium-result", &text);
+            embedding::emit("replicarium-result", &text);
         }
     }
 }
@@ -153,9 +153,10 @@ impl Playground {
         opened.graded = None;
         opened.done |= grade.passed;
         let is_best = !opened.exercise.kind.is_of_questions()
-            && (opened.right.1 != grade.maximum || opened.right.0 < grade.score);
+            && (opened.score.maximum != grade.maximum || opened.score.points < grade.score);
         if (is_lesson || is_best) && is_new {
-            opened.right = (grade.score, grade.maximum);
+            opened.score.points = grade.score;
+            opened.score.maximum = grade.maximum;
         }
         opened.grade = Some(Shared::new(grade));
         opened.counterexamples = Shared::new(counterexamples);
@@ -170,7 +171,7 @@ impl Playground {
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {
             self.announce_text(&message);
-            // The explanation of a wrong answer stands above the grade.
+            // The explanation of a wrong answer is above the grade.
             let is_wrong = self.opened().is_some_and(|opened| opened.verdicts.values().any(|one| !one.is_right));
             dom::focus_and_scroll_later(if is_wrong { ".judged.wrong" } else { "[data-testid='grade'] h2" });
         } else if is_lesson && counting.is_practice && progress_store::is_held() {

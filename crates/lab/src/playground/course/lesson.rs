@@ -81,7 +81,10 @@ impl Playground {
         let mut is_locked = false;
         self.with_opened(|opened| is_locked = opened.lock(question));
         self.decide_further();
-        let Some(opened) = self.opened().filter(|_| is_locked) else { return };
+        if !is_locked {
+            return;
+        }
+        let Some(opened) = self.opened() else { return };
         let step = opened.step;
         let is_answered = opened.is_answered();
         match step {

@@ -6,7 +6,7 @@ use crate::act::Act;
 use crate::browser::{dom, history};
 use crate::course::{Place, address, addressed, lab_address};
 use crate::labels::Shared;
-use crate::playground::{Playground, Surveys};
+use crate::playground::{BranchSummaries, Playground};
 
 impl Playground {
     /// Gives the run to the simple view, unless the student works in the lab.
@@ -20,10 +20,10 @@ impl Playground {
     pub(super) fn take_attempt(&mut self, session: Session) {
         if self.course.as_ref().is_some_and(|course| course.simple.is_some()) {
             self.runs = Branches::new(session, "your attempt");
-            self.surveys = Surveys::default();
+            self.summaries = BranchSummaries::default();
             self.close_overlays();
             self.reset_views();
-            self.unspoken.clear();
+            self.pending_announcements.clear();
             self.save_course();
         }
     }

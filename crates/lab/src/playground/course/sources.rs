@@ -4,6 +4,7 @@ use replicarium_course::{Course, CourseSubmission};
 
 use super::begin::InitialState;
 use crate::act::Act;
+use crate::act::load_error::LoadError;
 use crate::browser::{dom, files};
 use crate::course::source::{Source, with_built_in};
 use crate::course::state::CourseState;
@@ -44,11 +45,13 @@ impl Playground {
         });
     }
 
-    pub(super) fn map_loaded(&mut self, (source, result): (Source, Result<Course, String>)) {
+    pub(super) fn map_loaded(&mut self, (source, result): (Source, Result<Course, LoadError>)) {
         self.with_course(|course| match result {
             _ if course.source != source => {}
             Ok(map) => course.map = Some(Shared::new(map)),
-            Err(error) => course.failed = Some(format!("The course can't be opened: {error}.")),
+            Err(failure) => {
+                course.failed = Some(failure.map_message(|error| format!("The course can't be opened: {error}.")));
+            }
         });
         if self.course.as_ref().is_some_and(|course| course.opened.is_none() && course.awaited.is_none()) {
             dom::focus_later(super::MAP_HEADING.to_owned());

@@ -3,28 +3,29 @@
 use replicarium_course::{Exercise, revision_name};
 
 use super::begin::InitialState;
-use crate::browser::{dom, outlet};
+use crate::act::load_error::LoadError;
+use crate::browser::{dom, embedding};
 use crate::course::assignment;
 use crate::playground::Playground;
 
 impl Playground {
-    pub(super) fn text_loaded(&mut self, id: &str, result: Result<String, String>) {
+    pub(super) fn text_loaded(&mut self, id: &str, result: Result<String, LoadError>) {
         let Some(course) = self.course.as_mut().filter(|course| course.awaited.as_deref() == Some(id)) else { return };
         let submitted = course.submitted.take().filter(|submission| submission.exercise == id);
         let is_revision = std::mem::take(&mut course.awaits_revision);
-        let result = result.map_err(|error| match &submitted {
-            Some(submission) if is_revision => {
+        let result = result.map_err(|failure| match &submitted {
+            Some(submission) if is_revision => failure.map_message(|error| {
                 format!("the submission was made for revision {}, and {error}", submission.revision)
-            }
-            _ => error,
+            }),
+            _ => failure,
         });
-        let read =
-            result.and_then(|text| Exercise::parse(&format!("{id}.toml"), &text).map_err(|error| error.to_string()));
+        let read = result.and_then(|text| Exercise::parse(&format!("{id}.toml"), &text).map_err(LoadError::from));
         let typed = course.progress.student.as_deref();
         match (&read, &submitted) {
             (Ok(exercise), Some(submission)) if submission.revision < exercise.revision && !is_revision => {
                 let name = revision_name(id, submission.revision);
-                (course.submitted, course.awaits_revision) = (submitted, true);
+                course.submitted = submitted;
+                course.awaits_revision = true;
                 return self.fetch_text(id.to_owned(), name);
             }
             (Ok(exercise), None) if exercise.is_workshop_task() => {
@@ -42,17 +43,17 @@ impl Playground {
                 Some(submission) => submission.check_belongs("the submission", &exercise).map(|()| submission.seed),
                 None => Ok(assignment::seed(&exercise, typed, course.progress.kept.get(id))),
             };
-            seed.and_then(|seed| exercise.drawn(seed)).map_err(|error| error.to_string())
+            seed.and_then(|seed| exercise.drawn(seed)).map_err(LoadError::from)
         });
         match drawn {
             Ok(exercise) => {
                 course.failed = None;
                 self.begin_exercise(exercise, submitted.map_or(InitialState::Saved, InitialState::Submitted));
             }
-            Err(error) => {
-                let message = format!("This exercise can't be opened: {error}.");
-                outlet::emit("replicarium-failed", &message);
-                course.failed = Some(message);
+            Err(failure) => {
+                let failure = failure.map_message(|error| format!("This exercise can't be opened: {error}."));
+                embedding::emit("replicarium-failed", &failure.message);
+                course.failed = Some(failure);
                 self.close_exercise();
             }
         }

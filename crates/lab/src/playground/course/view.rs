@@ -39,9 +39,10 @@ impl Playground {
         if let Some(task) = &course.workshop {
             let best = course.progress.kept.get(&task.id).and_then(|kept| kept.best.clone());
             let notices: Html = origin(course).into_iter().chain(unreadable::draw(course, act)).collect();
+            let position = course.map.as_ref().and_then(|map| steps::position_label(map, &task.id));
             return Some(html! {
-                <WorkshopTask key={task.id.clone()} exercise={task.clone()} {best} name={course.progress.name.clone()}
-                    onward={course.onward().cloned()} {notices} act={act.clone()} />
+                <WorkshopTask key={task.id.clone()} {position} exercise={task.clone()} {best} name={course.progress.name.clone()}
+                    next_exercise={course.next_exercise().cloned()} {notices} act={act.clone()} />
             });
         }
         Some(html! {
@@ -59,7 +60,7 @@ impl Playground {
                 }
                 <div key="waiting" class="waiting">{ self.waiting() }</div>
                 <div key="toasts" class="toasts course-toasts">{ self.toast() }</div>
-                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
+                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.announcement }</div>
                 <div key="dialogs">{ if self.dialog == Some(Dialog::Help) { dialogs::help::draw(None, act) } else { Html::default() } }</div>
             </div>
         })
@@ -74,7 +75,7 @@ impl Playground {
             <>
                 { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, course.simple.is_none(), &self.act) }
                 { for origin(course) }
-                { for assignment::notice(course.progress.student.as_deref().filter(|_| opened.submitted.is_none()), &self.act) }
+                { for assignment::notice(if opened.submitted.is_none() { course.progress.student.as_deref() } else { None }, &self.act) }
                 { for unreadable::draw(course, &self.act) }
             </>
         }
@@ -84,20 +85,20 @@ impl Playground {
     pub(in crate::playground) fn view_simple(&self) -> Option<Html> {
         let course = self.course.as_ref()?;
         let (opened, attempt) = course.opened.as_ref().zip(course.simple.as_ref())?;
-        let onward = course.onward().cloned();
+        let next_exercise = course.next_exercise().cloned();
         let measurements = course.measurements;
         let act = self.act.clone();
         let exercise = if opened.exercise.is_challenge() {
             names::set(attempt.names());
             html! {
-                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.progress.name.clone()} {onward}
+                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.progress.name.clone()} {next_exercise}
                     history={self.view_asked_history()} {measurements} {act} />
             }
         } else {
-            let related = Related::of_lesson(&opened.exercise.id).filter(|_| course.source == Source::BuiltIn);
-            let is_next = |id: &str| onward.as_ref().is_some_and(|entry| entry.id == id);
+            let related = if course.source == Source::BuiltIn { Related::of_lesson(&opened.exercise.id) } else { None };
+            let is_next = |id: &str| next_exercise.as_ref().is_some_and(|entry| entry.id == id);
             let challenge = opened.exercise.challenge.clone().filter(|id| course.offers(id) && !is_next(id));
-            html! { <Lesson key="lesson" opened={opened.clone()} name={course.progress.name.clone()} {challenge} {onward} {related} {measurements} {act} /> }
+            html! { <Lesson key="lesson" opened={opened.clone()} name={course.progress.name.clone()} {challenge} {next_exercise} {related} {measurements} {act} /> }
         };
         Some(html! {
             <div class="page on-lesson">
@@ -105,7 +106,7 @@ impl Playground {
                 { exercise }
                 <div key="waiting" class="waiting">{ self.waiting() }</div>
                 <div key="toasts" class="toasts course-toasts">{ self.toast() }</div>
-                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.spoken }</div>
+                <div key="spoken" class="visually-hidden" aria-live="polite" data-testid="spoken">{ &self.announcement }</div>
             </div>
         })
     }

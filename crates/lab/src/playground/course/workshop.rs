@@ -4,7 +4,7 @@ use replicarium_course::{Exercise, Submission};
 use replicarium_report::GradeReport;
 
 use super::grading::SubmissionResult;
-use crate::browser::{dom, outlet};
+use crate::browser::{dom, embedding};
 use crate::course::progress::Best;
 use crate::course::state::Step;
 use crate::course::workshop::Checked;
@@ -25,7 +25,7 @@ impl Playground {
             course.workshop = Some(Shared::new(exercise));
             course.store();
         });
-        outlet::emit("replicarium-opened", &id);
+        embedding::emit("replicarium-opened", &id);
         dom::focus_later("[data-testid='workshop']".to_owned());
     }
 

@@ -1,9 +1,9 @@
 //! The settings of the real database that a scenario names.
 
-use replicarium_scenario::Scenario;
+use replicarium_scenario::{Scenario, toml_string};
 use replicarium_systems::{Configuration, Support, System};
 
-use super::{Choice, Live, Look, Section, Setting};
+use super::{Choice, Live, Section, Setting, Widget};
 
 const PRESET_TABLES: [&str; 4] = ["protocol.", "policy.", "cluster.", "backups["];
 const PRESET_CLIENT_FIELDS: [&str; 4] = ["].time_out", "].attempt_time_out", "].attempts", "].idempotency_key"];
@@ -45,8 +45,8 @@ fn control(setting: &replicarium_systems::Setting, configuration: &Configuration
     Setting {
         key: format!("system.{}", setting.name),
         label: setting.name.to_owned(),
-        says: setting.about.to_owned(),
-        look: Look::List,
+        help: setting.about.to_owned(),
+        widget: Widget::List,
         live: Live::Beginning,
         brief: "",
         choices: setting.choices.iter().copied().chain(unlisted).map(choice).collect(),
@@ -55,7 +55,7 @@ fn control(setting: &replicarium_systems::Setting, configuration: &Configuration
 }
 
 fn choice(text: &str) -> Choice {
-    let value = format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""));
+    let value = toml_string(text);
     Choice { value, label: if text.is_empty() { "(empty)" } else { text }.to_owned() }
 }
 

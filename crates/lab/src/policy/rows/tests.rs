@@ -46,6 +46,7 @@ const WITHOUT: &[(&str, &str)] = &[
     ("policy.sync_replicas", "only scenario files set it"),
     ("policy.keep_min_in_sync", "only scenario files set it"),
     ("policy.notice_disconnects", "only scenario files set it"),
+    ("policy.suspicion_quorum", "only scenario files set it"),
     ("chaos.from", "the panel beside the stage lets chaos loose and stops it"),
     ("chaos.until", "the panel beside the stage lets chaos loose and stops it"),
     ("chaos.seed", "the page has a field for the run's own seed"),
@@ -64,13 +65,13 @@ fn walk(schema: &Json, part: &Json, key: &str, found: &mut BTreeSet<String>) {
     };
     let is_table =
         ["Cluster", "Network", "Disk", "Protocol", "Policy", "Client", "Workload", "Chaos"].contains(&name.as_str());
-    match table["properties"].as_object().filter(|_| is_table) {
-        Some(properties) => {
+    match table["properties"].as_object() {
+        Some(properties) if is_table => {
             for (field, part) in properties {
                 walk(schema, part, &format!("{key}.{field}"), found);
             }
         }
-        None => {
+        _ => {
             found.insert(key.to_owned());
         }
     }
@@ -103,7 +104,7 @@ fn every_setting_has_a_control() {
 fn every_choice_is_one_that_a_scenario_can_have() {
     let scenario = Scenario::by_slug("stormy-weather").unwrap();
     for setting in sections(&scenario.settings, scenario).into_iter().flat_map(|section| section.settings) {
-        assert!(!setting.says.is_empty() && !setting.label.is_empty(), "{}", setting.key);
+        assert!(!setting.help.is_empty() && !setting.label.is_empty(), "{}", setting.key);
         for choice in &setting.choices {
             // Some choices are valid only in combination with others, so skip those that are rejected.
             let Ok(changed) = scenario.set(&setting.key, &choice.value) else { continue };
@@ -145,4 +146,12 @@ fn the_membership_rule_is_shown_only_for_raft_and_after_its_other_switches() {
     for slug in ["three-copies", "chain", "quorum-overlap", "erasure-any-two"] {
         assert_eq!(previous_key(slug), None, "{slug}");
     }
+}
+
+#[test]
+fn a_single_copy_is_offered_once() {
+    let setting = copies("files[1].copies", Placement::OneServer(replicarium_engine::sim::ServerId(2)));
+    let labels: Vec<&str> = setting.choices.iter().map(|choice| choice.label.as_str()).collect();
+    assert_eq!(labels, ["one on every server", "1, on S2", "2", "3", "4", "5"]);
+    assert_eq!(setting.choices[1].value, setting.now);
 }

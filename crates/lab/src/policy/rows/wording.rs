@@ -27,7 +27,7 @@ pub(super) fn adapt(sections: &mut Vec<Section>, settings: &WorldSettings) {
             |setting: &&mut Setting| !["protocol.", "files["].iter().any(|own| setting.key.starts_with(own));
         for setting in section.settings.iter_mut().filter(is_general) {
             setting.label = labels::reword(&setting.label, protocol);
-            setting.says = labels::reword(&setting.says, protocol);
+            setting.help = labels::reword(&setting.help, protocol);
             if setting.key.ends_with(".read_from") {
                 adapt_read_from(setting, protocol);
             }
@@ -40,13 +40,13 @@ pub(super) fn adapt(sections: &mut Vec<Section>, settings: &WorldSettings) {
 fn adapt_read_from(setting: &mut Setting, protocol: Description) {
     let default = match protocol.roles() {
         Some(_) if protocol.layout() == Layout::Line => {
-            "The tail has every acknowledged write. Another server may be closer.".clone_into(&mut setting.says);
+            "The tail has every acknowledged write. Another server may be closer.".clone_into(&mut setting.help);
             "tail"
         }
         Some(roles) => roles.leader,
         None => {
             "The server that the client asks first. It collects the replies of the others."
-                .clone_into(&mut setting.says);
+                .clone_into(&mut setting.help);
             "default"
         }
     };

@@ -2,7 +2,7 @@
 
 use replicarium_engine::replication::offered::{COUNTS, SWITCH, TIMES};
 
-use super::{Live, Look, Row, row};
+use super::{Live, Row, Widget, row};
 
 const RATES: &[(&str, &str)] = &[
     ("0", "none"),
@@ -31,7 +31,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].workload.rate",
         "Operations",
-        Look::Steps,
+        Widget::Steps,
         Live::Workload,
         RATES,
         "A heavier load fills the queues, which exposes bottlenecks.",
@@ -39,7 +39,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].workload.read_percent",
         "Share of reads",
-        Look::Steps,
+        Widget::Steps,
         Live::Workload,
         SHARES,
         "A read changes nothing on disk, so it is usually cheaper than a write.",
@@ -47,7 +47,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].workload.files",
         "Number of files",
-        Look::Steps,
+        Widget::Steps,
         Live::Beginning,
         COUNTS,
         "With few files, each gets many versions. With many, there is more to store and copy.",
@@ -55,7 +55,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].workload.size",
         "Write size",
-        Look::Steps,
+        Widget::Steps,
         Live::Beginning,
         SIZES,
         "Large writes are limited by network and disk bandwidth. Small writes are limited by the round-trip time.",
@@ -63,7 +63,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].workload.arrivals",
         "Arrivals",
-        Look::Segments,
+        Widget::Segments,
         Live::Beginning,
         &[("\"poisson\"", "random"), ("\"steady\"", "steady")],
         "Random arrivals are more realistic. Some requests arrive in bursts and have to queue.",
@@ -71,7 +71,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].read_from",
         "Read from",
-        Look::Segments,
+        Widget::Segments,
         Live::Beginning,
         &[("\"primary\"", "primary"), ("\"nearest\"", "nearest"), ("\"any\"", "any")],
         "The primary has every acknowledged write. A replica may be closer, but it can be stale.",
@@ -79,7 +79,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].attempts",
         "Attempts per write",
-        Look::Steps,
+        Widget::Steps,
         Live::Beginning,
         &[("1", "once"), ("2", "2 times"), ("3", "3 times"), ("5", "5 times")],
         "A retry recovers from a lost message, but without an idempotency key the write may be applied twice.",
@@ -87,7 +87,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].idempotency_key",
         "Idempotency key",
-        Look::Switch,
+        Widget::Switch,
         Live::Beginning,
         SWITCH,
         "The key lets a server recognize a write that it has already applied. The server has to remember the keys.",
@@ -95,7 +95,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].copies",
         "Copies per file",
-        Look::List,
+        Widget::List,
         Live::Beginning,
         COPIES,
         "More copies survive more failures, but every write has to reach all of them.",
@@ -103,7 +103,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].attempt_time_out",
         "Retry after",
-        Look::Steps,
+        Widget::Steps,
         Live::Beginning,
         TIMES,
         "A quick retry recovers sooner from a lost request. If it is too quick, servers do the same work twice.",
@@ -111,7 +111,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
     row(
         "clients[#].time_out",
         "Request timeout",
-        Look::Steps,
+        Widget::Steps,
         Live::Beginning,
         TIMES,
         "With a longer timeout, the client learns the outcome more often but waits longer for it.",
@@ -121,7 +121,7 @@ pub(in crate::policy) const CLIENT: &[Row] = &[
 pub(in crate::policy) const FILE: Row = row(
     "files[#].copies",
     "",
-    Look::List,
+    Widget::List,
     Live::Beginning,
     COPIES,
     "More copies survive more failures, but every write has to reach all of them.",

@@ -150,7 +150,7 @@ fn check_advice(session: &Session) -> Result<(), String> {
         }
         check_page(&visitor).map_err(|error| format!("after {followed:?}, {error}"))?;
         let Some(Step::Give(command)) = advice.offer.map(|offer| offer.step) else { break };
-        if !advice.is_cure {
+        if !advice.is_remedy {
             break;
         }
         visitor.0.take_over(Action::Give(command.clone())).map_err(|error| format!("{}: {error}", advice.text))?;

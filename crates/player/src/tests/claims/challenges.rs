@@ -17,9 +17,11 @@ const COMMANDS: usize = 10;
 fn design(exercise: &Exercise, random: &mut Random) -> Vec<Override> {
     let all = exercise.solutions.iter().chain(&exercise.wrong).flat_map(|trial| &trial.overrides);
     let mut chosen: Vec<Override> = Vec::new();
-    for setting in all.filter(|_| random.pick(&[true, false, false])) {
-        chosen.retain(|other| other.key != setting.key);
-        chosen.push(setting.clone());
+    for setting in all {
+        if random.pick(&[true, false, false]) {
+            chosen.retain(|other| other.key != setting.key);
+            chosen.push(setting.clone());
+        }
     }
     if exercise.varied(&chosen).is_ok() { chosen } else { Vec::new() }
 }

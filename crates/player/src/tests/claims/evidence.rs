@@ -107,7 +107,7 @@ impl<'a> Log<'a> {
             EventKind::ServerRestarted { server, .. } | EventKind::DiskWiped { server } if server == id => Some(None),
             _ => None,
         };
-        self.kinds().rev().find_map(change).flatten().filter(|_| self.is_up(id))
+        if self.is_up(id) { self.kinds().rev().find_map(change).flatten() } else { None }
     }
 
     /// The sender and the cargo of each message that a node received.
@@ -178,7 +178,7 @@ pub(super) fn experiment(world: &World) -> World {
     world
 }
 
-/// The same, some time after everything that can be repaired has been.
+/// A copy of the world, some time after every repairable fault was repaired.
 pub(super) fn recovered(world: &World) -> World {
     let mut world = experiment(world);
     // What is in flight to a stopped server is lost, unless that server is restarted at this very moment.
@@ -200,7 +200,7 @@ pub(super) fn recovered(world: &World) -> World {
     world
 }
 
-/// What a read returns within so many milliseconds, with its siblings; none if it fails.
+/// The result of a read, with its siblings. Returns `None` if it fails or takes too long.
 pub(super) fn read(
     world: &mut World,
     file: FileId,

@@ -126,9 +126,12 @@ impl Judge<'_> {
         let is_split = self.world.description(group).splits_files();
         let of_server = |server| {
             let held = self.world.held_on_disk(server, group, file);
-            let in_memory =
-                [self.world.copy_in_memory(server, group, file), self.world.copy_shown(server, group, file)];
-            let in_memory = in_memory.into_iter().flatten().filter(move |_| !is_split);
+            let in_memory = if is_split {
+                [None, None]
+            } else {
+                [self.world.copy_in_memory(server, group, file), self.world.copy_shown(server, group, file)]
+            };
+            let in_memory = in_memory.into_iter().flatten();
             held.all().iter().chain(in_memory).map(move |copy| (held.shard().map(|(index, _)| index), copy))
         };
         self.world.servers().filter(|server| Some(*server) != without).flat_map(of_server).collect()

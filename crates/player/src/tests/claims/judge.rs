@@ -231,7 +231,7 @@ impl Judge<'_> {
         let requests_to =
             |server: ServerId| requests.iter().filter(|(to, has_arrived)| *to == server.into() && *has_arrived).count();
         let sent_to = |server: ServerId| requests.iter().filter(|(to, _)| *to == server.into()).count();
-        // A caption may tell of a failure after its cause has been repaired.
+        // A caption may report a failure after its cause has been repaired.
         let world = || {
             let mut past = self.session.clone();
             let at = self.log.0[ended].at;

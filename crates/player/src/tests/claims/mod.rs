@@ -42,7 +42,7 @@ fn play(seed: u64, inspect: &mut dyn FnMut(&Judge<'_>) -> Result<(), String>) ->
     play_in(Session::new(&scenario, seed), design, COMMANDS, &mut next, inspect)
 }
 
-/// The same for any cluster. `next` gives each command, and how many steps follow it.
+/// Checks the captions of a run of any cluster. `next` gives each command, and how many steps follow it.
 fn play_in(
     mut session: Session,
     design: Design,
@@ -63,7 +63,7 @@ fn play_in(
     let mut read = session.events().len();
     let mut transcript = format!("{}{:?}\n", scenario.source, scenario.overrides);
     let mut shown = 0;
-    let mut look = |session: &Session, caption: Caption, transcript: &mut String| {
+    let mut check_caption = |session: &Session, caption: Caption, transcript: &mut String| {
         events.extend(session.events().skip(read).iter().filter(|event| !is_heartbeat(event)));
         read = session.events().len();
         let _ = writeln!(transcript, "{}   {}", session.now(), caption.text());
@@ -102,12 +102,12 @@ fn play_in(
             }
             narrator.read(&session);
             if std::mem::replace(&mut shown, narrator.number()) != narrator.number() {
-                look(&session, caption(narrator.beat(), &session, &session.view()), &mut transcript)?;
+                check_caption(&session, caption(narrator.beat(), &session, &session.view()), &mut transcript)?;
             }
         }
         let view = session.view();
         for caption in [caption(&Beat::Summary, &session, &view)].into_iter().chain(outcome(&session, &view)) {
-            look(&session, caption, &mut transcript)?;
+            check_caption(&session, caption, &mut transcript)?;
         }
     }
     Ok(())

@@ -70,7 +70,9 @@ impl Random {
                 )
             }
             _ => {
-                (design.servers, design.members, design.read) = (self.pick(&[4, 5]), 4, 2);
+                design.servers = self.pick(&[4, 5]);
+                design.members = 4;
+                design.read = 2;
                 "name = 'erasure'\ndata_shards = 2\nparity_shards = 2".to_owned()
             }
         };

@@ -45,7 +45,8 @@ pub(super) fn draw(table: &Table, root: &NodeRef, request: &Callback<Request>) -
         (board.files().count() > FEW_FILES).then_some("many-files"),
         (!has_count).then_some("fixed-copies"),
     );
-    let frames = board.columns.iter().map(|column| html! { <div key={column.id.0} class={look(board, column)} /> });
+    let frames =
+        board.columns.iter().map(|column| html! { <div key={column.id.0} class={column_class(board, column)} /> });
     let primary_mark = board.has_several_primaries().then_some(board.roles.leader);
     let rows =
         board.files().map(|row| html! { <FileRow key={row.file.0} row={row.clone()} {primary_mark} {has_count} names={board.names.clone()} {request} /> });
@@ -85,7 +86,7 @@ pub(super) fn caption(caption: &Caption, advice: &Advice, is_live: bool, follow:
     }
 }
 
-fn look(board: &Board, column: &Column) -> Option<&'static str> {
+fn column_class(board: &Board, column: &Column) -> Option<&'static str> {
     match column.state {
         ServerState::Killed => Some("is-killed"),
         ServerState::Crashed | ServerState::Paused | ServerState::CutOff => Some("is-away"),
@@ -109,7 +110,7 @@ fn server(board: &Board, column: &Column, request: &Callback<Request>) -> Html {
         ServerState::Running | ServerState::CutOff => button("Kill", Command::Kill { server }),
     };
     html! {
-        <div key={server.0} class={classes!("board-server", look(board, column))} role="group" aria-label={format!("Server {server} {role}")}
+        <div key={server.0} class={classes!("board-server", column_class(board, column))} role="group" aria-label={format!("Server {server} {role}")}
             data-testid={format!("server-{server}")} data-status={status} data-role={role}>
             <b>{ server.to_string() }</b>
             <small>{ role }</small>

@@ -21,7 +21,7 @@ pub(super) struct Props {
     pub(super) row: Rc<Row>,
     /// The word for a primary, if the files have different ones, so that each row has to show its own.
     pub(super) primary_mark: Option<&'static str>,
-    /// Whether it has − and +.
+    /// Whether the row has the − and + buttons for its number of copies.
     pub(super) has_count: bool,
     pub(super) names: Names,
     pub(super) request: Callback<Request>,

@@ -2,6 +2,7 @@
 
 use replicarium_engine::text::listed;
 use replicarium_session::analysis::{DatabaseAnswer, DatabaseRow, DatabaseSearch};
+use replicarium_systems::Support;
 use yew::prelude::*;
 
 use super::changes::Before;
@@ -9,10 +10,11 @@ use super::text::with_code;
 
 /// The answer in a sentence or two. After *Try it*, it says what has changed.
 pub(super) fn verdict(answer: &DatabaseAnswer, before: Option<&Before>) -> Html {
-    let Some(rest) = answer.sentence.strip_prefix(&answer.headline).filter(|_| !answer.headline.is_empty()) else {
+    if answer.headline.is_empty() {
         return "Trying each failure while a client writes…".into();
-    };
-    let before = before.filter(|_| !answer.has_unread_input);
+    }
+    let rest = answer.sentence.strip_prefix(&answer.headline).unwrap_or_default();
+    let before = if answer.has_unread_input { None } else { before };
     let Some((before, headline)) = before.and_then(|before| Some((before, before.headline(answer)?))) else {
         return html! { <><b>{ answer.headline.clone() }</b>{ rest }</> };
     };
@@ -105,8 +107,11 @@ fn remedy(row: &DatabaseRow, is_final: bool, manager: Option<&str>, tried: &Call
 
 pub(super) fn limits(answer: &DatabaseAnswer) -> Html {
     let runs: usize = answer.rows.iter().map(|row| row.runs).sum();
-    let settings = answer.configuration.system().settings().iter().filter(|setting| {
-        !setting.reason.is_empty() && answer.limits.iter().all(|limit| !limit.ends_with(setting.reason))
+    let configuration = &answer.configuration;
+    // The answer already explains the settings that are changed but ignored.
+    let settings = configuration.system().settings().iter().filter(|setting| {
+        let is_explained = setting.support == Support::Ignored && configuration.text(setting.name) != setting.default;
+        !setting.reason.is_empty() && !is_explained
     });
     html! {
         <>

@@ -1,4 +1,4 @@
-//! The browser's Back undoes a remedy. Opening the earlier address anew would drop the warnings about a pasted file.
+//! The browser's Back undoes a remedy. Reopening the earlier address would drop the warnings about a pasted file.
 
 use std::cell::Cell;
 

@@ -81,7 +81,9 @@ fn Field(Props { setting, configuration, changed, prefix, origin }: &Props) -> H
         }
     });
     use_effect_with((control.clone(), *is_typed), |(control, is_typed)| {
-        control.cast::<HtmlInputElement>().filter(|_| *is_typed).map(|input| input.focus());
+        if *is_typed && let Some(input) = control.cast::<HtmlInputElement>() {
+            input.focus().ok();
+        }
     });
     let set = {
         let configuration = configuration.clone();
@@ -106,7 +108,7 @@ fn Field(Props { setting, configuration, changed, prefix, origin }: &Props) -> H
         html! { <input id={id.clone()} spellcheck="false" aria-invalid={(!error.is_empty()).to_string()} ref={control} {onchange} /> }
     } else {
         let own = Some(value.as_str()).filter(|value| !setting.choices.contains(value));
-        let other = Some(OTHER).filter(|_| !matches!(setting.kind, Kind::Flag | Kind::Choice));
+        let other = if matches!(setting.kind, Kind::Flag | Kind::Choice) { None } else { Some(OTHER) };
         let option = |choice: &str| {
             html! { <option key={choice} value={choice.to_owned()} selected={choice == value}>{ if choice.is_empty() { "(empty)" } else { choice } }</option> }
         };

@@ -53,7 +53,7 @@ pub(super) enum Message {
     Try,
     /// Takes back the remedies from this index of `tried` on.
     Undo(usize),
-    Import(Reading),
+    Import(Box<Reading>),
     Show(usize),
     Open(Option<Sheet>),
 }
@@ -75,8 +75,8 @@ pub(super) struct Database {
     followed: Option<DatabaseFailure>,
     /// For each *Try it* in a row, what came before it, and the listener for the browser's Back.
     tried: Vec<(Before, Option<EventListener>)>,
-    /// Counts the clicks on *Show me*, each of which starts the story anew.
-    showings: usize,
+    /// Counts the clicks on *Show me*. Each click restarts the story.
+    story_starts: usize,
     sheet: Option<Sheet>,
     verdict: NodeRef,
     stage: NodeRef,
@@ -91,12 +91,12 @@ fn next_slice(ctx: &Context<Database>) -> NextSlice {
 fn search(reading: &Reading) -> Result<DatabaseSearch, DatabaseError> {
     Ok(DatabaseSearch::new(&reading.configuration)?
         .with_assumptions(reading.assumptions())
-        .with_unread_input(!reading.gaps.is_empty()))
+        .with_unread_input(reading.may_hide_a_loss()))
 }
 
 fn ask(system: System) -> &'static str {
-    match system.status_server() {
-        "any server" => "Ask your database. Run this read-only command:",
+    match system {
+        System::Kafka | System::Etcd | System::Cassandra => "Ask your database. Run this read-only command:",
         _ => "Ask your database. Run this read-only command on the server that takes the writes:",
     }
 }
@@ -106,6 +106,8 @@ fn notes(reading: &Reading, is_before: bool) -> Html {
     let is_doubt =
         |note: &String| reading.differences.contains(note) || reading.gaps.iter().any(|gap| gap.note == *note);
     let notes = reading.notes.iter().filter(|note| is_doubt(note) == is_before);
+    let limits = if is_before { Vec::new() } else { reading.limits() };
+    let notes = notes.map(String::as_str).chain(limits);
     html! { <ul class={classes!("warnings", is_before.then_some("doubts"))}>{ for notes.map(|note| html! { <li>{ with_code(note) }</li> }) }</ul> }
 }
 
@@ -131,7 +133,7 @@ impl Component for Database {
             followed: None,
             tried: Vec::new(),
             verdict: NodeRef::default(),
-            showings: 0,
+            story_starts: 0,
             sheet: None,
             stage: NodeRef::default(),
             settings: NodeRef::default(),
@@ -158,11 +160,12 @@ impl Component for Database {
                 }
             }
             Message::Import(reading) => {
-                self.configure(ctx, reading);
+                self.configure(ctx, *reading);
                 self.sheet = None;
             }
             Message::Show(index) => {
-                (self.selected, self.showings) = (Some(index), self.showings + 1);
+                self.selected = Some(index);
+                self.story_starts += 1;
                 reveal(&self.stage);
             }
             Message::Open(sheet) => self.sheet = sheet,
@@ -277,8 +280,10 @@ impl Database {
             self.others.retain(|other| other.configuration.system() != system);
             self.others.push(before);
         }
-        (self.search, self.slice) = (search(&self.reading), Some(next_slice(ctx)));
-        (self.selected, self.showings) = (None, 0);
+        self.search = search(&self.reading);
+        self.slice = Some(next_slice(ctx));
+        self.selected = None;
+        self.story_starts = 0;
         ctx.props().run.replace(None);
         if let Some(history) = history() {
             history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.reading.configuration))).ok();
@@ -311,20 +316,24 @@ impl Database {
     fn player(&self, ctx: &Context<Self>) -> Option<Html> {
         let scenario = &self.selected_row()?.scenario;
         let source = Source::Scenario(Arc::clone(scenario), scenario.seed);
-        let options =
-            Options { step: Some(0), plays_steps: self.showings > 0, ..Options::in_page(source, vec![Button::Steps]) };
+        let options = Options {
+            step: Some(0),
+            plays_steps: self.story_starts > 0,
+            ..Options::in_page(source, vec![Button::Steps])
+        };
         let run = ctx.props().run.clone();
         let is_covered = self.sheet.is_some();
         Some(
-            html! { <Player key={self.showings} {options} {run} is_front=false {is_covered} notify={Callback::noop()} /> },
+            html! { <Player key={self.story_starts} {options} {run} is_front=false {is_covered} notify={Callback::noop()} /> },
         )
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: Sheet) -> Html {
         let (title, content) = match sheet {
-            Sheet::Paste => {
-                ("Paste the output, or a file", html! { <Paste accepted={ctx.link().callback(Message::Import)} /> })
-            }
+            Sheet::Paste => (
+                "Paste the output, or a file",
+                html! { <Paste accepted={ctx.link().callback(|reading| Message::Import(Box::new(reading)))} /> },
+            ),
             Sheet::Limits => (
                 "What the model leaves out",
                 self.search.as_ref().map(|search| answer::limits(search.answer())).unwrap_or_default(),

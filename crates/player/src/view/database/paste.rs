@@ -1,7 +1,7 @@
 //! Reads pasted or chosen configuration files. Their text never leaves this dialog.
 
 use replicarium_scenario::Decoded;
-use replicarium_systems::{MAX_FILE_BYTES, Reading, System, read_files};
+use replicarium_systems::{FILE_BYTES_LIMIT, Reading, System, read_files};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{FileList, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -66,8 +66,8 @@ async fn load(list: FileList) -> Files {
     let mut files = Vec::new();
     for file in (0..list.length()).filter_map(|index| list.get(index)) {
         let name = file.name();
-        if u32::try_from(MAX_FILE_BYTES).is_ok_and(|limit| file.size() > f64::from(limit)) {
-            return Err(format!("{name} is larger than {MAX_FILE_BYTES} bytes; choose only configuration files"));
+        if u32::try_from(FILE_BYTES_LIMIT).is_ok_and(|limit| file.size() > f64::from(limit)) {
+            return Err(format!("{name} is larger than {FILE_BYTES_LIMIT} bytes; choose only configuration files"));
         }
         let buffer = JsFuture::from(file.array_buffer()).await.map_err(|_| format!("{name} can't be read"))?;
         let text = Decoded::verbatim(&js_sys::Uint8Array::new(&buffer).to_vec());
@@ -90,7 +90,7 @@ struct PreviewProps {
     accepted: Callback<Reading>,
 }
 
-/// Asks for what the files don't tell, and lists what they do.
+/// Lists the settings found in the files, and asks for the missing ones.
 #[function_component]
 fn Preview(PreviewProps { reading: read, accepted }: &PreviewProps) -> Html {
     let answers = use_state(Vec::<Change>::new);

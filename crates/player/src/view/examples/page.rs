@@ -53,7 +53,7 @@ impl Component for Page {
         let mut index = Vec::new();
         let mut sections = Vec::new();
         for topic in &GALLERY.topics {
-            let (found, button, section) = self.topic(topic);
+            let DrawnTopic { found, button, section } = self.topic(topic);
             count += found;
             index.push(button);
             sections.push(section);
@@ -80,15 +80,22 @@ impl Component for Page {
     }
 
     fn rendered(&mut self, _: &Context<Self>, is_first: bool) {
-        if let Some(link) = self.opened.1.cast::<HtmlElement>().filter(|_| is_first) {
+        if is_first && let Some(link) = self.opened.1.cast::<HtmlElement>() {
             link.focus().ok();
         }
     }
 }
 
+/// A topic as drawn for the current query.
+struct DrawnTopic {
+    found: u64,
+    button: Html,
+    section: Html,
+}
+
 impl Page {
-    /// The number of matches, the topic's button, and its section. The rest is hidden, so it keeps its thumbnails.
-    fn topic(&self, topic: &'static GalleryTopic) -> (u64, Html, Html) {
+    /// Examples that don't match are only hidden, so that they keep their thumbnails.
+    fn topic(&self, topic: &'static GalleryTopic) -> DrawnTopic {
         let mut found = 0;
         let mut items = Vec::new();
         for scenario in topic.scenarios.iter().filter_map(|slug| Scenario::by_slug(slug)) {
@@ -110,7 +117,8 @@ impl Page {
                 heading.scroll_into_view();
             }
         };
-        (found, html! { <button type="button" hidden={found == 0} {onclick}>{ topic.title.clone() }</button> }, section)
+        let button = html! { <button type="button" hidden={found == 0} {onclick}>{ topic.title.clone() }</button> };
+        DrawnTopic { found, button, section }
     }
 
     fn example(&self, scenario: &'static Arc<Scenario>, is_found: bool) -> Html {

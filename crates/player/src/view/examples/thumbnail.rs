@@ -67,8 +67,8 @@ fn miniature(scenario: &Arc<Scenario>) -> Html {
         });
         html! { <>{ rect(format!("server {state}"), whole) }{ for copies }</> }
     };
-    let links = run.scene().links.iter().filter_map(|link| Some((link.state, layout.way(link.from, link.to)?)));
-    let messages = run.traffic().messages.iter().take(12).filter_map(|message| layout.way(message.from, message.to));
+    let links = run.scene().links.iter().filter_map(|link| Some((link.state, layout.route(link.from, link.to)?)));
+    let messages = run.traffic().messages.iter().take(12).filter_map(|message| layout.route(message.from, message.to));
     let mut entries = Vec::new();
     if let Some((logs, area)) = run.scene().logs.as_ref().zip(layout.logs) {
         for (row, y) in logs.rows.iter().zip(0_u8..) {
@@ -83,8 +83,8 @@ fn miniature(scenario: &Arc<Scenario>) -> Html {
     html! {
         <>
             { for entries }
-            { for links.map(|(class, way)| html! { <path {class} d={way.path()} /> }) }
-            { for messages.map(|way| html! { <circle cx={px(way.at(0.5).x)} cy={px(way.at(0.5).y)} r="12" /> }) }
+            { for links.map(|(class, route)| html! { <path {class} d={route.path()} /> }) }
+            { for messages.map(|route| html! { <circle cx={px(route.at(0.5).x)} cy={px(route.at(0.5).y)} r="12" /> }) }
             { for layout.nodes.iter().map(node) }
         </>
     }

@@ -26,11 +26,24 @@ use crate::walkthrough::Walkthrough;
 
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
+/// What the button on a server's card does to a running server.
+fn stop_action(buttons: &[Button]) -> Option<fn(ServerId) -> Action> {
+    if buttons.contains(&Button::Kill) {
+        Some(Action::Kill)
+    } else if buttons.contains(&Button::Crash) {
+        Some(Action::Crash)
+    } else if buttons.contains(&Button::Offline) {
+        Some(Action::Disconnect)
+    } else {
+        None
+    }
+}
+
 impl Player {
     pub(super) fn content(&self, ctx: &Context<Self>, run: &Run) -> Html {
         let props = ctx.props();
         let suggestion = self.drawn.as_ref().and_then(|drawn| drawn.suggestion.as_ref());
-        let suggestion = suggestion.filter(|_| props.options.captions == Captions::Narrated);
+        let suggestion = if props.options.captions == Captions::Narrated { suggestion } else { None };
         let next = suggestion.map(|suggestion| &suggestion.step);
         let act = ctx.link().callback(Message::Act);
         let mut buttons = props.options.buttons_for(run);
@@ -39,12 +52,7 @@ impl Player {
         }
         let buttons = &buttons;
         let button = |server: ServerId| {
-            let stop = match buttons {
-                buttons if buttons.contains(&Button::Kill) => Action::Kill,
-                buttons if buttons.contains(&Button::Crash) => Action::Crash,
-                buttons if buttons.contains(&Button::Offline) => Action::Disconnect,
-                _ => return None,
-            };
+            let stop = stop_action(buttons)?;
             let status = run.scene().cards.iter().find(|card| card.id == server)?.status;
             let (label, action) = match stop(server) {
                 Action::Disconnect(_) if status == ServerStatus::Up => Action::of_site_button(server, run.view()),
@@ -106,8 +114,11 @@ impl Player {
         };
         // A step can replay the story with other settings, and the picture alone wouldn't show that.
         let scenario = run.session().scenario();
-        let variation =
-            scenario.variation.filter(|_| story.is_some_and(Walkthrough::has_several_runs) && self.notice.is_none());
+        let variation = if story.is_some_and(Walkthrough::has_several_runs) && self.notice.is_none() {
+            scenario.variation
+        } else {
+            None
+        };
         let rerun = variation.and_then(|number| scenario.tries.get(number.checked_sub(1)?)).map(|one| &one.title);
         html! {
             <>
@@ -157,15 +168,20 @@ impl Player {
         // A hidden caption still narrates to a screen reader.
         let class = if props.options.captions == Captions::Hidden { "unseen" } else { "caption" };
         let lost = run.view().ledger.rows.iter().find(|row| row.verdict == Verdict::LostAcknowledged);
-        let is_told = props.options.captions == Captions::Narrated
+        let is_narrated = props.options.captions == Captions::Narrated
             && run.caption().parts.iter().any(|(tone, _)| *tone == Tone::Bad);
-        let why = lost.filter(|_| is_told && run.scene().protocol.has(Property::AnyMemberServes)).map(|row| {
+        let can_explain = is_narrated && run.scene().protocol.has(Property::AnyMemberServes);
+        let why = if can_explain && let Some(row) = lost {
             let file = row.name.clone();
             let onclick = ctx.link().callback(move |_| Message::Why(Some(file.clone())));
-            html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> }
-        });
+            Some(
+                html! { <><button type="button" class="why-button" data-testid="why" {onclick}>{ "Why?" }</button>{ " " }</> },
+            )
+        } else {
+            None
+        };
         let is_last = matches!(next, Some(NextPress::Press(Button::Picture | Button::Replay)));
-        let way_on = match next {
+        let next_hint = match next {
             _ if !props.is_front => "",
             _ if is_last => " Or open Examples, under Learn.",
             Some(NextPress::Act(Action::Kill(_))) if run.session().given() > 0 && run.faults().is_empty() => {
@@ -178,7 +194,7 @@ impl Player {
         html! {
             <p {class}>
                 <span aria-live={live} aria-atomic="true" data-testid="caption">{ text }</span>{ " " }{ why }
-                <strong aria-live={live} aria-atomic="true" data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ way_on }</strong>
+                <strong aria-live={live} aria-atomic="true" data-testid="suggestion">{ suggestion.map(|suggestion| suggestion.text.clone()).unwrap_or_default() }{ next_hint }</strong>
             </p>
         }
     }

@@ -49,20 +49,20 @@ impl Controls<'_> {
         };
         let is_playing = self.is_playing;
         let is_next = |button| self.next == Some(&NextPress::Press(button));
-        let site = self.props.options.site.clone().filter(|_| has(Button::Open));
+        let site = if has(Button::Open) { self.props.options.site.clone() } else { None };
         let (write, read) = match self.run.scene().topology {
             _ if is_service(view) => ("Call the service", ""),
             Topology::Column | Topology::Row | Topology::Sites => ("Write", "Read"),
             _ => ("Write a file", "Read the file"),
         };
-        let merge = Action::merge(self.run.session(), view).filter(|_| has(Button::Read));
+        let merge = if has(Button::Read) { Action::merge(self.run.session(), view) } else { None };
         // A merge is the write that follows a read of siblings.
         let write =
             merge.map(|merge| ("Merge", merge)).or_else(|| has(Button::Write).then_some((write, Action::Write)));
         html! {
             <div class="controls">
                 <div class="actions">
-                    if let Some(label) = self.story.filter(|_| has(Button::Steps)) {
+                    if has(Button::Steps) && let Some(label) = self.story {
                         { self.button("to-story", label, false, || Message::Story(Move::Return)) }
                     }
                     if has(Button::Settings) { { self.settings() } }
@@ -211,10 +211,10 @@ impl Controls<'_> {
 /// The newest files with their numbers of copies; lost ones are never left out.
 fn tallies(all: &[Tally]) -> Html {
     // The count of the others takes one place.
-    let most = if all.len() > TALLIES_LIMIT { TALLIES_LIMIT - 1 } else { TALLIES_LIMIT };
-    let lost = all.iter().filter(|tally| tally.tone == "lost").take(most);
+    let max = if all.len() > TALLIES_LIMIT { TALLIES_LIMIT - 1 } else { TALLIES_LIMIT };
+    let lost = all.iter().filter(|tally| tally.tone == "lost").take(max);
     let others = all.iter().rev().filter(|tally| tally.tone != "lost");
-    let chosen: Vec<&Tally> = lost.chain(others).take(most).collect();
+    let chosen: Vec<&Tally> = lost.chain(others).take(max).collect();
     let item = |tally: &Tally| {
         html! {
             <li class={format!("hue-{}", hue_index(tally.file))} data-testid={format!("tally-{}", tally.name)}>

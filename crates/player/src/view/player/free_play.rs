@@ -47,7 +47,7 @@ impl Player {
     /// Shows a session as a table. If the visitor had a run before, *Undo* returns to it.
     pub(super) fn show_free_play(&mut self, ctx: &Context<Self>, session: Session) {
         let current = ctx.props().run.replace(None).filter(|run| run.table().is_some());
-        let Some(mut run) = current.or(self.parked.take()) else {
+        let Some(mut run) = current.or(self.suspended.take()) else {
             ctx.props().run.replace(Some(Run::new(session).into_free_play()));
             return;
         };
@@ -66,7 +66,9 @@ impl Player {
     /// Leaves the story of a failure, for the run that was shown before it.
     pub(super) fn leave_failure(&mut self, ctx: &Context<Self>) {
         let options = &ctx.props().options;
-        let Some(run) = self.parked.take() else { return self.tell(ctx, options.source.clone(), options.step) };
+        let Some(run) = self.suspended.take() else {
+            return self.play_story(ctx, options.source.clone(), options.step);
+        };
         self.walkthrough = None;
         self.story_source = options.source.clone();
         self.is_playing = true;

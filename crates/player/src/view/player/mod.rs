@@ -106,7 +106,7 @@ pub(crate) enum Message {
     Loaded,
     /// Opens or closes the search.
     Search(bool),
-    /// Tells the story of a failure that the search has found.
+    /// Plays the story of a failure that the search has found.
     Watch(Arc<Scenario>),
     /// Applies the remedy for that failure, and searches again.
     Fix,
@@ -137,7 +137,7 @@ struct Drawn {
     shown: Shown,
     /// None while a story moves to its next step.
     caption: Option<Caption>,
-    /// The index of the step, while the story is told.
+    /// The index of the current step, while a story is shown.
     step: Option<usize>,
     suggestion: Option<Suggestion>,
     is_over: bool,
@@ -146,7 +146,7 @@ struct Drawn {
 #[allow(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(crate) struct Player {
     source: Source,
-    /// The run whose story is told: the figure's own, or one that a search has found.
+    /// The source of the current story: the figure's own run, or one that a search has found.
     story_source: Source,
     /// Whether the run that is being opened brings another story.
     has_new_story: bool,
@@ -169,11 +169,11 @@ pub(crate) struct Player {
     stage: Stage,
     board: NodeRef,
     story_table: Option<Table>,
-    /// It stays the same, so that the table's rows can tell that they have not changed.
+    /// Created once, so that the properties of unchanged rows compare equal.
     request: Callback<Request>,
     menu: Option<ServerId>,
     /// The run of free play, while the story of a failure is shown.
-    parked: Option<Run>,
+    suspended: Option<Run>,
     is_saved: bool,
     timeline: NodeRef,
     is_playing: bool,
@@ -223,7 +223,7 @@ impl Component for Player {
             story_table: None,
             request: ctx.link().callback(Message::from),
             menu: None,
-            parked: None,
+            suspended: None,
             is_saved: true,
             timeline: NodeRef::default(),
             is_playing: options.autoplay && !prefers_reduced_motion(),
@@ -297,9 +297,11 @@ fn listen(ctx: &Context<Player>) -> Vec<EventListener> {
         listeners.push(EventListener::new(&query, "change", move |_| link.send_message(Message::Resized)));
     }
     for name in ["dragover", "drop"] {
-        let (Some(window), link) = (web_sys::window().filter(|_| ctx.props().is_front), ctx.link().clone()) else {
+        if !ctx.props().is_front {
             break;
-        };
+        }
+        let Some(window) = web_sys::window() else { break };
+        let link = ctx.link().clone();
         let options = EventListenerOptions::enable_prevent_default();
         listeners.push(EventListener::new_with_options(&window, name, options, move |event| {
             event.prevent_default();
@@ -310,7 +312,9 @@ fn listen(ctx: &Context<Player>) -> Vec<EventListener> {
             }
         }));
     }
-    if let Some(window) = web_sys::window().filter(|_| ctx.props().is_front) {
+    if ctx.props().is_front
+        && let Some(window) = web_sys::window()
+    {
         let key = ctx.link().batch_callback(|event| story::key(&event));
         listeners.push(EventListener::new(&window, "keydown", move |event| key.emit(event.clone().unchecked_into())));
     }
@@ -385,14 +389,16 @@ impl Player {
                 ctx.props().notify.emit(Notice::Action("replay", None));
             }
             Message::Replay => {
-                (self.is_playing, self.is_announced) = (true, true);
+                self.is_playing = true;
+                self.is_announced = true;
                 self.open(ctx);
                 ctx.props().notify.emit(Notice::Action("replay", None));
             }
             Message::Vary(number) => {
                 match run.read(|run| varied(run.session().scenario(), number, Self::seed(ctx, run))) {
                     Some(Ok(source)) => {
-                        (self.source, self.is_playing) = (source, true);
+                        self.source = source;
+                        self.is_playing = true;
                         self.open(ctx);
                     }
                     Some(Err(error)) => self.show_notice(ctx, error),
@@ -413,7 +419,9 @@ impl Player {
             Message::Loaded => {}
             Message::Search(is_open) => self.show_search(ctx, is_open),
             Message::LeaveFailure => self.leave_failure(ctx),
-            Message::Watch(scenario) => self.tell(ctx, Source::Scenario(Arc::clone(&scenario), scenario.seed), Some(0)),
+            Message::Watch(scenario) => {
+                self.play_story(ctx, Source::Scenario(Arc::clone(&scenario), scenario.seed), Some(0));
+            }
             Message::Files(files) => self.upload(ctx, files),
             Message::Uploaded(Ok(Upload { name, content, .. })) if is_erasure_coded(ctx) => {
                 self.own_file = Some(Action::Store(name, content));
@@ -436,9 +444,9 @@ impl Player {
 
     fn upload(&mut self, ctx: &Context<Self>, files: Vec<File>) {
         let is_exact = is_erasure_coded(ctx);
-        let most = if is_exact { 1 } else { FILES_LIMIT };
-        if files.len() > most {
-            self.show_notice(ctx, format!("That is {} files. Drop at most {most} at a time.", files.len()));
+        let max = if is_exact { 1 } else { FILES_LIMIT };
+        if files.len() > max {
+            self.show_notice(ctx, format!("That is {} files. Drop at most {max} at a time.", files.len()));
         } else if !is_exact && files.iter().any(|file| matches!(file.name().rsplit('.').next(), Some("edn" | "jsonl")))
         {
             self.show_notice(ctx, "That looks like a history. To check it, open the lab and drop it there.".to_owned());
@@ -468,7 +476,8 @@ impl Player {
         {
             Some(Ok(())) => {
                 self.leave_story(ctx);
-                (self.is_playing, self.is_announced) = (true, true);
+                self.is_playing = true;
+                self.is_announced = true;
                 self.save(ctx);
                 ctx.props().notify.emit(notice);
             }
@@ -493,14 +502,15 @@ impl Player {
         let loops = options.loops && !run.can_undo();
         let moves = story.is_some_and(Walkthrough::is_moving) || (self.is_playing && (!is_over || loops));
         if !moves || !self.is_visible || *is_covered || self.has_dialog() {
-            (self.frame, self.last_frame_ms) = (None, None);
+            self.frame = None;
+            self.last_frame_ms = None;
         } else if self.frame.is_none() {
             let link = ctx.link().clone();
             self.frame = Some(request_animation_frame(move |at_ms| link.send_message(Message::Frame(at_ms))));
         }
         self.stage.prepare(run.scene(), &content::adjustments(run));
         let suggestion =
-            (story.is_none() && run.table().is_none()).then(|| suggest(run, &options.buttons_for(run))).flatten();
+            if story.is_none() && run.table().is_none() { suggest(run, &options.buttons_for(run)) } else { None };
         let caption = story.map_or_else(|| Some(run.caption().clone()), Walkthrough::caption);
         let step = story.map(Walkthrough::index);
         let before = self.drawn.as_ref();
@@ -513,7 +523,7 @@ impl Player {
             return has_new_table;
         }
         let mut notices = Vec::new();
-        if let Some(story) = story.filter(|_| !is_same_step) {
+        if !is_same_step && let Some(story) = story {
             let index = story.index();
             let steps = story.steps();
             notices.push(Notice::Step {
@@ -522,7 +532,9 @@ impl Player {
                 text: steps[index].caption.as_ref().map(Caption::text).unwrap_or_default(),
             });
         }
-        notices.extend(caption.clone().filter(|_| !is_same_caption).map(Notice::Caption));
+        if !is_same_caption {
+            notices.extend(caption.clone().map(Notice::Caption));
+        }
         notices.extend((is_over && before.is_some_and(|before| !before.is_over)).then_some(Notice::Ended));
         self.drawn = Some(Drawn { shown: run.shown().clone(), caption, step, suggestion, is_over });
         drop(guard);

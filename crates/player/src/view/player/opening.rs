@@ -24,7 +24,8 @@ impl Player {
         match ctx.props().run.read(|run| (change(run.session().scenario()), run.session().seed())) {
             Some((Ok(scenario), seed)) => {
                 self.source = Source::Scenario(Arc::new(scenario), seed);
-                (self.is_playing, self.is_announced) = (true, true);
+                self.is_playing = true;
+                self.is_announced = true;
                 self.open(ctx);
             }
             Some((Err(error), _)) => self.show_notice(ctx, format!("That isn't possible: {error}")),
@@ -94,7 +95,7 @@ impl Player {
                 if ctx.props().is_front && free_play::suits(&session) {
                     return self.show_free_play(ctx, session);
                 }
-                let judge = HISTORY.get().filter(|_| has_history).map(|history| history.judge);
+                let judge = if has_history { HISTORY.get().map(|history| history.judge) } else { None };
                 self.selectors = settings::selectors(session.scenario());
                 let before = run.replace(Some(Run::new(session).judged_by(judge)));
                 if before.is_none() {
@@ -105,7 +106,7 @@ impl Player {
                     self.show_notice(ctx, error);
                 }
                 if let Some(before) = before.filter(|before| before.table().is_some()) {
-                    self.parked = Some(before);
+                    self.suspended = Some(before);
                 }
                 self.own_file.clone().into_iter().for_each(|write| self.act(ctx, write));
             }

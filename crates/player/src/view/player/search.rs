@@ -1,4 +1,4 @@
-//! Opens the search and *why*, and tells the story of what the search finds.
+//! Opens the search and *why*, and plays the failures that the search finds.
 
 use std::sync::Arc;
 
@@ -42,7 +42,10 @@ impl Player {
     }
 
     pub(super) fn search_dialog(&self, ctx: &Context<Self>) -> Html {
-        let Some(searched) = self.searched.clone().filter(|_| self.is_searching) else { return Html::default() };
+        if !self.is_searching {
+            return Html::default();
+        }
+        let Some(searched) = self.searched.clone() else { return Html::default() };
         html! {
             <Dialog title={TITLE} closed={ctx.link().callback(|()| Message::Search(false))}>
                 { analysis(ctx, |analyses| (analyses.search)(searched, ctx.link())) }
@@ -60,12 +63,17 @@ impl Player {
     }
 
     /// Replaces the run and its story. With a step, the story begins there.
-    pub(super) fn tell(&mut self, ctx: &Context<Self>, source: Source, step: Option<usize>) {
+    pub(super) fn play_story(&mut self, ctx: &Context<Self>, source: Source, step: Option<usize>) {
         self.leave_story(ctx);
-        (self.source, self.story_source) = (source.clone(), source);
-        (self.is_searching, self.own_file, self.walkthrough) = (false, None, None);
-        (self.first_step, self.has_new_story) = (step, true);
-        (self.is_playing, self.is_announced) = (true, true);
+        self.source = source.clone();
+        self.story_source = source;
+        self.is_searching = false;
+        self.own_file = None;
+        self.walkthrough = None;
+        self.first_step = step;
+        self.has_new_story = true;
+        self.is_playing = true;
+        self.is_announced = true;
         self.open(ctx);
     }
 
@@ -75,7 +83,8 @@ impl Player {
         self.is_searching = false;
         self.leave_story(ctx);
         if self.shows_failure(ctx) {
-            (self.story_source, self.walkthrough) = (ctx.props().options.source.clone(), None);
+            self.story_source = ctx.props().options.source.clone();
+            self.walkthrough = None;
         }
         let session = searched.session();
         let scenario = match settings::with(session.scenario(), fixes) {
@@ -84,7 +93,9 @@ impl Player {
         };
         let commands = searched.commands().into_iter().filter(|timed| !timed.command.is_fault()).collect();
         self.opening = Some((Opening::like(&scenario, session.seed(), commands), None));
-        (self.source, self.is_playing, self.is_announced) = (Source::Scenario(scenario, session.seed()), true, true);
+        self.source = Source::Scenario(scenario, session.seed());
+        self.is_playing = true;
+        self.is_announced = true;
         self.slice(ctx);
         ctx.props().notify.emit(Notice::Action("settings", None));
     }

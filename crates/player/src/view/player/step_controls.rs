@@ -71,7 +71,7 @@ impl StepControls<'_> {
                     <button type="button" data-testid="step-back" aria-disabled={(index == 0).to_string()} onclick={go(Move::Back)}>
                         <span aria-hidden="true">{ "← " }</span>{ "Back" }
                     </button>
-                    <span class="step-dots" aria-hidden="true">{ for (0..count).filter(|_| count <= DOTS_LIMIT).map(dot) }</span>
+                    <span class="step-dots" aria-hidden="true">if count <= DOTS_LIMIT { { for (0..count).map(dot) } }</span>
                     <span class="step-count" data-testid="step-count">{ format!("Step {} of {count}", index + 1) }</span>
                     <button type="button" class={(!is_last).then_some("next")} data-testid="step-next"
                         aria-disabled={is_last.to_string()} onclick={go(Move::Next)}>
@@ -79,7 +79,7 @@ impl StepControls<'_> {
                     </button>
                 </div>
                 // Without a key, the focused button would be reused as another one when the story is left.
-                <div key="ways-on" class="ways-on">{ try_it }{ self.way_back().or_else(|| self.next_example()) }</div>
+                <div key="ways-on" class="ways-on">{ try_it }{ self.back_button().or_else(|| self.next_example()) }</div>
             </div>
         }
     }
@@ -87,12 +87,14 @@ impl StepControls<'_> {
     fn variation(&self) -> Option<Html> {
         let options = &self.props.options;
         let can_vary = options.has_usual_buttons || options.buttons.contains(&Button::Variations);
-        let (number, title, is_told) =
-            self.story.variation().filter(|_| can_vary && self.story.is_over() && !self.is_playing)?;
+        if !can_vary || !self.story.is_over() || self.is_playing {
+            return None;
+        }
+        let (number, title, is_in_story) = self.story.variation()?;
         Some(html! {
             <button type="button" class="offer" data-testid="offer-variation" title={title.to_owned()}
                 onclick={self.send.reform(move |_| Message::Vary(Some(number)))}>
-                <span><b>{ if is_told { "Watch in full: " } else { "Variation: " } }</b>{ title.to_owned() }</span>
+                <span><b>{ if is_in_story { "Watch in full: " } else { "Variation: " } }</b>{ title.to_owned() }</span>
             </button>
         })
     }
@@ -105,13 +107,16 @@ impl StepControls<'_> {
         })
     }
 
-    fn way_back(&self) -> Option<Html> {
+    fn back_button(&self) -> Option<Html> {
         let onclick = self.send.reform(|_| Message::LeaveFailure);
         self.is_failure.then(|| html! { <button type="button" class="try" data-testid="leave-failure" {onclick}>{ "Back to the cluster" }</button> })
     }
 
     fn next_example(&self) -> Option<Html> {
-        let stories = STORIES.get().filter(|_| self.props.is_front && self.story.is_over())?;
+        if !self.props.is_front || !self.story.is_over() {
+            return None;
+        }
+        let stories = STORIES.get()?;
         let next = (stories.after)(&self.scenario.slug)?;
         let title = next.title.clone();
         Some(html! {

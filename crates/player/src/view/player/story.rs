@@ -46,7 +46,7 @@ pub(super) fn key(event: &KeyboardEvent) -> Option<Message> {
 }
 
 impl Player {
-    /// The story, while it is being told.
+    /// The story, while it is active.
     pub(super) fn story(&self) -> Option<&Walkthrough> {
         self.walkthrough.as_ref().filter(|story| story.is_active())
     }
@@ -90,8 +90,8 @@ impl Player {
         if let Some(index) = self.first_step {
             let is_announced = self.is_announced;
             self.move_story(ctx, Move::To(index));
-            (self.is_playing, self.is_announced) =
-                ((props.options.plays_steps || is_fixed) && !prefers_reduced_motion(), is_announced);
+            self.is_playing = (props.options.plays_steps || is_fixed) && !prefers_reduced_motion();
+            self.is_announced = is_announced;
         }
         Ok(())
     }
@@ -119,10 +119,13 @@ impl Player {
         let is_animated = self.is_visible && !prefers_reduced_motion();
         let was_left = !story.is_active();
         ctx.props().run.change(|run| story.go_to(run, index, is_animated));
-        (self.is_playing, self.is_announced) = (matches!(to, Move::PlayAll), true);
+        self.is_playing = matches!(to, Move::PlayAll);
+        self.is_announced = true;
         if was_left {
             self.source = self.story_source.clone();
-            (self.opening, self.own_file, self.question) = (None, None, None);
+            self.opening = None;
+            self.own_file = None;
+            self.question = None;
         }
     }
 
@@ -144,7 +147,8 @@ impl Player {
             Some(_) => {}
             None => drop(ctx.props().run.change(|run| (is_playing && run.is_over()).then(|| run.seek_share(0.0)))),
         }
-        (self.is_playing, self.is_announced) = (is_playing, true);
+        self.is_playing = is_playing;
+        self.is_announced = true;
     }
 
     /// Lets a frame of so many milliseconds pass. A narrated run plays at this speed.

@@ -6,14 +6,14 @@ use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, FileRequest, OutcomeView, Placement, World};
 use replicarium_session::Session;
 
-/// So many files are measured, and each with so many writes.
+/// The number of files that are measured. Each gets `WRITES` writes.
 const FILES: usize = 6;
 const WRITES: u64 = 5;
 /// A write that takes longer than this many slices counts as failed.
 const SLICES: usize = 20;
 const SLICE: Span = Span::from_millis(250);
 
-/// At most so many servers are crashed, and the others then get this long to take over.
+/// The most servers that are crashed. The others then get `FAILOVER` to take over.
 const DOWN_LIMIT: usize = 3;
 const FAILOVER: Span = Span::from_millis(3_000);
 
@@ -21,7 +21,7 @@ const FAILOVER: Span = Span::from_millis(3_000);
 pub(super) struct Cost {
     /// The fewest and the most for a file, as "1–3".
     pub(super) copies: String,
-    /// The same for the mean time of a write, as "31–62 ms".
+    /// The range of the files' mean write latencies, such as "31–62 ms".
     pub(super) latency: String,
     /// The fewest crashed servers at which a write to some file failed, as "with 2 servers down".
     pub(super) refusal: String,
@@ -58,7 +58,7 @@ fn refuses(world: &World, row: &LedgerRow, down: usize) -> bool {
     [None].into_iter().chain(running).all(|via| write(&mut world, &row.name, via).is_none())
 }
 
-/// In milliseconds; none if a write fails.
+/// The mean write latency in milliseconds, or `None` if a write fails.
 fn latency(world: &mut World, file: &str) -> Option<u64> {
     let micros: u64 = (0..WRITES).map(|_| write(world, file, None)).sum::<Option<u64>>()?;
     Some((micros / WRITES + 500) / 1_000)
@@ -75,14 +75,17 @@ fn write(world: &mut World, file: &str, via: Option<ServerId>) -> Option<u64> {
         world.outcome_of(id).is_some()
     })?;
     let write = world.view().operations.into_iter().find(|one| one.id == id)?;
-    Some(write.ended.filter(|_| matches!(write.outcome, OutcomeView::Ok { .. }))?.since(write.started).as_micros())
+    if !matches!(write.outcome, OutcomeView::Ok { .. }) {
+        return None;
+    }
+    Some(write.ended?.since(write.started).as_micros())
 }
 
 fn range(values: impl Iterator<Item = u64>, unit: &str) -> String {
     let values: Vec<u64> = values.collect();
     match values.iter().min().zip(values.iter().max()) {
         None => "not measured".to_owned(),
-        Some((least, most)) if least == most => format!("{least}{unit}"),
-        Some((least, most)) => format!("{least}–{most}{unit}"),
+        Some((min, max)) if min == max => format!("{min}{unit}"),
+        Some((min, max)) => format!("{min}–{max}{unit}"),
     }
 }

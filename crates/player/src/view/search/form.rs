@@ -57,7 +57,8 @@ impl Form {
     /// The search, and its number of schedules.
     pub(super) fn begin(&self, session: &Session) -> Result<(Search, usize), SearchError> {
         let mut settings = self.settings.clone();
-        (settings.kinds, settings.schedules) = (Some(self.kinds.clone()), self.schedules as u64);
+        settings.kinds = Some(self.kinds.clone());
+        settings.schedules = self.schedules as u64;
         let begin = if self.is_from_now { Search::new } else { Search::from_start };
         Ok((begin(session, settings)?, self.schedules))
     }

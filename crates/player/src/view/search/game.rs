@@ -55,11 +55,17 @@ pub(super) enum Work {
 
 /// One design, and what the search made of it.
 pub(super) struct Round {
-    /// What was changed for it.
+    /// The change of design that this round tests.
     pub(super) change: String,
     pub(super) cost: Cost,
     /// Empty while it is being searched.
     pub(super) result: String,
+}
+
+/// The result of a search for a remedy.
+pub(super) struct RemedyResult {
+    pub(super) sentence: String,
+    pub(super) remedy: Option<SearchRemedy>,
 }
 
 pub(super) struct Game {
@@ -75,7 +81,7 @@ pub(super) struct Game {
     pub(super) progress: Progress,
     pub(super) result: Option<Result<SearchResult, String>>,
     /// The result of the search for a remedy, once that has ended.
-    pub(super) remedy: Option<(String, Option<SearchRemedy>)>,
+    pub(super) remedy: Option<RemedyResult>,
     pub(super) rounds: Vec<Round>,
     /// The change that the next round has.
     change: Option<String>,
@@ -90,7 +96,7 @@ pub(super) struct Game {
 }
 
 impl Game {
-    /// It starts to search at once.
+    /// Creates the game and starts its first search.
     pub(super) fn new(session: &Session, is_game: bool) -> Self {
         let session = if is_game { healthy(session) } else { session.clone() };
         let mut game = Self {
@@ -115,7 +121,9 @@ impl Game {
     }
 
     fn start(&mut self) {
-        (self.result, self.remedy, self.wants_fix) = (None, None, false);
+        self.result = None;
+        self.remedy = None;
+        self.wants_fix = false;
         let change = self.change.take().or_else(|| self.rounds.pop().map(|round| round.change)).unwrap_or_default();
         let fresh = (!self.form.is_from_now).then(|| Session::new(self.session.scenario(), self.session.seed()));
         self.rounds.push(Round {
@@ -125,7 +133,8 @@ impl Game {
         });
         match self.form.begin(&self.session) {
             Ok((search, total)) => {
-                (self.progress, self.work) = (Progress { done: 0, total }, Some(Work::Search(Box::new(search))));
+                self.progress = Progress { done: 0, total };
+                self.work = Some(Work::Search(Box::new(search)));
             }
             Err(error) => self.fail(&error),
         }
@@ -158,7 +167,7 @@ impl Game {
     /// The remedy, if it can be applied.
     pub(super) fn fix(&self) -> Option<&SearchRemedy> {
         self.next_fixes.as_ref()?;
-        self.remedy.as_ref()?.1.as_ref()
+        self.remedy.as_ref()?.remedy.as_ref()
     }
 
     /// The commands that a run was given, as the fixes so far change them.
@@ -180,10 +189,13 @@ impl Game {
         let opening = Opening::like_until(&scenario, old.seed(), commands, old.now().since(old.start()));
         self.fixes.retain(|old| settings.iter().all(|new| new.key != old.key));
         self.fixes.extend(settings);
-        (self.fixed, self.rerun) = (self.found().cloned(), None);
+        self.fixed = self.found().cloned();
+        self.rerun = None;
         self.change = Some(remedy.advice.split_inclusive(". ").next().unwrap_or_default().trim_end().to_owned());
         self.applied.push(remedy);
-        (self.work, self.result, self.remedy) = (Some(Work::Opening(Box::new(opening))), None, None);
+        self.work = Some(Work::Opening(Box::new(opening)));
+        self.result = None;
+        self.remedy = None;
     }
 
     fn conclude(&mut self, remedies: &RemedySearch, is_complete: bool) {
@@ -191,7 +203,7 @@ impl Game {
             (Some(found), None) if is_complete => verdict::lesson(found, &self.session),
             _ => remedies.sentence(),
         };
-        self.remedy = Some((sentence, remedies.remedy().cloned()));
+        self.remedy = Some(RemedyResult { sentence, remedy: remedies.remedy().cloned() });
         self.next_fixes = match remedies.remedy() {
             Some(remedy) if !remedy.settings.is_empty() => Some(remedy.settings.clone()),
             Some(remedy) if self.is_simple_view && self.translates_commands(remedy) => {
@@ -215,7 +227,7 @@ impl Game {
     }
 
     /// Works while `has_time` returns true.
-    pub(super) fn go_on(&mut self, has_time: impl FnMut() -> bool) {
+    pub(super) fn step(&mut self, has_time: impl FnMut() -> bool) {
         match self.work.take() {
             None => {}
             Some(Work::Opening(mut opening)) => match opening.go_on(has_time) {
@@ -227,11 +239,17 @@ impl Game {
                 Err(error) => self.fail(&error),
             },
             Some(Work::Search(mut search)) => match search.go_on(has_time) {
-                Some(progress) => (self.progress, self.work) = (progress, Some(Work::Search(search))),
+                Some(progress) => {
+                    self.progress = progress;
+                    self.work = Some(Work::Search(search));
+                }
                 None => self.end_search(&search),
             },
             Some(Work::Remedy(mut remedies)) => match remedies.go_on(has_time) {
-                Some(progress) => (self.progress, self.work) = (progress, Some(Work::Remedy(remedies))),
+                Some(progress) => {
+                    self.progress = progress;
+                    self.work = Some(Work::Remedy(remedies));
+                }
                 None => self.conclude(&remedies, true),
             },
         }

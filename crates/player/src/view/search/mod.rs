@@ -35,7 +35,7 @@ pub(crate) fn is_rerun(scenario: &Scenario) -> bool {
     scenario.slug.strip_suffix(RERUN).is_some_and(|slug| slug.ends_with("-failure"))
 }
 
-/// A run as it was when the panel opened. A later panel for it goes on where the earlier one was.
+/// A run as it was when the panel opened. Reopening the panel resumes its search.
 #[derive(Clone)]
 pub struct Searched(Rc<Shared>);
 
@@ -56,7 +56,7 @@ impl Searched {
         Self::of(session, false)
     }
 
-    /// The same, for a search that starts from a healthy cluster.
+    /// Prepares a search that starts from a healthy cluster.
     pub(crate) fn as_game(session: &Session) -> Self {
         Self::of(session, true)
     }
@@ -157,7 +157,7 @@ impl Component for SearchPanel {
         match input {
             Input::Change(change) => game.form.apply(change),
             Input::Toggle => game.toggle(),
-            Input::Slice => game.go_on(time_slice()),
+            Input::Slice => game.step(time_slice()),
             Input::Fix => game.apply_fix(),
             Input::Adopt => {
                 let Searched(shared) = &ctx.props().searched;

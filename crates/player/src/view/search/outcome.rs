@@ -8,7 +8,7 @@ use replicarium_session::analysis::SearchResult;
 use replicarium_stage::export::download;
 use yew::prelude::*;
 
-use super::game::{Game, Round};
+use super::game::{Game, RemedyResult, Round};
 use super::{FIX, Input, verdict};
 use crate::story::in_plain_words;
 
@@ -31,7 +31,7 @@ pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -
         });
         return html! { <><div class="search-actions">{ game.rerun.as_ref().map(watch) }{ level }</div>{ rounds(game, send) }</> };
     };
-    let advice = game.remedy.as_ref().map(|(sentence, remedy)| match remedy {
+    let advice = game.remedy.as_ref().map(|RemedyResult { sentence, remedy }| match remedy {
         Some(remedy) => html! { <><b>{ "How to prevent it: " }</b>{ remedy.advice.clone() }</> },
         None => Html::from(sentence.clone()),
     });
@@ -61,7 +61,7 @@ pub(super) fn details(game: &Game) -> Html {
             }
             if result.sentence != verdict::sentence(result) { <p>{ result.sentence.clone() }</p> }
             <p data-testid="search-coverage">{ result.coverage.sentences().join(" ") }</p>
-            if let Some((sentence, Some(_))) = &game.remedy { <p data-testid="search-confirmation">{ sentence.clone() }</p> }
+            if let Some(RemedyResult { sentence, remedy: Some(_) }) = &game.remedy { <p data-testid="search-confirmation">{ sentence.clone() }</p> }
             if let Some(found) = found {
                 <p><button type="button" data-testid="search-save" onclick={save(&found.scenario)}>{ "Save as a scenario" }</button></p>
             }

@@ -55,7 +55,7 @@ pub(super) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchReme
     let has_survived = run.session().refused() == refused_before_faults(&fixed)
         && run.view().ledger.rows.iter().all(|row| row.verdict != Verdict::LostAcknowledged);
     let name = format!("{}{RERUN}.toml", fixed.slug);
-    Scenario::parse(&name, &text).ok().filter(|_| has_survived).map(Arc::new)
+    if has_survived { Scenario::parse(&name, &text).ok().map(Arc::new) } else { None }
 }
 
 /// The plan of a find, with the commands that the remedy changes. None if one of those can't be written.

@@ -17,13 +17,13 @@ use crate::walkthrough::Walkthrough;
 
 fn finish(game: &mut Game) {
     while game.work.is_some() {
-        game.go_on(|| true);
+        game.step(|| true);
     }
 }
 
 fn next_failure(game: &mut Game) -> Arc<Scenario> {
     while game.result.is_none() {
-        game.go_on(|| false);
+        game.step(|| false);
     }
     Arc::clone(&game.found().expect("the search finds a failure").scenario)
 }
@@ -67,8 +67,8 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
         "In 300 runs, the service always came back, and no acknowledged write was lost with at most one disk destroyed. \
          An acknowledged write to notes.txt may be on just 2 disks, and destroying those loses it."
     );
-    let told = captions(game.rerun.as_ref().expect("the design survives what broke it"));
-    assert!(told[1].starts_with("S1 is gone.") && told.last().unwrap().starts_with("No acknowledged write is lost"));
+    let steps = captions(game.rerun.as_ref().expect("the design survives what broke it"));
+    assert!(steps[1].starts_with("S1 is gone.") && steps.last().unwrap().starts_with("No acknowledged write is lost"));
     let before = &game.rounds[0].cost;
     let after = &game.rounds[1].cost;
     assert_eq!([&before.copies, &after.copies, &before.refusal], ["1–3", "3", "with 1 server down"]);
@@ -176,13 +176,13 @@ fn where_nothing_helps_the_reason_is_given() {
         game.apply_fix();
         finish(&mut game);
     }
-    assert!(game.remedy.unwrap().0.contains("A site acknowledges a write before any other site has it"));
+    assert!(game.remedy.unwrap().sentence.contains("A site acknowledges a write before any other site has it"));
 }
 
 #[test]
 fn a_stopped_search_gives_no_verdict_and_offers_no_level() {
     let mut game = Game::new(&Session::new(Scenario::by_slug("raft-election").unwrap(), 61), true);
-    (0..200).for_each(|_| game.go_on(|| false));
+    (0..200).for_each(|_| game.step(|| false));
     game.toggle();
     finish(&mut game);
     assert!(headline(&game).starts_with("The search was stopped after"), "{}", headline(&game));

@@ -49,7 +49,7 @@ pub(super) fn next_level(result: &SearchResult) -> Option<(usize, &'static str)>
     let now = lost_disks(coverage);
     let next = lost_disks(coverage) + 1;
     let can_rise = now > 0 && next <= coverage.faults && coverage.goals.contains(&SearchGoal::LostWrite);
-    LEVELS.get(next).filter(|_| can_rise).map(|word| (next, *word))
+    if can_rise { LEVELS.get(next).map(|word| (next, *word)) } else { None }
 }
 
 /// Why no change that the search has tried prevents a failure of this design.

@@ -237,7 +237,7 @@ impl Editor {
         }
     }
 
-    /// The way back to the captioned run, if this one differs from it.
+    /// Offers to return to the captioned run, if this one differs from it.
     fn earlier_run(&self, props: &Props) -> Option<Html> {
         let link = self.draft.link.as_ref()?;
         let has_changed = self.draft.steps.iter().any(|step| step.problem(&self.run) == Some(StepProblem::RunChanged));

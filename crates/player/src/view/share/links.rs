@@ -54,7 +54,7 @@ pub(super) fn of_run(session: &Session, host: Host) -> Html {
     }
 }
 
-/// The fields for a run that its steps tell.
+/// The fields that share a run as a story with steps.
 pub(super) fn of_story(session: &Session, is_table: bool) -> Html {
     let link = match session.to_checked_link() {
         Ok(link) => link,

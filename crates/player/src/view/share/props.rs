@@ -53,7 +53,7 @@ impl Page {
 pub enum Host {
     /// On the front page.
     Front,
-    /// In the lab, to which the link to a run leads back.
+    /// In the lab, where a shared link opens the lab too.
     Lab,
     /// In an exercise. It offers no file, whose expectations would give the outcome away.
     Exercise,
@@ -88,7 +88,7 @@ impl fmt::Debug for RunSnapshot {
     }
 }
 
-/// What a dialog shows, and whom it tells.
+/// The properties of a share dialog.
 #[derive(Debug, PartialEq, Properties)]
 pub struct Props {
     /// Which dialog it is.

@@ -1,4 +1,4 @@
-//! Peers stand on an ellipse, and each client stands outside of it, beside its own site.
+//! Places peers on an ellipse, and each client outside it, beside its own site.
 
 use std::f64::consts::TAU;
 

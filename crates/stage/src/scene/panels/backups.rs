@@ -9,7 +9,7 @@ use replicarium_session::Session;
 use crate::scene::values::{is_shown, text};
 use crate::words::{seconds, short_name};
 
-/// So many files fit side by side. The count of any others takes the last place.
+/// The number of files that fit side by side. If there are more, the last place shows their count.
 const PLACES: usize = 3;
 
 /// A backup's panel.
@@ -46,7 +46,7 @@ impl Backup {
         };
         let has_text = count == 1 && is_shown(session, StagePart::Contents);
         let label = |(file, version, content): &(FileId, Version, Content)| {
-            let text = Some(content).filter(|_| has_text).and_then(text).map(|text| format!(": {text}"));
+            let text = if has_text { text(content).map(|text| format!(": {text}")) } else { None };
             (*file, format!("{} {version}{}", short_name(session.file_name(*file)), text.unwrap_or_default()))
         };
         let shown = if count > PLACES { PLACES - 1 } else { count };

@@ -30,7 +30,7 @@ pub struct RingFile {
     pub name: String,
     /// On a circle whose circumference is 2^64.
     pub position: u64,
-    /// In the order of [`Holding`].
+    /// The servers, sorted by [`Holding`].
     pub holders: Vec<(ServerId, Holding)>,
 }
 

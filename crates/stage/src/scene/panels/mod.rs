@@ -17,7 +17,7 @@ pub use self::hash_ring::{HashRing, Holding, RingFile};
 pub use self::vectors::{Tally, Vectors};
 use crate::words::short_name;
 
-/// So many of the last operations have their latency shown.
+/// The number of recent operations whose latency is shown.
 pub(crate) const LATENCIES_LIMIT: usize = 10;
 
 /// A panel.
@@ -197,7 +197,7 @@ fn in_sync(session: &Session, view: &View) -> InSync {
         _ => None,
     });
     let decided = group.map_or(&view.coordinator.in_sync, |group| &group.in_sync);
-    let members = announced.filter(|_| view.coordinator.electing).unwrap_or(decided);
+    let members = if view.coordinator.electing { announced.unwrap_or(decided) } else { decided };
     let servers = view.servers.iter().map(|server| (server.id, server.status == ServerStatus::Up));
     let is_outside = |id: &ServerId| !members.contains(id) && group.is_none_or(|group| group.joining.contains(id));
     InSync {

@@ -197,7 +197,7 @@ fn window(drawing: &mut Drawing, window: Option<&Window>, names: &Names) {
     slots(drawing, queued, queued.len(), Rect { x: LEFT + 66.0, y: 61.0, width: WIDTH - 66.0, height: 22.0 });
 }
 
-/// A row of slots, the first of which hold the updates. Too many to tell apart become one bar.
+/// A row of slots, filled from the left with the updates. Slots that would be too narrow merge into one bar.
 fn slots(drawing: &mut Drawing, updates: &[Update], count: usize, row: Rect) {
     if count > 32 {
         drawing.rect("slot", row);

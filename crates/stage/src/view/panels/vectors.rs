@@ -9,7 +9,7 @@ use crate::layout::number;
 use crate::scene::panels::Vectors;
 
 const BOX_WIDTH: f64 = 118.0;
-/// So many counters fit a box.
+/// The number of counters that fit in a box.
 const COUNTERS_LIMIT: usize = 3;
 
 pub(super) fn draw(

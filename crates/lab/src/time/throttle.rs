@@ -88,11 +88,11 @@ mod tests {
 
     /// The update times of each part during one second of frames, `frame_ms` apart.
     fn second(frame_ms: f64, is_crowded: bool) -> [Vec<f64>; 3] {
-        let mut turns = UpdateThrottle::default();
+        let mut throttle = UpdateThrottle::default();
         let mut all = [const { Vec::new() }; 3];
         let mut now_ms = 1_000.0;
         while now_ms < 2_000.0 {
-            let due = turns.at(now_ms, is_crowded);
+            let due = throttle.at(now_ms, is_crowded);
             for topic in Topic::ALL {
                 if due.has(topic) {
                     all[topic as usize].push(now_ms);
@@ -131,11 +131,11 @@ mod tests {
 
     #[test]
     fn after_a_long_frame_they_take_turns_again() {
-        let mut turns = UpdateThrottle::default();
-        turns.at(1_000.0, false);
-        assert_eq!(turns.at(1_400.0, false), Due::ALL);
+        let mut throttle = UpdateThrottle::default();
+        throttle.at(1_000.0, false);
+        assert_eq!(throttle.at(1_400.0, false), Due::ALL);
         for frame in 1..60 {
-            let due = turns.at(1_400.0 + f64::from(frame) * 16.7, false);
+            let due = throttle.at(1_400.0 + f64::from(frame) * 16.7, false);
             assert!(due.0.iter().filter(|is_due| **is_due).count() <= 1, "{due:?} in frame {frame}");
         }
     }
@@ -149,11 +149,11 @@ mod tests {
 
     #[test]
     fn a_user_action_updates_everything_at_once() {
-        let mut turns = UpdateThrottle::default();
-        assert_eq!(turns.at(1_000.0, false), Due::ALL);
-        assert!(turns.at(1_016.0, false).is_none());
-        turns.hurry();
-        assert_eq!(turns.at(1_032.0, false), Due::ALL);
-        assert_eq!(turns.at(10.0, false), Due::ALL, "a clock that was set back keeps nothing waiting");
+        let mut throttle = UpdateThrottle::default();
+        assert_eq!(throttle.at(1_000.0, false), Due::ALL);
+        assert!(throttle.at(1_016.0, false).is_none());
+        throttle.hurry();
+        assert_eq!(throttle.at(1_032.0, false), Due::ALL);
+        assert_eq!(throttle.at(10.0, false), Due::ALL, "a clock that was set back keeps nothing waiting");
     }
 }

@@ -22,7 +22,7 @@ const CARD_DELAY_MS: f64 = 300.0;
 const DRAW_EVERY_MS: f64 = 100.0;
 
 /// An export in progress.
-pub(super) struct Writing {
+pub(super) struct EventExport {
     name: String,
     /// A copy of the run from when the export began, since the current run may continue.
     session: Session,
@@ -35,7 +35,7 @@ pub(super) struct Writing {
     drawn_ms: f64,
 }
 
-impl Writing {
+impl EventExport {
     pub(super) fn new(name: String, session: &Session) -> Self {
         let session = session.clone();
         let pieces = Array::new();
@@ -99,7 +99,7 @@ impl Playground {
 
     /// The progress card of a slow export.
     pub(super) fn writing(&self) -> Html {
-        let is_slow = |writing: &&Writing| dom::now_ms() - writing.began_ms >= CARD_DELAY_MS;
+        let is_slow = |writing: &&EventExport| dom::now_ms() - writing.began_ms >= CARD_DELAY_MS;
         let Some(writing) = self.writing.as_ref().filter(is_slow) else { return Html::default() };
         let written = writing.written as u64;
         let all = writing.session.events().len() as u64;

@@ -59,17 +59,17 @@ const ROUNDING: f64 = 14.0;
 
 /// The path of a link or a message: a straight line, an arc around an obstacle, or a polyline with rounded corners.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Way {
+pub struct Route {
     /// Each curve starts where the previous one ends.
     curves: [Curve; CURVES_LIMIT],
     count: usize,
 }
 
-impl Way {
+impl Route {
     fn of(curve: Curve) -> Self {
-        let mut way = Self::default();
-        way.add(curve);
-        way
+        let mut route = Self::default();
+        route.add(curve);
+        route
     }
 
     fn add(&mut self, curve: Curve) {
@@ -92,7 +92,7 @@ impl Way {
     /// A polyline with up to [`CORNERS_LIMIT`] rounded corners.
     #[must_use]
     pub fn round(from: Point, corners: &[Point], to: Point) -> Self {
-        let mut way = Self::default();
+        let mut route = Self::default();
         let mut at = from;
         for (index, corner) in corners.iter().enumerate() {
             let next = corners.get(index + 1).copied().unwrap_or(to);
@@ -100,12 +100,12 @@ impl Way {
             let after = ROUNDING.min(corner.distance(next) / 2.0);
             let begins = corner.towards(at, before / at.distance(*corner).max(1e-6));
             let ends = corner.towards(next, after / corner.distance(next).max(1e-6));
-            way.add(Curve::straight(at, begins));
-            way.add(Curve::bow(begins, ends, *corner));
+            route.add(Curve::straight(at, begins));
+            route.add(Curve::bow(begins, ends, *corner));
             at = ends;
         }
-        way.add(Curve::straight(at, to));
-        way
+        route.add(Curve::straight(at, to));
+        route
     }
 
     fn curves(&self) -> &[Curve] {
@@ -127,9 +127,9 @@ impl Way {
     /// The same path in the opposite direction.
     #[must_use]
     pub fn reversed(self) -> Self {
-        let mut way = Self::default();
-        self.curves().iter().rev().for_each(|curve| way.add(curve.reversed()));
-        way
+        let mut route = Self::default();
+        self.curves().iter().rev().for_each(|curve| route.add(curve.reversed()));
+        route
     }
 
     /// Maps a fraction of the path to a curve's index and a fraction of that curve.
@@ -203,12 +203,12 @@ mod tests {
     #[test]
     fn a_rounded_path_is_smooth_and_passes_near_its_corners() {
         let corners = [point(100.0, 0.0), point(100.0, 80.0)];
-        let way = Way::round(point(0.0, 0.0), &corners, point(30.0, 80.0));
-        assert!(way.from() == point(0.0, 0.0) && way.at(1.0).distance(point(30.0, 80.0)) < 1e-9);
+        let route = Route::round(point(0.0, 0.0), &corners, point(30.0, 80.0));
+        assert!(route.from() == point(0.0, 0.0) && route.at(1.0).distance(point(30.0, 80.0)) < 1e-9);
         for corner in corners {
-            assert!((0..=200).any(|step| way.at(f64::from(step) / 200.0).distance(corner) < 6.0));
+            assert!((0..=200).any(|step| route.at(f64::from(step) / 200.0).distance(corner) < 6.0));
         }
-        let headings: Vec<Point> = (0..=200).map(|step| way.place(f64::from(step) / 200.0).1).collect();
+        let headings: Vec<Point> = (0..=200).map(|step| route.place(f64::from(step) / 200.0).1).collect();
         assert!(headings.windows(2).all(|two| two[0].distance(two[1]) < 0.3), "it has no kink");
     }
 }

@@ -153,7 +153,7 @@ fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
         "dragleave" if event.related_target().is_none() => emit(act, Act::DragOver(false)),
         "drop" => {
             emit(act, Act::DragOver(false));
-            let folder = event.data_transfer().filter(|_| dom::exists("main.course"));
+            let folder = if dom::exists("main.course") { event.data_transfer() } else { None };
             if let Some((name, files)) = folder.and_then(|transfer| folder::dropped(&transfer)) {
                 let act = act.clone();
                 wasm_bindgen_futures::spawn_local(async move {

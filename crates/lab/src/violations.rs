@@ -36,7 +36,7 @@ impl ViolationView {
     }
 
     /// The session's violations so far, or `None` if they match `known`.
-    pub(crate) fn news(session: &Session, known: &[Self]) -> Option<Vec<Self>> {
+    pub(crate) fn updated(session: &Session, known: &[Self]) -> Option<Vec<Self>> {
         let violations = session.violations();
         let same = violations.len() == known.len()
             && violations.iter().zip(known).all(|(one, other)| one.at == other.at && one.invariant == other.invariant);

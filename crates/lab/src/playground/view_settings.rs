@@ -25,7 +25,7 @@ impl Playground {
 
     /// Restores the view settings after a reload.
     pub(super) fn restore_view_settings(&mut self) {
-        let Some(kept) = tab::look() else { return };
+        let Some(kept) = tab::view_settings() else { return };
         let mut lines = kept.lines();
         if let Some(speed) = lines.next().and_then(|speed| speed.parse().ok()).filter(|speed| *speed < SPEEDS.len()) {
             self.speed = speed;

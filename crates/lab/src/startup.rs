@@ -11,7 +11,8 @@ use yew::prelude::*;
 use crate::act::UnreadableRun;
 use crate::browser::{dom, tab};
 use crate::course::addressed;
-use crate::opening::{Pending, Slice, complaint, reason};
+use crate::notice::Notice;
+use crate::opening::{Pending, Slice, error_message, reason};
 use crate::playground::{InitialRuns, Playground, ROOT_BRANCH_NAME, default_run};
 use crate::{route, undo_history};
 
@@ -32,8 +33,8 @@ enum RunSource {
     Link,
     /// The linked run or the opening scenario, advanced to the time it had reached before a reload.
     SizeObserver,
-    /// The opening scenario, with an optional notice and whether the notice is an error.
-    Scenario(Option<(String, bool)>),
+    /// The opening scenario, with an optional notice.
+    Scenario(Option<Notice>),
 }
 
 pub(crate) enum Message {
@@ -41,7 +42,7 @@ pub(crate) enum Message {
     Cancel,
 }
 
-pub(crate) struct Entrance {
+pub(crate) struct Startup {
     pending: Option<Pending>,
     source: RunSource,
     /// The time to advance the run to, which is how far it had played before a reload.
@@ -51,12 +52,12 @@ pub(crate) struct Entrance {
     entered: Option<InitialRuns>,
 }
 
-impl Component for Entrance {
+impl Component for Startup {
     type Message = Message;
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let mut entrance = Self {
+        let mut startup = Self {
             pending: None,
             source: RunSource::Scenario(None),
             watched: tab::watched(),
@@ -64,15 +65,15 @@ impl Component for Entrance {
             entered: None,
         };
         match ctx.props().kept.as_ref().map(|(id, bytes)| (id.clone(), StoredBranches::read(bytes))) {
-            Some((_, Err(error))) => entrance.skip_unreadable(ctx, error.to_string()),
+            Some((_, Err(error))) => startup.skip_unreadable(ctx, error.to_string()),
             Some((id, Ok(stored))) => {
-                entrance.pending = Some(Pending::new("your run".to_owned(), stored.opening()));
-                entrance.source = RunSource::Kept(id, stored);
+                startup.pending = Some(Pending::new("your run".to_owned(), stored.opening()));
+                startup.source = RunSource::Kept(id, stored);
             }
-            None => entrance.open_default(),
+            None => startup.open_default(),
         }
-        entrance.slice(ctx);
-        entrance
+        startup.slice(ctx);
+        startup
     }
 
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
@@ -93,7 +94,7 @@ impl Component for Entrance {
                     }
                     RunSource::Scenario(_) => return false,
                 };
-                self.open_scenario(Some((notice, is_error)));
+                self.open_scenario(Some(Notice { text: notice, is_error }));
                 self.slice(ctx)
             }
         }
@@ -132,22 +133,22 @@ impl Component for Entrance {
     }
 }
 
-impl Entrance {
+impl Startup {
     /// Starts opening the link in the URL, or the opening scenario if there is none.
     fn open_default(&mut self) {
         let fragment = dom::fragment();
         if route::is_lab(&fragment) || addressed(&fragment).is_some() {
             return self.open_scenario(None);
         }
-        if let Some(complaint) = route::unknown(&fragment) {
-            return self.open_scenario(Some((with_fallback_note(&complaint), true)));
+        if let Some(error_message) = route::unknown(&fragment) {
+            return self.open_scenario(Some(Notice::error(with_fallback_note(&error_message))));
         }
         match Opening::of_link(&fragment) {
             Ok(opening) => {
                 self.pending = Some(Pending::new("the linked run".to_owned(), opening));
                 self.source = RunSource::Link;
             }
-            Err(error) => self.open_scenario(Some((with_fallback_note(&complaint(&error.into())), true))),
+            Err(error) => self.open_scenario(Some(Notice::error(with_fallback_note(&error_message(&error.into()))))),
         }
     }
 
@@ -157,7 +158,7 @@ impl Entrance {
         self.open_default();
     }
 
-    fn open_scenario(&mut self, notice: Option<(String, bool)>) {
+    fn open_scenario(&mut self, notice: Option<Notice>) {
         self.pending = Some(Pending::new("the lab".to_owned(), default_run()));
         self.source = RunSource::Scenario(notice);
     }
@@ -197,7 +198,7 @@ impl Entrance {
                 };
                 let runs = Rc::new(RefCell::new(Some(runs)));
                 let unreadable = self.unreadable.take();
-                self.entered = Some(InitialRuns { id, runs, told: notice, is_restored, unreadable });
+                self.entered = Some(InitialRuns { id, runs, notice, is_restored, unreadable });
                 true
             }
             Slice::Failed(error) => {
@@ -205,7 +206,7 @@ impl Entrance {
                     RunSource::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
                     RunSource::SizeObserver => self.open_default(),
                     RunSource::Link | RunSource::Scenario(_) => {
-                        self.open_scenario(Some((with_fallback_note(&complaint(&error)), true)));
+                        self.open_scenario(Some(Notice::error(with_fallback_note(&error_message(&error)))));
                     }
                 }
                 self.slice(ctx)
@@ -214,6 +215,6 @@ impl Entrance {
     }
 }
 
-fn with_fallback_note(complaint: &str) -> String {
-    format!("{complaint} Here is the opening scenario instead.")
+fn with_fallback_note(error_message: &str) -> String {
+    format!("{error_message} Here is the opening scenario instead.")
 }

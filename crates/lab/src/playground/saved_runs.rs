@@ -7,8 +7,8 @@ use replicarium_session::{Branches, StoredBranches};
 use yew::html::Scope;
 
 use super::Playground;
-use crate::act::{Act, Dialog, FilePreview, Kept, SavedRunsAct, UnreadableRun};
-use crate::browser::shelf::{self, Entry};
+use crate::act::{Act, Dialog, FilePreview, SavedRunList, SavedRunsAct, UnreadableRun};
+use crate::browser::saved_runs::{self, Entry};
 use crate::browser::{crash, dom, history, tab};
 use crate::opening::reason;
 
@@ -38,8 +38,11 @@ pub(super) fn save_when_hidden(page: &Scope<Playground>) -> Option<EventListener
     let page = page.clone();
     let document = dom::document()?;
     Some(EventListener::new(&document, "visibilitychange", move |_| {
-        match page.get_component().filter(|_| !crash::stopped()) {
-            Some(page) if page.parked.is_some() => page.store_attempt(),
+        if crash::stopped() {
+            return;
+        }
+        match page.get_component() {
+            Some(page) if page.suspended.is_some() => page.store_attempt(),
             Some(page) => page.save_runs(),
             None => {}
         }
@@ -57,17 +60,18 @@ impl Playground {
             }
             SavedRunsAct::Show => {
                 self.save_now();
-                self.dialog = Some(Dialog::Runs(Kept::Asked));
+                self.dialog = Some(Dialog::Runs(SavedRunList::Loading));
                 let act = self.act.clone();
                 let own = self.save_state.id.clone();
                 wasm_bindgen_futures::spawn_local(async move {
-                    let kept = shelf::list().await;
-                    act.emit(Act::SavedRuns(SavedRunsAct::Are(
-                        kept.map_or_else(|error| Kept::Nothing(error.to_string()), |entries| Kept::List(entries, own)),
-                    )));
+                    let kept = saved_runs::list().await;
+                    act.emit(Act::SavedRuns(SavedRunsAct::Listed(kept.map_or_else(
+                        |error| SavedRunList::Unavailable(error.to_string()),
+                        |entries| SavedRunList::List(entries, own),
+                    ))));
                 });
             }
-            SavedRunsAct::Are(kept) => {
+            SavedRunsAct::Listed(kept) => {
                 if let Some(Dialog::Runs(shown)) = &mut self.dialog {
                     *shown = kept;
                 }
@@ -75,7 +79,7 @@ impl Playground {
             SavedRunsAct::Open(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
-                    let read = shelf::load(&id).await.map_err(|error| error.to_string());
+                    let read = saved_runs::load(&id).await.map_err(|error| error.to_string());
                     act.emit(Act::SavedRuns(SavedRunsAct::Read(id, read.map(Option::unwrap_or_default))));
                 });
             }
@@ -83,7 +87,7 @@ impl Playground {
             SavedRunsAct::Forget(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
-                    shelf::forget(&id).await.ok();
+                    saved_runs::forget(&id).await.ok();
                     act.emit(Act::SavedRuns(SavedRunsAct::Show));
                 });
             }
@@ -91,7 +95,7 @@ impl Playground {
             SavedRunsAct::Download(id) => {
                 let act = self.act.clone();
                 wasm_bindgen_futures::spawn_local(async move {
-                    act.emit(match shelf::load(&id).await {
+                    act.emit(match saved_runs::load(&id).await {
                         Ok(bytes) => download(&id, &bytes.unwrap_or_default()),
                         Err(error) => Act::SavedRuns(SavedRunsAct::Read(id, Err(error.to_string()))),
                     });
@@ -114,7 +118,7 @@ impl Playground {
 
     pub(super) fn save_now(&mut self) {
         self.save_state.save_timer = None;
-        if self.parked.is_some() {
+        if self.suspended.is_some() {
             // The current runs belong to an exercise, which is saved with the course progress.
             self.save_course();
         } else {
@@ -141,7 +145,7 @@ impl Playground {
         tab::remember_runs(&bytes);
         self.save_view_settings();
         wasm_bindgen_futures::spawn_local(async move {
-            if let Err(error) = shelf::keep(&entry, &bytes).await {
+            if let Err(error) = saved_runs::keep(&entry, &bytes).await {
                 act.emit(Act::SavedRuns(SavedRunsAct::Failed(error.to_string())));
             }
         });
@@ -172,7 +176,7 @@ impl Playground {
         self.dialog = None;
         let act = self.act.clone();
         wasm_bindgen_futures::spawn_local(async move {
-            let is_kept = shelf::keep_unreadable(&run.id, &run.bytes).await.is_ok();
+            let is_kept = saved_runs::keep_unreadable(&run.id, &run.bytes).await.is_ok();
             act.emit(Act::SavedRuns(SavedRunsAct::Unreadable(run, is_kept)));
         });
     }
@@ -189,7 +193,7 @@ impl Playground {
         self.dialog = None;
         self.runs = runs;
         self.save_state.id = id;
-        self.surveys = super::Surveys::default();
+        self.summaries = super::BranchSummaries::default();
         self.play(false);
         self.reset_views();
         history::push(self.runs.current());

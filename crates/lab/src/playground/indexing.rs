@@ -4,7 +4,7 @@
 use super::Playground;
 use crate::act::Act;
 use crate::browser::slice;
-use crate::time::turns::Due;
+use crate::time::throttle::Due;
 
 impl Playground {
     /// Schedules a slice if some events are not indexed yet.
@@ -22,8 +22,8 @@ impl Playground {
         while self.is_behind() && has_time() {
             let session = self.runs.session();
             if self.timeline.is_behind(session) {
-                let news = self.timeline.refresh(session, Due::default());
-                self.unspoken.extend(news.iter().map(|line| line.sentence.clone()));
+                let new_lines = self.timeline.refresh(session, Due::default());
+                self.pending_announcements.extend(new_lines.iter().map(|line| line.sentence.clone()));
             }
             if self.diagram.is_behind {
                 self.diagram.note(session);
@@ -37,7 +37,7 @@ impl Playground {
         if !self.playing {
             self.refresh();
         }
-        self.speak();
+        self.schedule_announcement();
         !self.playing
     }
 

@@ -5,16 +5,16 @@ use replicarium_session::{Opened, Opening, OpeningError, Run, Session};
 
 use crate::labels::Shared;
 use crate::time::outcome::BranchOutcome;
+use crate::time::throttle::Due;
 use crate::time::timeline::{Timeline, Track};
-use crate::time::turns::Due;
 
 /// How long a branch runs past its end, at least, so that a failover in progress can finish.
 const SETTLE: Span = Span::from_millis(2_000);
 
 /// The track and the outcome of a branch.
 #[derive(Clone)]
-pub(super) struct Survey {
-    /// The end time and command count of the surveyed run. The survey is stale if either changes.
+pub(super) struct BranchSummary {
+    /// The end time and command count of the run. The summary is stale if either changes.
     pub(super) end: Time,
     pub(super) commands: usize,
     pub(super) start: Time,
@@ -23,7 +23,7 @@ pub(super) struct Survey {
     pub(super) outcome: BranchOutcome,
 }
 
-impl Survey {
+impl BranchSummary {
     /// The track of a session; its outcome is not known yet.
     pub(super) fn of(session: &Session, timeline: &Timeline) -> Self {
         Self {
@@ -40,18 +40,18 @@ impl Survey {
     }
 }
 
-/// A survey in progress.
-pub(super) enum Surveying {
+/// The computation of a branch's summary.
+pub(super) enum BranchScan {
     /// The branch is run to its end.
     Running(Box<Opening>),
     /// Its events are read for the marks on its track.
     Reading(Box<(Session, Timeline)>),
     /// It runs past its end, to find its outcome.
-    Settling(Box<(Opening, Survey)>),
+    Settling(Box<(Opening, BranchSummary)>),
 }
 
-impl Surveying {
-    /// Works while there is time; returns the survey once it is complete.
+impl BranchScan {
+    /// Works while there is time; returns the summary once it is complete.
     pub(super) fn slice(self, mut has_time: impl FnMut() -> bool) -> Result<Progress, OpeningError> {
         let next = match self {
             Self::Running(mut opening) => match opening.go_on(has_time)? {
@@ -70,13 +70,16 @@ impl Surveying {
                     timeline.refresh(session, Due::ALL);
                 }
                 let (session, timeline) = *read;
-                let survey = Survey::of(&session, &timeline);
+                let summary = BranchSummary::of(&session, &timeline);
                 let horizon = (session.end() + SETTLE).since(session.start()).max(session.scenario().until);
-                Self::Settling(Box::new((Opening::further(session, horizon), survey)))
+                Self::Settling(Box::new((Opening::further(session, horizon), summary)))
             }
             Self::Settling(mut settling) => match settling.0.go_on(has_time)? {
                 Some(Opened { session, .. }) => {
-                    return Ok(Progress::Done(Survey { outcome: BranchOutcome::of(&session.view()), ..settling.1 }));
+                    return Ok(Progress::Done(BranchSummary {
+                        outcome: BranchOutcome::of(&session.view()),
+                        ..settling.1
+                    }));
                 }
                 None => Self::Settling(settling),
             },
@@ -85,10 +88,10 @@ impl Surveying {
     }
 }
 
-/// The state of a survey after a slice.
+/// The state of a scan after a slice.
 pub(super) enum Progress {
-    Pending(Surveying),
-    Done(Survey),
+    Pending(BranchScan),
+    Done(BranchSummary),
 }
 
 #[cfg(test)]
@@ -110,13 +113,13 @@ mod tests {
     fn outcome(session: Session) -> BranchOutcome {
         let runs = Branches::new(session, "left");
         let run = runs.run(runs.current()).expect("it is the current one");
-        let mut surveying = Surveying::Running(Box::new(Opening::of_run(&run, Some(run.end))));
+        let mut scan = BranchScan::Running(Box::new(Opening::of_run(&run, Some(run.end))));
         loop {
-            match surveying.slice(|| true).expect("it can be run") {
-                Progress::Pending(next) => surveying = next,
-                Progress::Done(survey) => {
-                    assert!(survey.is_of(&run), "the track ends where the branch was left");
-                    return survey.outcome;
+            match scan.slice(|| true).expect("it can be run") {
+                Progress::Pending(next) => scan = next,
+                Progress::Done(summary) => {
+                    assert!(summary.is_of(&run), "the track ends where the branch was left");
+                    return summary.outcome;
                 }
             }
         }
