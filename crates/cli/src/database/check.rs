@@ -39,9 +39,7 @@ impl Check<'_> {
         if !answer.is_writable || !failed.is_empty() {
             return Ok(ExitStatus::Failure);
         }
-        let keeps_primary_machine = [DatabaseFailure::ProcessCrash, DatabaseFailure::ReplicaDestroyed];
-        let needs_failover =
-            self.max_outage.is_some() && rows().any(|row| !keeps_primary_machine.contains(&row.failure));
+        let needs_failover = self.max_outage.is_some() && rows().any(|row| row.failure.takes_primary_machine());
         if let Some(gap) = reading.gaps.iter().find(|gap| needs_failover || !gap.affects_only_failover) {
             bail!("the check can't pass while input is unread, as in {}", gap.note);
         }

@@ -89,7 +89,8 @@ impl DatabaseFailure {
     }
 
     /// Whether the primary's whole machine becomes unreachable while other machines keep running.
-    pub(super) fn takes_primary_machine(self) -> bool {
+    #[must_use]
+    pub fn takes_primary_machine(self) -> bool {
         matches!(self, Self::PrimaryDestroyed | Self::Partition | Self::LastCopyDestroyed | Self::ZoneDestroyed)
     }
 
