@@ -107,7 +107,8 @@ fn an_attempt_that_is_submitted_in_the_lab_is_shown_the_run_that_fails_it() {
         page.click("show-data").await;
         page.find("aside").await;
         page.expect_text("caption", "With S1 destroyed, the cluster loses draft.txt").await;
-        assert_eq!(page.text("caption").await, page.text("conclusion").await, "the loss is reported once");
+        let caption = page.text("caption").await;
+        assert_eq!(caption.matches("draft.txt").count(), 1, "the loss is reported once: {caption}");
         page.expect_text("grade", "In a rerun with draft.txt on every server").await;
         page.click("open-lab").await;
         // The student's own run is unchanged: no server was killed in it.

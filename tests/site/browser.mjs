@@ -26,7 +26,7 @@ if (!Number.isInteger(THROTTLE) || THROTTLE < 1 || THROTTLE > 20) {
 }
 /** How long anything in a page may take before the test gives up. */
 const PATIENCE_MS = 60_000 * THROTTLE;
-const PROBE = readFileSync(new URL("../page/probe.js", import.meta.url), "utf8");
+const PROBE = readFileSync(new URL("../lab/probe.js", import.meta.url), "utf8");
 
 /** Runs in each page. A caption may be over between two looks of a test, so each shadow tree keeps what it has said. */
 function recordTexts() {
