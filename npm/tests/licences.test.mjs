@@ -10,6 +10,8 @@ test("the package and its site carry the licence notices", () => {
     for (const expected of [/^yew v/m, /^reed-solomon-simd v.*BSD-3-Clause/m, /^@codemirror\/view v/m, /Redistribution and use/]) {
       assert.match(notices, expected);
     }
-    assert.match(readFileSync(join(folder, "LICENSE-APACHE"), "utf8"), /Apache License/);
+  }
+  for (const path of ["LICENSE-APACHE", "site/LICENSE-APACHE.txt"]) {
+    assert.match(readFileSync(join(INSTALLED, path), "utf8"), /Apache License/);
   }
 });

@@ -106,7 +106,9 @@ test("a file in place of the folder is an error", (t) => {
 test("no exercise in the site has a solution, a wrong try or the teacher's notes", () => {
   const files = Object.entries(readTree(process.env.REPLICARIUM_SITE));
   assert.ok(files.filter(([path]) => /^exercises\/.*\.toml$/.test(path)).length > 40);
-  const telling = files.filter(([, content]) => /^\[(\[solution\]|\[wrong\]|teacher)\]\n\w+ = ["[]\S/m.test(content));
+  // The manual's example for authors belongs to no course.
+  const example = /\$ cat lose-the-draft\.toml\n[^$]*/;
+  const telling = files.filter(([, content]) => /^\[(\[solution\]|\[wrong\]|teacher)\]\n\w+ = ["[]\S/m.test(String(content).replace(example, "")));
   assert.deepEqual(
     telling.map(([path]) => path),
     [],

@@ -46,6 +46,14 @@ pub fn copy_into(project: &Project, folder: &Path) -> Result<()> {
     LICENCE_FILES.iter().try_for_each(|name| files::copy(&project.root().join(name), &folder.join(name)))
 }
 
+/// Copies them into the site as `.txt` files, which every host serves as text.
+pub fn add_to_site(project: &Project) -> Result<()> {
+    for name in LICENCE_FILES {
+        files::copy(&project.root().join(name), &project.dist().join(name).with_extension("txt"))?;
+    }
+    Ok(())
+}
+
 pub fn update(project: &Project) -> Result<()> {
     files::write(&project.root().join(FILE), generate(project)?)
 }

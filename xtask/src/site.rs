@@ -25,7 +25,7 @@ pub fn begin(project: &Project) -> Result<()> {
     for name in COPIES.iter().chain(&ARTICLES) {
         files::write(&site.join(name), files::read(&sources.join(name))?)?;
     }
-    notices::copy_into(project, &site)?;
+    notices::add_to_site(project)?;
     files::copy_folder(&sources.join("embed"), &site.join("embed"))?;
     files::copy_folder(&project.root().join("exercises"), &site.join("exercises"))?;
     student_copies::replace_exercises(&site.join("exercises"))?;
