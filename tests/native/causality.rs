@@ -296,6 +296,19 @@ fn findings_explain_a_stale_read_and_an_uninformed_promotion() {
 }
 
 #[test]
+fn a_read_ahead_of_the_playhead_has_the_same_finding() {
+    let mut session = lost_async_write();
+    let read = last(&session, |kind| matches!(kind, EventKind::OperationFound { .. })).id;
+    let behind = causality(&session).finding(&session, read);
+    assert!(behind.details[0].contains("This read is stale."), "{:?}", behind.details);
+
+    session.seek(session.start() + Span::from_millis(50));
+    let mut causality = causality(&session);
+    while causality.look_ahead(&session, session.end(), 1_000) {}
+    assert_eq!(causality.finding(&session, read), behind);
+}
+
+#[test]
 fn a_loss_is_unavoidable_at_the_kill_and_happens_at_the_promotion() {
     let session = lost_async_write();
     let losses = session.losses();

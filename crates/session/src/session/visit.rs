@@ -28,11 +28,10 @@ impl Session {
         Visit { copy: self.copy_from(from), to, stride: Stride::default() }
     }
 
-    /// A copy that continues this run from now on, without its past events, invariant checks or metrics.
-    pub(crate) fn unobserved_copy(&self) -> Self {
+    /// A copy that continues this run from now on, without its past events or invariant checks.
+    pub(crate) fn unchecked_copy(&self) -> Self {
         let mut copy = self.copy_from(self.snapshot());
         copy.become_experiment();
-        copy.observer.meter = None;
         copy
     }
 

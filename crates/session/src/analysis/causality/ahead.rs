@@ -1,6 +1,6 @@
 //! Looks ahead into the recorded future by running a copy of the session, without changing the original.
 
-use replicarium_engine::sim::Time;
+use replicarium_engine::sim::{OperationId, Time};
 use replicarium_engine::world::World;
 
 use crate::session::{EventList, Session};
@@ -15,7 +15,7 @@ pub(super) struct Ahead {
 
 impl Ahead {
     pub fn new(session: &Session) -> Self {
-        Self { began: session.now(), copy: session.unobserved_copy() }
+        Self { began: session.now(), copy: session.unchecked_copy() }
     }
 
     /// Advances to `until`, or until there are at least `most` new events. Returns whether `until` was reached.
@@ -31,6 +31,10 @@ impl Ahead {
 
     pub fn world(&self) -> &World {
         &self.copy.world
+    }
+
+    pub fn is_stale(&self, read: OperationId) -> bool {
+        self.copy.missed_by(read).is_some()
     }
 
     /// The events since it was copied.

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use replicarium_engine::text::listed;
@@ -170,7 +169,8 @@ impl FindingSearch<'_> {
 
     /// The session knows its past reads, and the copy that looks ahead knows the later ones.
     fn is_stale(&self, read: OperationId) -> bool {
-        self.session.missed_by(read).or_else(|| self.causality.furthest(self.session).missed_by(read)).is_some()
+        self.session.missed_by(read).is_some()
+            || self.causality.ahead.as_ref().is_some_and(|ahead| ahead.is_stale(read))
     }
 
     /// For a read: whether a newer write was acknowledged before it began, and whether that ack is in its causal past.
