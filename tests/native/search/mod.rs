@@ -10,7 +10,9 @@ use std::sync::Arc;
 
 use replicarium::check::Verdict;
 use replicarium::consistency::{Answer, Level};
-use replicarium::session::{Counterexample, Fulfilment, Scenario, Search, SearchGoal, SearchSettings, Session};
+use replicarium::session::{
+    Counterexample, Fulfilment, Scenario, Search, SearchGoal, SearchSettings, Session, StagePart,
+};
 use replicarium::world::{Command, EventKind};
 
 use self::cases::{looking_for, session};
@@ -60,6 +62,18 @@ fn assert_replays(found: &Counterexample) {
     let mut linked = Session::from_link(&found.session().to_link()).expect("it opens");
     linked.advance(run.now());
     assert_eq!(linked.trace_hash(), run.trace_hash());
+}
+
+#[test]
+fn its_story_shows_the_coordinator_only_if_that_decides_something() {
+    let shown = |design: &str| {
+        let found = find(&session(design), looking_for(SearchGoal::LostWrite, 1));
+        found.scenario.presentation().show
+    };
+    assert_eq!(shown("protocol.acks = \"none\""), [StagePart::Coordinator]);
+    assert_eq!(shown("show = []\nprotocol.acks = \"none\""), [StagePart::Coordinator]);
+    let one_copy = "[[files]]\nname = \"coordinator.txt\"\ntext = \"x\"\ncopies = \"one server S1\"";
+    assert_eq!(shown(one_copy), []);
 }
 
 #[test]

@@ -303,7 +303,8 @@ impl Drawer {
 /// The summary of a collapsed section.
 fn summary(section: &Section) -> String {
     if section.settings.iter().any(|setting| setting.key.starts_with("chaos.")) {
-        let has_some = |setting: &&Setting| !setting.now.contains("per_minute = 0,");
+        // The first choice of a rate is none.
+        let has_some = |setting: &&Setting| setting.choices.first().is_some_and(|none| none.value != setting.now);
         let some = section.settings.iter().filter(has_some).count();
         return if some == 0 { "none".to_owned() } else { format!("{some} kinds") };
     }

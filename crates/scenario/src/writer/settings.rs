@@ -73,6 +73,7 @@ impl Scenario {
         let Ok(document) = Document::parse(&file, &self.source, &overrides, &placed) else { return keys };
         for (key, value) in document.root() {
             match (key.get_ref().as_ref(), value.get_ref()) {
+                ("show", DeValue::Array(parts)) if parts.is_empty() => {}
                 (key @ "show", value) => keys.push_str(&assignment(key, value)),
                 (key, _) if NOT_SETTINGS.contains(&key) && key != "bad" => {}
                 (key, DeValue::Table(table)) => tables.push_str(&section(&format!("[{key}]"), table)),

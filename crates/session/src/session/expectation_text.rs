@@ -216,6 +216,14 @@ pub(super) fn latency(kind: OperationKind, percentile: usize, found: Option<Span
 }
 
 pub(super) fn count(what: Counted, found: u64) -> Fact {
+    if found >= KILOBYTES_FROM {
+        match what {
+            Counted::SentBytes => return Fact::Plain(format!("{} were sent", kilobytes(found))),
+            Counted::StoredBytes => return Fact::Plain(format!("{} are stored", kilobytes(found))),
+            Counted::BackupBytes => return Fact::Plain(format!("{} are in backups", kilobytes(found))),
+            _ => {}
+        }
+    }
     let (one, several) = match what {
         Counted::Done => ("operation succeeded", "operations succeeded"),
         Counted::Refused => ("operation was refused", "operations were refused"),
@@ -249,11 +257,6 @@ pub(super) fn count(what: Counted, found: u64) -> Fact {
         Counted::BackupBytes => ("byte is in backups", "bytes are in backups"),
         Counted::LostByRestore => ("write was lost by the restore", "writes were lost by the restore"),
     };
-    if found >= KILOBYTES_FROM
-        && let Some(verb) = several.strip_prefix("bytes")
-    {
-        return Fact::Plain(kilobytes(found) + verb);
-    }
     Fact::Plain(counted(found, one, several))
 }
 

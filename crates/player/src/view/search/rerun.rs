@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, command_text, exact_span, toml_string};
+use replicarium_scenario::{Override, STEPS_LIMIT, Scenario, TimedCommand, exact_span, toml_string};
 use replicarium_session::Session;
 use replicarium_session::analysis::{Counterexample, SearchGoal, SearchRemedy};
 
@@ -16,6 +16,8 @@ use crate::settings;
 
 /// The time after the last command in which a loss would have shown.
 const SETTLING: Span = Span::from_millis(3_000);
+/// Longer contents are written as their size, as in the scenario that the search wrote.
+const TEXT_LIMIT_BYTES: u64 = 200;
 
 /// None unless it was about a lost write, and this run loses none.
 pub(super) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchRemedy) -> Option<Arc<Scenario>> {
@@ -23,19 +25,14 @@ pub(super) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchReme
         return None;
     }
     let mut fixed = settings::with(&found.scenario, fixes).ok()?;
-    let plan = plan_text(&fixed, remedy)?;
     fixed.plan = remedy.translate(&fixed.plan);
     let fixed = Arc::new(fixed);
     let until = fixed.until + SETTLING;
     let mut run = Run::new(Session::new(&fixed, fixed.seed));
     let start = run.session().start();
-    let mut text = format!(
-        "version = 2\ntitle = \"The same faults, with the fixes\"\nseed = {}\nuntil = \"{}\"\n{}",
-        fixed.seed,
-        exact_span(until),
-        fixed.design_text()
-    );
-    text.push_str(&plan);
+    let plan = fixed.plan.iter().map(|timed| TimedCommand { at: start + timed.at.since(Time::ZERO), ..timed.clone() });
+    let head = "title = \"The same faults, with the fixes\"\n";
+    let mut text = run.session().script(plan.collect(), until, head, TEXT_LIMIT_BYTES);
     let mut step = |at: Span, caption: &str| {
         let _ = write!(text, "\n[[step]]\ntime = \"{}\"\ntext = {}\n", exact_span(at), toml_string(caption));
     };
@@ -56,25 +53,6 @@ pub(super) fn of(found: &Counterexample, fixes: &[Override], remedy: &SearchReme
         && run.view().ledger.rows.iter().all(|row| row.verdict != Verdict::LostAcknowledged);
     let name = format!("{}{RERUN}.toml", fixed.slug);
     if has_survived { Scenario::parse(&name, &text).ok().map(Arc::new) } else { None }
-}
-
-/// The plan of a find, with the commands that the remedy changes. None if one of those can't be written.
-fn plan_text(found: &Scenario, remedy: &SearchRemedy) -> Option<String> {
-    const HEADER: &str = "\n[[at]]";
-    // The search writes the plan between the design and the expectation, with a size in place of any long text.
-    let written = found.source.get(found.source.find(HEADER)?..found.source.find("\n[[expect]]")?)?;
-    let mut text = String::new();
-    for (entry, old) in written.split(HEADER).skip(1).zip(&found.plan) {
-        let Some(new) = remedy.translate(std::slice::from_ref(old)).pop() else { continue };
-        text.push_str(HEADER);
-        if new == *old {
-            text.push_str(entry);
-        } else {
-            let time = exact_span(new.at.since(Time::ZERO));
-            let _ = writeln!(text, "\ntime = \"{time}\"\n{}", command_text(&new.command)?);
-        }
-    }
-    Some(text)
 }
 
 /// A fix may make the cluster refuse a command of the visitor's that left another file with too few copies.

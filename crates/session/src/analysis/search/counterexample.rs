@@ -76,10 +76,9 @@ impl Counterexample {
         }
         let sentence = headline(origin, target, failure.goal, invariant, trial.faults);
         let steps = story::steps(session, origin.first_event, target, &explained);
-        let is_coordinated = steps.iter().any(|step| step.text.contains("coordinator"));
-        let show = if is_coordinated && !session.scenario().design_text().starts_with("show") {
-            "show = [\"coordinator\"]
-"
+        let is_coordinated = steps.iter().any(|step| step.is_coordinated);
+        let show = if is_coordinated && session.scenario().presentation().show.is_empty() {
+            "show = [\"coordinator\"]\n"
         } else {
             ""
         };

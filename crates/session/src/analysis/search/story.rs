@@ -12,6 +12,7 @@ use super::origin::Target;
 use crate::analysis::Step;
 use crate::analysis::experiment::moment::Moment;
 use crate::session::Session;
+use crate::session::events::traits::Sort;
 use crate::session::events::{Place, Traits};
 
 /// One step of a counterexample.
@@ -23,6 +24,14 @@ pub struct CounterexampleStep {
     /// What happens.
     pub text: String,
     nodes: Vec<NodeId>,
+    /// Whether the coordinator decides something in it.
+    pub(super) is_coordinated: bool,
+}
+
+impl CounterexampleStep {
+    fn new(at: Span, text: &str, node: Option<NodeId>) -> Self {
+        Self { at, text: text.to_owned(), nodes: node.into_iter().collect(), is_coordinated: false }
+    }
 }
 
 /// The commands after the first `known` events, what they led to, and the steps of the explanation.
@@ -57,9 +66,12 @@ pub(super) fn steps(session: &Session, known: usize, target: &Target, explained:
             }
             None => continue,
         };
-        let node =
-            if let Place::At(node @ NodeId::Server(_)) = Traits::of(&event.kind).place { Some(node) } else { None };
+        let traits = Traits::of(&event.kind);
+        let node = if let Place::At(node @ NodeId::Server(_)) = traits.place { Some(node) } else { None };
         add(&mut steps, event.at.since(session.start()), &sentence, node);
+        if let Some(step) = steps.last_mut() {
+            step.is_coordinated |= traits.place == Place::Coordinator && traits.sort == Sort::Decision;
+        }
     }
     // Two are left for the conclusion and the remedy.
     steps.drain(..steps.len().saturating_sub(STEPS_LIMIT - 2));
@@ -104,7 +116,7 @@ pub(super) fn add(steps: &mut Vec<CounterexampleStep>, at: Span, sentence: &str,
             let new = node.filter(|node| !last.nodes.contains(node));
             last.nodes.extend(new);
         }
-        None => steps.push(CounterexampleStep { at, text: sentence.to_owned(), nodes: node.into_iter().collect() }),
+        None => steps.push(CounterexampleStep::new(at, sentence, node)),
     }
 }
 
@@ -122,7 +134,7 @@ pub(super) fn marked_tables(
     mark: fn(&str) -> String,
 ) -> String {
     let is_initial = |node: &&NodeId| matches!(node, NodeId::Server(server) if usize::from(server.0) <= session.scenario().settings.servers.len());
-    let last = CounterexampleStep { at: end.since(session.start()), text: conclusion.to_owned(), nodes: Vec::new() };
+    let last = CounterexampleStep::new(end.since(session.start()), conclusion, None);
     let mut text = String::new();
     for step in steps.iter().chain([&last]) {
         text.push_str(&table(step.at, &mark(&step.text)));
