@@ -5,7 +5,7 @@ use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Direction, Placement};
 
 use crate::act::{Act, Dialog, PolicyAct, Tab};
-use crate::course::state::Opened;
+use crate::course::opened::Opened;
 
 /// The current locks. Nothing is locked unless an exercise is open.
 #[derive(Clone, Default, PartialEq)]

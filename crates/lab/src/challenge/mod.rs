@@ -29,7 +29,7 @@ use crate::act::Act;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
 use crate::course::CourseAct;
-use crate::course::state::{JUST_AFTER, Opened};
+use crate::course::opened::{JUST_AFTER, Opened};
 use crate::labels::{self, Shared};
 
 #[derive(Clone, PartialEq, Properties)]

@@ -11,7 +11,7 @@ use super::moves::{Choice, Moves};
 use super::playback::{Advance, Playback};
 use super::review::{Review, decisive};
 use super::takeaway::Takeaway;
-use crate::course::state::Opened;
+use crate::course::opened::Opened;
 
 fn challenges(kind: Kind) -> Vec<Exercise> {
     let all = BUILT_IN.iter().map(|(id, text)| Exercise::parse(&format!("{id}.toml"), text).unwrap());

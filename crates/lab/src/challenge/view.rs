@@ -8,8 +8,8 @@ use super::moves::Choice;
 use super::playback::Advance;
 use super::review::Review;
 use super::{Challenge, Message, Props};
+use crate::course::opened::Opened;
 use crate::course::slider;
-use crate::course::state::Opened;
 use crate::markdown::with_non_breaking_units;
 
 impl Challenge {

@@ -5,7 +5,7 @@ use replicarium_engine::text::counted;
 use yew::prelude::*;
 
 use crate::act::{Act, PolicyAct};
-use crate::course::state::Opened;
+use crate::course::opened::Opened;
 use crate::policy::rows;
 
 /// The allowed commands and settings, and their limits.

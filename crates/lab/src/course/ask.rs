@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::course::CourseAct;
-use crate::course::state::Opened;
+use crate::course::opened::Opened;
 use crate::markdown::with_non_breaking_units;
 
 /// A question that is unanswered, or answered but not yet checked. `pick_now` selects the time shown on the stage.

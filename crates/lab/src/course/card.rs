@@ -6,7 +6,7 @@ use replicarium_course::Submission;
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::course::state::Opened;
+use crate::course::opened::Opened;
 use crate::course::{CourseAct, allowance, assignment};
 use crate::markdown::markdown;
 use crate::names;

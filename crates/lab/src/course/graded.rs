@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::course::CourseAct;
-use crate::course::state::Opened;
+use crate::course::opened::Opened;
 use crate::course::{address, assignment, hand_in, next_exercise_label};
 use crate::markdown::{markdown, with_non_breaking_units};
 

@@ -7,9 +7,10 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::act::load_error::LoadError;
 use crate::browser::{dom, files};
+use crate::course::opened::Step;
 use crate::course::progress::ExerciseProgress;
 use crate::course::source::{self, Source};
-use crate::course::state::{CourseState, Step};
+use crate::course::state::CourseState;
 use crate::course::{CourseAct, address, hand_in, progress_store};
 use crate::editor;
 

@@ -10,6 +10,7 @@ pub(crate) mod hand_in;
 pub(crate) mod load;
 mod locked;
 pub(crate) mod map;
+pub(crate) mod opened;
 pub(crate) mod progress;
 pub(crate) mod progress_store;
 #[cfg(test)]

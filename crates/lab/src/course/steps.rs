@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::locked::Locked;
-use crate::course::state::{Opened, Step};
+use crate::course::opened::{Opened, Step};
 
 /// Whether a course numbers its lessons and challenges together.
 fn is_mixed(course: &Course) -> bool {

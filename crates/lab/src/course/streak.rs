@@ -3,8 +3,8 @@
 use replicarium_course::{Grade, Provenance, Streak, Submission};
 
 use crate::course::counting::Counting;
+use crate::course::opened::Opened;
 use crate::course::progress::ExerciseProgress;
-use crate::course::state::Opened;
 
 impl Opened {
     /// Continues the stored streak. `assigned` is the seed that an assignment gives the student.

@@ -16,7 +16,7 @@ use self::playback::{Outcome, Playback};
 use crate::act::Act;
 use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
-use crate::course::state::{JUST_AFTER, Opened, Step};
+use crate::course::opened::{JUST_AFTER, Opened, Step};
 use crate::course::{CourseAct, slider};
 use crate::markdown::{markdown, with_non_breaking_units};
 

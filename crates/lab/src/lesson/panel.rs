@@ -7,7 +7,7 @@ use yew::prelude::*;
 use super::playback::{Outcome, Playback};
 use super::{Message, Props};
 use crate::act::Act;
-use crate::course::state::Step;
+use crate::course::opened::Step;
 use crate::course::{CourseAct, address, ask, hand_in, next_exercise_label};
 use crate::markdown::{markdown, with_non_breaking_units};
 

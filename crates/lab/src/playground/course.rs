@@ -23,9 +23,10 @@ use super::Playground;
 use super::opening::Trigger;
 use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
 use crate::browser::{dom, files, history};
+use crate::course::opened::Opened;
 use crate::course::progress::{ExerciseProgress, Progress};
 use crate::course::source::Source;
-use crate::course::state::{CourseState, Opened};
+use crate::course::state::CourseState;
 use crate::course::{CourseAct, Place, addressed, is_lab_address};
 use crate::locks::is_command;
 

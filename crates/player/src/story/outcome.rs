@@ -8,7 +8,7 @@ use replicarium_stage::scene::focus::Focus;
 use replicarium_stage::scene::primaries;
 
 use super::beat::Request;
-use super::narrator::is_operation;
+use super::commands::is_operation;
 use super::sentences::named;
 use super::survival::losses;
 use super::words::{client_subject, list, short_name};

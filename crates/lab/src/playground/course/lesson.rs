@@ -4,7 +4,7 @@ use replicarium_engine::sim::{Span, Time};
 
 use crate::act::Act;
 use crate::browser::dom;
-use crate::course::state::{Opened, Step};
+use crate::course::opened::{Opened, Step};
 use crate::labels;
 use crate::playground::Playground;
 

@@ -5,8 +5,8 @@ use replicarium_report::GradeReport;
 
 use super::grading::SubmissionResult;
 use crate::browser::{dom, embedding};
+use crate::course::opened::Step;
 use crate::course::progress::Best;
-use crate::course::state::Step;
 use crate::course::workshop::Checked;
 use crate::labels::Shared;
 use crate::playground::Playground;

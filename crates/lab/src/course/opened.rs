@@ -1,0 +1,406 @@
+//! The state of the open exercise: its step, the student's answers, and the last grade.
+
+use std::collections::BTreeMap;
+
+use replicarium_consistency::picture::Picture;
+use replicarium_course::{
+    Counterexample, Deciding, Exercise, Grade, Kind, Question, Right, Submission, is_test, name_of,
+};
+use replicarium_engine::sim::{Span, Time};
+use replicarium_engine::world::Command;
+use replicarium_scenario::{TimedCommand, shown_span};
+use replicarium_session::Session;
+
+pub(crate) use crate::act::course::Step;
+use crate::course::counting::Counting;
+use crate::course::progress::{Best, ExerciseProgress};
+use crate::labels::Shared;
+
+/// An event may occur slightly after the round time that a text gives, because messages on a link are a microsecond
+/// apart.
+pub(crate) const JUST_AFTER: Span = Span::from_micros(200);
+/// The most variants whose answers are remembered as shown.
+const REVEALED_LIMIT: usize = 20;
+
+/// The verdict on a locked-in answer.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct AnswerVerdict {
+    pub(crate) is_right: bool,
+    pub(crate) because: String,
+    /// After a wrong answer, the right one and why it is right.
+    pub(crate) correction: Option<(String, String)>,
+    pub(crate) see: Option<Span>,
+}
+
+impl AnswerVerdict {
+    fn of(question: &Question, right: &Right, answer: &str) -> Self {
+        let (is_right, because) = question.judge(right, answer);
+        let option = |id: &str| question.answers.iter().find(|one| one.id == id);
+        let with_note = |id: &str, because: String| match option(id).and_then(|one| one.note.as_deref()) {
+            Some(note) if because.is_empty() => note.to_owned(),
+            _ => because,
+        };
+        let (moment, correction) = match right {
+            Right::Moment(at) => (*at, at.map(|at| (shown_span(at), because.clone()))),
+            Right::Answers(_) => {
+                let correct = question.solution(right).and_then(|id| option(&id));
+                (None, correct.map(|one| (one.text.clone(), with_note(&one.id, one.because.clone()))))
+            }
+        };
+        Self {
+            is_right,
+            because: with_note(answer, because),
+            correction: if is_right { None } else { correction },
+            see: option(answer).and_then(|one| one.see).or(moment),
+        }
+    }
+}
+
+/// The points earned in an exercise.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Score {
+    pub(crate) points: u32,
+    pub(crate) maximum: u32,
+}
+
+/// An exercise that is open.
+#[derive(Clone)]
+pub(crate) struct Opened {
+    pub(crate) exercise: Shared<Exercise>,
+    pub(crate) step: Step,
+    /// The furthest step reached.
+    pub(crate) reached: Step,
+    /// The answers that are selected but not yet locked in.
+    pub(crate) picked: BTreeMap<String, String>,
+    /// The locked-in answers.
+    pub(crate) answers: BTreeMap<String, String>,
+    /// The verdicts on the locked-in answers that have been checked so far.
+    pub(crate) verdicts: BTreeMap<String, AnswerVerdict>,
+    pub(crate) hints: usize,
+    /// The grading progress as (done, total), while grading runs.
+    pub(crate) graded: Option<(usize, usize)>,
+    pub(crate) grade: Option<Shared<Grade>>,
+    /// A counterexample for each criterion that the last attempt failed in a run.
+    pub(crate) counterexamples: Shared<BTreeMap<String, Counterexample>>,
+    pub(crate) tries: u32,
+    pub(crate) counting: Counting,
+    /// A graded lesson's score, or the best score of a build or break challenge.
+    pub(crate) score: Score,
+    best: Option<Best>,
+    /// Whether the exercise has been completed, in this attempt or an earlier one.
+    pub(crate) done: bool,
+    /// The last submission.
+    pub(crate) last_submission: Option<Shared<Submission>>,
+    /// Whether a resumed attempt is being graded again, which doesn't count as a new try.
+    pub(crate) is_regrade: bool,
+    /// The submission file being reviewed. It is never saved as the learner's progress.
+    pub(crate) submitted: Option<Shared<Submission>>,
+    /// The seeds of earlier tries whose answers were shown, and whether this variant is one of theirs.
+    revealed: Vec<u64>,
+    pub(crate) is_revealed: bool,
+    /// The history that a challenge shows in place of the stage.
+    pub(crate) history: Option<Shared<Picture>>,
+}
+
+impl PartialEq for Opened {
+    fn eq(&self, other: &Self) -> bool {
+        self.exercise == other.exercise
+            && (self.step, self.reached, self.hints, self.graded, self.tries, self.done)
+                == (other.step, other.reached, other.hints, other.graded, other.tries, other.done)
+            && self.counting == other.counting
+            && self.picked == other.picked
+            && self.answers == other.answers
+            && self.verdicts == other.verdicts
+            && self.grade == other.grade
+            && self.submitted == other.submitted
+    }
+}
+
+impl Opened {
+    pub(crate) fn new(exercise: Exercise) -> Self {
+        let step = if exercise.kind == Kind::Lesson { Step::Predict } else { Step::Work };
+        Self {
+            exercise: Shared::new(exercise),
+            step,
+            reached: step,
+            picked: BTreeMap::new(),
+            answers: BTreeMap::new(),
+            verdicts: BTreeMap::new(),
+            hints: 0,
+            graded: None,
+            grade: None,
+            counterexamples: Shared::new(BTreeMap::new()),
+            tries: 0,
+            counting: Counting::default(),
+            score: Score::default(),
+            best: None,
+            done: false,
+            last_submission: None,
+            is_regrade: false,
+            submitted: None,
+            revealed: Vec::new(),
+            is_revealed: false,
+            history: None,
+        }
+    }
+
+    /// Loads a submission for review.
+    pub(crate) fn review(&mut self, submission: Submission) {
+        for (question, answer) in &submission.answers {
+            self.picked.insert(question.clone(), answer.clone());
+            self.lock(question);
+        }
+        if !self.exercise.is_challenge() {
+            self.step = Step::Why;
+            self.reached = Step::Why;
+        }
+        self.submitted = Some(Shared::new(submission));
+    }
+
+    /// Begins a new try, and remembers the results of the earlier ones.
+    pub(crate) fn follow(&mut self, kept: &ExerciseProgress) {
+        self.remember(kept);
+        let was_answered =
+            !kept.answers.is_empty() && self.exercise.asked().all(|one| kept.answers.contains_key(&one.id));
+        if was_answered && self.fits(kept) && !self.revealed.contains(&kept.seed) {
+            self.revealed.push(kept.seed);
+            self.revealed.drain(..self.revealed.len().saturating_sub(REVEALED_LIMIT));
+            self.is_revealed |= self.exercise.is_variant_of(&[kept.seed]);
+        }
+    }
+
+    fn remember(&mut self, kept: &ExerciseProgress) {
+        self.tries = kept.tries;
+        self.done = kept.done;
+        self.score = Score { points: kept.right, maximum: kept.asked };
+        self.best.clone_from(&kept.best);
+        if self.fits(kept) {
+            self.revealed.clone_from(&kept.revealed);
+            self.is_revealed = self.exercise.is_variant_of(&self.revealed);
+        }
+    }
+
+    /// Whether the saved answers belong to this revision. Earlier releases didn't store the revision.
+    pub(super) fn fits(&self, kept: &ExerciseProgress) -> bool {
+        let exists = |(id, answer): (&String, &String)| {
+            let question = self.questions().find(|question| question.id == *id);
+            question.is_some_and(|one| one.moment.is_some() || one.answers.iter().any(|option| option.id == *answer))
+        };
+        kept.revision.is_none_or(|revision| revision == self.exercise.revision)
+            && kept.answers.iter().chain(&kept.picked).all(exists)
+    }
+
+    /// Resumes from saved progress. If the revision or the variant has changed, only the results remain.
+    pub(crate) fn restore(&mut self, kept: &ExerciseProgress) {
+        if kept.seed != self.exercise.seed || !self.fits(kept) {
+            return self.follow(kept);
+        }
+        self.remember(kept);
+        self.hints = kept.hints;
+        self.picked.clone_from(&kept.picked);
+        for (question, answer) in &kept.answers {
+            self.picked.insert(question.clone(), answer.clone());
+            self.lock(question);
+        }
+        self.is_regrade = kept.graded;
+        let step = Step::of(&kept.step).filter(|step| (*step == Step::Work) == self.exercise.is_challenge());
+        self.step = step.unwrap_or(self.step);
+        // Go back to the first step with an unanswered question.
+        let is_open = |question: &Question| !self.answers.contains_key(&question.id);
+        if !self.exercise.is_challenge() {
+            if self.exercise.predict.as_ref().is_some_and(is_open) {
+                self.step = Step::Predict;
+            } else if self.exercise.happened.iter().any(is_open) {
+                self.step = self.step.min(Step::Happened);
+            }
+        }
+        self.reached = self.step;
+    }
+
+    /// Remembers a graded try. For questions, the streak decides which try is handed in.
+    pub(crate) fn keep_if_best(&mut self, latest: Best) {
+        if !self.exercise.kind.is_of_questions() && self.best.as_ref().is_none_or(|best| latest.replaces(best)) {
+            self.best = Some(latest);
+        }
+    }
+
+    /// The progress to save.
+    pub(crate) fn kept(&self, session: &Session) -> ExerciseProgress {
+        let attempt = if self.exercise.kind.is_of_questions() { None } else { self.submission(session).text() };
+        let open = self.picked.iter().filter(|(question, _)| !self.answers.contains_key(*question));
+        ExerciseProgress {
+            seed: self.exercise.seed,
+            revision: Some(self.exercise.revision),
+            revealed: self.revealed.clone(),
+            step: self.reached.word().to_owned(),
+            done: self.done,
+            tries: self.tries,
+            streak: self.counting.streak.clone(),
+            hints: self.hints,
+            right: self.score.points,
+            asked: self.score.maximum,
+            // A lesson explains its answers one by one instead.
+            graded: self.exercise.is_challenge() && self.is_unchanged_since_submission(session),
+            picked: open.map(|(question, answer)| (question.clone(), answer.clone())).collect(),
+            answers: self.answers.clone(),
+            attempt: attempt.unwrap_or_default(),
+            best: self.best.clone(),
+        }
+    }
+
+    /// The questions of the current step.
+    pub(crate) fn asked(&self) -> Vec<&Question> {
+        match self.step {
+            Step::Predict => self.exercise.predict.iter().collect(),
+            Step::Happened => self.exercise.happened.iter().collect(),
+            Step::Work => self.exercise.questions.iter().collect(),
+            Step::Observe | Step::Why | Step::Challenge => Vec::new(),
+        }
+    }
+
+    /// The time at which a challenge pauses for its questions.
+    pub(crate) fn asks_at(&self) -> Option<Span> {
+        self.exercise.questions.iter().find_map(|question| question.at)
+    }
+
+    /// How far a challenge's run may go.
+    pub(crate) fn bound(&self) -> Option<Span> {
+        if self.exercise.kind.is_of_questions() {
+            if self.is_answered() { None } else { self.asks_at() }
+        } else {
+            // What happens later isn't graded.
+            Some(self.exercise.scenario.until)
+        }
+    }
+
+    /// The deadline for commands, if it is before the end of the run.
+    pub(crate) fn last_command_at(&self) -> Option<Span> {
+        self.exercise.limits.time.filter(|time| self.step == Step::Work && *time < self.exercise.scenario.until)
+    }
+
+    /// Explains why the run stops at its bound.
+    pub(crate) fn pause_reason(&self) -> &'static str {
+        if self.exercise.kind.is_of_questions() {
+            "The run is paused here until you answer."
+        } else {
+            "The run ends here. Submit your attempt, or rewind and try something else."
+        }
+    }
+
+    /// Whether every question of the step was answered.
+    pub(crate) fn is_answered(&self) -> bool {
+        self.asked().iter().all(|question| self.answers.contains_key(&question.id))
+    }
+
+    /// Locks in the selected answer to a question; returns whether there was one.
+    pub(crate) fn lock(&mut self, question: &str) -> bool {
+        let is_asked = self.questions().any(|one| one.id == question);
+        if !is_asked {
+            return false;
+        }
+        let Some(answer) = self.picked.get(question).cloned() else { return false };
+        self.answers.insert(question.to_owned(), answer);
+        true
+    }
+
+    fn questions(&self) -> impl Iterator<Item = &Question> {
+        self.exercise.predict.iter().chain(self.exercise.asked())
+    }
+
+    /// The display text of the locked-in answer.
+    pub(crate) fn given(&self, question: &Question) -> Option<String> {
+        let answer = self.answers.get(&question.id)?;
+        let chosen = question.answers.iter().find(|one| one.id == *answer);
+        Some(chosen.map_or_else(|| answer.clone(), |one| one.text.clone()))
+    }
+
+    /// Does one step of checking the locked-in answers; returns whether work may remain.
+    pub(crate) fn decide(&mut self, deciding: &mut Deciding) -> bool {
+        let exercise = self.exercise.clone();
+        let mut questions = exercise.predict.iter().chain(exercise.asked());
+        let open = questions.find_map(|question| {
+            let answer = self.answers.get(&question.id)?;
+            (!self.verdicts.contains_key(&question.id)).then_some((question, answer))
+        });
+        let Some((question, answer)) = open else { return false };
+        let verdict = match deciding.step(&exercise, question) {
+            Ok(None) => return true,
+            Ok(Some(right)) => AnswerVerdict::of(question, &right, answer),
+            Err(error) => {
+                let because = format!("This can't be checked: {error}.");
+                AnswerVerdict { is_right: false, because, correction: None, see: None }
+            }
+        };
+        self.verdicts.insert(question.id.clone(), verdict);
+        true
+    }
+
+    /// The commands, settings and answers so far, ready for grading.
+    pub(crate) fn submission(&self, session: &Session) -> Submission {
+        let mut submission = Submission::new(&self.exercise);
+        submission.answers.clone_from(&self.answers);
+        submission.answers.retain(|id, _| self.exercise.asked().any(|question| question.id == *id));
+        if !self.exercise.kind.is_of_questions() {
+            let given = self.exercise.scenario.overrides.len();
+            submission.overrides = session.scenario().overrides.iter().skip(given).cloned().collect();
+            let start = session.start();
+            submission.commands = session
+                .commands()
+                .iter()
+                .filter(|timed| !self.is_design_test(&timed.command))
+                .map(|timed| TimedCommand {
+                    at: Time::ZERO + timed.at.since(start.min(timed.at)),
+                    command: timed.command.clone(),
+                })
+                .collect();
+        }
+        submission
+    }
+
+    /// Whether the attempt is unchanged since it was submitted.
+    pub(crate) fn is_unchanged_since_submission(&self, session: &Session) -> bool {
+        let Some(last_submission) = &self.last_submission else { return false };
+        let now = self.submission(session);
+        (&now.answers, &now.overrides, &now.commands)
+            == (&last_submission.answers, &last_submission.overrides, &last_submission.commands)
+    }
+
+    /// Whether a command only tests the student's own design. It is allowed, but is not part of the submission.
+    pub(crate) fn is_design_test(&self, command: &Command) -> bool {
+        self.exercise.kind == Kind::Build
+            && is_test(command)
+            && !self.exercise.allowed.allows_command(&name_of(command))
+    }
+
+    /// Why a command is locked; `None` if it is allowed.
+    pub(crate) fn command_lock(&self, command: &Command) -> Option<String> {
+        let name = name_of(command);
+        if self.exercise.allowed.allows_command(&name) || self.is_design_test(command) {
+            return None;
+        }
+        Some(self.lock_message(&format!("The {name} command")))
+    }
+
+    /// Why a setting is locked; `None` if it is allowed.
+    pub(crate) fn setting_lock(&self, key: &str) -> Option<String> {
+        (!self.exercise.allowed.allows_setting(key)).then(|| self.lock_message(&format!("The {key} setting")))
+    }
+
+    /// Why the run's explanations are locked; `None` once they are available.
+    pub(crate) fn explanation_lock(&self) -> Option<String> {
+        let is_open = !self.exercise.questions.is_empty() && !self.is_answered();
+        is_open.then(|| {
+            "“Why?” and “What if” unlock after you answer, because they would give the answer away.".to_owned()
+        })
+    }
+
+    /// The message that `what` is locked, with the exercise's reason.
+    pub(crate) fn lock_message(&self, what: &str) -> String {
+        let because = self.exercise.allowed.because.trim();
+        if because.is_empty() {
+            format!("{what} is locked in this exercise. You only need to watch and answer.")
+        } else {
+            format!("{what} is locked in this exercise. {because}")
+        }
+    }
+}
