@@ -202,7 +202,7 @@ fn nothing_overlaps_in_any_dialog_or_view_at_any_size() {
         page.find("tree").await;
         found.extend(problems(&page, "branches").await);
         page.script("document.querySelector('[data-branch-menu]').click();", Vec::new()).await;
-        page.find_css(".twig-menu").await;
+        page.find_css(".branch-menu").await;
         found.extend(problems(&page, "the menu of a branch").await);
         page.keys("\u{e00c}").await;
         page.click("compare").await;

@@ -20,7 +20,8 @@ fn branches_can_be_undone_and_survive_a_reload() {
             page.find("branch-1").await;
             page.check_accessibility().await;
             // The original branch is unchanged.
-            page.script("document.querySelector(\"[data-testid='branch-0'] .twig-switch\").click();", Vec::new()).await;
+            page.script("document.querySelector(\"[data-testid='branch-0'] .branch-switch\").click();", Vec::new())
+                .await;
             page.expect("server-S1", "data-status", "up").await;
             let servers = page.script("return document.querySelectorAll('[data-server]').length;", Vec::new()).await;
             assert_eq!(servers, 3, "the fourth server is on the other branch only");
@@ -90,7 +91,7 @@ const PLAYHEAD: &str = "const box = element => element.getBoundingClientRect();
     const [first, second] = [...document.querySelectorAll('.ruler i')].map(tick => [seconds(tick.textContent), middle(tick)]);
     const now = seconds(document.querySelector('[data-testid=clock]').textContent);
     const expected = first[1] + (now - first[0]) * (second[1] - first[1]) / (second[0] - first[0]);
-    const cursors = document.querySelectorAll('.tree .cursor'), row = box(document.querySelector('.twig.current'));
+    const cursors = document.querySelectorAll('.tree .cursor'), row = box(document.querySelector('.branch-row.current'));
     const isOnRow = cursors.length === 1 && box(cursors[0]).top >= row.top && box(cursors[0]).bottom <= row.bottom;
     return [Math.abs(middle(cursors[0]) - expected), isOnRow];";
 

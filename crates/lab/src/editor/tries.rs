@@ -70,7 +70,7 @@ fn trial(form: &Form<'_>, list: &str, number: usize) -> Html {
                 { form.line(&own("belief"), "The misconception behind it", "For example, “Killing the primary always loses its last write.”") }
                 { form.findings(&own("belief")) }
             }
-            <ul key="done" class="deeds">{ for shown }</ul>
+            <ul key="done" class="tried-actions">{ for shown }</ul>
             if !misses.is_empty() {
                 <p key="misses" class="quiet-note">{ format!("It fails “{}”.", titles(form, &misses)) }</p>
             }

@@ -52,7 +52,7 @@ impl Playground {
                 if deleted.is_ok() {
                     self.notify("Branch deleted. Use Undo to restore it.".to_owned(), false);
                     // The tree disappears when only one branch is left.
-                    dom::focus_later(".twig.current [data-branch-menu]".to_owned());
+                    dom::focus_later(".branch-row.current [data-branch-menu]".to_owned());
                     dom::focus_if_lost("[data-testid=play]");
                 }
                 self.report_error(deleted.err());

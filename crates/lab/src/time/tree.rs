@@ -83,7 +83,7 @@ impl Component for Tree {
                 let branch = branch.filter(|branch| !self.is_open(*branch));
                 self.menu = branch.map(|branch| {
                     let close = ctx.link().callback(|()| Message::Menu(None));
-                    (branch, Dismiss::new(".twig-menu, [data-branch-menu]", opener(branch), close))
+                    (branch, Dismiss::new(".branch-menu, [data-branch-menu]", opener(branch), close))
                 });
             }
             Message::Rename(branch) => {
@@ -148,12 +148,12 @@ impl Tree {
         let open = ctx.link().callback(move |_: MouseEvent| Message::Menu(Some(id)));
         let is_open = self.is_open(id);
         html! {
-            <li key={number.clone()} class={classes!("twig", branch_row.is_current.then_some("current"))} data-testid={format!("branch-{number}")}>
-                <div key="name" class="twig-name">
+            <li key={number.clone()} class={classes!("branch-row", branch_row.is_current.then_some("current"))} data-testid={format!("branch-{number}")}>
+                <div key="name" class="branch-name">
                     if self.naming == Some(id) {
                         { self.name_field(ctx, branch_row) }
                     } else {
-                        <button key="switch" class="quiet twig-switch" aria-current={branch_row.is_current.then_some("true")} onclick={switch} title={branch_row.name.clone()}>
+                        <button key="switch" class="quiet branch-switch" aria-current={branch_row.is_current.then_some("true")} onclick={switch} title={branch_row.name.clone()}>
                             <i class="ring" aria-hidden="true"></i><b dir="auto">{ &branch_row.name }</b>
                             if let Some(from) = from { <small>{ from }</small> }
                         </button>
@@ -173,7 +173,7 @@ impl Tree {
                         { flags::draw(flags, own, act) }
                     }
                 </div>
-                <span key="outcome" class={classes!("twig-outcome", outcome.class())}
+                <span key="outcome" class={classes!("branch-outcome", outcome.class())}
                     title={(!branch_row.is_current).then_some("The outcome if this branch keeps running")}>{ outcome.text() }</span>
             </li>
         }
@@ -193,7 +193,7 @@ impl Tree {
             }
         });
         html! {
-            <input key="rename" type="text" class="twig-rename" aria-label="Branch name" maxlength="60" dir="auto"
+            <input key="rename" type="text" class="branch-rename" aria-label="Branch name" maxlength="60" dir="auto"
                 value={branch_row.name.clone()} ref={self.name.clone()} {onkeydown} data-testid="branch-rename" />
         }
     }
@@ -219,7 +219,7 @@ fn menu(ctx: &Context<Tree>, branch_row: &BranchRow) -> Html {
         })
     };
     html! {
-        <div key="actions" class="twig-menu">
+        <div key="actions" class="branch-menu">
             if !branch_row.is_current {
                 <button key="compare" onclick={compare} data-testid="branch-menu-compare"
                     title="Compare with the current branch">{ "Compare" }</button>
