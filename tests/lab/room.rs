@@ -81,6 +81,21 @@ fn a_comparison_and_its_status_are_visible_without_scrolling() {
 }
 
 #[test]
+fn cards_take_their_new_places_at_once_after_a_resize() {
+    with_page(LAPTOP, "", async |page| {
+        page.find("server-S1").await;
+        let record = "window.slides = [];
+            addEventListener('transitionrun', event => event.target.matches('.server') && event.propertyName === 'left' && slides.push(event.target.dataset.testid));";
+        page.script(record, Vec::new()).await;
+        let place = "return document.querySelector('[data-testid=server-S2]').style.left;";
+        let before = page.measure(place, Vec::new()).await;
+        page.resize(PHONE.width, PHONE.height).await;
+        assert_ne!(page.measure(place, Vec::new()).await, before);
+        assert_eq!(page.measure("return slides;", Vec::new()).await, json!([]));
+    });
+}
+
+#[test]
 fn the_chaos_summary_fits_within_the_stage() {
     with_page(TABLET, "", async |page| {
         page.speed("5×").await;

@@ -28,7 +28,7 @@ use self::card::{Member, ServerCard};
 pub use self::controls::{Controls, Part, ServerButton};
 use self::hover::Hover;
 pub use self::labels::Labelled;
-use self::placed::{data_box, place_all, set};
+use self::placed::{data_box, place_all, place_all_at_once, set};
 use crate::export::{self, Drawing, Surroundings};
 use crate::flight::Flight;
 use crate::geometry::{Point, Rect};
@@ -57,6 +57,8 @@ pub struct Stage {
     room: NodeRef,
     canvas: NodeRef,
     size: (f64, f64),
+    /// The size for which the cards were last placed.
+    placed_size: (f64, f64),
     watched: Option<SizeObserver>,
     layout: Option<(Input, Rc<Layout>)>,
     /// The boxes of the results and notes that were drawn last.
@@ -164,13 +166,18 @@ impl Stage {
             };
             self.watched = SizeObserver::new(room.clone(), later);
         }
-        let Some(layout) = self.layout() else {
+        let Some((_, layout)) = &self.layout else {
             if room.client_width() > 0 {
                 resized.emit(());
             }
             return;
         };
-        place_all(&room);
+        if std::mem::replace(&mut self.placed_size, self.size) == self.size {
+            place_all(&room);
+        } else {
+            // After a resize, the old places may be outside the stage.
+            place_all_at_once(&room);
+        }
         set(&room, "--scale", &format!("{:.4}", layout.scale));
         if let Some((logs, area)) = scene.logs.as_ref().zip(layout.logs) {
             ring::size_logs(&room, logs, area);

@@ -30,6 +30,15 @@ pub(super) fn place_all(parent: &Element) {
     }
 }
 
+/// Like [`place_all`], but no card slides from its old place.
+pub(super) fn place_all_at_once(parent: &Element) {
+    set(parent, "--slide", "0s");
+    place_all(parent);
+    // Reading a size makes the browser apply the new places now, before sliding is turned on again.
+    parent.client_width();
+    set(parent, "--slide", "");
+}
+
 /// Sets a property of an element's style.
 pub fn set(element: &Element, name: &str, value: &str) {
     element.unchecked_ref::<HtmlElement>().style().set_property(name, value).ok();
