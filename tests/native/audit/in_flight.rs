@@ -68,7 +68,7 @@ fn asynchronous_replication_does_not_survive_the_death_of_its_primary() {
     let report = singles(&session);
     let found: Vec<&str> = in_flight(&report).iter().map(|finding| finding.sentence.as_str()).collect();
     let reason =
-        "an acknowledged write to notes.txt because the ack was sent before enough servers had the write on disk";
+        "an acknowledged write to notes.txt because the client got its ack before enough servers had the write on disk";
     let expected = [("killing", ""), ("crashing", " (once the fault has ended)")];
     assert_eq!(
         found[..2],

@@ -51,7 +51,7 @@ pub struct HarmDone {
 /// The only reason for which a harmed read still gets an answer.
 pub(super) const CORRUPT: &str = "a server returns a corrupt copy without noticing";
 /// How the reason begins for a harm that needs writes in flight.
-pub(super) const IN_FLIGHT: &str = "the ack was sent before enough servers had the write on disk";
+pub(super) const IN_FLIGHT: &str = "the client got its ack before enough servers had the write on disk";
 /// How the reason begins for a harm that needs writes after the fault.
 pub(super) const DURING: &str = "clients keep writing while the fault lasts";
 /// The reason for the harm of [`Fault::DelayedRequest`].
