@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { dist, folder, serve, visit } from "./browser.mjs";
+import { dist, folder, serve, until, visit } from "./browser.mjs";
 import { assertAccessible, says } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
@@ -29,6 +29,17 @@ async function assertPreviewFitsLowWindow(page) {
   await page.setViewportSize({ width: 700, height: 450 });
   const hiddenPixels = await page.locator("dialog[open]").evaluate((dialog) => dialog.scrollHeight - dialog.clientHeight);
   assert.equal(hiddenPixels, 0);
+  await page.setViewportSize(size);
+}
+
+async function assertTableFitsSmallScreens(page, preview) {
+  const size = page.viewportSize();
+  for (const small of [{ width: 700, height: 450 }, { width: 390, height: 844 }]) {
+    await page.setViewportSize(small);
+    const width = await page.getByTestId("demo-frame").evaluate((frame) => frame.clientWidth);
+    await until(() => preview.locator("html").evaluate((html, wanted) => html.clientWidth === wanted, width), "the frame is resized");
+    assert.equal(await preview.locator(".board").evaluate((board) => board.scrollHeight - board.clientHeight), 0, `at ${small.width}`);
+  }
   await page.setViewportSize(size);
 }
 
@@ -58,6 +69,7 @@ test("captions survive a reload, and become a story in the preview, the link and
   await says(preview.getByTestId("caption"), /^S1 is gone$/);
   await says(preview.getByTestId("server-S1"), /killed/);
   await assertPreviewFitsLowWindow(page);
+  await assertTableFitsSmallScreens(page, preview);
   await page.getByTestId("demo-table").uncheck();
   await preview.locator(".server").first().waitFor();
   await page.getByTestId("demo-table").check();
