@@ -75,6 +75,15 @@ fn thresholds_accept_a_bounded_loss_and_refuse_a_long_outage() {
 }
 
 #[test]
+fn a_failed_check_names_the_limit_that_each_failure_exceeds() {
+    let failures = "process-crash,primary-destroyed";
+    let check = ["database", "--system", "postgresql", "--no-remedy", "--fail-on", failures, "--max-outage", "1min"];
+    let ended = replicarium(&check);
+    let note = "fails on process-crash (outage over the limit), primary-destroyed (loss and outage over the limit)";
+    assert!(ended.code == Some(1) && ended.err.contains(note), "{}", ended.err);
+}
+
+#[test]
 fn wrong_input_is_refused_with_its_place() {
     assert!(replicarium(&["database"]).refusal().contains("--system postgresql"));
     assert!(

@@ -31,7 +31,8 @@ impl Check<'_> {
     /// Returns an error if the input allows neither a pass nor a failure.
     pub fn judge(&self, host: &dyn Host, answer: &DatabaseAnswer, reading: &Reading) -> Result<ExitStatus> {
         let rows = || answer.rows.iter().filter(|row| self.covers(row.failure));
-        let failed: Vec<&str> = rows().filter(|row| self.fails(row)).map(|row| row.failure.name()).collect();
+        let failed: Vec<String> =
+            rows().filter_map(|row| Some(format!("{} ({})", row.failure.name(), self.exceeded(row)?))).collect();
         let was_requested = !self.failures.is_empty() || self.max_loss.is_some() || self.max_outage.is_some();
         if was_requested && !failed.is_empty() {
             host.note(&format!("the check fails on {}", failed.join(", ")));
@@ -59,10 +60,17 @@ impl Check<'_> {
         self.failures.is_empty() || self.failures.iter().any(|name| name == failure.name())
     }
 
-    fn fails(&self, row: &DatabaseRow) -> bool {
+    /// The limit that a failure exceeds, as a phrase.
+    fn exceeded(&self, row: &DatabaseRow) -> Option<&'static str> {
         let exceeds = |bound: Option<Span>, limit| bound.is_none_or(|bound| bound > limit);
-        exceeds(row.loss.bound(), self.max_loss.unwrap_or(Span::ZERO))
-            || self.max_outage.is_some_and(|limit| exceeds(row.outage.bound(), limit))
+        let loses_too_much = exceeds(row.loss.bound(), self.max_loss.unwrap_or(Span::ZERO));
+        let stops_too_long = self.max_outage.is_some_and(|limit| exceeds(row.outage.bound(), limit));
+        match (loses_too_much, stops_too_long) {
+            (true, true) => Some("loss and outage over the limit"),
+            (true, false) => Some("loss over the limit"),
+            (false, true) => Some("outage over the limit"),
+            (false, false) => None,
+        }
     }
 }
 

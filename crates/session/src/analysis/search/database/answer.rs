@@ -138,7 +138,7 @@ impl DatabaseAnswer {
             "A fault lasts about {hold}, and a destroyed machine is then replaced by an empty one. One that returns empty before the failover can lose more; the audit tries that as a wiped disk. Stopped machines come back in every order. Other failures, and combinations of these, may lose more."
         )];
         if !deployment.replicas.is_empty() {
-            limits.push("The servers are spread evenly over the zones, and so is whatever elects their leader. With two zones, the one that is destroyed has its majority.".to_owned());
+            limits.push("The servers are spread evenly over the zones, and so are the voters that elect their leader, if there is one. With two zones, most of those voters are assumed to be in the zone that is destroyed.".to_owned());
         }
         if preset.is_failover_manual && !deployment.replicas.is_empty() {
             let follower = preset.words.follower;
