@@ -70,8 +70,9 @@ fn its_story_shows_the_coordinator_only_if_that_decides_something() {
         let found = find(&session(design), looking_for(SearchGoal::LostWrite, 1));
         found.scenario.presentation().show
     };
-    assert_eq!(shown("protocol.acks = \"none\""), [StagePart::Coordinator]);
-    assert_eq!(shown("show = []\nprotocol.acks = \"none\""), [StagePart::Coordinator]);
+    let split_brain = "protocol.acks = 1\nprotocol.fencing = false";
+    assert_eq!(shown(split_brain), [StagePart::Coordinator]);
+    assert_eq!(shown(&format!("show = []\n{split_brain}")), [StagePart::Coordinator]);
     let one_copy = "[[files]]\nname = \"coordinator.txt\"\ntext = \"x\"\ncopies = \"one server S1\"";
     assert_eq!(shown(one_copy), []);
 }
