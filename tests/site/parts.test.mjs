@@ -24,7 +24,8 @@ async function gatedSite() {
   };
   const figure = '<!doctype html><script type="module" src="figure/figure.js"></script><replicarium-figure scenario="chain"></replicarium-figure>';
   const own = figure.replace(' scenario="chain">', '><script type="application/toml">version = 2</script>');
-  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/own": () => own, "/": files });
+  const raft = own.replace("version = 2", 'version = 2\nprotocol.name = "raft"');
+  const { origin } = await serve({ "/figure/split_": part, "/figure/chunk_": part, "/blog": () => figure, "/own": () => own, "/raft": () => raft, "/": files });
   const answerWith = (code) => {
     status = code;
     held.splice(0).forEach(answer);
@@ -86,6 +87,15 @@ test("a figure with a scenario of its own gets the reader, but not the built-in 
   const page = await visit(`${site.origin}/own`);
   await page.getByTestId("server-S1").waitFor();
   assert.deepEqual(site.named(), ["reader"]);
+  await page.context().close();
+});
+
+test("a figure with a scenario of its own gets the other protocols before its servers start", options, async () => {
+  const site = await gatedSite();
+  site.answerWith(200);
+  const page = await visit(`${site.origin}/raft`);
+  await page.getByTestId("server-S1").waitFor();
+  assert.deepEqual(site.named(), ["reader", "stories"]);
   await page.context().close();
 });
 

@@ -26,12 +26,15 @@ pub struct Opening {
     stage: OpeningStage,
     /// What to replay after the initial files are written.
     script: Script,
-    /// The scenario and the seed, while a page still downloads something that the run needs.
-    awaited: Option<(Arc<Scenario>, u64)>,
 }
 
 #[derive(Clone)]
 enum OpeningStage {
+    /// A page still downloads something that the run needs. There is no world yet, since creating it starts its servers.
+    Awaiting {
+        scenario: Arc<Scenario>,
+        seed: u64,
+    },
     Entering(Box<Entry>),
     Replaying(Box<Replay>),
     /// The session has been returned, or opening it failed.
@@ -85,8 +88,12 @@ impl Opening {
     /// Opens a new run at its start.
     #[must_use]
     pub fn new(scenario: &Arc<Scenario>, seed: u64) -> Self {
-        let awaited = scenario.settings.awaits_download().then(|| (Arc::clone(scenario), seed));
-        Self { stage: OpeningStage::Entering(Box::new(Entry::new(scenario, seed))), script: Script::empty(), awaited }
+        let stage = if scenario.settings.awaits_download() {
+            OpeningStage::Awaiting { scenario: Arc::clone(scenario), seed }
+        } else {
+            OpeningStage::Entering(Box::new(Entry::new(scenario, seed)))
+        };
+        Self { stage, script: Script::empty() }
     }
 
     /// Opens the run of a link, at the time at which the link was made.
@@ -145,22 +152,14 @@ impl Opening {
     #[must_use]
     pub(super) fn from_session(session: &Session, run: &Arc<Run>) -> Self {
         let script = Script { then: Then::Follow(Arc::clone(run), Some(run.now)), ..Script::empty() };
-        Self {
-            stage: OpeningStage::Replaying(Box::new(Replay::new(session.clone(), script))),
-            script: Script::empty(),
-            awaited: None,
-        }
+        Self { stage: OpeningStage::Replaying(Box::new(Replay::new(session.clone(), script))), script: Script::empty() }
     }
 
     /// Advances an open session to `clock` after its start, without adding commands.
     #[must_use]
     pub fn further(session: Session, clock: Span) -> Self {
         let script = Script { until: Some(Time::ZERO + clock), ..Script::empty() };
-        Self {
-            stage: OpeningStage::Replaying(Box::new(Replay::new(session, script))),
-            script: Script::empty(),
-            awaited: None,
-        }
+        Self { stage: OpeningStage::Replaying(Box::new(Replay::new(session, script))), script: Script::empty() }
     }
 
     /// Works while `has_time` returns true, and always makes some progress. Returns the run once it is open, and none
@@ -172,9 +171,6 @@ impl Opening {
     pub fn go_on(&mut self, mut has_time: impl FnMut() -> bool) -> Result<Option<Opened>, OpeningError> {
         if self.awaits_download() {
             return Ok(None);
-        }
-        if let Some((scenario, seed)) = self.awaited.take() {
-            self.stage = OpeningStage::Entering(Box::new(Entry::new(&scenario, seed)));
         }
         loop {
             match self.step() {
@@ -198,13 +194,14 @@ impl Opening {
     #[doc(hidden)]
     #[must_use]
     pub fn awaits_download(&self) -> bool {
-        self.awaited.as_ref().is_some_and(|(scenario, _)| scenario.settings.awaits_download())
+        matches!(&self.stage, OpeningStage::Awaiting { scenario, .. } if scenario.settings.awaits_download())
     }
 
     /// The current phase; none once the run is open.
     #[must_use]
     pub fn doing(&self) -> Option<Doing> {
         match &self.stage {
+            OpeningStage::Awaiting { scenario, .. } => Some(Doing::Files { done: 0, total: scenario.files.len() }),
             OpeningStage::Entering(entry) => {
                 let (done, total) = entry.progress();
                 Some(Doing::Files { done, total })
@@ -230,20 +227,21 @@ impl Opening {
         match &mut self.stage {
             OpeningStage::Entering(entry) if !entry.is_over() => entry.step(),
             OpeningStage::Replaying(replay) if !replay.is_over() => replay.step()?,
-            OpeningStage::Entering(_) | OpeningStage::Replaying(_) | OpeningStage::Over => {
-                match std::mem::replace(&mut self.stage, OpeningStage::Over) {
-                    OpeningStage::Entering(entry) => {
-                        let script = std::mem::replace(&mut self.script, Script::empty());
-                        let mut session = entry.enter();
-                        if !script.saves_worlds {
-                            session.become_experiment();
-                        }
-                        self.stage = OpeningStage::Replaying(Box::new(Replay::new(session, script)));
-                    }
-                    OpeningStage::Replaying(replay) => return Ok(Some(replay.into_opened())),
-                    OpeningStage::Over => {}
+            _ => match std::mem::replace(&mut self.stage, OpeningStage::Over) {
+                OpeningStage::Awaiting { scenario, seed } => {
+                    self.stage = OpeningStage::Entering(Box::new(Entry::new(&scenario, seed)));
                 }
-            }
+                OpeningStage::Entering(entry) => {
+                    let script = std::mem::replace(&mut self.script, Script::empty());
+                    let mut session = entry.enter();
+                    if !script.saves_worlds {
+                        session.become_experiment();
+                    }
+                    self.stage = OpeningStage::Replaying(Box::new(Replay::new(session, script)));
+                }
+                OpeningStage::Replaying(replay) => return Ok(Some(replay.into_opened())),
+                OpeningStage::Over => {}
+            },
         }
         Ok(None)
     }
