@@ -136,6 +136,8 @@ fn a_name_is_remembered_and_part_of_the_submission() {
         let saved = saved.as_str().expect("a text");
         assert!(saved.contains("-zoë-lee.toml") && saved.contains("name = \"Zoë Lee\""), "{saved}");
         page.client.refresh().await.expect("the page loads again");
+        // The map is shown while the exercise loads, and has such a field too.
+        page.expect("exercise", "data-step", "work").await;
         let name = page.find("submission-name").await.prop("value").await.expect("a field");
         assert_eq!(name.as_deref(), Some("Zoë Lee"));
     });
