@@ -13,6 +13,8 @@
     const room = stage.closest('.stage-room, .glimpse-stage');
     const roomBox = room.getBoundingClientRect();
     const stageBox = stage.getBoundingClientRect();
+    // The rows of a table scroll, but its columns must fit.
+    const stageBottom = stage.matches('.board') ? stageBox.top + stage.scrollHeight : stageBox.bottom;
     const slack = (box, by) => ({ left: box.left + by, right: box.right - by, top: box.top + by, bottom: box.bottom - by });
     const isWithin = (box, outer) => box.left >= outer.left && box.right <= outer.right && box.top >= outer.top && box.bottom <= outer.bottom;
     // The texts of the stage, as far as they are not cut by an ellipsis or left to screen readers.
@@ -24,12 +26,12 @@
       range.selectNodeContents(node);
       const style = getComputedStyle(parent);
       const box = style.overflowX === 'visible' ? range.getBoundingClientRect() : parent.getBoundingClientRect();
-      if (!node.textContent.trim() || !seen(box) || style.clipPath === 'inset(50%)' || parent.closest('.links, .rebuilt')) continue;
+      if (!node.textContent.trim() || !seen(box) || style.clipPath === 'inset(50%)' || parent.closest('.links, .rebuilt, .board-messages')) continue;
       const part = { box, text: node.textContent, where: 'stage' };
       // A note hangs on the edge of its card.
       const home = parent.closest('.note, .copy, .server, .coordinator, .client, .wall-label, .zone');
       if (home && !isWithin(lean(box), slack(home.getBoundingClientRect(), -1.5))) problems.push('sticks out: ' + name(part) + ' of ' + home.className);
-      if (!isWithin(lean(box), slack(stageBox, -1))) problems.push('off the stage: ' + name(part));
+      if (!isWithin(lean(box), { ...slack(stageBox, -1), bottom: stageBottom + 1 })) problems.push('off the stage: ' + name(part));
       if (range.getClientRects().length === 1) parts.push(part);
     }
     // The shapes of the stage keep clear of each other. The corners of a circle's box are empty.
@@ -44,7 +46,7 @@
         }
       }
     }
-    if (stage.querySelector('.server') === null) problems.push('the stage has no servers');
+    if (stage.querySelector('.server, .board-server') === null) problems.push('the stage has no servers');
     // A click on the name of a zone meets nothing else.
     for (const title of stage.querySelectorAll('.zone-name[data-target] > span')) {
       const box = title.getBoundingClientRect();
