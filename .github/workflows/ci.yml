@@ -28,7 +28,8 @@ jobs:
   test:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    # With --full, the job `site` takes about an hour and a half on two cores, and a tag adds the npm package.
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
