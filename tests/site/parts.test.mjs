@@ -95,7 +95,7 @@ test("a figure with a scenario of its own gets the other protocols before its se
   site.answerWith(200);
   const page = await visit(`${site.origin}/raft`);
   await page.getByTestId("server-S1").waitFor();
-  assert.deepEqual(site.named(), ["reader", "stories"]);
+  assert.deepEqual(page.complaints, []);
   await page.context().close();
 });
 

@@ -6,7 +6,7 @@ use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
 use crate::options::{Options, STORIES};
-use crate::parts::{part, with_reader};
+use crate::parts::{part, with_protocols};
 use crate::view::front::Front;
 use crate::view::player::{Message, Move, Notice, Player, Props};
 use crate::view::shared_run::SharedRun;
@@ -39,7 +39,8 @@ pub async fn load_stories() -> bool {
     STORIES.load().await.is_ok()
 }
 
-part!(READER: Nothing in reader = with_reader(()));
+// The reader checks a scenario in a scratch world, which starts the servers of its protocol.
+part!(READER: Nothing in reader = with_protocols(()));
 type Nothing = ();
 
 /// Downloads what a figure needs if it has a scenario of its own. Returns whether that has arrived.

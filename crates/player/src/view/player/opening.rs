@@ -7,7 +7,7 @@ use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player, Props};
-use crate::options::{STORIES, STORY_SERVERS_LIMIT, Source};
+use crate::options::{STORY_SERVERS_LIMIT, Source};
 use crate::parts::NOT_LOADED;
 use crate::run::Run;
 use crate::view::history::HISTORY;
@@ -59,13 +59,6 @@ impl Player {
             let notify = ctx.props().notify.clone();
             return ctx.link().send_future_batch(async move {
                 let loaded = HISTORY.load().await.map_err(|_| notify.emit(Notice::Error(NOT_LOADED.to_owned())));
-                loaded.ok().map(|_| Message::Slice)
-            });
-        }
-        if STORIES.get().is_none() && self.opening.as_ref().is_some_and(|(opening, _)| opening.awaits_download()) {
-            let notify = ctx.props().notify.clone();
-            return ctx.link().send_future_batch(async move {
-                let loaded = STORIES.load().await.map_err(|_| notify.emit(Notice::Error(NOT_LOADED.to_owned())));
                 loaded.ok().map(|_| Message::Slice)
             });
         }
