@@ -1,47 +1,8 @@
-//! Branches: an action in the past creates one, undo removes it, and a reload restores the session.
+//! Branches: the playhead follows the current one, and a reload restores the session.
 
 use std::time::Duration;
 
-use crate::browser::{DESKTOP, PHONE, with_page};
-
-#[test]
-fn branches_can_be_undone_and_survive_a_reload() {
-    for screen in [DESKTOP, PHONE] {
-        with_page(screen, "", async |page| {
-            page.speed("1×").await;
-            page.click("server-S1").await;
-            page.click("action-kill").await;
-            page.expect("server-S2", "data-role", "primary").await;
-            page.click("back").await;
-            page.click("add-server").await;
-            page.expect("server-S4", "data-status", "up").await;
-            page.expect("server-S1", "data-status", "up").await;
-            page.find("branch-0").await;
-            page.find("branch-1").await;
-            page.check_accessibility().await;
-            // The original branch is unchanged.
-            page.script("document.querySelector(\"[data-testid='branch-0'] .branch-switch\").click();", Vec::new())
-                .await;
-            page.expect("server-S1", "data-status", "up").await;
-            let servers = page.script("return document.querySelectorAll('[data-server]').length;", Vec::new()).await;
-            assert_eq!(servers, 3, "the fourth server is on the other branch only");
-            page.click("undo").await;
-            page.expect("server-S4", "data-status", "up").await;
-            for step in ["server-S2", "action-move", "action-down", "action-done"] {
-                page.click(step).await;
-            }
-            // Changes are saved after a short delay.
-            page.until("sessionStorage['replicarium-look']?.includes('\\t')", "the arrangement is not kept").await;
-            page.client.refresh().await.expect("the page loads again");
-            page.expect("server-S4", "data-status", "up").await;
-            page.find("branch-0").await;
-            // The view settings are restored too: the speed and the manual layout.
-            let speed = "return document.querySelector('[data-testid=speed]').selectedOptions[0].textContent;";
-            assert_eq!(page.script(speed, Vec::new()).await, "1×");
-            page.find("reset-arrangement").await;
-        });
-    }
-}
+use crate::browser::{DESKTOP, with_page};
 
 /// Makes the next update look slow, so that Yew defers all later ones to a timer. No timer fires, as in a page that is unloading.
 const SLOW_FRAME: &str = "let now_ms = Date.now();

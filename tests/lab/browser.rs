@@ -18,35 +18,6 @@ use crate::wait::{POLL, eventually, throttle, timeout};
 /// How many pages the tests have opened.
 static OPENED: AtomicU32 = AtomicU32::new(0);
 
-/// Runs axe-core, and lists its findings.
-///
-/// Which control is half behind a phone's sticky footer depends on the font and the scroll position, so the size of such
-/// a control is judged after scrolling to it.
-const FIND_VIOLATIONS: &str = "const footer = document.querySelector('.page > footer');
-    const isBehindFooter = element => footer && getComputedStyle(footer).position === 'sticky' && !footer.contains(element)
-        && element.getBoundingClientRect().bottom > footer.getBoundingClientRect().top;
-    const isTooSmallInView = async element => {
-        const top = scrollY;
-        element.scrollIntoView({ block: 'center' });
-        const { violations } = await axe.run(element, { runOnly: ['target-size'] });
-        scrollTo({ top });
-        const { width, height } = element.getBoundingClientRect();
-        return violations.length > 0 || Math.min(width, height) < 24;
-    };
-    return (async () => {
-        const runOnly = ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa'];
-        const { violations } = await axe.run(document, { runOnly, resultTypes: ['violations'], elementRef: true });
-        const found = [];
-        for (const { id, help, nodes } of violations) {
-            for (const { element, target } of nodes) {
-                if (id !== 'target-size' || !isBehindFooter(element) || await isTooSmallInView(element)) {
-                    found.push(`${id}: ${help}: ${target.join(' ')}`);
-                }
-            }
-        }
-        return found;
-    })();";
-
 /// A screen size and colour scheme.
 #[derive(Clone, Copy, Debug)]
 pub struct Screen {
@@ -342,8 +313,9 @@ impl Page {
         if self.script("return 'axe' in window;", Vec::new()).await == false {
             let axe = std::fs::read_to_string(environment("AXE_CORE")).expect("axe-core is readable");
             self.script(&axe, Vec::new()).await;
+            self.script(include_str!("violations.js"), Vec::new()).await;
         }
-        let found = self.measure(FIND_VIOLATIONS, Vec::new()).await;
+        let found = self.measure("return findViolations();", Vec::new()).await;
         assert_eq!(found, json!([]), "axe-core found violations");
     }
 

@@ -48,39 +48,6 @@ pub async fn observe(page: &Page) {
     page.expect("exercise", "data-step", "happened").await;
 }
 
-#[test]
-fn a_challenge_is_solved_and_a_reload_loses_nothing() {
-    with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
-        page.expect("exercise", "data-step", "work").await;
-        page.click("hand-in").await;
-        page.expect("grade", "data-passed", "false").await;
-        page.client.refresh().await.expect("the page loads again");
-        page.expect("grade", "data-passed", "false").await;
-        page.click("hint-more").await;
-        page.click("open-lab").await;
-        page.speed("1/50×").await;
-        page.click("write-open").await;
-        page.fill_file("a.txt", "Only S1 has this.").await;
-        page.click("file-write").await;
-        // Submitting paused the run.
-        page.click("play").await;
-        page.click("tab-client").await;
-        page.expect("operation", "data-outcome", "ok").await;
-        page.client.refresh().await.expect("the page loads again");
-        page.expect("exercise", "data-step", "work").await;
-        page.expect_text("log", "a.txt").await;
-        page.click("close-lab").await;
-        page.find("caption").await;
-        let is_graded = "return document.querySelector('[data-testid=grade]') !== null;";
-        assert_eq!(page.script(is_graded, vec![]).await, false, "this was not handed in");
-        page.click("open-lab").await;
-        page.find("tab-client").await;
-        page.check_accessibility().await;
-        page.click("course-leave").await;
-        page.find("ledger-row-draft.txt").await;
-    });
-}
-
 /// A submitted answer is still explained after a reload, and the student can try another variant.
 #[test]
 fn an_answered_challenge_survives_a_reload() {

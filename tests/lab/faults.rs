@@ -113,25 +113,6 @@ fn the_audit_finds_the_single_copy_and_leaves_the_run_alone() {
     });
 }
 
-#[test]
-fn a_lost_file_is_explained_and_a_remedy_is_found_by_running_again() {
-    with_page(DESKTOP, "", async |page| {
-        page.speed("1×").await;
-        page.click("server-S1").await;
-        page.click("action-kill").await;
-        page.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged").await;
-        page.click("why-draft.txt").await;
-        let steps = page.text("why-steps").await;
-        assert!(steps.contains("S1 was killed"), "{steps}");
-        let causes = page.text("why-causes").await;
-        assert!(causes.starts_with("The loss does not happen"), "{causes}");
-        page.click("seek-remedy").await;
-        let remedy = page.text("remedy").await;
-        assert!(remedy.contains("Keep 2 copies"), "a second copy would have saved it: {remedy}");
-        page.check_accessibility().await;
-    });
-}
-
 /// With manual failover the user is the operator. A primary that restarts with an empty disk waits for the user.
 #[test]
 fn the_page_says_that_it_waits_for_an_operator() {

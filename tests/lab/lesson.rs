@@ -39,59 +39,6 @@ async fn choose_and_submit(page: &Page) {
 }
 
 #[test]
-fn a_newcomer_takes_the_first_lesson_by_mouse() {
-    with_page(DESKTOP, "#/course/one-copy", async |page| {
-        page.until(&format!("document.querySelector('.lesson-stage') && {STAGE}.querySelector('.server')"), "no stage")
-            .await;
-        let seen = format!(
-            "return (document.querySelector('.page').innerText + {STAGE}.querySelector('.stage').innerText).toLowerCase();"
-        );
-        let seen = page.script(&seen, vec![]).await;
-        for later in ["coordinator", "replica ", "primary", "epoch", "zone", "seed"] {
-            assert!(!seen.as_str().expect("a text").contains(later), "{later}: {seen}");
-        }
-        page.check_accessibility().await;
-
-        let plan = lesson("one-copy");
-        let run = replicarium::exercise::Attempt::run(&plan.scenario, plan.seed, &[]);
-        let predict = plan.predict.as_ref().expect("a prediction");
-        let right = predict.solution(&predict.right(&plan, &run).expect("it can be judged")).expect("one is right");
-        let wrong = predict.answers.iter().find(|one| one.id != right).expect("a wrong option");
-        page.click(&format!("answer-{}", wrong.id)).await;
-        let controls = format!(
-            "return [document, {STAGE}].flatMap(root => [...root.querySelectorAll('a, button, input, select')]).filter(one => one.checkVisibility() && !one.closest('.site-header')).length;"
-        );
-        assert!(page.script(&controls, vec![]).await.as_u64().is_some_and(|count| count <= 12));
-        page.script(&format!("{STAGE}.querySelector('.server.next [data-testid=button-S1]').click();"), vec![]).await;
-        page.expect("exercise", "data-step", "observe").await;
-        page.until(&format!("{STAGE}.querySelector('.copy.lost')"), "the copy is not lost").await;
-        // Don't skip ahead here: the run must reach its next pause by itself.
-        page.find("go-on").await;
-        assert_ne!(page.text("caption").await, "");
-        observe(&page).await;
-        // A screen reader reads every new description of the focused panel.
-        let watch = "window.descriptions = new Set();
-            new MutationObserver(() => descriptions.add(document.querySelector('#lesson-lead.lesson-verdicts')?.textContent))
-                .observe(document.body, { subtree: true, childList: true, attributes: true });";
-        page.script(watch, vec![]).await;
-        answer(&page, "happened", "one-copy").await;
-        page.expect(&format!("judged-{}", predict.id), "data-right", "false").await;
-        assert_eq!(page.until("[...descriptions].filter(Boolean).length", "the verdicts describe nothing").await, 1);
-        let correct = predict.answers.iter().find(|one| one.id == right).expect("an option");
-        assert!(page.text(&format!("correct-{}", predict.id)).await.contains(&correct.text));
-        page.expect("to-story", "href", "#/example/one-copy").await;
-        page.click(&format!("see-{}", predict.id)).await;
-        page.check_accessibility().await;
-        page.click("go-on").await;
-        page.expect("moves", "data-solved", "false").await;
-        page.check_accessibility().await;
-        page.click("onward").await;
-        page.until("document.querySelector('.lesson-head')?.textContent.includes('Lesson 2 of')", "no next lesson")
-            .await;
-    });
-}
-
-#[test]
 fn every_lesson_shows_its_verdicts_without_scrolling_and_its_task_can_be_solved() {
     with_page(LAPTOP, "#/course", async |page| {
         let motion = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });

@@ -1,7 +1,6 @@
-//! End-to-end user stories, from the first visit to downloading a file after a failover.
+//! End-to-end user stories in the lab. `tests/site/lab.test.mjs` has more.
 
 use fantoccini::Locator;
-use serde_json::json;
 
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
 
@@ -18,26 +17,6 @@ async fn write(page: &Page, name: &str, text: &str) {
 }
 
 #[test]
-fn a_newcomer_kills_the_primary_and_sees_which_file_survives() {
-    with_page(DESKTOP, "", async |page| {
-        page.expect("server-S1", "data-role", "primary").await;
-        page.expect("ledger-row-notes.txt", "data-verdict", "safe").await;
-        page.speed("1×").await;
-        kill(&page, "S1").await;
-        page.expect("server-S2", "data-role", "primary").await;
-        page.expect("ledger-row-notes.txt", "data-verdict", "safe").await;
-        page.expect("ledger-row-draft.txt", "data-verdict", "lost-acknowledged").await;
-        page.click("read-notes.txt").await;
-        page.click("tab-client").await;
-        page.expect("operation", "data-outcome", "ok").await;
-        // The log is only guaranteed to be complete while paused.
-        page.click("play").await;
-        page.expect_text("log", "S1 was killed").await;
-        page.expect_text("log", "S2 is now the primary in epoch 2").await;
-    });
-}
-
-#[test]
 fn a_written_file_reaches_every_server() {
     with_page(DESKTOP, "", async |page| {
         page.speed("1×").await;
@@ -48,48 +27,6 @@ fn a_written_file_reaches_every_server() {
         }
         page.expect("ledger-row-plan.txt", "data-verdict", "safe").await;
     });
-}
-
-#[test]
-fn a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died() {
-    let bytes: Vec<u8> = (0..300_000_u32).map(|index| index.wrapping_mul(2_654_435_761).to_le_bytes()[3]).collect();
-    let file = std::env::temp_dir().join(format!("replicarium-{}.bin", std::process::id()));
-    std::fs::write(&file, &bytes).expect("a file to drop");
-    let sum: u64 = bytes.iter().enumerate().map(|(index, byte)| (index as u64 % 997) * u64::from(*byte)).sum();
-    let name = file.file_name().expect("a name").to_string_lossy().into_owned();
-    with_page(DESKTOP, "", async |page| {
-        page.speed("1×").await;
-        let input = page.find("file-input").await;
-        input.send_keys(&file.to_string_lossy()).await.expect("a file can be chosen");
-        page.expect(&format!("ledger-row-{name}"), "data-verdict", "safe").await;
-        kill(&page, "S1").await;
-        page.expect("server-S2", "data-role", "primary").await;
-        page.expect(&format!("ledger-row-{name}"), "data-verdict", "safe").await;
-        // By keyboard, because the ledger's sentences still change after the failover and move the button.
-        let focus = "document.querySelector(`[data-testid='read-${arguments[0]}']`).focus();";
-        page.script(focus, vec![json!(name)]).await;
-        page.keys("\u{e007}").await;
-        page.click("tab-client").await;
-        page.expect("operation", "data-kind", "read").await;
-        page.expect("operation", "data-outcome", "ok").await;
-        // Intercept the blob that the browser would save.
-        page.script(
-            "window.caught = null;
-             const original = URL.createObjectURL;
-             URL.createObjectURL = blob => { blob.arrayBuffer().then(buffer => {
-                 const bytes = new Uint8Array(buffer);
-                 let sum = 0;
-                 bytes.forEach((byte, index) => { sum += (index % 997) * byte; });
-                 window.caught = [bytes.length, sum];
-             }); return original(blob); };",
-            Vec::new(),
-        )
-        .await;
-        page.click("download").await;
-        let caught = page.until("window.caught", "nothing is downloaded").await;
-        assert_eq!(caught, json!([300_000, sum]));
-    });
-    std::fs::remove_file(&file).ok();
 }
 
 #[test]
