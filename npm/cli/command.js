@@ -1,6 +1,7 @@
 // Runs a command of `crates/cli`. The Wasm blocks its thread, so it gets its own, and this one receives the signals.
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
+import { withForwardSlashes } from "./paths.js";
 import { receiveSignals } from "./signals.js";
 
 /**
@@ -11,7 +12,7 @@ import { receiveSignals } from "./signals.js";
 export async function runInWasm(args, site) {
   const signals = receiveSignals();
   /** @type {import("./threads.js").Command} */
-  const workerData = { args, site, signals: signals.state, inputs: [] };
+  const workerData = { args: args.map((argument) => withForwardSlashes(argument)), site, signals: signals.state, inputs: [] };
   const worker = new Worker(new URL("thread.js", import.meta.url), { workerData, stdout: true, stderr: true });
   worker.on("message", ({ descriptor, bytes }) => (descriptor === 1 ? process.stdout : process.stderr).write(bytes));
   try {

@@ -2,6 +2,7 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { getSystemErrorMap } from "node:util";
+import { canonical } from "./paths.js";
 import { receivedSignal, watchSignals } from "./signals.js";
 import { clearProgress, close, readBytes, showProgress, writeBytes } from "./streams.js";
 import { followJobs, leadJobs } from "./threads.js";
@@ -79,7 +80,7 @@ function builtInExercises(site) {
 const INPUT = {
   metadata,
   list: fs.readdirSync,
-  canonicalPath: fs.realpathSync,
+  canonicalPath: canonical,
   open: (path) => fs.openSync(path, "r"),
   readBytes,
 };

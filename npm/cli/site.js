@@ -5,17 +5,17 @@ import {
   mkdirSync,
   readFileSync,
   readdirSync,
-  realpathSync,
   renameSync,
   rmSync,
   rmdirSync,
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join, posix, sep } from "node:path";
+import { dirname, join, posix } from "node:path";
 import { UserError, errorCode } from "./errors.js";
 import { listFiles } from "./files.js";
 import { MANIFEST, checksum, manifestText, readManifest } from "./manifest.js";
+import { canonical, isInside } from "./paths.js";
 
 /**
  * @param {string} site
@@ -35,7 +35,7 @@ export function readSite(site) {
  * @param {string} directory
  */
 export function checkOutside(course, directory) {
-  if (existsSync(course) && existsSync(directory) && (realpathSync(course) + sep).startsWith(realpathSync(directory) + sep)) {
+  if (existsSync(course) && existsSync(directory) && isInside(canonical(course), canonical(directory))) {
     throw new UserError(`${directory} holds the course's own files, so its solutions would be published. Write the site to another folder.`);
   }
 }
