@@ -1,4 +1,4 @@
-//! Tests that only run natively: the analyses, policy changes, whole clusters and the code's layers.
+//! Tests that only run natively: the analyses, policy changes and the code's layers.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../support/allocator.rs"]
@@ -8,7 +8,6 @@ mod authoring;
 mod causality;
 mod chains;
 mod chaos;
-mod cluster;
 #[path = "../support/depth.rs"]
 mod depth;
 mod durability;

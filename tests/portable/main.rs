@@ -12,3 +12,4 @@ mod measure;
 mod model;
 mod scenarios;
 mod search;
+mod whole_cluster;

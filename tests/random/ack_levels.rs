@@ -2,6 +2,7 @@
 
 use replicarium::sim::{ServerId, Stream};
 use replicarium::world::Command;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::leaderless::TRANSIENT_FAULTS;
 use super::model::Failure;
@@ -79,12 +80,12 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
     none_of(&run.session.check_settled())
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn promises_hold_under_failover_rules() {
     for_each_seed(FAILOVER_RULES, 60);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn promises_hold() {
     for_each_seed(MIXED, 60);
 }

@@ -5,6 +5,7 @@ use replicarium::client::Outcome;
 use replicarium::session::Session;
 use replicarium::sim::{Content, FileId, ServerId, Stream};
 use replicarium::world::{Command, CopyCount, Placement};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::depth::count;
 use super::model::{Failure, failure};
@@ -96,22 +97,22 @@ fn check_recovery(run: &mut Run, file: FileId, name: &str) -> Result<(), Failure
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn with_lost_disks() {
     for_each_seed(Family::CopiesDisks, count(30, 300));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn with_any_fault() {
     for_each_seed(Family::CopiesAnything, count(30, 300));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn in_chains() {
     for_each_seed(Family::CopiesChains, count(30, 300));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn under_raft() {
     for_each_seed(RAFT, count(20, 150));
 }
@@ -121,7 +122,7 @@ fn a_server_that_cannot_leave_one_group_does_not_disrupt_another() {
     run(RAFT, 300);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn under_failover_rules() {
     for_each_seed(FAILOVER_RULES, count(20, 150));
 }

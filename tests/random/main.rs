@@ -6,8 +6,7 @@
 //! cluster must recover ([`settle`]). A failing run prints its seed, is shrunk ([`shrink`]) and is saved as a scenario
 //! ([`scenario_file`]). The same goes for Raft, quorums and erasure coding, whose runs are [`scripted`]. [`claims`]
 //! checks what the product says about such runs, and an outside [`observer`] what it calls fine. See docs/testing.md
-//! for the commands.
-#![cfg(not(target_arch = "wasm32"))]
+//! for the commands. A few seeds of each family also run as Wasm.
 
 mod ack_levels;
 mod agreement;
@@ -50,66 +49,68 @@ mod timers;
 mod trial;
 mod verdicts;
 
+use wasm_bindgen_test::wasm_bindgen_test;
+
 use depth::count;
 use options::Family;
 use seeds::{deep, for_each_seed, run};
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn calm() {
     for_each_seed(Family::Calm, count(50, 500));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn crashes() {
     for_each_seed(Family::Crashes, count(150, 2_000));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn disks() {
     for_each_seed(Family::Disks, count(150, 2_000));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn anything() {
     for_each_seed(Family::Anything, count(150, 2_000));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn leases() {
     for_each_seed(Family::Leases, count(40, 200));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn voters() {
     for_each_seed(Family::Voters, count(40, 200));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn keys() {
     for_each_seed(Family::Keys, count(40, 200));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn members() {
     for_each_seed(Family::Members, count(40, 200));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn chains_calm() {
     for_each_seed(Family::ChainsCalm, count(20, 100));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn chains_crashes() {
     for_each_seed(Family::ChainsCrashes, count(40, 200));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn chains_disks() {
     for_each_seed(Family::ChainsDisks, count(40, 200));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn chains_anything() {
     for_each_seed(Family::ChainsAnything, count(40, 200));
 }
@@ -123,6 +124,6 @@ fn seeds_that_once_failed() {
 
 #[test]
 #[ignore = "long: `cargo xtask test --deep` runs it"]
-fn long_run() {
+fn new_seeds_until_the_time_is_up() {
     deep();
 }

@@ -5,6 +5,7 @@ use replicarium::consistency::{Answer, Level};
 use replicarium::session::Session;
 use replicarium::sim::{Content, DiskCondition, NodeId, ServerId, Stream};
 use replicarium::world::{Command, EventKind, Placement};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::depth;
 use super::model::{Failure, failure};
@@ -177,7 +178,7 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn safe_and_live_under_all_faults() {
     let mut recovered = 0;
     let mut all = 0;
@@ -188,7 +189,7 @@ fn safe_and_live_under_all_faults() {
     assert!(2 * recovered >= all, "only {recovered} of {all} runs kept a majority of their disks");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn forced_configurations_and_stalled_disks() {
     inspect_each_seed(FORCED, 30, |_| {});
 }

@@ -16,6 +16,11 @@ use super::{claims, scenario_file, scripted};
 /// A long run stops after this many failures.
 const FAILURES_LIMIT: u64 = 20;
 
+/// Wasm runs only the first seeds of each family.
+const SEEDS_IN_WASM: u64 = 8;
+
+const IS_WASM: bool = cfg!(target_arch = "wasm32");
+
 pub fn number_from_environment(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|value| value.parse().expect("the variable is a number"))
 }
@@ -30,6 +35,7 @@ pub fn inspect_each_seed(family: impl Draw, default_count: u64, mut inspect: imp
     if let Some(seed) = number_from_environment("REPLICARIUM_SEED") {
         return run(family, seed);
     }
+    let default_count = if IS_WASM { SEEDS_IN_WASM } else { default_count };
     let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(default_count);
     if number_from_environment("REPLICARIUM_TALLY").is_some() {
         return tally(family, count);
@@ -71,6 +77,14 @@ pub fn passed(trial: &impl Trial) -> Session {
     let outcome = trial.generate();
     let seed = trial.seed();
     let Some(failure) = outcome.failure else { return outcome.session.expect("a run that passes has begun") };
+    // Shrinking needs a clock and a file.
+    assert!(
+        !IS_WASM,
+        "{}: {}\nseed {seed} failed; shrink it and save it as a scenario with\n{}",
+        failure.invariant,
+        failure.detail,
+        trial.repeat()
+    );
     eprintln!("seed {seed} of {}, before it is made small: {}", trial.name(), failure.detail);
     let shrunk = shrink(trial, outcome.commands, failure);
     let path = shrunk.write();

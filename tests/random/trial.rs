@@ -45,7 +45,7 @@ pub trait Trial: Clone + 'static {
     fn repeat(&self) -> String {
         let seed = self.seed();
         let family = self.name();
-        format!("REPLICARIUM_SEED={seed} cargo test --test random {family} -- --exact")
+        format!("REPLICARIUM_SEED={seed} cargo test --test random {family} -- --exact --include-ignored")
     }
 }
 

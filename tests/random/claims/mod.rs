@@ -17,6 +17,7 @@ use replicarium::session::{Session, Subject};
 use replicarium::sim::{ClientId, Content, FileId, OperationId, ServerId, Span, Stream, Time};
 use replicarium::world::{Command, EventKind, FileRequest, Placement, ReadFrom, World};
 use replicarium_engine::say;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use self::truth::Moment;
 use crate::leaderless::{FILES, OTHER_FAULTS, TRANSIENT_FAULTS};
@@ -52,7 +53,7 @@ macro_rules! families {
             judge,
         })),+];
         $(
-            #[test]
+            #[wasm_bindgen_test(unsupported = test)]
             fn $name() {
                 let family = ALL.into_iter().find(|family| family.0.name.ends_with(stringify!($name)));
                 for_each_seed(family.expect("it is listed"), 12);

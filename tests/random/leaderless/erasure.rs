@@ -7,6 +7,7 @@ use replicarium::consistency::{Answer, Level};
 use replicarium::session::Scenario;
 use replicarium::sim::{ClientId, Content, NodeId, Purpose, ServerId, Stream, Streams};
 use replicarium::world::{Command, Direction, FileRequest, OutcomeView, Placement, ReadFrom};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILES, check_seeds, has_all_faults, sections};
 use crate::model::{Failure, failure};
@@ -113,7 +114,7 @@ fn judge(run: &mut Run) -> Result<(), Failure> {
     check_margin(run, code.parity_shards)
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn overwrites() {
     check_seeds(OVERWRITES, 120);
 }

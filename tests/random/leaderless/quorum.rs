@@ -6,6 +6,7 @@ use replicarium::check::LedgerRow;
 use replicarium::replication::{OperationOptions, QuorumSize};
 use replicarium::sim::{Stream, Time};
 use replicarium::world::{Command, EventKind, FileRequest};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILES, Success, check_seeds, draft, has_all_faults};
 use crate::model::{Failure, failure};
@@ -247,27 +248,27 @@ fn dropped_writes_are_reported(run: &mut Run) -> Result<(), Failure> {
     Ok(())
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn carts() {
     check_seeds(CARTS, 120);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn blocking_repairs_and_expiring_hints() {
     check_seeds(REPAIRS, 30);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn levels() {
     check_seeds(LEVELS, 30);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn timestamps() {
     check_seeds(TIMESTAMPS, 80);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn deletions() {
     check_seeds(DELETIONS, 120);
 }

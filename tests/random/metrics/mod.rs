@@ -12,6 +12,7 @@ use replicarium::check::Times;
 use replicarium::session::Session;
 use replicarium::sim::Span;
 use replicarium::world::{Event, EventKind};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::claims;
 use crate::depth::count;
@@ -34,7 +35,7 @@ const ALL_PROTOCOLS: Scripted = Scripted {
     judge,
 };
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn match_the_events() {
     for_each_seed(claims::Claims(ALL_PROTOCOLS), count(96, 2_000));
 }

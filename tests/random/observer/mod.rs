@@ -13,6 +13,7 @@ use replicarium::client::Outcome;
 use replicarium::session::{Scenario, Session, TimedCommand};
 use replicarium::sim::{ClientId, OperationId, Purpose, ServerId, Span, Streams, Time};
 use replicarium::world::{Command, FileRequest};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use self::draw::{ACTIVE_UNITS, DataType};
 use self::model::Seen;
@@ -28,17 +29,17 @@ const SETTLING_UNITS: u64 = 40;
 /// A client's timeout, and a little more.
 const REQUEST_UNITS: u64 = 17;
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn verdicts_agree_with_what_clients_see() {
     for_each_seed(Observer::AnyDesign, crate::depth::count(108, 3_000));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn verdicts_agree_while_copies_change() {
     for_each_seed(Observer::ChangingCopies, crate::depth::count(32, 600));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn restores_agree_with_what_clients_see() {
     for_each_seed(Observer::Backups, crate::depth::count(72, 2_000));
 }

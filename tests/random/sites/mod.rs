@@ -1,5 +1,6 @@
 //! Multi-primary replication under random faults: the sites converge, and each acknowledged edit counts once.
 
+#[cfg(not(target_arch = "wasm32"))]
 mod specification;
 
 use std::collections::BTreeSet;
@@ -10,6 +11,7 @@ use replicarium::replication::Edit;
 use replicarium::session::{Scenario, Session};
 use replicarium::sim::{Content, FileId, OperationId, ServerId, Span, Stream};
 use replicarium::world::{EventKind, FileRequest, Placement};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::leaderless::{draft, has_all_faults, sections};
 use crate::model::{Failure, failure};
@@ -129,7 +131,7 @@ fn check_edits(run: &Run, file: &str, values: &[String]) -> Result<(), Failure> 
     wrong.map_or(Ok(()), |edit| failure("edits-count-once", format!("{file} is {values:?} after {edit:?}")))
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn converge() {
     for_each_seed(CONVERGE, crate::depth::count(72, 720));
     // A read of a CRDT names an unacknowledged write.

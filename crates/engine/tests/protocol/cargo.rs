@@ -7,6 +7,7 @@ use replicarium_engine::replication::{
     Answer, ClientMessage, Epoch, Incarnation, MessageKind, Payload, Position, Request, Version, primary_replica,
 };
 use replicarium_engine::sim::{FileId, OperationId, ServerId};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{CLIENT, EPOCH, FILE, place, snapshot, update, write};
 
@@ -23,7 +24,7 @@ fn assert_cargo(message: &impl Payload, expected: ExpectedCargo, size_bytes: u64
 
 const A_FILE: Option<FileId> = Some(FILE);
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_message_of_a_primary_or_a_replica_carries_what_it_says() {
     use MessageKind::{Ack, Control, FullCopy, Update};
     use primary_replica::Message;
@@ -50,7 +51,7 @@ fn a_message_of_a_primary_or_a_replica_carries_what_it_says() {
     assert_cargo(&Message::Refused { current: EPOCH }, (Control, None, None, 0, of_epoch), 0, false);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_message_of_a_chain_carries_what_it_says() {
     use MessageKind::{Ack, Control, FullCopy, Heartbeat, Request, Update};
     use chain::Message;
@@ -80,7 +81,7 @@ fn a_message_of_a_chain_carries_what_it_says() {
     assert_cargo(&Message::Ping { epoch }, (Heartbeat, None, None, 0, None), 0, false);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_request_names_its_file_and_the_answer_its_version() {
     use MessageKind::{Answer as Answered, Request as Asked};
 

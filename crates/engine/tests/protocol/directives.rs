@@ -8,6 +8,7 @@ use replicarium_engine::replication::{
     ControlPolicy, Directive, Effect, Epoch, Incarnation, Membership, Observed, Out,
 };
 use replicarium_engine::sim::Span;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{EPOCH, Member, Summary, disk, membership, place};
 use super::{S1, S2, S3};
@@ -33,7 +34,7 @@ where
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_appointed_server_leads_unless_its_epoch_or_incarnation_differs() {
     assert_leads_when_appointed::<PrimaryReplica>(&["S2: asked at 0", "S3: asked at 0"]);
     assert_leads_when_appointed::<Chain>(&["S2: asked at 0 on S1 S2 S3"]);
@@ -52,7 +53,7 @@ where
     member.syncs(&["coordinator: epoch 3 is promised, at 1"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_epoch_is_promised_unless_a_later_one_has_begun() {
     assert_promises_no_stale_epoch::<PrimaryReplica>();
     assert_promises_no_stale_epoch::<Chain>();
@@ -84,7 +85,7 @@ where
     assert!(starts_scrub_timer(&mut member, every));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn scrubbing_starts_once_and_stops_when_disabled() {
     assert_scrubs_while_enabled::<PrimaryReplica>(Timer::Scrub);
     assert_scrubs_while_enabled::<Chain>(chain::Scrub);

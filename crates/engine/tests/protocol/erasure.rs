@@ -5,6 +5,7 @@ use replicarium_engine::replication::{
     Answer, ControlPolicy, Copy, Observed as _, Protocol as _, Stored as _, Version,
 };
 use replicarium_engine::sim::ServerId;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::group;
 use super::lab::{FILE, S4, write};
@@ -93,7 +94,7 @@ fn begin_rebuild(group: &mut Group, round: u64) {
     assert!(group.deliver(S3, S1) && group.deliver(S3, S2));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_round_is_promised_to_one_coordinator_even_across_a_restart() {
     let mut group = group();
     group[S1].request(1, write(1));
@@ -105,7 +106,7 @@ fn a_round_is_promised_to_one_coordinator_even_across_a_restart() {
     assert_eq!(replies(&mut group[S2], S3), [Reply::Preempted { round: 1 }]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_shard_of_a_later_round_ends_an_earlier_promise() {
     let mut group = group();
     group[S1].request(1, write(1));
@@ -120,7 +121,7 @@ fn the_shard_of_a_later_round_ends_an_earlier_promise() {
     assert_eq!(replies(&mut group[S2], S1), [Reply::Preempted { round: 2 }]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_rebuilt_shard_refuses_earlier_rounds_and_confirms_their_commits() {
     let mut group = group();
     write_on(&mut group, 1, &[S1, S2]);
@@ -135,7 +136,7 @@ fn a_rebuilt_shard_refuses_earlier_rounds_and_confirms_their_commits() {
     assert_eq!(group[S3].versions(), [2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_repeated_shard_is_not_written_again() {
     let mut group = group();
     group[S1].request(1, write(1));
@@ -147,7 +148,7 @@ fn a_repeated_shard_is_not_written_again() {
     assert_eq!(replies(&mut group[S2], S1), vec![Reply::Stored(Version(1)); 2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_commit_is_not_confirmed_without_its_shard() {
     let mut group = group();
     write_on(&mut group, 1, &[S1, S2]);
@@ -156,7 +157,7 @@ fn a_commit_is_not_confirmed_without_its_shard() {
     assert_eq!(group[S3].sent, []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_server_whose_shard_has_moved_is_silent() {
     let mut group = group();
     group[S1].request(1, write(1));
@@ -166,7 +167,7 @@ fn a_server_whose_shard_has_moved_is_silent() {
     assert_eq!(group[S2].sent, []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn each_phase_of_a_write_needs_a_quorum_of_its_own() {
     let mut group = group_of_four();
     group[S1].request(1, write(1));
@@ -182,7 +183,7 @@ fn each_phase_of_a_write_needs_a_quorum_of_its_own() {
     assert_eq!(phases, [0, 1, 1, 2, 2, 3]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_quorum_that_is_raised_applies_to_a_write_under_way() {
     let mut group = group();
     group[S1].request(1, write(1));
@@ -192,7 +193,7 @@ fn a_quorum_that_is_raised_applies_to_a_write_under_way() {
     assert!(!has_sent(&group[S1], is_commit));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_preempted_write_commits_only_if_a_quorum_has_stored_it() {
     for (stored_on, commits) in [(&[S2, S3][..], true), (&[S3], false)] {
         let mut group = group();
@@ -205,7 +206,7 @@ fn a_preempted_write_commits_only_if_a_quorum_has_stored_it() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_coordinator_that_missed_writes_continues_after_the_latest_round_and_version() {
     let mut group = group();
     for operation in 1..=3 {
@@ -219,7 +220,7 @@ fn a_coordinator_that_missed_writes_continues_after_the_latest_round_and_version
     assert_eq!(group[S1].answers(), [done(4)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_coordinator_carries_out_each_write_once_and_in_order() {
     let mut group = group();
     for operation in [1, 1, 2] {
@@ -229,7 +230,7 @@ fn a_coordinator_carries_out_each_write_once_and_in_order() {
     assert_eq!(group[S1].answers(), [done(1), done(2)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_that_times_out_is_refused_only_if_no_shard_was_sent() {
     for (reached, answer) in [(&[][..], Answer::TooFewInSync), (&[S2], Answer::NotConfirmed)] {
         let mut group = group();
@@ -240,7 +241,7 @@ fn a_write_that_times_out_is_refused_only_if_no_shard_was_sent() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_promise_from_before_a_restart_does_not_count() {
     let mut group = group();
     group[S1].request(1, write(1));
@@ -251,7 +252,7 @@ fn a_promise_from_before_a_restart_does_not_count() {
     assert!(!has_sent(&group[S1], is_store));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_file_is_absent_only_if_a_quorum_has_no_shard() {
     let mut group = group_of_four();
     group[S1].request_read();
@@ -261,7 +262,7 @@ fn a_file_is_absent_only_if_a_quorum_has_no_shard() {
     assert_eq!(group[S1].answers(), [Answer::Found(None)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_goes_past_a_server_that_missed_the_write() {
     let mut group = group();
     write_on(&mut group, 1, &[S2, S3]);
@@ -269,7 +270,7 @@ fn a_read_goes_past_a_server_that_missed_the_write() {
     assert_eq!(read_on(&mut group, &ALL).version, Version(1));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_ignores_shards_that_nobody_has_committed() {
     let mut group = group();
     write_on(&mut group, 1, &ALL);
@@ -280,7 +281,7 @@ fn a_read_ignores_shards_that_nobody_has_committed() {
     assert_eq!(read_on(&mut group, &[S2, S1]).version, Version(1));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_that_can_decode_two_versions_returns_the_newer() {
     let mut group = group_of_four();
     write_on(&mut group, 1, &[S1, S2, S3, S4]);
@@ -293,7 +294,7 @@ fn a_read_that_can_decode_two_versions_returns_the_newer() {
     assert_eq!(read_on(&mut group, &ALL).version, Version(2));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_that_times_out_reports_corruption_only_if_that_is_the_cause() {
     for (reached, answers) in [(&[S1][..], vec![]), (&[S1, S2], vec![Answer::Corrupt])] {
         let mut group = group();
@@ -306,7 +307,7 @@ fn a_read_that_times_out_reports_corruption_only_if_that_is_the_cause() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_returns_the_bytes_that_it_decoded_and_not_those_of_an_earlier_read() {
     let mut group = group();
     write_on(&mut group, 1, &ALL);
@@ -316,7 +317,7 @@ fn a_read_returns_the_bytes_that_it_decoded_and_not_those_of_an_earlier_read() {
     assert!(!read_on(&mut group, &[S1, S2]).is_sound());
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_rebuild_that_a_write_has_overtaken_stores_nothing() {
     for version in [1, 2] {
         let mut group = group();
@@ -337,7 +338,7 @@ fn a_rebuild_that_a_write_has_overtaken_stores_nothing() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn rot_does_not_reach_a_shard_on_its_way_to_the_disk() {
     let mut group = group();
     write_on(&mut group, 1, &ALL);

@@ -1,5 +1,4 @@
 //! Tests the protocols' state machines in isolation: inputs in, effects out, and no world around them.
-#![cfg(not(target_arch = "wasm32"))]
 
 mod cargo;
 mod chain;
@@ -21,6 +20,7 @@ use replicarium_engine::replication::{
     Packet, PeerMessage, Policy, Position, Protocol as _, Request, Revisions, Snapshot, Update, Version, WriteId,
 };
 use replicarium_engine::sim::{ClientId, Content, CoordinatorId, FileId, NodeId, OperationId, ServerId, Span, Time};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 type Effect = replicarium_engine::replication::Effect<PrimaryReplica>;
 
@@ -116,7 +116,7 @@ fn ask_to_write(primary: &mut PrimaryReplica, operation: u64) {
     primary.on_client(Time::ZERO, client, OperationId(operation), request, &mut Out::new());
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_replica_acknowledges_only_what_is_on_its_disk() {
     let mut replica = started(S2);
     let is_ack = |message: &Message| matches!(message, Message::Appended { index: 1, .. });
@@ -129,7 +129,7 @@ fn is_applied_notice(message: &Message) -> bool {
     matches!(message, Message::Noticed { epoch: Epoch(2), when: AckWhen::Applied, index, .. } if *index > 0)
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_update_truncated_before_its_sync_is_neither_applied_nor_acknowledged() {
     let mut replica = started_with(
         S2,
@@ -148,7 +148,7 @@ fn an_update_truncated_before_its_sync_is_neither_applied_nor_acknowledged() {
     assert!(sends(&synced(&mut replica, first + second), is_applied_notice));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_primary_hears_only_of_updates_that_it_sent() {
     let mut replica = started_with(
         S2,
@@ -164,7 +164,7 @@ fn a_primary_hears_only_of_updates_that_it_sent() {
 }
 
 /// A link may duplicate or delay a full copy.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_full_copy_rolls_nothing_back() {
     let installs = |replica: &mut PrimaryReplica, epoch, snapshot: &Snapshot| {
         let copy = Message::FullCopy { epoch, snapshot: snapshot.clone(), membership: 1 };
@@ -185,7 +185,7 @@ fn a_late_full_copy_rolls_nothing_back() {
     assert_eq!(replica.store().last().index, 5);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_promise_is_on_disk_before_it_is_given() {
     let mut replica = started(S2);
     let promises = |effects: &[Effect]| {
@@ -198,7 +198,7 @@ fn a_promise_is_on_disk_before_it_is_given() {
     assert!(promises(&synced(&mut replica, 1)));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_promise_fences_earlier_primaries() {
     let mut replica = started(S2);
     follow(&mut replica, Directive::Prepare { epoch: Epoch(2) });
@@ -207,7 +207,7 @@ fn a_promise_fences_earlier_primaries() {
     assert_eq!(writes(&effects), 0);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_server_that_lacks_an_acknowledged_update_is_not_admitted() {
     let mut primary = primary_with_joining_replica();
     for operation in 1..=2 {
@@ -268,14 +268,14 @@ fn is_a_new_disk_admitted_on_old_acks() -> bool {
     effects.iter().any(lets_in)
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn acks_from_a_lost_disk_no_longer_count() {
     assert!(!is_an_ack_of_a_lost_disk_counted());
     assert!(!is_a_new_disk_admitted_on_old_acks());
 }
 
 #[cfg(feature = "mutations")]
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn each_rule_about_lost_disks_is_needed() {
     use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
 
@@ -286,7 +286,7 @@ fn each_rule_about_lost_disks_is_needed() {
     break_on_purpose(None);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_replica_reports_only_the_stage_that_the_policy_counts() {
     for (ack_when, expected) in [(AckWhen::OnDisk, false), (AckWhen::InMemory, true)] {
         let mut replica = started_with(
@@ -305,7 +305,7 @@ fn a_replica_reports_only_the_stage_that_the_policy_counts() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn truncated_updates_do_not_count_as_received() {
     let mut replica = started_with(
         S2,
@@ -334,7 +334,7 @@ fn truncated_updates_do_not_count_as_received() {
     assert!(!acknowledges_after(3), "update 3 was cut off, so that 4 follows nothing");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_message_is_as_big_as_the_files_in_it() {
     let bytes_on_a_link = |message| Packet::from(PeerMessage::PrimaryReplica(message)).size_bytes();
     let size = update(1).size_bytes();
@@ -347,7 +347,7 @@ fn a_message_is_as_big_as_the_files_in_it() {
     assert_eq!(bytes_on_a_link(Message::Ping { epoch: Epoch(1) }), 100);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_lease_has_an_end() {
     let mut primary = started_with(
         S1,

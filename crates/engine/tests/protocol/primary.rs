@@ -9,6 +9,7 @@ use replicarium_engine::replication::{
     Version, WriteId,
 };
 use replicarium_engine::sim::{Content, FileId, OperationId, ServerId, Span};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{self, EPOCH, FILE, S4, Summary, membership, place, snapshot, update, write};
 use super::{S1, S2, S3};
@@ -90,7 +91,7 @@ fn one_ack(settings: &mut Settings) {
 /// A primary, a message from S2 for a given epoch, and the expected output.
 type Case = (Member, Box<dyn Fn(Epoch) -> Message>, &'static str);
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn messages_about_another_epoch_are_ignored() {
     let with_update = |ack_when| {
         let mut member = primary(|settings| (settings.acks, settings.ack_when) = (Acks::Count(1), ack_when));
@@ -136,7 +137,7 @@ fn messages_about_another_epoch_are_ignored() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_replica_with_outstanding_acks_is_probed() {
     let mut member = primary(|settings| settings.window = 2);
     member.request(1, write(1), &["S2: updates 1", "S3: updates 1"]);
@@ -151,7 +152,7 @@ fn a_replica_with_outstanding_acks_is_probed() {
     member.ticks_at(199, &[]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn nothing_else_is_sent_while_a_full_copy_is_in_flight() {
     let mut member = primary(|settings| (settings.acks, settings.log_limit) = (Acks::Count(1), 2));
     member.logs(1..=5);
@@ -168,7 +169,7 @@ fn nothing_else_is_sent_while_a_full_copy_is_in_flight() {
     member.request(7, write(7), &["S2: updates 7", "S3: updates 7"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_joining_replica_gets_all_missing_updates_at_once() {
     let joins = || {
         let mut member = primary(one_ack);
@@ -198,13 +199,13 @@ fn is_an_ack_of_dropped_copies_counted() -> bool {
     output.contains(&"coordinator: S3 has caught up".to_owned())
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn acks_for_dropped_copies_no_longer_count() {
     assert!(!is_an_ack_of_dropped_copies_counted());
 }
 
 #[cfg(feature = "mutations")]
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_rule_about_dropped_copies_is_needed() {
     use replicarium_engine::replication::mutation::{Mutation, break_on_purpose};
 
@@ -213,7 +214,7 @@ fn the_rule_about_dropped_copies_is_needed() {
     break_on_purpose(None);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_missing_applied_ack_is_probed_even_after_the_on_disk_ack() {
     let applied = |settings: &mut Settings| (settings.acks, settings.ack_when) = (Acks::Count(2), AckWhen::Applied);
     let mut member = primary(applied);
@@ -228,7 +229,7 @@ fn a_missing_applied_ack_is_probed_even_after_the_on_disk_ack() {
     member.receive(S2, notices(1, AckWhen::Applied), &["client of 1: v1 is done"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leaving_server_is_released_once_the_others_have_caught_up() {
     let leaves = |leaving: &[ServerId], departed: &[ServerId]| {
         let leaving = leaving.iter().copied().collect();
@@ -258,7 +259,7 @@ fn a_leaving_server_is_released_once_the_others_have_caught_up() {
     member.syncs(&[may_leave]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_primary_answers_reads_once_any_successor_would_have_what_it_inherited() {
     let answers = |in_sync: &[ServerId], ack: Option<Message>| {
         let mut member = Member::started(S1, &lab::disk(place(1, 5)), |identity| one_ack(&mut identity.settings));
@@ -273,7 +274,7 @@ fn a_new_primary_answers_reads_once_any_successor_would_have_what_it_inherited()
     assert!(!answers(&[S1, S2, S3], Some(has(5))), "S3 stays, and may lack it");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_idle_replica_is_pinged_after_200_ms_and_reported_after_400_ms() {
     let ask = ["S2: are you there?", "S3: are you there?"];
     let mut member = primary(|_| ());
@@ -286,7 +287,7 @@ fn an_idle_replica_is_pinged_after_200_ms_and_reported_after_400_ms() {
 }
 
 /// An update that has left the log may have been corrupted here before any other server had it.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_repeated_request_is_answered_unless_its_copy_is_corrupt() {
     for (rotten, checksums, expected) in [
         (None, true, &["client of 1: v1 is done"][..]),
@@ -314,7 +315,7 @@ fn a_late_repeated_request_is_answered_unless_its_copy_is_corrupt() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_replaced_primary_refuses_queued_writes_and_leaves_logged_ones_unanswered() {
     let mut member = primary(|_| ());
     member.request(1, write(1), &["S2: updates 1", "S3: updates 1"]);
@@ -326,14 +327,14 @@ fn a_replaced_primary_refuses_queued_writes_and_leaves_logged_ones_unanswered() 
     member.ticks_at(50, &["coordinator: epoch 3 has begun"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_waiting_update_reports_its_window() {
     let waits = Fact::UpdateWaits { file: FILE, acks: 0, acks_needed: 2, window: 4 };
     assert_eq!(waits.waits_for().as_deref(), Some("window 4"));
     assert_eq!(Fact::Lags { replica: S2 }.waits_for(), None);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn only_updates_before_a_truncation_are_applied() {
     let mut replica = Member::started(S2, &LogDisk::default(), |identity| {
         (identity.settings.ack_when, identity.settings.apply_time) = (AckWhen::Applied, Span::from_millis(50));
@@ -352,7 +353,7 @@ fn only_updates_before_a_truncation_are_applied() {
     assert_eq!(replica.state.visible()[&FILE].version, Version(1));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_update_after_a_truncated_one_does_not_count_as_received() {
     let append = |epoch, previous, indices: &[u64], end_index| {
         let updates = indices.iter().map(|index| update(place(epoch, *index))).collect();
@@ -368,7 +369,7 @@ fn an_update_after_a_truncated_one_does_not_count_as_received() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn syncing_one_full_copy_does_not_confirm_the_next() {
     let copy =
         |epoch| Message::FullCopy { epoch: Epoch(epoch), snapshot: snapshot(place(epoch, 6 - epoch)), membership: 1 };

@@ -6,6 +6,7 @@ use replicarium_engine::replication::{
     WriteId,
 };
 use replicarium_engine::sim::{ClientId, Content, OperationId, ServerId, Span};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::group;
 use super::lab::{CLIENT, FILE, S4, S5, at};
@@ -71,7 +72,7 @@ fn is_intact(server: &Server) -> bool {
     server.disk.held(FILE).all().iter().all(Copy::is_sound)
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_hint_is_confirmed_once_it_is_on_disk() {
     let mut group = hinted();
     group[S3].has_slow_disk = true;
@@ -82,7 +83,7 @@ fn a_hint_is_confirmed_once_it_is_on_disk() {
     assert_eq!((group[S3].versions(), group[S4].versions()), (vec![1], vec![]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_server_that_is_no_longer_a_replica_confirms_no_hint() {
     let mut group = hinted();
     group[S3].state.on_members(&[S1, S2, S5]);
@@ -90,7 +91,7 @@ fn a_server_that_is_no_longer_a_replica_confirms_no_hint() {
     assert_eq!(group[S3].take(S4), []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_corrupt_later_value_confirms_neither_a_hint_nor_a_write() {
     let mut group = hinted();
     write(&mut group[S2], 2);
@@ -103,7 +104,7 @@ fn a_corrupt_later_value_confirms_neither_a_hint_nor_a_write() {
     assert_eq!(group[S3].sent, []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_confirmation_does_not_cover_what_arrived_after_the_handoff() {
     let mut group = hinted();
     hand_off(&mut group, S4, S3);
@@ -112,7 +113,7 @@ fn a_confirmation_does_not_cover_what_arrived_after_the_handoff() {
     assert_eq!((group[S4].versions(), group[S4].state.hints(FILE)), (vec![2], &[S3][..]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_hint_for_a_former_replica_goes_to_all_current_ones_before_it_is_dropped() {
     let mut group = hinted();
     hand_off(&mut group, S4, S3);
@@ -125,7 +126,7 @@ fn a_hint_for_a_former_replica_goes_to_all_current_ones_before_it_is_dropped() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_confirmation_without_a_hint_drops_nothing() {
     let mut group = hinted();
     hand_off(&mut group, S4, S3);
@@ -135,7 +136,7 @@ fn a_confirmation_without_a_hint_drops_nothing() {
     assert_eq!(group[S2].versions(), [1]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_coordinator_hands_a_write_to_a_silent_replica_and_keeps_its_own_copy() {
     let mut group = group(Settings::default());
     write(&mut group[S1], 1);
@@ -148,7 +149,7 @@ fn a_coordinator_hands_a_write_to_a_silent_replica_and_keeps_its_own_copy() {
     assert_eq!((group[S1].versions(), group[S1].state.hints(FILE)), (vec![1], &[][..]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_is_answered_once() {
     let mut group = group(Settings::default());
     write(&mut group[S1], 1);
@@ -156,7 +157,7 @@ fn a_write_is_answered_once() {
     assert_eq!(group[S1].answers(), [done(1)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_replica_counts_once_however_often_it_or_its_fallback_replies() {
     let mut group = group(Settings { write_quorum: 3, ..Settings::default() });
     write(&mut group[S1], 1);
@@ -171,7 +172,7 @@ fn a_replica_counts_once_however_often_it_or_its_fallback_replies() {
     assert_eq!(group[S1].answers(), [done(1)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_ack_from_before_a_restart_does_not_count() {
     let mut group = group(Settings::default());
     write(&mut group[S1], 1);
@@ -182,7 +183,7 @@ fn an_ack_from_before_a_restart_does_not_count() {
     assert_eq!(group[S1].answers(), []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn no_fallback_stands_in_for_the_coordinator() {
     let mut group = group(Settings::default());
     group[S1].has_slow_disk = true;
@@ -192,7 +193,7 @@ fn no_fallback_stands_in_for_the_coordinator() {
     assert_eq!(group[S1].take(S4), []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_that_meets_rot_waits_for_an_intact_copy_and_repairs_it() {
     let mut group = group(Settings { read_quorum: 1, ..Settings::default() });
     write(&mut group[S2], 1);
@@ -205,7 +206,7 @@ fn a_read_that_meets_rot_waits_for_an_intact_copy_and_repairs_it() {
     assert!(is_intact(&group[S1]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn read_repair_leaves_nothing_on_a_fallback_server() {
     let mut group = group(Settings::default());
     write(&mut group[S2], 1);
@@ -216,7 +217,7 @@ fn read_repair_leaves_nothing_on_a_fallback_server() {
     assert_eq!((group[S1].answers().len(), group[S4].versions()), (1, vec![]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_corrupt_value_is_not_stored() {
     let mut group = hinted();
     group[S1].rot();
@@ -225,7 +226,7 @@ fn a_corrupt_value_is_not_stored() {
     assert!(group[S3].versions().is_empty());
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_write_does_not_come_back_beside_its_successor() {
     let mut group = group(Settings::default());
     write(&mut group[S1], 1);
@@ -234,7 +235,7 @@ fn a_late_write_does_not_come_back_beside_its_successor() {
     assert_eq!(group[S2].versions(), [2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_latest_timestamp_wins_even_if_it_belongs_to_a_retry() {
     let mut group = group(Settings { conflicts: Conflicts::LastWriterWins, ..Settings::default() });
     for (coordinator, now, version) in [(S1, 10, 1), (S2, 30, 1), (S1, 20, 2)] {
@@ -245,7 +246,7 @@ fn the_latest_timestamp_wins_even_if_it_belongs_to_a_retry() {
     assert_eq!(group[S3].versions(), [1]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_tombstone_expires_after_its_lifetime_and_takes_no_value_with_it() {
     let mut group = group(Settings { tombstone_lifetime: Some(Span::from_millis(1_000)), ..Settings::default() });
     write(&mut group[S2], 1);
@@ -258,14 +259,14 @@ fn a_tombstone_expires_after_its_lifetime_and_takes_no_value_with_it() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_fallback_server_starts_no_anti_entropy() {
     let mut group = hinted();
     group[S4].expire(|timer| *timer == Timer::AntiEntropy);
     assert_eq!(group[S4].sent, []);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn rot_does_not_reach_a_value_on_its_way_to_the_disk() {
     let mut group = hinted();
     group[S2].has_slow_disk = true;

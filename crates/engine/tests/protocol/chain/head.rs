@@ -6,6 +6,7 @@ use replicarium_engine::replication::{
     Epoch, Identity, Incarnation, Membership, Observed as _, Protocol as _, Request, Version, Waiting,
 };
 use replicarium_engine::sim::{ServerId, Span, Time};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{EPOCH, FILE, S4, disk, membership, place, write};
 use super::super::{S1, S2, S3};
@@ -51,7 +52,7 @@ fn one_by_one(identity: &mut Identity<Settings>) {
     identity.settings.in_flight = 1;
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn members_keep_their_order_and_new_ones_are_appended() {
     let mut head = head(0, &[]);
     head.receive_membership(membership(3, &[S1, S3], &[]), &["S3: asked at 0 on S1 S3"]);
@@ -70,7 +71,7 @@ fn members_keep_their_order_and_new_ones_are_appended() {
     head.receive_membership(membership(9, &[S1, S2, S3], &[]), &["S3: asked at 0 on S1 S3 S2"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_joining_server_has_caught_up_once_the_tail_of_its_route_acks() {
     let mut head = head_with_entering(2);
     head.receive_ack(1, 2, &[]);
@@ -82,7 +83,7 @@ fn a_joining_server_has_caught_up_once_the_tail_of_its_route_acks() {
     head.ticks_at(50, &[news]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_joining_server_stays_behind_the_in_sync_ones() {
     // The coordinator had admitted S5 earlier, and the head learns of it late.
     let mut head = head_with_entering(0);
@@ -92,7 +93,7 @@ fn a_joining_server_stays_behind_the_in_sync_ones() {
 }
 
 /// The server may have left the group in between, and dropped its copies.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn catch_up_is_reported_again_after_each_decision() {
     let mut head = head_with_entering(1);
     let news = "coordinator: S4 has caught up";
@@ -103,7 +104,7 @@ fn catch_up_is_reported_again_after_each_decision() {
     head.receive_ack(3, 1, &[news]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_report_of_an_older_disk_is_ignored() {
     let mut head = head(0, &[S4]);
     let another = Incarnation { disk: 3, start: 3 };
@@ -114,7 +115,7 @@ fn a_late_report_of_an_older_disk_is_ignored() {
     head.receive(S4, says(4), &["S2: asked at 0 on S1 S2 S3 + S4"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_learner_joins_once_its_lag_is_within_the_window() {
     let mut head = started(membership(1, &[S1, S2, S3], &[S4]), one_by_one);
     for index in 1..=3 {
@@ -132,7 +133,7 @@ fn a_learner_joins_once_its_lag_is_within_the_window() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_silent_learner_is_replaced_by_the_next_one() {
     let silent = |route| Message::Silent { epoch: EPOCH, route };
     let with = |learner| format!("S2: asked at 0 on S1 S2 S3 + {learner}");
@@ -147,7 +148,7 @@ fn a_silent_learner_is_replaced_by_the_next_one() {
     second.ticks_at(800, &[&with(S5)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_silent_joiner_becomes_a_learner_again_and_a_silent_member_is_reported() {
     let silent = || Message::Silent { epoch: EPOCH, route: 2 };
     head_with_entering(0).receive(S3, silent(), &["S2: asked at 0 on S1 S2 S3 + S4"]);
@@ -158,7 +159,7 @@ fn a_silent_joiner_becomes_a_learner_again_and_a_silent_member_is_reported() {
     head(0, &[]).ticks_at(400, &["coordinator: S2 lags", "S2: are you there?"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn unacknowledged_updates_are_probed_after_a_timeout() {
     let asked = "S2: asked at 1 on S1 S2 S3";
     let mut open = head(1, &[]);
@@ -171,7 +172,7 @@ fn unacknowledged_updates_are_probed_after_a_timeout() {
     head_with_entering(0).ticks_at(150, &["S2: asked at 0 on S1 S2 S3 S4"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leaving_server_is_released_unless_it_may_have_the_last_good_copy() {
     let all = [S1, S2, S3];
     let may_leave = "coordinator: S3 may leave";
@@ -196,7 +197,7 @@ fn a_leaving_server_is_released_unless_it_may_have_the_last_good_copy() {
     damaged.ticks_at(50, &["S2: send a good copy", "S3: send a good copy"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_head_that_is_being_removed_finishes_its_updates_and_takes_no_new_ones_for_a_second() {
     let mut head = head(1, &[]);
     let ready = "coordinator: S1 may leave";
@@ -210,7 +211,7 @@ fn a_head_that_is_being_removed_finishes_its_updates_and_takes_no_new_ones_for_a
     head.syncs(&["S2: updates 2"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_repeated_request_is_applied_once_and_answered_when_all_have_it() {
     let mut head = started(membership(1, &[S1, S2, S3], &[]), one_by_one);
     let done = "client of 1: v1 is done";
@@ -227,7 +228,7 @@ fn a_repeated_request_is_applied_once_and_answered_when_all_have_it() {
     head.request(1, write(1), &[done]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_replaced_head_refuses_queued_writes_and_leaves_logged_ones_unanswered() {
     let mut head = started(membership(1, &[S1, S2, S3], &[]), one_by_one);
     head.request(1, write(1), &[]);
@@ -239,7 +240,7 @@ fn a_replaced_head_refuses_queued_writes_and_leaves_logged_ones_unanswered() {
 }
 
 /// An epoch may have no head until another one can be appointed.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_head_that_is_no_longer_appointed_steps_down() {
     let mut head = started(membership(1, &[S1, S2, S3], &[]), one_by_one);
     head.request(1, write(1), &[]);
@@ -249,7 +250,7 @@ fn a_head_that_is_no_longer_appointed_steps_down() {
     head.request(3, write(3), &["client of 3: NotPrimary"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_head_forwards_reads_while_its_lease_is_valid() {
     let read = || Request::Read { file: FILE, any_server: false };
     let no = "client of 99: NotPrimary";
@@ -266,7 +267,7 @@ fn a_head_forwards_reads_while_its_lease_is_valid() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_head_without_others_answers_by_itself() {
     let mut head = started(membership(1, &[S1], &[]), |_| ());
     head.request(1, write(1), &[]);
@@ -276,7 +277,7 @@ fn a_head_without_others_answers_by_itself() {
     assert_eq!((head.state.waiting(), head.state.reader()), (None, None));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_head_reports_its_waiting_updates() {
     let mut head = started(membership(1, &[S1, S2, S3], &[]), one_by_one);
     for operation in 1..=3 {

@@ -8,6 +8,7 @@ use replicarium_engine::replication::{
     ControlPolicy, Epoch, Identity, Incarnation, Observed as _, Protocol as _, Request,
 };
 use replicarium_engine::sim::{FileId, ServerId, Span, Time};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::super::lab::{EPOCH, FILE, S4, disk, membership, place, snapshot, update};
 use super::super::{S1, S2, S3};
@@ -40,7 +41,7 @@ fn asking_for_version() -> Member {
     member
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_apportioned_read_is_answered_once_by_the_ack_if_that_comes_first() {
     let mut member = asking_for_version();
     member.receive(
@@ -51,7 +52,7 @@ fn an_apportioned_read_is_answered_once_by_the_ack_if_that_comes_first() {
     member.receive(S3, Message::VersionIs { epoch: EPOCH, index: 1, query: query(FILE) }, &[]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn only_the_tail_answers_a_read_and_only_until_it_knows_that_it_is_out() {
     let read = || Request::Read { file: FILE, any_server: false };
     let refused = ["client of 99: NotPrimary"];
@@ -64,7 +65,7 @@ fn only_the_tail_answers_a_read_and_only_until_it_knows_that_it_is_out() {
     tail.request(99, read(), &refused);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_tail_answers_reads_while_its_lease_runs() {
     let read = || Request::Read { file: FILE, any_server: false };
     let lease = |identity: &mut Identity<Settings>| identity.control.read_lease = Some(Span::from_millis(100));
@@ -77,7 +78,7 @@ fn a_tail_answers_reads_while_its_lease_runs() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_message_for_the_head_travels_back_along_the_chain() {
     let message = Box::new(Message::Learned { epoch: EPOCH, index: 0, incarnation: Incarnation::FIRST });
     let relayed = Message::ForHead { route: route(1, &[S1, S2, S3], Some(S4)), origin: S4, message };
@@ -85,7 +86,7 @@ fn a_message_for_the_head_travels_back_along_the_chain() {
     head(0, &[S4]).receive(S2, relayed, &["S2: asked at 0 on S1 S2 S3 S4"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn messages_about_another_epoch_are_ignored() {
     const DISK: Incarnation = Incarnation { disk: 2, start: 2 };
     type Case = (Member, ServerId, fn(Epoch) -> Message, &'static str);
@@ -123,7 +124,7 @@ fn messages_about_another_epoch_are_ignored() {
     head(0, &[]).receive(S2, Message::Silent { epoch: EPOCH, route: 0 }, &[]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_ping_is_answered_with_the_route_or_refused_as_stale() {
     let ping = |epoch| Message::Ping { epoch: Epoch(epoch) };
     middle(0).receive(S1, ping(2), &["S1: there, on route 1"]);
@@ -132,7 +133,7 @@ fn a_ping_is_answered_with_the_route_or_refused_as_stale() {
 }
 
 /// Its client gives up earlier.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_waits_up_to_five_seconds_for_a_commit() {
     let route = route(1, &[S1, S2, S3], None);
     let replies = ["client of 21: v1 is done", "client of 99: found v1", "S2: all have 1"];
@@ -147,7 +148,7 @@ fn a_read_waits_up_to_five_seconds_for_a_commit() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_member_that_dropped_its_copies_answers_no_late_read() {
     let first = route(1, &[S1, S2, S3], None);
     let second = route(2, &[S1, S2], Some(S3));
@@ -167,7 +168,7 @@ fn a_member_that_dropped_its_copies_answers_no_late_read() {
     member.receive(S2, Message::VersionIs { epoch: EPOCH, index: 2, query: query(FILE) }, &[]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_repeated_update_is_acknowledged_again_and_answered_once() {
     let route = route(1, &[S1, S2, S3], None);
     let mut tail = fresh(S3);
@@ -176,7 +177,7 @@ fn a_repeated_update_is_acknowledged_again_and_answered_once() {
     tail.receive(S2, passes(&route, 2, place(0, 0), 1..=2), &["S2: all have 2"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_learner_reports_progress_and_as_tail_answers_only_new_updates() {
     let first = route(1, &[S1, S2], Some(S3));
     let second = route(2, &[S1, S2, S3], None);
@@ -209,7 +210,7 @@ fn cut_off(settled: u64) -> Member {
     member
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn updates_that_a_new_head_lacks_are_truncated_without_an_answer() {
     let chain = route(1, &[S3, S2], None);
     let mut member = cut_off(1);
@@ -226,7 +227,7 @@ fn updates_that_a_new_head_lacks_are_truncated_without_an_answer() {
 }
 
 /// The updates that they waited for will never be committed.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn reads_that_wait_for_truncated_updates_are_refused() {
     let first = route(1, &[S1, S2, S3], None);
     let second = route(1, &[S2, S3], None);
@@ -248,7 +249,7 @@ fn reads_that_wait_for_truncated_updates_are_refused() {
 }
 
 /// It may be the last intact copy.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_intact_copy_survives_a_corrupt_full_copy() {
     let corrupt = || {
         let mut disk = disk(place(2, 5));
@@ -269,7 +270,7 @@ fn an_intact_copy_survives_a_corrupt_full_copy() {
 }
 
 /// An operator has promoted a head that lacks committed updates.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn committed_updates_that_a_new_head_lacks_are_truncated_too() {
     let chain = route(1, &[S3, S2], None);
     let mut member = cut_off(3);
@@ -279,14 +280,14 @@ fn committed_updates_that_a_new_head_lacks_are_truncated_too() {
     member.syncs(&["client of 23: v3 is done", "S3: all have 3"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_message_from_the_same_head_truncates_nothing() {
     let mut member = middle(2);
     member.receive(S1, passes(&route(1, &[S1, S2, S3], None), 2, place(0, 0), 1..=1), &["S3: updates 1"]);
     assert_eq!(member.state.log_end(), Some(place(2, 2)));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn nothing_is_forwarded_before_it_is_synced() {
     let lacks_all = || Message::Mismatch { epoch: EPOCH, agreeing: Some(place(0, 0)) };
     let mut member = middle(1);
@@ -299,7 +300,7 @@ fn nothing_is_forwarded_before_it_is_synced() {
     member.receive(S1, lacks_all(), &["S1: updates 1 2"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn readers_see_the_committed_version_or_initially_the_one_on_disk() {
     let chain = route(1, &[S1, S2, S3], None);
     let mut member = Member::started(S2, &disk(place(1, 1)), |_| ());
@@ -314,7 +315,7 @@ fn readers_see_the_committed_version_or_initially_the_one_on_disk() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_successor_is_pinged_after_200_ms_and_reported_after_400_ms() {
     let ask = "S3: are you there?";
     let mut member = middle(1);
@@ -347,7 +348,7 @@ fn the_successor_is_pinged_after_200_ms_and_reported_after_400_ms() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn updates_in_flight_to_the_successor_are_not_resent() {
     let agrees = |index| Message::Mismatch { epoch: EPOCH, agreeing: Some(place(2, index)) };
     let lost = || Message::Mismatch { epoch: EPOCH, agreeing: None };
@@ -369,7 +370,7 @@ fn updates_in_flight_to_the_successor_are_not_resent() {
     member.receive(S3, lost(), &["S3: full copy up to 5"]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_full_copy_rolls_nothing_back() {
     let chain = route(1, &[S1, S2, S3], None);
     for (log, copy, is_taken) in [
@@ -390,7 +391,7 @@ fn a_late_full_copy_rolls_nothing_back() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn syncing_one_full_copy_does_not_confirm_the_next() {
     let first = route(1, &[S1, S2, S3], None);
     let second = route(1, &[S1, S2, S3], None);
@@ -408,7 +409,7 @@ fn syncing_one_full_copy_does_not_confirm_the_next() {
 }
 
 /// Another server may still have a good copy. After that, a corrupt one is better than none.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_corrupt_full_copy_is_postponed_twice() {
     let mut disk = disk(place(2, 5));
     assert!(disk.store.rot(FILE, 3));
@@ -426,7 +427,7 @@ fn a_corrupt_full_copy_is_postponed_twice() {
     repaired.receive(S3, lacks_all(), &[sends]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn apportioned_reads_ask_the_tail_only_about_dirty_files() {
     let read = |file| Request::Read { file, any_server: true };
     let started = |server| {
@@ -452,7 +453,7 @@ fn apportioned_reads_ask_the_tail_only_about_dirty_files() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_member_reports_its_position_and_its_size() {
     let station = |server| {
         let mut member = fresh(server);

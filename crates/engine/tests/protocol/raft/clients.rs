@@ -3,6 +3,7 @@
 use replicarium_engine::replication::raft::{AppendResult, ReadMode, Round, Settings, Snapshot};
 use replicarium_engine::replication::{Answer, Observed as _, OperatorRequest, Version, WriteId};
 use replicarium_engine::sim::OperationId;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{ack, follower, install, leader, new_leader, plain, reply, snapshot};
 use crate::lab::{at, place, write};
@@ -12,7 +13,7 @@ fn with_lease() -> Settings {
     Settings { read_mode: ReadMode::Lease, ..plain() }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_waits_for_a_majority_in_a_round_that_began_after_it() {
     let mut leader = leader(5, plain());
     leader.request_read();
@@ -24,7 +25,7 @@ fn a_read_waits_for_a_majority_in_a_round_that_began_after_it() {
     assert_eq!(leader.answers(), [Answer::Found(None)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_read_waits_until_the_leader_has_committed_in_its_term() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease, ReadMode::Local] {
         let mut leader = new_leader(3, Settings { read_mode, ..plain() });
@@ -36,7 +37,7 @@ fn a_read_waits_until_the_leader_has_committed_in_its_term() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_lease_begins_with_a_confirmed_round_and_ends_before_the_election_timeout() {
     let mut leader = new_leader(3, with_lease());
     leader.receive(S2, ack(1, 0));
@@ -48,7 +49,7 @@ fn a_lease_begins_with_a_confirmed_round_and_ends_before_the_election_timeout() 
     assert_eq!([999, 1_000, 1_119, 1_120].map(|now| leader.state.answers_reads(at(now))), [false, true, true, false]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_transfer_ends_the_lease() {
     let mut leader = leader(3, with_lease());
     assert!(leader.state.answers_reads(at(0)));
@@ -56,7 +57,7 @@ fn a_transfer_ends_the_lease() {
     assert!(!leader.state.answers_reads(at(0)));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_repeated_write_is_answered_only_once_it_is_committed() {
     let mut leader = leader(3, plain());
     leader.request(1, write(1));
@@ -66,7 +67,7 @@ fn a_repeated_write_is_answered_only_once_it_is_committed() {
     assert_eq!(leader.answers(), [Answer::Done { version: Version(1) }]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_in_the_snapshot_is_not_applied_again() {
     let mut leader = leader(3, Settings { snapshot_after: 1, ..plain() });
     leader.request(1, write(1));
@@ -75,7 +76,7 @@ fn a_write_in_the_snapshot_is_not_applied_again() {
     assert_eq!((leader.answers(), leader.terms()), (vec![Answer::Done { version: Version(1) }; 2], vec![]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_that_the_snapshot_may_have_forgotten_is_not_applied_again() {
     let mut leader = follower(&[], plain());
     let forgotten = Some(WriteId { operation: OperationId(5), attempt: 0 });

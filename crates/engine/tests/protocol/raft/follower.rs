@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use replicarium_engine::replication::raft::{AppendResult, Operation, Rpc, Settings, Snapshot};
 use replicarium_engine::replication::{ConsensusLog as _, Copy, Epoch, Note, Observed as _, Position};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{Server, append, first_entry, follower, install, message, plain, round, snapshot, voters};
 use crate::lab::{FILE, place, update};
@@ -22,7 +23,7 @@ fn corrupt_copy(position: Position) -> Copy {
     Copy { content: copy.content.as_ref().map(|content| content.with_flipped_bit(1)), ..copy }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn entries_beyond_those_that_match_are_neither_committed_nor_acknowledged() {
     let mut follower = follower(&[1, 1, 1], plain());
     // The leader of term 2 has committed other entries at indices 2 and 3.
@@ -31,7 +32,7 @@ fn entries_beyond_those_that_match_are_neither_committed_nor_acknowledged() {
     assert_eq!(follower.rpcs(S3), [matched(1, false)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn entries_after_a_different_entry_are_refused() {
     let mut follower = follower(&[1, 1], plain());
     follower.receive(S3, append(2, place(2, 2), &[2], 0));
@@ -39,21 +40,21 @@ fn entries_after_a_different_entry_are_refused() {
     assert!(matches!(follower.rpcs(S3)[..], [Rpc::AppendReply { result: AppendResult::Mismatch { .. }, .. }]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_conflict_deletes_the_entry_and_all_that_follow() {
     let mut follower = follower(&[1, 1, 1], plain());
     follower.receive(S3, append(2, place(1, 1), &[2], 0));
     assert_eq!(follower.terms(), [1, 2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_deleted_update_leaves_no_copy() {
     let mut follower = follower(&[1], plain());
     follower.receive(S3, first_entry(2, Operation::NoOp));
     assert_eq!(latest(&follower), None);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_deleted_configuration_no_longer_applies() {
     let mut follower = follower(&[], plain());
     follower.receive(S2, first_entry(1, Operation::Configuration(voters(&[S1, S2]))));
@@ -62,7 +63,7 @@ fn a_deleted_configuration_no_longer_applies() {
     assert_eq!(follower.voters(), [S1, S2, S3]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_message_takes_back_neither_entries_nor_commits() {
     let mut follower = follower(&[1, 1, 1], plain());
     follower.receive(S2, append(1, place(1, 3), &[], 2));
@@ -70,7 +71,7 @@ fn a_late_message_takes_back_neither_entries_nor_commits() {
     assert_eq!((follower.terms(), follower.raft().commit_index), (vec![1, 1, 1], 2));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn entries_are_acknowledged_once_they_are_on_disk() {
     let mut follower = follower(&[], plain());
     follower.has_slow_disk = true;
@@ -81,7 +82,7 @@ fn entries_are_acknowledged_once_they_are_on_disk() {
     assert_eq!(follower.rpcs(S2), [matched(1, false), matched(1, true)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leader_of_an_earlier_term_is_refused_even_after_a_restart() {
     let mut follower = follower(&[1], plain());
     follower.receive(S3, append(2, place(1, 1), &[], 0));
@@ -92,7 +93,7 @@ fn a_leader_of_an_earlier_term_is_refused_even_after_a_restart() {
     assert_eq!((follower.raft().term, follower.disk.log.last()), (Epoch(2), place(1, 1)));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_snapshot_replaces_the_state_machine_and_an_older_one_changes_nothing() {
     let mut follower = follower(&[1], plain());
     for index in [3, 2] {
@@ -101,14 +102,14 @@ fn a_snapshot_replaces_the_state_machine_and_an_older_one_changes_nothing() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_snapshot_of_a_prefix_keeps_the_entries_after_it() {
     let mut follower = follower(&[1, 1, 1], plain());
     follower.receive(S2, install(1, snapshot(place(1, 2))));
     assert_eq!((follower.disk.log.last(), follower.raft().commit_index), (place(1, 3), 2));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn entries_that_the_snapshot_covers_are_skipped() {
     let mut follower = follower(&[], plain());
     follower.receive(S2, install(1, snapshot(place(1, 3))));
@@ -117,7 +118,7 @@ fn entries_that_the_snapshot_covers_are_skipped() {
     assert_eq!((follower.terms(), follower.applied()), (vec![1], Some(3)));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_restart_keeps_the_voters_of_the_snapshot() {
     let mut follower = follower(&[], plain());
     follower.receive(S2, install(1, Snapshot { voters: voters(&[S1, S2]), ..snapshot(place(1, 3)) }));
@@ -125,7 +126,7 @@ fn a_restart_keeps_the_voters_of_the_snapshot() {
     assert_eq!(follower.voters(), [S1, S2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_corrupt_snapshot_does_not_replace_an_intact_copy() {
     let mut follower = follower(&[1], plain());
     let mut snapshot = snapshot(place(1, 5));
@@ -134,7 +135,7 @@ fn a_corrupt_snapshot_does_not_replace_an_intact_copy() {
     assert_eq!(latest(&follower), Some(&update(place(1, 1)).copy()));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn only_an_intact_copy_of_the_same_write_repairs_rot() {
     let mut follower = follower(&[1, 1], plain());
     follower.rot();
@@ -147,14 +148,14 @@ fn only_an_intact_copy_of_the_same_write_repairs_rot() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn with_unchecked_heartbeats_a_follower_commits_as_far_as_its_log_goes() {
     let mut follower = follower(&[1], Settings { check_heartbeats: false, ..plain() });
     follower.receive(S2, append(1, place(1, 5), &[], 5));
     assert_eq!(follower.raft().commit_index, 1);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_follower_that_always_truncates_takes_deleted_entries_out_of_its_state_machine() {
     let mut follower = follower(&[1, 1, 1], Settings { truncate_conflicts_only: false, ..plain() });
     follower.receive(S2, append(1, place(1, 3), &[], 3));

@@ -2,6 +2,7 @@
 
 use replicarium_engine::replication::raft::{AppendResult, Message, Rpc, Settings};
 use replicarium_engine::replication::{Answer, ConsensusRole, Version};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{ack, leader, message, plain, reply, round};
 use crate::lab::{place, write};
@@ -12,7 +13,7 @@ fn mismatch(previous_index: u64, round_number: u64) -> Message {
     reply(AppendResult::Mismatch { previous_index, hint: place(0, 0) }, round(round_number))
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn half_of_the_voters_commit_nothing() {
     let mut leader = leader(4, plain());
     leader.request(1, write(1));
@@ -22,7 +23,7 @@ fn half_of_the_voters_commit_nothing() {
     assert_eq!(leader.raft().commit_index, 2);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leader_commits_and_answers_only_what_its_own_disk_has() {
     let mut leader = leader(3, plain());
     leader.has_slow_disk = true;
@@ -34,7 +35,7 @@ fn a_leader_commits_and_answers_only_what_its_own_disk_has() {
     assert_eq!((leader.raft().commit_index, leader.answers()), (2, vec![Answer::Done { version: Version(1) }]));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_ack_takes_nothing_back() {
     let mut leader = leader(5, plain());
     leader.request(1, write(1));
@@ -44,7 +45,7 @@ fn a_late_ack_takes_nothing_back() {
     assert_eq!(leader.raft().commit_index, 2);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_ack_of_a_new_disk_does_not_count_for_the_old_one() {
     let mut leader = leader(3, plain());
     leader.request(1, write(1));
@@ -52,7 +53,7 @@ fn an_ack_of_a_new_disk_does_not_count_for_the_old_one() {
     assert_eq!(leader.raft().commit_index, 1);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_mismatch_takes_back_earlier_acks() {
     let mut leader = leader(5, plain());
     leader.request(1, write(1));
@@ -62,7 +63,7 @@ fn a_mismatch_takes_back_earlier_acks() {
     assert_eq!(leader.raft().commit_index, 1);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_late_or_repeated_mismatch_is_ignored() {
     let mut leader = leader(3, plain());
     leader.receive(S2, ack(1, 2));
@@ -73,7 +74,7 @@ fn a_late_or_repeated_mismatch_is_ignored() {
 }
 
 /// Such an ack comes from an earlier term, so it needs that rule to be off.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_ack_beyond_the_log_does_not_count_for_later_entries() {
     let mut leader = leader(3, Settings { ignore_stale_replies: false, ..plain() });
     leader.receive(S2, ack(5, 1));
@@ -81,7 +82,7 @@ fn an_ack_beyond_the_log_does_not_count_for_later_entries() {
     assert_eq!(leader.raft().commit_index, 1);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leader_that_hears_of_a_later_term_steps_down_and_refuses_its_reads() {
     let mut leader = leader(3, plain());
     leader.request_read();

@@ -2,12 +2,13 @@
 
 use replicarium_engine::replication::raft::{Message, Operation, Rpc, Settings};
 use replicarium_engine::replication::{Answer, ConsensusRole, Epoch, OperatorRequest, Protocol as _};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{ack, first_entry, leader, new_leader, plain, server, voters};
 use crate::lab::{S4, S5, write};
 use crate::{S1, S2, S3};
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn learners_become_voters_once_they_have_caught_up_and_one_at_a_time() {
     let mut leader = leader(3, plain());
     leader.state.on_members(&[S1, S2, S3, S4, S5]);
@@ -29,7 +30,7 @@ fn learners_become_voters_once_they_have_caught_up_and_one_at_a_time() {
     assert_eq!(leader.voters(), [S1, S2, S3, S4, S5]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_learner_that_never_replied_has_not_caught_up_with_an_empty_log() {
     let mut leader = new_leader(3, Settings { no_op_on_election: false, ..plain() });
     leader.state.on_members(&[S1, S2, S3, S4]);
@@ -37,7 +38,7 @@ fn a_learner_that_never_replied_has_not_caught_up_with_an_empty_log() {
     assert!(leader.terms().is_empty());
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leader_commits_an_entry_of_its_term_before_it_changes_the_voters() {
     let mut leader = new_leader(3, Settings { no_op_on_election: false, ..plain() });
     leader.state.on_members(&[S1, S2]);
@@ -49,7 +50,7 @@ fn a_leader_commits_an_entry_of_its_term_before_it_changes_the_voters() {
     assert_eq!(leader.voters(), [S1, S2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_voter_stays_while_the_others_would_have_no_active_majority() {
     let mut leader = leader(3, plain());
     for round in 2..10 {
@@ -64,7 +65,7 @@ fn a_voter_stays_while_the_others_would_have_no_active_majority() {
     assert_eq!(leader.voters(), [S1, S2]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_disk_must_catch_up_by_itself_and_its_old_voter_is_removed_first() {
     let mut leader = leader(3, plain());
     leader.receive(S2, Message { disk: 2, ..ack(0, 1) });
@@ -76,7 +77,7 @@ fn a_new_disk_must_catch_up_by_itself_and_its_old_voter_is_removed_first() {
     assert_eq!(leader.voters(), [S1, S3]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leaving_leader_hands_over_instead_of_removing_itself() {
     let mut leader = leader(3, plain());
     leader.state.on_members(&[S2, S3]);
@@ -85,7 +86,7 @@ fn a_leaving_leader_hands_over_instead_of_removing_itself() {
     assert!(leader.sent.iter().any(|(_, message)| message.rpc == Rpc::TimeoutNow));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_removed_leader_does_not_count_itself_and_steps_down_once_its_removal_is_committed() {
     let mut leader = server(3, plain());
     leader.receive(S2, first_entry(1, Operation::Configuration(voters(&[S2, S3]))));
@@ -96,7 +97,7 @@ fn a_removed_leader_does_not_count_itself_and_steps_down_once_its_removal_is_com
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_transfer_freezes_the_log_until_the_target_has_all_of_it() {
     let mut leader = leader(3, plain());
     leader.request(1, write(1));
@@ -110,7 +111,7 @@ fn a_transfer_freezes_the_log_until_the_target_has_all_of_it() {
     assert_eq!(leader.rpcs(S2), [Rpc::TimeoutNow]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn only_a_voter_can_take_over() {
     let mut leader = leader(3, plain());
     leader.operate(OperatorRequest::TransferTo(S4));

@@ -2,10 +2,11 @@
 
 use replicarium::session::command_from_line;
 use replicarium::sim::{ClientId, Span};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, opened, played};
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn latency_leaves_out_the_initial_files() {
     played(
         "files = [{ name = 'a', size = '4 MiB' }]
@@ -14,7 +15,7 @@ fn latency_leaves_out_the_initial_files() {
     );
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn availability_leaves_out_the_initial_files() {
     let session = played(&format!(
         "{FILE}at = [
@@ -28,7 +29,7 @@ fn availability_leaves_out_the_initial_files() {
     assert!(sentence.contains("(1 of 2 operations succeeded)"), "{sentence}");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_latency_that_was_never_measured_is_left_out() {
     let mut session = opened(FILE);
     for line in ["crash S1", "crash S2", "crash S3", "write a"] {

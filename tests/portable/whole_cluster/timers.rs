@@ -4,6 +4,7 @@ use replicarium::check::Verdict;
 use replicarium::session::{Audit, AuditFindings, AuditSettings, Fault, Remedies, Session};
 use replicarium::sim::{ServerId, Span};
 use replicarium::world::EventKind;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, first, is_promotion, opened, played};
 
@@ -11,7 +12,7 @@ const PROTOCOLS: [&str; 2] = ["primary-replica", "chain"];
 const FAST_HARDWARE: &str = "network = { within_zone = '100 us', between_zones = '100 us', outside_zones = '100 us' }
 disk.sync_time = '50 us'\n";
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn one_or_three_coordinators_replace_a_primary_soon_after_the_timeout() {
     for (heartbeat, timeout) in [(1, 5), (2_000, 9_000), (60_000, 200_000)] {
         for (protocol, coordinators) in PROTOCOLS.into_iter().flat_map(|protocol| [(protocol, 1), (protocol, 3)]) {
@@ -29,7 +30,7 @@ fn one_or_three_coordinators_replace_a_primary_soon_after_the_timeout() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn three_coordinators_replace_their_leader_within_a_few_heartbeats_or_round_trips() {
     let slow_links =
         "network.outside_zones = '1 s'\npolicy.detector.time_out = '10 s'\nclients = [{ time_out = '20 s' }]";
@@ -50,7 +51,7 @@ fn three_coordinators_replace_their_leader_within_a_few_heartbeats_or_round_trip
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn slow_heartbeats_alone_leave_a_healthy_cluster_undisturbed() {
     for (protocol, heartbeat) in PROTOCOLS.into_iter().flat_map(|protocol| [(protocol, "2 s"), (protocol, "1 min")]) {
         let session = played(&format!(
@@ -67,7 +68,7 @@ fn slow_heartbeats_alone_leave_a_healthy_cluster_undisturbed() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_primary_keeps_its_own_timeouts_between_slow_heartbeats() {
     let session = played(&format!(
         "{FILE}policy.heartbeat_every = '1 min'
@@ -78,7 +79,7 @@ fn a_primary_keeps_its_own_timeouts_between_slow_heartbeats() {
     assert_between(first(&session, |kind| matches!(kind, EventKind::InSyncChanged { .. })), 400, 550);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_client_keeps_a_timeout_of_a_few_milliseconds() {
     let session = played(&format!(
         "{FILE}{FAST_HARDWARE}clients = [{{ time_out = '4 ms' }}]
@@ -87,7 +88,7 @@ fn a_client_keeps_a_timeout_of_a_few_milliseconds() {
     assert_between(first(&session, |kind| matches!(kind, EventKind::OperationRefused { .. })), 4, 6);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_leaving_primary_finishes_its_updates_on_slow_disks() {
     let session = played(&format!(
         "{FILE}until = '1 min'
@@ -100,7 +101,7 @@ fn a_leaving_primary_finishes_its_updates_on_slow_disks() {
     assert_eq!(first(&session, |kind| matches!(kind, EventKind::NoCandidate { .. })), None);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_initial_files_are_written_over_links_that_take_minutes() {
     let session = opened(&format!(
         "{FILE}network.outside_zones = '1 min'
@@ -116,7 +117,7 @@ fn audited(session: &Session) -> AuditFindings {
     audit.finish()
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_audit_finds_the_same_with_slow_heartbeats() {
     for protocol in PROTOCOLS {
         let survived = |heartbeat: &str| {
@@ -132,7 +133,7 @@ fn an_audit_finds_the_same_with_slow_heartbeats() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn why_finds_the_same_remedy_for_a_lost_write_with_slow_heartbeats() {
     let remedy = |heartbeat: u64| {
         let session = played(&format!(
@@ -155,7 +156,7 @@ fn why_finds_the_same_remedy_for_a_lost_write_with_slow_heartbeats() {
     assert_eq!([remedy(2_000), remedy(60_000)], [remedy(50), remedy(50)]);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_lease_that_why_suggests_outlasts_slow_heartbeats() {
     use replicarium::replication::{ControlRemedy, PolicyRemedy};
 
@@ -164,7 +165,7 @@ fn the_lease_that_why_suggests_outlasts_slow_heartbeats() {
     assert_eq!(policy.control.read_lease, Some(Span::from_millis(8_000)));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn reading_from_the_primary_is_no_remedy_where_every_read_goes_there() {
     let mut session = opened(&format!("policy = {{ heartbeat_every = '2 s', read_lease = '150 ms' }}\n{FILE}"));
     session.advance(session.start() + Span::from_millis(3_000));

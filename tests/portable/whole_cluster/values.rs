@@ -6,6 +6,7 @@ use replicarium::replication::Edit;
 use replicarium::session::Session;
 use replicarium::sim::ClientId;
 use replicarium::world::{Command, FileRequest, ReadFrom};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::backups::{PROTOCOLS, assert_ledger, try_script};
 use super::opened;
@@ -37,7 +38,7 @@ fn values(session: &mut Session) -> Vec<String> {
     texts
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_edit_under_quorums_changes_one_sibling_and_keeps_the_other() {
     let design = "protocol.name = 'quorum'\nclients = [{}, {}, {}]";
     let concurrent = format!("{}; 20; {}", edit("C1", "increment = 1"), edit("C2", "increment = 10"));
@@ -48,7 +49,7 @@ fn an_edit_under_quorums_changes_one_sibling_and_keeps_the_other() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_increment_of_a_text_is_refused() {
     let increment = edit("C1", "increment = 1");
     for protocol in PROTOCOLS.iter().filter(|protocol| !protocol.contains("'text'")) {
@@ -63,7 +64,7 @@ fn an_increment_of_a_text_is_refused() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_counter_is_backed_up_and_restored_whole_during_a_partition() {
     let protocol = "protocol = { name = 'multi-primary', resolution = 'counter' }";
     let design = format!("{TWO_SITES}\n{protocol}\nbackups = [{{ name = 'b' }}]");
@@ -74,7 +75,7 @@ fn a_counter_is_backed_up_and_restored_whole_during_a_partition() {
     assert_ledger(&session, Verdict::Safe, "");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_deletion_that_a_concurrent_write_survives_is_reported() {
     let design = format!("{TWO_SITES}\nprotocol = {{ name = 'multi-primary', resolution = 'siblings' }}");
     let write = "write = { file = 'a', text = 'two', client = 'C2' }";

@@ -3,6 +3,7 @@
 use replicarium::session::{Scenario, Session, command_from_text};
 use replicarium::sim::{ServerId, Span};
 use replicarium::world::{CommandError, EventKind};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{assert_between, first, opened, played};
 
@@ -12,7 +13,7 @@ fn is_ack(kind: &EventKind) -> bool {
     matches!(kind, EventKind::OperationDone { .. })
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_without_acks_passes_a_waiting_write_unless_they_share_a_file() {
     played(&format!(
         "{FILES}protocol = {{ acks = 1, window = 8, min_in_sync = 2 }}
@@ -26,7 +27,7 @@ fn a_write_without_acks_passes_a_waiting_write_unless_they_share_a_file() {
     ));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_failover_loses_only_the_write_of_the_client_that_did_not_wait() {
     let session = played(&format!(
         "{FILES}protocol = {{ acks = 1, window = 8 }}
@@ -45,7 +46,7 @@ fn a_failover_loses_only_the_write_of_the_client_that_did_not_wait() {
     assert!(session.consistency_promise("b").sentence.contains("weaker ack level"));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_waits_for_the_stage_that_it_names() {
     let stages = [("received", 0, 100), ("in memory", 0, 100), ("on disk", 200, 300), ("applied", 500, 600)];
     for (usual, ..) in stages {
@@ -61,7 +62,7 @@ fn a_write_waits_for_the_stage_that_it_names() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_lost_report_that_a_write_is_applied_is_asked_for_again() {
     played(&format!(
         "{FILES}protocol = {{ acks = 1, apply_time = '100 ms' }}
@@ -74,7 +75,7 @@ fn a_lost_report_that_a_write_is_applied_is_asked_for_again() {
     ));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_link_keeps_the_options_of_a_write() {
     let mut session = opened(FILES);
     session.apply(replicarium::world::Command::Pause { server: ServerId(2) }).unwrap();
@@ -85,7 +86,7 @@ fn a_link_keeps_the_options_of_a_write() {
     assert_eq!(first(&opened, is_ack), first(&session, is_ack));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn impossible_options_are_refused_with_their_place() {
     let nine = "{ acks = 1 }, ".repeat(9);
     for (text, expected) in [

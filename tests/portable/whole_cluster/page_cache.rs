@@ -1,5 +1,7 @@
 //! Crashes of the process, power cuts, and syncs at intervals.
 
+use wasm_bindgen_test::wasm_bindgen_test;
+
 use super::{FILE, opened, played};
 
 const PROTOCOLS: [&str; 4] = ["primary-replica", "chain", "raft", "quorum"];
@@ -22,7 +24,7 @@ fn all_fail(protocol: &str, policy: &str, fault: &str, time: &str, verdict: &str
     ));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_power_cut_loses_an_acknowledged_write_only_before_the_sync() {
     for protocol in PROTOCOLS {
         all_fail(protocol, "sync = '1 s'", "crash", "1 s", "lost");
@@ -31,7 +33,7 @@ fn a_power_cut_loses_an_acknowledged_write_only_before_the_sync() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_crash_of_the_process_keeps_the_page_cache_but_not_its_own_buffer() {
     for protocol in PROTOCOLS {
         all_fail(protocol, "sync = '1 s'", "crash_process", "1 s", "safe");
@@ -40,7 +42,7 @@ fn a_crash_of_the_process_keeps_the_page_cache_but_not_its_own_buffer() {
 }
 
 /// `PostgreSQL`'s `remote_write`.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_that_a_replica_has_not_synced_survives_the_crash_of_its_process() {
     for (fault, copies) in [("crash_process", 1), ("crash", 0)] {
         played(&format!(
@@ -59,7 +61,7 @@ fn a_write_that_a_replica_has_not_synced_survives_the_crash_of_its_process() {
 }
 
 /// Redis without persistence.
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn replicas_copy_a_primary_that_restarts_empty() {
     played(&format!(
         "{FILE}until = '2 s'\nprotocol.acks = 'none'
@@ -69,7 +71,7 @@ fn replicas_copy_a_primary_that_restarts_empty() {
     ));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_promises_begin_with_the_risk() {
     let sentences = opened("policy.sync = '1 s'").settings().policy.promise_sentences();
     assert!(sentences[0].starts_with("Writes are acknowledged before they are synced"), "{sentences:?}");

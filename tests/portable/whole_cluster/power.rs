@@ -3,6 +3,7 @@
 use replicarium::session::command_from_line;
 use replicarium::sim::{ClientId, ZoneId};
 use replicarium::world::{Command, CommandError, ServerStatus};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, opened};
 
@@ -12,7 +13,7 @@ fn command(line: &str) -> Command {
     command_from_line(line, 0, ClientId(1)).expect("it is a command")
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_server_is_refused_until_the_power_is_back() {
     let add = Command::AddServer { zone: Some(C) };
     for before in [None, Some("wipe S3"), Some("kill S3")] {
@@ -29,7 +30,7 @@ fn a_new_server_is_refused_until_the_power_is_back() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_server_for_any_zone_goes_to_one_with_power() {
     let mut session = opened(FILE);
     session.apply(command("power cut A")).expect("it has power");
@@ -37,7 +38,7 @@ fn a_server_for_any_zone_goes_to_one_with_power() {
     assert_eq!(session.view().servers[3].zone, ZoneId(1));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn chaos_brings_a_server_back_after_the_outage() {
     let session = opened(
         "chaos = { until = '60 s', crash = { per_minute = 30, lasts = '1 s' }, kill = { per_minute = 30, lasts = '1 s' }, zone_outage = { per_minute = 30, lasts = '1 s' } }",

@@ -2,12 +2,13 @@
 
 use replicarium::exercise::{Exercise, Submission};
 use replicarium::session::Scenario;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 fn crlf(text: &str) -> String {
     text.replace('\n', "\r\n")
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_scenario_stores_the_same_bytes_and_keeps_an_escaped_carriage_return() {
     let text = crlf("version = 2\n[[files]]\nname = 'a'\ntext = \"\"\"\none\ntwo\\r\n\"\"\"\n");
     let scenario = Scenario::parse("test.toml", &text).expect("it is a scenario");
@@ -16,7 +17,7 @@ fn a_scenario_stores_the_same_bytes_and_keeps_an_escaped_carriage_return() {
     assert_eq!(scenario.files[0].1.bytes(), b"three\n");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn every_built_in_scenario_differs_only_in_its_source() {
     for built_in in Scenario::all() {
         let source = crlf(&built_in.source.replace("\r\n", "\n"));
@@ -26,14 +27,14 @@ fn every_built_in_scenario_differs_only_in_its_source() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_exercise_is_the_same() {
     let text = include_str!("../../../exercises/which-setting.toml").replace("\r\n", "\n");
     let read = |text: &str| format!("{:?}", Exercise::parse("which-setting.toml", text).expect("it is an exercise"));
     assert_eq!(read(&crlf(&text)), read(&text));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_submission_is_the_same() {
     let text = "submission = 1\nexercise = 'lose-an-ok'\nrevision = 1\nseed = 1\nengine = '0.1.0'\n\
                 [[at]]\ntime = '1 s'\nwrite = { file = 'a', text = \"\"\"\none\ntwo\n\"\"\" }\n";

@@ -1,5 +1,7 @@
 //! What `PostgreSQL`, Patroni and Redis do, each in the engine's settings.
 
+use wasm_bindgen_test::wasm_bindgen_test;
+
 use super::{FILE, played};
 
 const WRITE: &str = "{ time = '200 ms', write = { file = 'a', text = 'two' } }";
@@ -10,7 +12,7 @@ fn case(protocol: &str, policy: &str, at: &str, expect: &str) {
     ));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_diverged_replica_keeps_its_later_writes() {
     let at = format!(
         "{{ time = '0 s', cut = ['S1', 'S2'] }}, {WRITE}, {{ time = '500 ms', kill = 'S1' }}, {{ time = '1 s', promote = 'S2' }}"
@@ -21,7 +23,7 @@ fn a_diverged_replica_keeps_its_later_writes() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn only_the_named_standbys_count_and_the_first_until_it_times_out() {
     let at = format!("{{ time = '190 ms', pause = 'S2' }}, {WRITE}");
     for (standbys, early, late) in
@@ -34,7 +36,7 @@ fn only_the_named_standbys_count_and_the_first_until_it_times_out() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_promoted_replica_without_replicas_answers_reads_but_no_writes() {
     case(
         "acks = 1",
@@ -45,7 +47,7 @@ fn a_promoted_replica_without_replicas_answers_reads_but_no_writes() {
     );
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn no_replica_gets_a_write_that_the_primary_has_not_flushed() {
     for (time, copies) in [("300 ms", 0), ("600 ms", 3)] {
         case(
@@ -57,7 +59,7 @@ fn no_replica_gets_a_write_that_the_primary_has_not_flushed() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_write_is_visible_while_it_waits_for_its_acks() {
     let at = format!("{{ time = '190 ms', pause = ['S2', 'S3'] }}, {WRITE}, {{ time = '300 ms', read = 'a' }}");
     for (is_visible, read) in [(true, 2), (false, 1)] {
@@ -66,7 +68,7 @@ fn a_write_is_visible_while_it_waits_for_its_acks() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_primary_steps_down_while_the_coordinator_is_away() {
     case(
         "",

@@ -2,6 +2,7 @@
 
 use replicarium::session::{Audit, AuditSettings};
 use replicarium::sim::Span;
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, first, is_promotion, opened, played};
 
@@ -22,7 +23,7 @@ fn restart_of_primary(settings: &str, fault: &str) {
     ));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_failover_waits_for_a_slow_replica_that_may_have_the_only_copy_of_a_write() {
     restart_of_primary("disk.sync_time = '120 ms'", "");
     restart_of_primary(
@@ -35,14 +36,14 @@ const DEAF_REPLICA: &str = "until = '12 s'
 protocol.acks = 'none'
 at = [{ time = '0 s', cut_one_way = { from = 'coordinator', to = 'S3' } }, { time = '0 s', crash = 'S1' }]";
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_failover_eventually_stops_waiting_for_an_unreachable_replica() {
     assert_between(first(&played(&format!("{FILE}{DEAF_REPLICA}")), is_promotion), 10_000, 10_300);
     let synchronous = DEAF_REPLICA.replace("none", "all");
     assert_between(first(&played(&format!("{FILE}{synchronous}")), is_promotion), 200, 400);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_audit_outlasts_that_wait() {
     let mut session = opened(&format!("{FILE}{DEAF_REPLICA}"));
     session.advance(session.start() + Span::from_millis(1));
@@ -63,7 +64,7 @@ fn repairs(stop: &str, server: &str, back_ms: u64) -> u64 {
     session.metrics().repairs.started
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn only_a_server_that_lost_its_copy_is_repaired() {
     for back_ms in [20, 500] {
         let total = |stop| ["S1", "S2", "S3"].into_iter().map(|server| repairs(stop, server, back_ms)).sum::<u64>();

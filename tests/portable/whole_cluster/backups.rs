@@ -4,6 +4,7 @@ use replicarium::check::Verdict;
 use replicarium::session::{Fulfilment, Scenario, Session, command_from_line, command_from_text, command_text};
 use replicarium::sim::{ClientId, Span};
 use replicarium::world::{BackupStatus, OutcomeView, RestoreFailure};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, opened, played};
 
@@ -57,7 +58,7 @@ fn losses(session: &Session) -> (u64, u64) {
     (last.lost_writes, last.rolled_back)
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_restore_to_a_time_undoes_a_mistake_under_every_protocol() {
     for protocol in PROTOCOLS {
         for mistake in ["delete a", "write = { file = 'a', text = 'junk', client = 'client 2' }"] {
@@ -72,7 +73,7 @@ fn a_restore_to_a_time_undoes_a_mistake_under_every_protocol() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_restore_refills_a_cluster_that_lost_every_disk() {
     for protocol in PROTOCOLS {
         for (backup, text, lost) in
@@ -87,14 +88,14 @@ fn a_restore_refills_a_cluster_that_lost_every_disk() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_log_archive_continues_after_a_disaster_and_a_restore() {
     let script = format!("{DISASTER}; restore; 2000; write a two; 300; {DISASTER}; restore; 2000");
     let mut session = run("", "log_archive = '50 ms'", &script);
     assert_eq!((losses(&session), read(&mut session, "a").as_deref()), ((0, 0), Some("two")));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_archive_never_receives_a_write_that_was_lost_before_it_was_shipped() {
     for protocol in ["", PROTOCOLS[4], PROTOCOLS[5]] {
         let script = format!("write a two; 300; {DISASTER}; 1000; write a new; 1000; restore to 300 ms; 1000");
@@ -102,14 +103,14 @@ fn the_archive_never_receives_a_write_that_was_lost_before_it_was_shipped() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_ledger_reports_a_write_that_a_restore_discards() {
     let session = run("", "", "500; write a two; 500; restore; 500");
     assert_ledger(&session, Verdict::LostAcknowledged, "v2 was acknowledged, but a restore went back");
     assert_between(Some(session.recoveries()[0].lost_span), 500, 600);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn retention_drops_the_last_snapshot_that_had_a_deleted_file() {
     let mut session = run("", "every = '1 s', keep = 2", "500; delete a; 1000");
     assert_ledger(&session, Verdict::Deleted, " ms would bring back v1.");
@@ -118,7 +119,7 @@ fn retention_drops_the_last_snapshot_that_had_a_deleted_file() {
     assert_ledger(&session, Verdict::Deleted, "No available backup has it.");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_delayed_replica_helps_until_it_applies_the_mistake() {
     for (restore, text) in [("restore", Some("one")), ("restore to 300 ms", Some("two")), ("1000; restore", None)] {
         let mut session = run("", "delay = '1 s'", &format!("write a two; 400; delete a; 400; {restore}; 500"));
@@ -126,7 +127,7 @@ fn a_delayed_replica_helps_until_it_applies_the_mistake() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_backup_fails_with_its_place() {
     for (place, script, status) in [
         ("server = 'S1'", "crash S1", BackupStatus::Unavailable),
@@ -145,7 +146,7 @@ fn a_backup_fails_with_its_place() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_broken_job_keeps_its_old_snapshots_and_adds_none() {
     let mut session = run("", "every = '100 ms', keep = 1", "break backup b; write a two; 1000");
     assert_ledger(&session, Verdict::Safe, "bring back v1");
@@ -153,7 +154,7 @@ fn a_broken_job_keeps_its_old_snapshots_and_adds_none() {
     assert_ledger(&session, Verdict::Safe, "bring back v2");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_restore_takes_time_to_read_and_replay_and_refuses_writes_meanwhile() {
     played(
         "files = [{ name = 'a', size = '100 kB' }]
@@ -175,7 +176,7 @@ fn a_restore_takes_time_to_read_and_replay_and_refuses_writes_meanwhile() {
     );
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_restore_that_fails_or_never_starts_meets_no_bound() {
     let bounds =
         "expect = [{ recovery = 'time', most = '1 h' }, { count = 'writes lost by the restore', at_most = 9 }]";
@@ -190,7 +191,7 @@ fn a_restore_that_fails_or_never_starts_meets_no_bound() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn commands_survive_a_link_and_a_scenario_file() {
     let script = "snapshot b; break backup b; repair backup b; restore; 300; restore from b; 300; restore to 1 ms; 300; \
                   restore b to 1500 us; 300; destroy backup b";
@@ -202,7 +203,7 @@ fn commands_survive_a_link_and_a_scenario_file() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn mistakes_are_refused_with_their_field() {
     for (text, message) in [
         ("backups = [{ name = 'a b' }]", "backups[1].name: expected up to 24 letters"),
@@ -221,7 +222,7 @@ fn mistakes_are_refused_with_their_field() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_suggested_restore_brings_back_the_newest_version() {
     for backup in ["log_archive = '50 ms'", "delay = '1 h'"] {
         for trouble in ["delete a", DISASTER] {
@@ -233,14 +234,14 @@ fn the_suggested_restore_brings_back_the_newest_version() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_example_in_the_manual_meets_its_expectations() {
     let manual = include_str!("../../../docs/backups.md");
     let example = manual.split("version = 2").nth(1).and_then(|rest| rest.split("$ replicarium").next());
     assert_eq!(losses(&played(example.expect("an example"))), (0, 1));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_backup_gets_nothing_from_servers_that_are_cut_off_from_it() {
     let newest = |session: &Session| session.backups()[0].files[0].1.0;
     let archive = "log_archive = '100 ms'";
@@ -263,7 +264,7 @@ fn a_backup_gets_nothing_from_servers_that_are_cut_off_from_it() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_deletion_does_not_reach_a_backup_that_is_cut_off() {
     let session = run("", "every = '1 s', keep = 1, server = 'S3'", "partition S3; 1500; delete a; 3000");
     assert_eq!(session.backups()[0].files.len(), 1);

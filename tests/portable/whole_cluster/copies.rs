@@ -5,6 +5,7 @@ use replicarium::client::Outcome;
 use replicarium::session::{Scenario, Session, command_from_line};
 use replicarium::sim::{ClientId, Content, ServerId, Span};
 use replicarium::world::{Command, CommandError, EventKind, Placement};
+use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, first, opened, played};
 
@@ -102,7 +103,7 @@ fn each(protocols: &'static [&str], copies: &'static str) -> impl Iterator<Item 
     protocols.iter().map(move |protocol| Cluster::new(protocol, copies, ""))
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_file_with_more_copies_survives_the_kill_of_its_first_server() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         assert_eq!(cluster.verdict(), Verdict::AtRisk);
@@ -112,7 +113,7 @@ fn a_file_with_more_copies_survives_the_kill_of_its_first_server() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_copy_counts_only_once_it_is_on_the_disk() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         cluster.give("stall disk S2").give("stall disk S3").give("copies a 3").settle();
@@ -122,14 +123,14 @@ fn a_copy_counts_only_once_it_is_on_the_disk() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_kill_during_the_copying_loses_the_file() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         assert_eq!(cluster.give("copies a 3").wait(1).give("kill S1").settle().verdict(), Verdict::LostAcknowledged);
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn writes_continue_while_a_file_grows_shrinks_and_moves() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         for line in ["copies a 3", "copies a 2 S1", "copies a 1", "copies a 1 S1"] {
@@ -145,7 +146,7 @@ fn writes_continue_while_a_file_grows_shrinks_and_moves() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_named_server_gains_or_loses_the_copy() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         assert_eq!(cluster.give("copies a 2 S3").settle().holders(), [1, 3]);
@@ -158,7 +159,7 @@ fn the_named_server_gains_or_loses_the_copy() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_file_that_has_shrunk_is_lost_with_its_last_disk_and_breaks_no_promise() {
     for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
         assert_eq!(cluster.give("copies a 1").settle().holders(), [1]);
@@ -167,7 +168,7 @@ fn a_file_that_has_shrunk_is_lost_with_its_last_disk_and_breaks_no_promise() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_file_shrinks_although_a_surplus_server_is_dead() {
     for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
         assert_eq!(cluster.give("kill S3").settle().give("copies a 1").settle().holders(), [1]);
@@ -175,7 +176,7 @@ fn a_file_shrinks_although_a_surplus_server_is_dead() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_copy_stays_and_serves_until_its_replacement_exists() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         cluster.give("copies a 2 S2").settle();
@@ -185,7 +186,7 @@ fn a_copy_stays_and_serves_until_its_replacement_exists() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_move_can_be_taken_back_at_any_moment() {
     for protocol in PROTOCOLS {
         for after in (0..500).step_by(13) {
@@ -197,7 +198,7 @@ fn a_move_can_be_taken_back_at_any_moment() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_lost_copy_is_replaced_where_a_server_is_free() {
     for mut cluster in each(&PROTOCOLS, "3") {
         assert_eq!(cluster.give("kill S1").settle().holders(), [2, 3]);
@@ -209,7 +210,7 @@ fn a_lost_copy_is_replaced_where_a_server_is_free() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_copy_counts_as_a_repair() {
     for mut cluster in each(&MANAGED, ON_S1) {
         assert_eq!(cluster.give("copies a 2").settle().0.metrics().repairs.started, 1);
@@ -217,7 +218,7 @@ fn a_new_copy_counts_as_a_repair() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_server_gets_the_copies_that_had_no_place() {
     for line in ["copies a all", "copies a 5"] {
         for mut cluster in each(&PROTOCOLS, ON_S1) {
@@ -226,7 +227,7 @@ fn a_new_server_gets_the_copies_that_had_no_place() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn one_of_two_voters_needs_a_forced_configuration_which_spares_other_groups() {
     let mut cluster = Cluster::new("raft", ON_S1, "");
     assert_eq!(cluster.give("copies a 2 S2").settle().give("kill S1").settle().verdict(), Verdict::Unavailable);
@@ -237,7 +238,7 @@ fn one_of_two_voters_needs_a_forced_configuration_which_spares_other_groups() {
     assert_eq!(events.filter(|event| matches!(event.kind, EventKind::ConfigurationForced { .. })).count(), 1);
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_scenario_sets_the_copies_of_any_file_that_it_declares_or_writes() {
     for protocol in PROTOCOLS {
         for copies in [ON_S1, EVERYWHERE, "1"] {
@@ -256,7 +257,7 @@ fn a_scenario_sets_the_copies_of_any_file_that_it_declares_or_writes() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_wrong_command_in_a_scenario_names_its_key() {
     let error = |keys: &str| {
         let text = format!("version = 2\n{FILE}at = [{{ time = '1 s', set_copies = {{ {keys} }} }}]");
@@ -268,7 +269,7 @@ fn a_wrong_command_in_a_scenario_names_its_key() {
     assert!(error("file = 'a', copies = 2, server = 'S9'").contains("set_copies.server"));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_link_replays_new_files_and_their_copies() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         cluster.0.apply(write("b", Placement::Ring { factor: 2 }.adjustable())).unwrap();
@@ -281,7 +282,7 @@ fn a_link_replays_new_files_and_their_copies() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_file_whose_copies_are_fixed_suggests_a_rerun() {
     let fixed = Cluster(opened(FILE)).refusal("copies a 2");
     assert_eq!(fixed, CommandError::NotAdjustable("a".to_owned()));
@@ -293,7 +294,7 @@ fn a_file_whose_copies_are_fixed_suggests_a_rerun() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn an_impossible_number_or_server_is_refused() {
     let [s1, s3] = [1, 3].map(ServerId);
     let file = || "a".to_owned();
@@ -311,7 +312,7 @@ fn an_impossible_number_or_server_is_refused() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_number_of_adjustable_files_is_limited() {
     let mut world = opened(FILE).copy_of_world();
     let mut create = |number: u32| world.apply(write(&number.to_string(), Placement::EveryServer.adjustable()));
@@ -325,7 +326,7 @@ const NEED_TWO: [&str; 3] = [
     "protocol.acks = 1\nprotocol.when_short = { time_out = '300 ms' }",
 ];
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_file_has_as_many_copies_as_a_write_needs() {
     for settings in NEED_TWO {
         let mut cluster = Cluster::new("primary-replica", ON_S1, settings);
@@ -337,7 +338,7 @@ fn a_file_has_as_many_copies_as_a_write_needs() {
     assert!(cluster.can_write());
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn acks_that_a_client_asks_for_need_copies_too() {
     let files = "files = [{ name = 'a', text = 'one', adjustable = true }]";
     let mut cluster = Cluster(opened(&format!("clients = [{{ acks = 1 }}]\n{files}")));
@@ -346,7 +347,7 @@ fn acks_that_a_client_asks_for_need_copies_too() {
     assert!(matches!(refusal, CommandError::ImpossibleSetting(_)), "{refusal}");
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_removed_server_first_hands_over_its_only_copy() {
     for mut cluster in each(&PROTOCOLS, ON_S1) {
         assert_eq!(cluster.give("remove S1").settle().servers(), [2, 3]);
@@ -355,7 +356,7 @@ fn a_removed_server_first_hands_over_its_only_copy() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_only_copy_on_the_ring_moves_too() {
     for protocol in PROTOCOLS {
         let files = "files = [{ name = 'a', text = 'one', copies = 1 }]";
@@ -366,7 +367,7 @@ fn the_only_copy_on_the_ring_moves_too() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_crashed_server_does_not_leave_with_the_only_copy() {
     for mut cluster in each(&MANAGED, ON_S1) {
         assert_eq!(cluster.give("crash S1").settle().refusal("remove S1"), CommandError::OnlyInSync(ServerId(1)));
@@ -377,7 +378,7 @@ fn a_crashed_server_does_not_leave_with_the_only_copy() {
     assert!(cluster.reads("one"));
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn the_last_staying_server_is_not_removed() {
     for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
         assert_eq!(cluster.give("remove S1").give("remove S2").refusal("remove S3"), CommandError::LastServer);
@@ -386,7 +387,7 @@ fn the_last_staying_server_is_not_removed() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_server_that_writes_need_stays_until_another_is_added() {
     for settings in NEED_TWO {
         let settings = format!("cluster.servers = 2\n{settings}");
@@ -400,7 +401,7 @@ fn a_server_that_writes_need_stays_until_another_is_added() {
     }
 }
 
-#[test]
+#[wasm_bindgen_test(unsupported = test)]
 fn a_copy_that_writes_need_stays_until_a_crashed_server_returns() {
     for line in ["remove S2", "copies a 2 S2"] {
         let mut cluster = Cluster::new("primary-replica", EVERYWHERE, "protocol.acks = 1");
