@@ -2,17 +2,19 @@
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import { test } from "node:test";
 import * as imported from "replicarium";
 import "replicarium/interpreter";
 import * as web from "replicarium/web";
+import { run, temporaryFolder } from "./cli.mjs";
 
-const { Session, grade } = imported;
+const { Cluster, Session, grade } = imported;
 const required = createRequire(import.meta.url)("replicarium");
 const fixture = (name) => readFileSync(`released/${name}`, "utf8");
 const names = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
-for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78"]) {
+for (const release of ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7"]) {
   test(`every export and member of ${release} is there`, () => {
     const types = fixture(`${release}/replicarium.d.ts`);
     const exported = names(types, /^export (?:class|function) (\w+)/gm);
@@ -89,4 +91,29 @@ test("code keeps its points in searches with stalled disks and with spaced fault
     const { score, maximum } = grade(exercise, id, submission);
     assert.deepEqual([score, maximum], [10, 10], id);
   }
+});
+
+test("a cluster has every method of 444882f7", () => {
+  const [body] = fixture("444882f7/replicarium.d.ts").match(/^export class Cluster \{$.*?^\}$/ms);
+  const methods = names(body, /^ {4}(\w+)[(<]/gm);
+  assert.ok(methods.includes("setCopies") && methods.includes("wait"));
+  const cluster = new Cluster();
+  assert.deepEqual(methods.filter((name) => typeof cluster[name] !== "function"), []);
+});
+
+test("a plain JavaScript file of 444882f7 keeps its points", (t) => {
+  const folder = temporaryFolder(t, { "code.js": fixture("444882f7/submissions/survive-a-restart.txt") });
+  const { status, stdout, stderr } = run(["grade", "released/444882f7/exercises/survive-a-restart.toml", folder, "--format", "json"]);
+  assert.equal(status, 0, stderr);
+  const { score, maximum } = JSON.parse(stdout)[0].grade;
+  assert.deepEqual([score, maximum], [10, 10]);
+});
+
+test("a course of 444882f7 is published", (t) => {
+  const site = temporaryFolder(t);
+  const { status, stderr } = run(["site", site, "--course", "released/444882f7/course", "--no-lint"]);
+  assert.equal(status, 0, stderr);
+  const index = readFileSync(join(site, "exercises/course.toml"), "utf8");
+  const texts = ["Clinic IT", "The dose counts double", "Week 2", "Acknowledged writes.", "enough-copies", "waiting-for-some"];
+  assert.deepEqual(texts.filter((text) => !index.includes(text)), []);
 });

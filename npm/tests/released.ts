@@ -6,6 +6,7 @@ import type * as r44d605f6 from "./released/44d605f6/types.js";
 import type * as fda7da14 from "./released/fda7da14/types.js";
 import type * as eab82651 from "./released/eab82651/types.js";
 import type * as r15777d78 from "./released/15777d78/types.js";
+import type * as r444882f7 from "./released/444882f7/types.js";
 
 type None<Names extends never> = Names;
 
@@ -47,10 +48,14 @@ type ChangedMembers<Old, New> = {
 }[keyof Old];
 
 type ChangedExports<Old extends { Session: new (...old: never) => unknown }> =
-  | ChangedMembers<Omit<Old, "Session">, typeof Current>
+  | ChangedMembers<Omit<Old, "Session" | "Cluster">, typeof Current>
   | ChangedMembers<Omit<Old["Session"], "prototype">, typeof Current.Session>
   | ChangedMembers<InstanceType<Old["Session"]>, Current.Session>
   | (ConstructorParameters<Old["Session"]> extends ConstructorParameters<typeof Current.Session> ? never : "constructor");
+
+type ChangedCluster<Old extends new (...old: never) => unknown> =
+  | ChangedMembers<InstanceType<Old>, Current.Cluster>
+  | (ConstructorParameters<Old> extends ConstructorParameters<typeof Current.Cluster> ? never : "constructor");
 
 export type Checked = [
   None<ChangedReports<f00cbcb.Reports>>,
@@ -71,6 +76,10 @@ export type Checked = [
   None<ChangedReports<r15777d78.Reports>>,
   None<NarrowedValues<r15777d78.Values>>,
   None<ChangedExports<r15777d78.Module>>,
+  None<ChangedReports<r444882f7.Reports>>,
+  None<NarrowedValues<r444882f7.Values>>,
+  None<ChangedExports<r444882f7.Module>>,
+  None<ChangedCluster<r444882f7.Module["Cluster"]>>,
 ];
 
 // Each comparison notices a break.
@@ -85,4 +94,6 @@ export type Noticed = [
   None<ChangedMembers<{ name: string }, { name: string | undefined }>>,
   // @ts-expect-error: a result has another type
   None<ChangedMembers<{ call(): number }, { call(): string }>>,
+  // @ts-expect-error: a cluster's method takes less
+  None<ChangedCluster<new () => { advance(time: symbol): void }>>,
 ];

@@ -17,7 +17,7 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 6] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78"];
+const RELEASES: [&str; 7] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7"];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -122,6 +122,22 @@ fn the_exit_codes_and_json_fields_of_eab82651_are_kept() {
 #[test]
 fn the_exit_codes_and_json_fields_of_15777d78_are_kept() {
     check_outputs("15777d78", &[]);
+}
+
+#[test]
+fn the_exit_codes_and_json_fields_of_444882f7_are_kept() {
+    check_outputs("444882f7", &[]);
+}
+
+#[test]
+fn a_gradebook_keeps_its_columns_and_its_marks() {
+    let recorded = fs::read_to_string(folder("444882f7").join("grades.csv")).expect("the fixture is there");
+    let graded = call("444882f7", &["grade", "course", "class", "--roster", "roster.csv", "--format", "csv"]);
+    assert_eq!(graded.out.lines().count(), 4, "{}", graded.err);
+    // The fixture has the header, and the marks of the student who answered every exercise.
+    for (row, start) in graded.out.lines().zip(recorded.lines()) {
+        assert!(row.starts_with(start), "{row} should start with {start}");
+    }
 }
 
 #[test]

@@ -10,6 +10,7 @@ import { says } from "./simple.mjs";
 const released = fixture("44d605f6/figure.json");
 const added = fixture("fda7da14/figure.json");
 const latest = fixture("eab82651/figure.json");
+const demo = fixture("444882f7/figure.json");
 const nines = fixture("fda7da14/nines.json");
 const EVENTS = { ...released.events, ...added.events, ...nines.events };
 const files = folder(dist);
@@ -61,6 +62,12 @@ async function show(page, { attributes, toml }, event = "replicarium-ready") {
   return page.locator(released.element);
 }
 
+function showFrame(page, address) {
+  return page.evaluate((src) => {
+    document.body.replaceChildren(Object.assign(document.createElement("iframe"), { width: 700, height: 600, src }));
+  }, SITE + address);
+}
+
 /** The test ids of today's controls, where they differ from the released names of buttons and actions. */
 function control(name, server = "S1") {
   const ofServer = `button-${server}`;
@@ -79,7 +86,7 @@ function perform(figure, { action, server }) {
 test("figure: the released attributes have their effects", async () => {
   const page = await article();
   const observed = await page.evaluate((name) => customElements.get(name).observedAttributes, released.element);
-  assert.ok(matches(observed, [...released.observedAttributes, ...added.observedAttributes]), String(observed));
+  assert.ok(matches(observed, [...released.observedAttributes, ...added.observedAttributes, ...demo.observedAttributes]), String(observed));
   for (const one of [...released.figures, ...added.figures]) {
     const figure = await show(page, one);
     const { buttons = [], server, caption, colorScheme, height, history, opens } = one.expect;
@@ -204,9 +211,7 @@ test("figure: every released action and caption topic is reported", async () => 
 test("figure: the iframe takes the released parameters, and posts its events", async () => {
   const page = await article();
   for (const { address, server } of released.frames) {
-    await page.evaluate((src) => {
-      document.body.replaceChildren(Object.assign(document.createElement("iframe"), { width: 700, height: 600, src }));
-    }, SITE + address);
+    await showFrame(page, address);
     await receive(page, "replicarium-ready");
     const kill = { action: "kill", server };
     await perform(page.frameLocator("iframe"), kill);
@@ -216,9 +221,26 @@ test("figure: the iframe takes the released parameters, and posts its events", a
   await close(page);
 });
 
+test("figure: a shared demo opens in the table, as an element and as an iframe", async () => {
+  const page = await article();
+  const assertShown = async (figure) => {
+    await figure.getByTestId(`file-${demo.file}`).waitFor();
+    await figure.getByTestId("caption").filter({ hasText: demo.caption }).waitFor();
+  };
+  const figure = await show(page, demo);
+  await assertShown(figure);
+  await figure.evaluate((element) => (element.autoplay = false));
+  assert.deepEqual(await figure.evaluate((element) => [element.autoplay, element.getAttribute("autoplay")]), [false, "false"]);
+
+  await showFrame(page, demo.frame);
+  await assertShown(page.frameLocator("iframe"));
+  await close(page);
+});
+
 /** How today's page shows that a view has opened. */
 const VIEWS = {
   front: "#front [data-testid=stage]",
+  table: "#front .board",
   gallery: "#front .gallery",
   lab: "#app [data-testid=log]",
   map: "#app [data-testid=course]",
@@ -237,7 +259,7 @@ test("the released addresses of the site open their views", async () => {
   const page = await visit("about:blank");
   // The offline worker would fetch the whole site.
   await page.addInitScript("delete Navigator.prototype.serviceWorker");
-  const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78"].flatMap((release) => fixture(`${release}/routes.json`));
+  const routes = ["44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7"].flatMap((release) => fixture(`${release}/routes.json`));
   for (const { address, shows, server, text, seed, exercise, settings = {}, inputs } of routes) {
     await page.goto(SITE + address);
     await page.locator(VIEWS[shows]).first().waitFor();

@@ -7,8 +7,8 @@ use replicarium::world::{Command, Placement};
 
 use super::runs::{self, RecordedRun, STEP_MS};
 use super::{
-    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14, ENGINE_OF_FORMATS,
-    assert_notice_names, moment, text, timed,
+    EARLIER_ENGINE, ENGINE_OF_44D605F6, ENGINE_OF_15777D78, ENGINE_OF_444882F7, ENGINE_OF_EAB82651, ENGINE_OF_FDA7DA14,
+    ENGINE_OF_FORMATS, assert_notice_names, moment, text, timed,
 };
 
 fn open(name: &str) -> Session {
@@ -64,6 +64,13 @@ fn links_of_15777d78_end_the_plan_and_keep_their_revisions() {
         let session = open(&format!("15777d78/links/{slug}.txt"));
         assert_eq!(Some(session.scenario()), replicarium::session::Scenario::by_slug(&format!("{slug}@{revision}")));
     }
+}
+
+#[test]
+fn links_of_444882f7_hold_the_same_adjustable_files_and_copies() {
+    check("444882f7", runs::r444882f7::runs(), |notice| assert_notice_names(notice, ENGINE_OF_444882F7));
+    assert_eq!(Some(open("444882f7/links/adjustable.txt").scenario()), Scenario::by_slug("at-work@3"));
+    assert_eq!(Some(open("444882f7/links/copies.txt").scenario()), Scenario::by_slug("free-play@1"));
 }
 
 #[test]

@@ -30,6 +30,8 @@ const ENGINE_OF_EAB82651: &str = ENGINE_OF_FDA7DA14;
 
 const ENGINE_OF_15777D78: &str = ENGINE_OF_FDA7DA14;
 
+const ENGINE_OF_444882F7: &str = ENGINE_OF_FDA7DA14;
+
 const EARLIER_ENGINE: &str = "An earlier engine recorded this run, so it may play differently now.";
 
 /// The time at which every recorded run starts, after its initial files were written.

@@ -70,6 +70,12 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
 }
 
 #[test]
+fn scenarios_with_adjustable_files_and_a_saved_demo_meet_their_expectations() {
+    check("444882f7/scenarios", 3, false);
+    check("444882f7/own-scenarios", 5, false);
+}
+
+#[test]
 fn the_scenario_that_now_ends_differently_keeps_its_settings_and_plan() {
     let scenario = parse(CORRECTED);
     assert!(!scenario.settings.policy.primary_replica.fencing);

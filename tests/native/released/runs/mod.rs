@@ -5,6 +5,7 @@ pub mod f00cbcb;
 pub mod fa610d4f;
 pub mod fda7da14;
 pub mod r15777d78;
+pub mod r444882f7;
 pub mod r44d605f6;
 
 use replicarium::world::Command;
