@@ -1,4 +1,4 @@
-//! The built page in a real browser, end to end. `cargo xtask test` serves the page and runs these.
+//! The built page in a real browser, end to end. `cargo xtask test lab` serves the page and runs these.
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../support/allocator.rs"]

@@ -31,7 +31,7 @@ pub struct Browser {
 }
 
 pub fn environment(name: &str) -> String {
-    std::env::var(name).unwrap_or_else(|_| panic!("{name} is not set: `cargo xtask test` runs these tests"))
+    std::env::var(name).unwrap_or_else(|_| panic!("{name} is not set: `cargo xtask test lab` runs these tests"))
 }
 
 impl Browser {

@@ -74,7 +74,24 @@ test("a newcomer takes the first lesson by mouse", async () => {
   });
 });
 
-test("a challenge is solved and a reload loses nothing", async () => {
+test("a challenge is solved by changing the design", async () => {
+  await withLab(DESKTOP, exercise("size-the-quorums"), async (lab) => {
+    const writeQuorum = await lab.find("set-protocol-write-quorum");
+    await writeQuorum.locator("[data-step=more]").click();
+    await lab.click("hand-in");
+    await lab.expect("grade", "data-passed", "false");
+
+    await writeQuorum.locator("[data-step=more]").click();
+    const readQuorum = await lab.find("set-protocol-read-quorum");
+    await readQuorum.locator("[data-step=less]").click();
+    const conflicts = await lab.find("set-protocol-conflicts");
+    await conflicts.getByText("version vectors").click();
+    await lab.click("hand-in");
+    await lab.expect("grade", "data-passed", "true");
+  });
+});
+
+test("a reload loses nothing of a challenge", async () => {
   await withLab(DESKTOP, exercise("lose-an-ok/lab"), async (lab) => {
     await lab.expect("exercise", "data-step", "work");
     await lab.click("hand-in");

@@ -8,14 +8,14 @@ use crate::node;
 use crate::process::{command, run};
 use crate::project::Project;
 use crate::serve::Site;
-use crate::setup::Scope;
+use crate::setup::Need;
 
 /// A GIF encoder and a PNG decoder.
 const PACKAGES: [(&str, &str); 2] = [("gifenc", "1"), ("pngjs", "7")];
 
 /// Builds the site, follows the front page's captions in Chrome, and writes `docs/front-page.gif`.
 pub fn record(project: &Project) -> Result<()> {
-    let ready = Mode::Small.set_up(project, Scope::Everything)?;
+    let ready = Mode::Small.set_up(project, Need::SITE)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, Mode::Small)?;
     for (name, version) in PACKAGES.into_iter().filter(|(name, _)| node::package(name).is_none()) {

@@ -8,8 +8,8 @@ use crate::headings::under;
 use crate::native;
 use crate::process::{command, find, tee};
 use crate::project::Project;
-use crate::setup::{self, Scope};
-use crate::test::wasm;
+use crate::setup::{self, Need};
+use crate::wasm_tests::wasm;
 
 /// The prefix of a line with a rate.
 const MARK: &str = "rate: ";
@@ -30,7 +30,7 @@ struct Rate {
 
 /// Measures natively and in Node, and prints both with their ratio.
 pub fn bench(project: &Project) -> Result<bool> {
-    let ready = setup::setup(project, Scope::Everything)?;
+    let ready = setup::setup(project, &[Need::TestRunner])?;
     let (natively, _) = under("natively", || rates(rates_of(&mut native::cargo_test(project))));
     let (in_node, _) = under("Wasm in Node", || rates(rates_of(&mut wasm(project, &ready))));
     let natively = natively?;
@@ -60,7 +60,7 @@ pub fn bench(project: &Project) -> Result<bool> {
 
 /// Prints the search's times and events, and the events that random chaos needs.
 pub fn search(project: &Project) -> Result<bool> {
-    let ready = setup::setup(project, Scope::Everything)?;
+    let ready = setup::setup(project, &[Need::TestRunner])?;
     let mut cargo = wasm(project, &ready);
     cargo.args([
         "--profile",
@@ -78,7 +78,7 @@ pub fn search(project: &Project) -> Result<bool> {
 
 /// Prints the time that guided and plain sampling need for the same precision.
 pub fn durability(project: &Project) -> Result<bool> {
-    let ready = setup::setup(project, Scope::Everything)?;
+    let ready = setup::setup(project, &[Need::TestRunner])?;
     for mut cargo in [native::cargo_test(project), wasm(project, &ready)] {
         cargo.args(["--profile", "release-fast", "--package", "replicarium-durability", "--bench", "sampler"]);
         if !tee(cargo.args(["--", "--nocapture"]), |_| {})?.success() {

@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::headings::under;
 use crate::process::{command, tee};
 use crate::project::Project;
-use crate::setup::Scope;
+use crate::setup::Need;
 use crate::{build, node, sizes, test};
 
 /// The marker of a line with a figure.
@@ -24,7 +24,7 @@ struct Figure {
 ///
 /// A figure over its limit is reported but is not a failure, because the machine may be busy.
 pub fn bench(project: &Project) -> Result<bool> {
-    let ready = build::Mode::Small.set_up(project, Scope::Everything)?;
+    let ready = build::Mode::Small.set_up(project, Need::SITE)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::Mode::Small)?;
     let mut figures = Vec::new();

@@ -7,10 +7,10 @@ use std::thread;
 use anyhow::{Context as _, Result, anyhow};
 
 use crate::headings::under;
-use crate::process::{Beside, command, run};
+use crate::process::{Beside, command, compile};
 use crate::programs::{self, LAB, NINES, Program, SIMPLE_VIEW};
 use crate::project::Project;
-use crate::setup::{self, Ready, Scope, TARGET, Toolchain};
+use crate::setup::{self, Need, Ready, TARGET, Toolchain};
 use crate::{manual, site, workshop};
 
 /// The packages and features of the quick site and of the Wasm tests. Cargo resolves features for all the packages that
@@ -53,10 +53,10 @@ impl Mode {
     }
 
     /// Sets up what this kind of build needs. The front page is compiled beside any installation.
-    pub fn set_up(self, project: &Project, scope: Scope) -> Result<Ready> {
-        let compile =
+    pub fn set_up(self, project: &Project, needs: &[Need]) -> Result<Ready> {
+        let front_page =
             |toolchain| Beside::start(&mut Build { project, toolchain, mode: Self::Quick }.cargo(&SIMPLE_VIEW));
-        let ready = setup::setup_beside(project, scope, if self == Self::Quick { Some(&compile) } else { None })?;
+        let ready = setup::setup_beside(project, needs, if self == Self::Quick { Some(&front_page) } else { None })?;
         if self.is_optimized() {
             setup::optimizers()?;
         }
@@ -76,7 +76,7 @@ pub fn build(project: &Project, toolchain: Toolchain, mode: Mode) -> Result<()> 
             let mut bindings = Vec::new();
             for program in [&SIMPLE_VIEW, &LAB, &NINES] {
                 println!("Compiling {}", program.title);
-                run(&mut build.cargo(program))?;
+                compile(&mut build.cargo(program))?;
                 bindings.push(scope.spawn(|| build.bind(program)));
             }
             bindings.into_iter().try_for_each(|binding| binding.join().map_err(|_| anyhow!("a binding panicked"))?)
@@ -111,7 +111,7 @@ impl<'a> Build<'a> {
 
     /// Compiles a program and makes its bindings.
     pub fn program(&self, program: &Program) -> Result<()> {
-        run(&mut self.cargo(program)).with_context(|| format!("{} can't be compiled", program.title))?;
+        compile(&mut self.cargo(program)).with_context(|| format!("{} can't be compiled", program.title))?;
         self.bind(program)
     }
 
@@ -122,7 +122,7 @@ impl<'a> Build<'a> {
     fn cargo(&self, program: &Program) -> Command {
         let mut cargo = command("cargo");
         let task = if self.is_split(program) { "rustc" } else { "build" };
-        cargo.current_dir(self.project.root()).args([task, "--quiet", "--target", TARGET]).args(program.target);
+        cargo.current_dir(self.project.root()).args([task, "--target", TARGET]).args(program.target);
         self.toolchain.choose_for(&mut cargo, self.project);
         match self.mode {
             Mode::Quick | Mode::Student => cargo.args(QUICK_BUILD).args(SIMPLE_VIEW.target),

@@ -9,9 +9,11 @@ use anyhow::{Context as _, Result, ensure};
 use crate::process::{command, output, run};
 use crate::project::Project;
 use crate::tally::Tally;
+use crate::{checkout, files};
 
 /// Files that get into a package through a symbolic link.
-const LINKED_FILES: [(&str, &str); 3] = [
+const LINKED_FILES: [(&str, &str); 4] = [
+    ("replicarium-engine", "LICENSE-MIT"),
     ("replicarium-scenario", "scenarios/three-copies.toml"),
     ("replicarium-course", "exercises/one-copy.toml"),
     ("replicarium-course", "glossary.md"),
@@ -29,7 +31,7 @@ pub enum Packages {
     Compiled,
 }
 
-/// Packages every crate, and installs the last commit the way the manual says, both outside the checkout.
+/// Packages every crate, and installs a copy of the sources the way the manual says, both outside the checkout.
 pub fn test(project: &Project, packages: Packages) -> Result<Tally> {
     // Use a new folder each time, because cargo caches packaged crates by folder name and version.
     let temporary = tempfile::tempdir().context("no temporary folder can be created")?;
@@ -87,10 +89,12 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
         manual.contains(&format!("`cargo {INSTALL}`")),
         "docs/install.md has another command than `cargo {INSTALL}`"
     );
-    let clone = folder.join("clone");
-    run(command("git").args(["clone", "--quiet"]).arg(project.root()).arg(&clone))?;
+    let copy = folder.join("copy");
+    for name in checkout::files(project.root())? {
+        files::copy(&project.root().join(&name), &copy.join(&name))?;
+    }
     run(cargo(folder)
-        .current_dir(clone)
+        .current_dir(copy)
         .args(INSTALL.split(' '))
         .args(["--profile", "unoptimized", "--root"])
         .arg(folder))?;
@@ -117,4 +121,19 @@ fn install(project: &Project, folder: &Path) -> Result<()> {
         ensure!(said.contains(expected), "`replicarium {}` does not name {expected}:\n{said}", arguments.join(" "));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_crate_has_the_licences() {
+        let crates = Project::find().unwrap().root().join("crates");
+        for folder in fs::read_dir(crates).unwrap().map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()) {
+            for name in ["LICENSE-APACHE", "LICENSE-MIT"] {
+                assert!(folder.join(name).is_file(), "run `ln -s ../../{name} {}`", folder.display());
+            }
+        }
+    }
 }

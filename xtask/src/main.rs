@@ -14,6 +14,7 @@ mod bench_page;
 mod browser;
 mod build;
 mod check;
+mod checkout;
 mod content_type;
 mod corpus;
 mod cross_browser;
@@ -33,6 +34,7 @@ mod offline;
 mod open;
 mod process;
 mod programs;
+mod progress;
 mod project;
 mod request_path;
 mod root;
@@ -53,10 +55,13 @@ mod summary;
 mod tally;
 mod test;
 mod test_files;
+mod transcript;
 mod trunk;
+mod wasm_tests;
 mod webdriver;
 mod workshop;
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -66,7 +71,7 @@ use clap::{Parser, Subcommand};
 use crate::build::Mode;
 use crate::project::Project;
 use crate::selection::Selection;
-use crate::setup::Scope;
+use crate::setup::Need;
 use crate::suite::{Level, Suite};
 
 /// The playground's set-up, builds and tests.
@@ -108,6 +113,12 @@ enum Task {
     /// Build the site for Trunk, which runs this by itself.
     #[command(hide = true)]
     TrunkHook,
+    /// Run a Wasm test program for cargo, which calls this by itself.
+    #[command(hide = true, disable_help_flag = true)]
+    WasmTestRunner {
+        #[arg(allow_hyphen_values = true)]
+        arguments: Vec<OsString>,
+    },
     /// Build only the manual, into the site that `serve` has built. A running `serve` shows it after a reload.
     Manual,
     /// Build the site, and the npm package with it into `dist-npm/` and print its sizes.
@@ -121,7 +132,7 @@ enum Task {
         /// What is assigned: built-in exercises, or files in TOML; without any, the whole course.
         exercises: Vec<String>,
     },
-    /// Run the tests: native, as Wasm in Node and Chrome, and journeys through the site in a real browser.
+    /// Test the Wasm build that `serve` makes: in Node and Chrome, and with journeys through the site.
     Test {
         /// Only this suite.
         suite: Option<Suite>,
@@ -136,7 +147,11 @@ enum Task {
         /// Accepted for earlier scripts: the quick site is tested unless --full or --deep is given.
         #[arg(long, hide = true)]
         quick: bool,
-        /// Also the other browser tests except layout matrices, a short npm suite, and the optimized front page.
+        /// Print each test's result, and not only the failures.
+        #[arg(long)]
+        verbose: bool,
+        /// Also the native tests with the slow ones, the other browser tests except layout matrices, a short npm
+        /// suite, and the optimized front page.
         #[arg(long)]
         ci: bool,
         /// Like --ci, on the whole optimized site, with layout matrices, all npm tests, wasm-pack and the installation.
@@ -213,7 +228,7 @@ fn main() -> ExitCode {
 fn run(task: Task) -> Result<ExitCode> {
     let project = Project::find()?;
     let clean = match task {
-        Task::Setup => setup::setup(&project, Scope::Everything).and_then(|_| setup::mdbook())?,
+        Task::Setup => setup::setup(&project, Need::ALL).and_then(|_| setup::mdbook())?,
         Task::Serve { port, open, student, quick: _ } => {
             let mode = if student { Mode::Student } else { Mode::Quick };
             serve::build_and_serve(&project.with_quick_site(), mode, port, open).map(|()| true)?
@@ -224,16 +239,17 @@ fn run(task: Task) -> Result<ExitCode> {
                 (false, true) => Mode::Quick,
                 (false, false) => Mode::Small,
             };
-            build::build(&project, mode.set_up(&project, Scope::Build)?.toolchain, mode)?;
+            build::build(&project, mode.set_up(&project, &[])?.toolchain, mode)?;
             if !quick {
                 sizes::check_site(&project.dist())?;
             }
             true
         }
         Task::TrunkHook => trunk::hook(&project).map(|()| true)?,
+        Task::WasmTestRunner { arguments } => wasm_tests::run_program(&project, &arguments)?,
         Task::Manual => manual::add(&project.with_quick_site()).map(|()| true)?,
         Task::Npm { test } => {
-            let ready = Mode::Small.set_up(&project, if test { Scope::Everything } else { Scope::Build })?;
+            let ready = Mode::Small.set_up(&project, if test { &[Need::PackageTests] } else { &[] })?;
             build::build(&project, ready.toolchain, Mode::Small)?;
             let package = npm::build(&project, ready.toolchain, npm::Purpose::Release)?;
             sizes::print(&package)?;
@@ -241,12 +257,13 @@ fn run(task: Task) -> Result<ExitCode> {
             !test || npm::test::test(&project, &package, &Selection::ALL, Some(&cli))?.failed == 0
         }
         Task::Scorm { exercises } => {
-            let ready = Mode::Small.set_up(&project, Scope::Build)?;
+            let ready = Mode::Small.set_up(&project, &[])?;
             build::build(&project, ready.toolchain, Mode::Small)?;
             scorm::package(&project, &exercises)?;
             true
         }
-        Task::Test { suite, filter, mut only, skip, quick: _, ci, full, deep } => {
+        Task::Test { suite, filter, mut only, skip, quick: _, verbose, ci, full, deep } => {
+            transcript::set_verbose(verbose);
             let level = match deep {
                 Some(seconds) => Level::Deep(seconds),
                 None if full => Level::Full,
@@ -258,8 +275,8 @@ fn run(task: Task) -> Result<ExitCode> {
         }
         Task::Browsers { site } => cross_browser::test(&project, &site.unwrap_or_else(|| project.dist()))?.failed == 0,
         Task::Student { chrome } => {
-            let ready = setup::setup(&project, if chrome { Scope::Browser } else { Scope::Runner })?;
-            test::student(&project, &ready, chrome)?
+            let ready = setup::setup(&project, if chrome { Suite::Chrome.needs() } else { Suite::Node.needs() })?;
+            wasm_tests::student(&project, &ready, chrome)?
         }
         Task::Fuzz { filter, seconds } => fuzz::fuzz(&project, &filter, seconds)?,
         Task::Bench { search: true, .. } => bench::search(&project)?,

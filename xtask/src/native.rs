@@ -6,9 +6,9 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::process::{command, run};
+use crate::process::{command, compile};
 use crate::project::Project;
-use crate::rustc_wrapper;
+use crate::{rustc_wrapper, selection};
 
 /// `cargo test` for this machine.
 pub fn cargo_test(project: &Project) -> Command {
@@ -25,9 +25,15 @@ pub fn tests(project: &Project) -> Command {
     cargo
 }
 
+/// The last arguments of `cargo test` for also running the slow tests, but not those of `--deep`.
+pub fn with_slow_tests() -> Vec<String> {
+    let skips = selection::DEEP_NATIVE.map(|name| format!("--skip={name}"));
+    ["--", "--include-ignored"].map(String::from).into_iter().chain(skips).collect()
+}
+
 /// Builds the command line as part of the native build, and returns its path.
 pub fn command_line(project: &Project) -> Result<PathBuf> {
-    run(tests(project).args(["--test", "cli", "--no-run"])).context("there is no command line")?;
+    compile(tests(project).args(["--test", "cli", "--no-run"])).context("there is no command line")?;
     let program = project.target().join("debug").join(format!("replicarium{}", env::consts::EXE_SUFFIX));
     if !program.is_file() {
         bail!("the build left no {}", program.display());

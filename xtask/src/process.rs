@@ -3,21 +3,24 @@
 use std::collections::VecDeque;
 use std::env;
 use std::ffi::{OsStr, OsString};
-use std::fmt::Write as _;
-use std::io::{BufRead as _, BufReader, Read, Write as _};
+use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Stdio};
-use std::sync::mpsc;
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::headings::{flush, human};
+use crate::progress::Progress;
 use crate::project;
 
 /// How many of a failed child's last lines its error shows.
 const LAST_LINES: usize = 30;
+
+/// How often a silent child is looked at.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A command with the user's own environment, without what `cargo run` added for this tool.
 ///
@@ -65,11 +68,18 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Runs a command without showing it or its output. The error for a failure has the command and its last lines.
+/// Runs a command and shows only its progress. The error for a failure has the command and its last lines.
 ///
 /// With a `limit` the command is stopped once it has taken that long.
 pub fn quietly(command: &mut Command, limit: Option<Duration>) -> Result<()> {
     Beside::start(command)?.finish(limit)
+}
+
+/// Runs cargo, and shows its progress and the compiler's messages.
+pub fn compile(cargo: &mut Command) -> Result<()> {
+    let status = Beside::start(cargo)?.follow(None, |line, progress| progress.print(line))?;
+    ensure!(status.success(), "`{}` failed ({status})", describe(cargo));
+    Ok(())
 }
 
 /// A command that runs in the background. Its output is buffered until it is asked for.
@@ -85,65 +95,63 @@ impl Beside {
     /// Starts a command without standard input.
     pub fn start(command: &mut Command) -> Result<Self> {
         let what = describe(command);
-        let mut child = command
-            .stdin(Stdio::null())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .with_context(|| format!("`{what}` can't be started"))?;
+        // One pipe for both streams keeps their lines in order.
+        let (reader, writer) = io::pipe().context("no pipe can be created")?;
+        command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
+        let child = command.env("CARGO_TERM_COLOR", "never").spawn();
+        // The output would never end while the command holds the pipe.
+        command.stdout(Stdio::inherit()).stderr(Stdio::inherit());
+        let child = child.with_context(|| format!("`{what}` can't be started"))?;
         let (sender, lines) = mpsc::channel();
-        if let Some(stdout) = child.stdout.take() {
-            send_lines(stdout, sender.clone());
-        }
-        if let Some(stderr) = child.stderr.take() {
-            send_lines(stderr, sender);
-        }
+        send_lines(reader, sender);
         Ok(Self { what, child, lines })
     }
 
-    /// Prints its output until it exits, and passes each line to `on_line`.
-    pub fn tee(mut self, mut on_line: impl FnMut(&str)) -> Result<ExitStatus> {
-        println!("$ {}", self.what);
-        for line in &self.lines {
-            println!("{line}");
-            on_line(&line);
+    /// The command as one would type it.
+    pub fn command_line(&self) -> &str {
+        &self.what
+    }
+
+    /// Shows its progress until it exits, and passes each line to `on_line`, except cargo's routine ones.
+    ///
+    /// With a `limit`, it is an error if it takes that much more time.
+    pub fn follow(
+        &mut self,
+        limit: Option<Duration>,
+        mut on_line: impl FnMut(&str, &mut Progress),
+    ) -> Result<ExitStatus> {
+        let what = &self.what;
+        let began = Instant::now();
+        let mut progress = Progress::new(what.split(' ').next().unwrap_or_default());
+        let mut has_exited = false;
+        loop {
+            match self.lines.recv_timeout(POLL_INTERVAL) {
+                Ok(line) if progress.follow_cargo(&line) => {}
+                Ok(line) => on_line(&line, &mut progress),
+                Err(RecvTimeoutError::Timeout) if !has_exited => has_exited = self.child.try_wait()?.is_some(),
+                // After the exit, a process that it left behind may keep the pipe open.
+                Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => break,
+            }
+            if let Some(limit) = limit {
+                ensure!(began.elapsed() < limit, "`{what}` was stopped: it had not ended after {}", human(limit));
+            }
+            progress.tick();
         }
-        self.child.wait().with_context(|| format!("the end of `{}` can't be awaited", self.what))
+        self.child.wait().with_context(|| format!("the end of `{what}` can't be awaited"))
     }
 
     /// Waits until it exits. The error for a failure includes the last lines.
     ///
     /// With a `limit`, it is killed once that much more time has passed.
     pub fn finish(mut self, limit: Option<Duration>) -> Result<()> {
-        let what = &self.what;
-        let deadline = limit.map(|limit| Instant::now() + limit);
         let mut last = VecDeque::new();
-        loop {
-            let wait = deadline.map_or(Duration::from_secs(3600), |end| end.saturating_duration_since(Instant::now()));
-            match self.lines.recv_timeout(wait) {
-                Ok(line) => {
-                    if last.len() == LAST_LINES {
-                        last.pop_front();
-                    }
-                    last.push_back(line);
-                }
-                Err(mpsc::RecvTimeoutError::Disconnected) => break,
-                Err(mpsc::RecvTimeoutError::Timeout) => {
-                    if let (Some(limit), true) = (limit, deadline.is_some_and(|end| Instant::now() >= end)) {
-                        bail!("`{what}` was stopped: it had not ended after {}", human(limit));
-                    }
-                }
+        let status = self.follow(limit, |line, _| {
+            if last.len() == LAST_LINES {
+                last.pop_front();
             }
-        }
-        let status = self.child.wait().with_context(|| format!("the end of `{what}` can't be awaited"))?;
-        if !status.success() {
-            let mut message = format!("`{what}` failed ({status})");
-            for line in last {
-                // Writing to a string does not fail.
-                let _ = write!(message, "\n        {line}");
-            }
-            bail!(message);
-        }
+            last.push_back(format!("\n        {line}"));
+        })?;
+        ensure!(status.success(), "`{}` failed ({status}){}", self.what, String::from_iter(last));
         Ok(())
     }
 }
@@ -172,7 +180,7 @@ pub fn tee(command: &mut Command, mut on_line: impl FnMut(&str)) -> Result<ExitS
         while stdout.read_until(b'\n', &mut line).with_context(|| format!("the output of `{what}` can't be read"))? > 0
         {
             // The tests must run to their end even if our output is closed.
-            let _ = std::io::stdout().write_all(&line);
+            let _ = io::stdout().write_all(&line);
             flush();
             on_line(&String::from_utf8_lossy(&line));
             line.clear();
@@ -215,13 +223,13 @@ fn last_shown(line: &str) -> &str {
     line.rsplit('\r').next().unwrap_or(line)
 }
 
-/// The search path for programs: cargo's own, the project's tools from source, conda and npm, and then the user's path.
+/// The search path for programs: the tools in the project's cache, and then the user's own.
 fn search_path() -> Vec<PathBuf> {
     let own = [
-        project::cargo_home().map(|home| home.join("bin")),
-        Some(project::cache().join("bin")),
+        Some(project::tools()),
         Some(project::conda_environment().join("bin")),
         Some(project::npm_prefix().join("node_modules").join(".bin")),
+        project::cargo_home().map(|home| home.join("bin")),
     ];
     let own = own.into_iter().flatten().filter(|folder| folder.is_dir());
     let path = env::var_os("PATH").unwrap_or_default();

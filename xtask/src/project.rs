@@ -79,6 +79,11 @@ pub fn cache() -> PathBuf {
     base.join("replicarium")
 }
 
+/// The folder in the cache for programs that are downloaded or compiled.
+pub fn tools() -> PathBuf {
+    cache().join("bin")
+}
+
 /// The conda environment in the cache. Its programs are in `bin`.
 pub fn conda_environment() -> PathBuf {
     cache().join("conda")

@@ -1,4 +1,4 @@
-//! Which tests of the browser and of the npm package run at which level. `docs/testing.md` describes the levels.
+//! Which tests run at which level. `docs/testing.md` describes the levels.
 
 /// The tests in one file whose names contain a text.
 #[derive(Clone, Copy)]
@@ -54,77 +54,49 @@ impl Selection<'_> {
     }
 }
 
-/// The browser tests in one folder that `cargo xtask test` runs, and those that only `--full` runs.
-pub struct BrowserTests {
-    pub journeys: &'static [Test],
-    pub layout_matrices: &'static [Test],
-}
+/// The tests in `tests/site/` that `cargo xtask test` runs.
+pub const JOURNEYS: &[Test] = &[
+    FRONT_PAGE,
+    OWN_FILE,
+    SEARCH,
+    SHARED_LINK,
+    test("demo", "captions survive a reload"),
+    test("exercises", "a challenge is solved by changing the design"),
+    test("exercises", "a newcomer takes the first lesson by mouse"),
+    test("figure", "one script and one element make a figure"),
+    test("free-play", "copies are dragged"),
+    test("lab", "a dropped file is downloaded byte for byte"),
+    test("lab", "a lost file is explained and a remedy is found"),
+    test("lab", "a newcomer kills the primary"),
+    test("lab", "branches can be undone and survive a reload"),
+    test("site", "every page has the header and a link preview"),
+];
 
-/// `tests/lab/`.
-pub const LAB: BrowserTests = BrowserTests {
-    journeys: &[
-        test("branches", "branches_can_be_undone_and_survive_a_reload"),
-        test("challenge", "a_write_is_lost_on_a_phone_by_stopping_at_its_ack"),
-        test("commands", "a_line_runs_a_command_or_restarts_with_a_new_setting"),
-        test("compare", "comparing_ack_levels_shows_the_outcomes_and_the_divergence"),
-        test("course", "a_challenge_is_solved_and_a_reload_loses_nothing"),
-        test("editor", "a_teacher_makes_an_exercise_from_a_run_and_a_learner_solves_it"),
-        test("exports", "events_metrics_and_the_scenario_are_exported"),
-        test("faults", "a_lost_file_is_explained_and_a_remedy_is_found_by_running_again"),
-        test("faults", "the_audit_finds_the_single_copy_and_leaves_the_run_alone"),
-        test("history", "a_stale_read_is_marked_and_its_bar_leads_to_its_moment"),
-        test("lesson", "a_newcomer_takes_the_first_lesson_by_mouse"),
-        test("measured", "metrics_reflect_a_failover"),
-        test("policy", "the_protocol_is_chosen_with_its_own_settings_and_applied_by_a_rerun"),
-        test("protocols", "a_forced_timeout_elects_another_leader"),
-        test("scenario_file", "a_teacher_opens_a_scenario_of_their_own_and_shares_it"),
-        test("spacetime", "the_causal_past_of_an_ack_is_highlighted_and_summarized"),
-        test("stories", "a_dropped_file_is_downloaded_byte_for_byte_after_the_primary_died"),
-        test("stories", "a_newcomer_kills_the_primary_and_sees_which_file_survives"),
-        test("stories", "a_phone_shows_the_stage_first_and_can_do_the_same"),
-        test("stories", "everything_can_be_done_by_keyboard"),
-    ],
-    layout_matrices: &[
-        test("boxes", "nothing_overlaps"),
-        test("challenge", "every_challenge_has_few_controls"),
-        test("lesson", "every_lesson_shows_its_verdicts_without_scrolling"),
-        test("lesson", "every_prediction_is_visible"),
-    ],
-};
+/// The layout matrices in `tests/lab/`, which CI leaves to `--full`.
+pub const LAB_LAYOUTS: &[Test] = &[
+    test("boxes", "nothing_overlaps"),
+    test("challenge", "every_challenge_has_few_controls"),
+    test("lesson", "every_lesson_shows_its_verdicts_without_scrolling"),
+    test("lesson", "every_prediction_is_visible"),
+];
 
-/// `tests/site/`.
-pub const SITE: BrowserTests = BrowserTests {
-    journeys: &[
-        DATABASE_PAGE,
-        FRONT_PAGE,
-        OWN_FILE,
-        RELOAD,
-        SAVED_PICTURE,
-        SEARCH,
-        SHARED_LINK,
-        STORY,
-        test("demo", "captions survive a reload"),
-        test("figure", "one script and one element make a figure"),
-        test("figure", "a Raft figure shows its timers and logs"),
-        test("free-play", "copies are dragged"),
-        test("front", "the gallery has an index by topic"),
-        test("manual", "the search leads to a page with"),
-        test("nines", "the page follows its inputs"),
-        test("offline", "it works without a network after a visit"),
-        test("page", "the example page opens an exercise"),
-        test("placeholder", "clicks are confirmed at once"),
-        test("scorm", "without a platform the assignment opens"),
-        test("site", "every page has the header and a link preview"),
-        test("workshop", "a find is told in steps, stays as a test"),
-    ],
-    layout_matrices: &[
-        test("figure", "the whole cluster is in sight at every size"),
-        test("figure-looks", "Raft fits a phone"),
-        test("front", "three to eight servers fit every screen"),
-        test("legibility", "every step of every story"),
-        test("placeholder", "on every screen the picture has"),
-    ],
-};
+/// The same in `tests/site/`.
+pub const SITE_LAYOUTS: &[Test] = &[
+    test("figure", "the whole cluster is in sight at every size"),
+    test("figure-looks", "Raft fits a phone"),
+    test("front", "three to eight servers fit every screen"),
+    test("legibility", "every step of every story"),
+    test("placeholder", "on every screen the picture has"),
+];
+
+/// The ignored native tests that only `--deep` runs. The suite `native` runs the others, which are merely slow.
+pub const DEEP_NATIVE: [&str; 5] = [
+    "durability::the_engine_agrees_with_the_model_over_a_thousand_years",
+    "exercised::each_rule_is_needed_in_some_run",
+    "full::so_is_a_run_at_the_limit_on_events",
+    "mutations::every_mutation_is_detected",
+    "new_seeds_until_the_time_is_up",
+];
 
 const DATABASE_PAGE: Test = test("database", "a loss is shown, and its remedy is tried");
 const FRONT_PAGE: Test = test("front", "following the caption by mouse");
@@ -178,10 +150,10 @@ mod tests {
     fn each_listed_test_is_in_its_file() {
         let project = Project::find().unwrap();
         let read = |path: String| files::read_text(&project.root().join(path)).unwrap();
-        for Test { file, name } in [LAB.journeys, LAB.layout_matrices].concat() {
+        for Test { file, name } in LAB_LAYOUTS {
             assert!(read(format!("tests/lab/{file}.rs")).contains(&format!("fn {name}")), "{file}: {name}");
         }
-        let in_browser = [SITE.journeys, SITE.layout_matrices, SMOKE].concat();
+        let in_browser = [JOURNEYS, SITE_LAYOUTS, SMOKE].concat();
         for (folder, tests) in [(test_files::SITE, &in_browser[..]), (test_files::NPM, SLOW_NPM)] {
             for Test { file, name } in tests {
                 assert!(!name.contains(|letter| r"\^$.|?*+()[]{}".contains(letter)), "{name} is no plain pattern");

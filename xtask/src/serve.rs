@@ -14,7 +14,6 @@ use crate::headings::{flush, human};
 use crate::http::{Response, Server};
 use crate::programs::{LAB, NINES, SIMPLE_VIEW};
 use crate::project::Project;
-use crate::setup::Scope;
 use crate::{content_type, manual, open, request_path, site, workshop};
 
 /// How often a request that waits for the build looks for its file.
@@ -72,7 +71,7 @@ impl Site {
 /// Builds the front page and serves it at once, adds the rest of the site, and serves until the user stops it.
 pub fn build_and_serve(project: &Project, mode: Mode, port: u16, open: bool) -> Result<()> {
     let start = Instant::now();
-    let build = Build::new(project, mode.set_up(project, Scope::Build)?.toolchain, mode);
+    let build = Build::new(project, mode.set_up(project, &[])?.toolchain, mode);
     println!("Compiling the front page. The first time, this takes a few minutes.");
     build.program(&SIMPLE_VIEW)?;
     site::begin(project)?;

@@ -6,18 +6,17 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use crate::apt;
-use crate::process::{command, find, output, run};
+use crate::process::{command, find, run};
 use crate::project::Project;
+use crate::{apt, checkout};
 
-/// Runs `shellcheck` on every shell script that git doesn't ignore.
+/// Runs `shellcheck` on every shell script of the project.
 pub fn lint(project: &Project) -> Result<()> {
     if find("shellcheck").is_none() {
         apt::install(&["shellcheck"]).context("shellcheck is missing; install it with your package manager")?;
     }
-    let list = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
-    let files = output(command("git").current_dir(project.root()).args(list)).context("git can't list the files")?;
-    let scripts: Vec<&str> = files.split('\0').filter(|file| is_script(&project.root().join(file))).collect();
+    let mut scripts = checkout::files(project.root())?;
+    scripts.retain(|file| is_script(&project.root().join(file)));
     println!("{} files", scripts.len());
     run(command("shellcheck").current_dir(project.root()).args(scripts)).context("ShellCheck does not pass")
 }

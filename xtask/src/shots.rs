@@ -8,14 +8,14 @@ use anyhow::{Context as _, Result};
 
 use crate::headings::under;
 use crate::project::Project;
-use crate::setup::Scope;
+use crate::setup::Need;
 use crate::{build, test};
 
 /// Builds the page and saves screenshots of its views in `out`. Returns whether all succeeded.
 ///
 /// The lab's tests whose names contain `shots` define the views.
 pub fn shots(project: &Project, out: &Path) -> Result<bool> {
-    let ready = build::Mode::Small.set_up(project, Scope::Everything)?;
+    let ready = build::Mode::Small.set_up(project, Need::SITE)?;
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::Mode::Small)?;
     let out = env::current_dir().context("the current folder can't be read")?.join(out);

@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result};
 use crate::browser::Browser;
 use crate::process::{command, run};
 use crate::project::Project;
-use crate::selection::{SMOKE, Selection};
+use crate::selection::{Selection, Test};
 use crate::{native, setup, test_files};
 
 /// The SCORM packages that the tests use, with their exercises: one lesson, and the whole course.
@@ -24,9 +24,9 @@ pub fn site(project: &Project, browser: &Browser, selection: &Selection) -> Resu
     Ok(node)
 }
 
-/// The tests of a site that has only the optimized front page.
-pub fn smoke(project: &Project, browser: &Browser) -> Result<Command> {
-    let mut node = node(project, browser, test_files::SITE, &Selection::Only(SMOKE))?;
+/// Tests of the built site that need neither SCORM packages nor any other native code.
+pub fn pages(project: &Project, browser: &Browser, tests: &[Test]) -> Result<Command> {
+    let mut node = node(project, browser, test_files::SITE, &Selection::Only(tests))?;
     node.env("SITE", project.dist());
     Ok(node)
 }
@@ -63,9 +63,9 @@ pub fn trunk(project: &Project, browser: &Browser, is_optimized: bool) -> Result
 }
 
 fn node(project: &Project, browser: &Browser, folder: &str, selection: &Selection) -> Result<Command> {
-    let packages = setup::platform_packages().context("the platforms to test with are there no longer")?;
+    crate::node::package("playwright-core").context("Playwright is not installed")?;
     let mut node = test_files::node(&project.root().join(folder), selection)?;
-    node.env("NPM_PACKAGES", packages).env("CHROME_BINARY", &browser.chrome);
+    node.env("NPM_PACKAGES", crate::node::folder()).env("CHROME_BINARY", &browser.chrome);
     Ok(node)
 }
 

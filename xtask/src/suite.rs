@@ -2,14 +2,14 @@
 
 use clap::ValueEnum;
 
-use crate::setup::Scope;
+use crate::setup::Need;
 
 /// How much is tested. Each level includes the one before.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// The native and Wasm tests, and a journey through each view of the site that `serve` builds.
+    /// The Wasm tests, and journeys through the site that `serve` builds. The product is not built natively.
     Usual,
-    /// With the other browser tests except layout matrices, a short npm suite, and the optimized front page.
+    /// With the native tests, most other browser tests, a short npm suite, and the optimized front page.
     Ci,
     /// With the rest, on the whole optimized site.
     Full,
@@ -17,18 +17,31 @@ pub enum Level {
     Deep(u32),
 }
 
+impl Level {
+    fn command(self) -> &'static str {
+        match self {
+            Self::Usual => "cargo xtask test",
+            Self::Ci => "cargo xtask test --ci",
+            Self::Full => "cargo xtask test --full",
+            Self::Deep(_) => "cargo xtask test --deep",
+        }
+    }
+}
+
 /// A part of the tests that can be run by itself. `cargo xtask test` reports them in this order.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Suite {
-    /// The engine as Wasm in Node.
+    /// The protocols' state machines, whole clusters, scenarios and exercises, as Wasm in Node.
     Node,
     /// The engine's golden traces as Wasm in headless Chrome.
     Chrome,
     /// The page's components in headless Chrome.
     Components,
-    /// Unit tests, the engine's suites, random runs and the command line.
+    /// A few seeds of each family of random runs, as Wasm in Node.
+    Random,
+    /// What `cargo test` runs, and the slow tests that it leaves out (--ci).
     Native,
-    /// About 40 tests of `lab` and `site`, through every view, in an ordinary browser.
+    /// Free play, a demo, the lab, a lesson and a challenge, in an ordinary browser.
     Journeys,
     /// Our Raft against that of TiKV (--ci).
     Tikv,
@@ -52,7 +65,7 @@ pub enum Suite {
     Frameworks,
     /// `wasm-pack test`, in Node and in Chrome (--full).
     WasmPack,
-    /// `cargo package`, and `cargo install` of the last commit (--full).
+    /// `cargo package`, and `cargo install` of a copy of the sources (--full).
     Install,
     /// The solution of the students' protocol as Wasm in Node (--deep).
     Solution,
@@ -71,11 +84,37 @@ impl Suite {
         Self::value_variants().iter().copied().filter(|suite| only.contains(suite) || is_usual(suite)).collect()
     }
 
+    /// For each level, a line with its command and with those of its suites that are not `chosen`.
+    pub fn left_out(chosen: &[Self]) -> Vec<String> {
+        let line = |command: &str, suites: &str| format!("  {command:<25}{suites}");
+        let mut lines = Vec::new();
+        if !chosen.contains(&Self::Native) {
+            lines.push(line("cargo test", "native, without its slow tests"));
+        }
+        for level in [Level::Usual, Level::Ci, Level::Full, Level::Deep(0)] {
+            let suites =
+                Self::value_variants().iter().filter(|suite| suite.level() == level && !chosen.contains(suite));
+            let values = suites.filter_map(ValueEnum::to_possible_value);
+            let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
+            if !names.is_empty() {
+                lines.push(line(level.command(), &names.join(", ")));
+            }
+        }
+        lines
+    }
+
     /// The lowest level that runs it.
     fn level(self) -> Level {
         match self {
-            Self::Native | Self::Node | Self::Chrome | Self::Components | Self::Journeys => Level::Usual,
-            Self::Tikv | Self::Lab | Self::Site | Self::Serve | Self::Trunk | Self::Npm | Self::Smoke => Level::Ci,
+            Self::Random | Self::Node | Self::Chrome | Self::Components | Self::Journeys => Level::Usual,
+            Self::Native
+            | Self::Tikv
+            | Self::Lab
+            | Self::Site
+            | Self::Serve
+            | Self::Trunk
+            | Self::Npm
+            | Self::Smoke => Level::Ci,
             Self::Downloads | Self::Frameworks | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
@@ -88,7 +127,8 @@ impl Suite {
             Self::Node => "engine in Node",
             Self::Chrome => "engine in headless Chrome",
             Self::Components => "components in headless Chrome",
-            Self::Journeys => "journeys through every view",
+            Self::Journeys => "journeys in a browser",
+            Self::Random => "random runs in Node",
             Self::Tikv => "Raft against TiKV",
             Self::Smoke => "the optimized front page",
             Self::WasmPack => "wasm-pack test",
@@ -107,10 +147,38 @@ impl Suite {
         }
     }
 
-    /// The tools that it needs in addition to Rust.
-    pub fn scope(self) -> Option<Scope> {
-        (!matches!(self, Self::Native | Self::Tikv | Self::Install | Self::Slurm | Self::Databases))
-            .then_some(Scope::Everything)
+    /// Whether it needs the tools that build for Wasm.
+    pub fn needs_wasm(self) -> bool {
+        self.needs_site() || !self.needs().is_empty()
+    }
+
+    /// The tools that it needs in addition to those.
+    pub fn needs(self) -> &'static [Need] {
+        match self {
+            Self::Node | Self::Random | Self::Solution => &[Need::TestRunner],
+            Self::Chrome | Self::Components | Self::WasmPack => &[Need::TestRunner, Need::Browser],
+            Self::Journeys | Self::Lab | Self::Serve | Self::Trunk | Self::Smoke | Self::Frameworks => Need::SITE,
+            Self::Site => &[Need::Playwright, Need::Platforms, Need::Browser],
+            Self::Npm => &[Need::Playwright, Need::Platforms, Need::PackageTests, Need::Browser],
+            Self::Native
+            | Self::Tikv
+            | Self::Downloads
+            | Self::Install
+            | Self::Browsers
+            | Self::Slurm
+            | Self::Databases => &[],
+        }
+    }
+
+    /// Its test programs that share the libraries of the quick site.
+    pub fn wasm_programs(self) -> &'static [&'static str] {
+        match self {
+            Self::Node => &["protocol", "portable", "survival"],
+            Self::Chrome => &["portable"],
+            Self::Components => &["components"],
+            Self::Random => &["random"],
+            _ => &[],
+        }
     }
 
     /// Whether it tests the built site.
@@ -126,5 +194,19 @@ impl Suite {
                 | Self::Frameworks
                 | Self::Browsers
         )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_suites_that_are_left_out_are_named_with_their_commands() {
+        let lines = Suite::left_out(&Suite::chosen(&[], &[Suite::Journeys], Level::Usual));
+        assert_eq!(lines[0], "  cargo test               native, without its slow tests");
+        assert_eq!(lines[1], "  cargo xtask test         journeys");
+        assert!(lines[2].starts_with("  cargo xtask test --ci    native, tikv, lab"), "{lines:?}");
+        assert!(Suite::left_out(&Suite::chosen(&[], &[], Level::Deep(1))).is_empty());
     }
 }

@@ -32,8 +32,8 @@ impl Row {
     }
 }
 
-/// A line for each row and one for all tests at the end, and whether all passed.
-pub fn summary(rows: &[Row]) -> (String, bool) {
+/// A line for each row, the lines about what was `left_out`, and one for all tests. Also returns whether all passed.
+pub fn summary(rows: &[Row], left_out: &[String]) -> (String, bool) {
     let mut total = Tally::default();
     let mut not_run = Vec::new();
     for row in rows {
@@ -45,7 +45,10 @@ pub fn summary(rows: &[Row]) -> (String, bool) {
     }
     let Tally { passed, failed, skipped, failures } = total;
     let failures = failures.iter().map(|name| format!("failed: {name}\n"));
-    let table: String = rows.iter().map(Row::line).chain(failures).collect();
+    let mut table: String = rows.iter().map(Row::line).chain(failures).collect();
+    if !left_out.is_empty() {
+        table = format!("{table}\nThese commands run the suites that were left out:\n{}\n", left_out.join("\n"));
+    }
     let missing = if not_run.is_empty() { String::new() } else { format!("; not run: {}", not_run.join("; ")) };
     (
         format!("{table}\n{passed} passed, {failed} failed, {skipped} skipped{missing}"),
@@ -65,17 +68,17 @@ mod tests {
 
     #[test]
     fn the_last_line_counts_all_suites() {
-        let (lines, clean) = summary(&[row("native", Some((3, 0, 1))), row("Node", Some((2, 0, 0)))]);
+        let (lines, clean) = summary(&[row("native", Some((3, 0, 1))), row("Node", Some((2, 0, 0)))], &[]);
         assert!(clean);
         assert_eq!(lines.lines().last(), Some("5 passed, 0 failed, 1 skipped"));
-        let (lines, clean) = summary(&[row("native", Some((3, 1, 0)))]);
+        let (lines, clean) = summary(&[row("native", Some((3, 1, 0)))], &[]);
         assert!(!clean);
         assert_eq!(lines.lines().last(), Some("3 passed, 1 failed, 0 skipped"));
     }
 
     #[test]
     fn the_last_line_names_the_suites_that_could_not_run() {
-        let (lines, clean) = summary(&[row("native", Some((3, 0, 0))), row("Node", None), row("page", None)]);
+        let (lines, clean) = summary(&[row("native", Some((3, 0, 0))), row("Node", None), row("page", None)], &[]);
         assert!(!clean);
         assert_eq!(lines.lines().last(), Some("3 passed, 0 failed, 0 skipped; not run: Node; page"));
     }

@@ -1,11 +1,5 @@
 //! Counting what passed and failed.
 
-use std::process::{Command, ExitStatus};
-
-use anyhow::Result;
-
-use crate::process::{Beside, tee};
-
 /// The tests of one or more suites.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
@@ -23,32 +17,6 @@ impl Tally {
     /// One test.
     pub fn of_one(has_passed: bool) -> Self {
         Self { passed: has_passed.into(), failed: (!has_passed).into(), ..Self::default() }
-    }
-
-    /// Runs Rust's or Node's test runner, and counts its tests.
-    pub fn of_command(runner: &mut Command) -> Result<Self> {
-        Self::of_lines(|on_line| tee(runner, on_line))
-    }
-
-    /// The same for a runner that was started earlier.
-    pub fn of_beside(runner: Beside) -> Result<Self> {
-        Self::of_lines(|on_line| runner.tee(on_line))
-    }
-
-    fn of_lines(run: impl FnOnce(&mut dyn FnMut(&str)) -> Result<ExitStatus>) -> Result<Self> {
-        let mut tally = Self::default();
-        let mut filtered_out = 0;
-        let status = run(&mut |line| {
-            tally.add(Self::of_line(line).or(Self::of_node_line(line)).unwrap_or_default());
-            tally.failures.extend(failed_test(line).map(str::to_owned));
-            filtered_out += u64::from(line.contains("# SKIP test name does not match"));
-        })?;
-        // Node 20 counts the tests that a filter leaves out as skipped, unlike Rust and later versions.
-        tally.skipped = tally.skipped.saturating_sub(filtered_out);
-        if status.success() && tally.passed + tally.failed == 0 {
-            println!("error: this suite ran no test");
-        }
-        Ok(tally.of_suite(status.success()))
     }
 
     /// Adds another tally to this one.
@@ -97,15 +65,6 @@ impl Tally {
     }
 }
 
-/// The name in `test NAME ... FAILED`, or in TAP's `not ok 3 - NAME`.
-fn failed_test(line: &str) -> Option<&str> {
-    let line = line.trim();
-    match line.strip_prefix("not ok ") {
-        Some(rest) => Some(rest.split_once(" - ")?.1),
-        None => Some(line.strip_prefix("test ")?.split_once(" ... FAIL")?.0),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -133,18 +92,6 @@ mod tests {
         for other in ["# tests 3", "# Subtest: pass 3", "ok 1 - # pass 3", "# duration_ms 43.1"] {
             assert_eq!(Tally::of_node_line(other), None, "{other}");
         }
-    }
-
-    #[test]
-    fn failed_tests_are_named_and_filtered_ones_are_not_counted() {
-        let output = "test a ... ok\ntest b ... FAILED\nnot ok 1 - c\nok 2 - d # SKIP test name does not match pattern\n# skipped 2";
-        let tally = Tally::of_lines(|on_line| {
-            output.lines().for_each(on_line);
-            Ok(ExitStatus::default())
-        });
-        let tally = tally.unwrap();
-        assert_eq!(tally.failures, ["b", "c"]);
-        assert_eq!(tally.skipped, 1);
     }
 
     #[test]

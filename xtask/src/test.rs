@@ -7,26 +7,24 @@ use std::time::Instant;
 use anyhow::{Context as _, Result, bail, ensure};
 
 use crate::browser::Browser;
-use crate::build::{Build, Mode, QUICK_BUILD};
+use crate::build::{Build, Mode};
 use crate::headings::under;
 use crate::install::Packages;
-use crate::process::{Beside, command};
+use crate::process::{Beside, command, compile};
 use crate::programs::SIMPLE_VIEW;
 use crate::project::Project;
-use crate::selection::{self, BrowserTests, Selection};
+use crate::selection::{self, Selection, Test};
 use crate::serve::Site;
-use crate::setup::{self, Ready, TARGET};
+use crate::setup::{self, Need, Ready};
 use crate::suite::{Level, Suite};
 use crate::summary::{Outcome, Row, summary};
 use crate::tally::Tally;
+use crate::wasm_tests::{self, in_browser, wasm};
 use crate::webdriver::Driver;
-use crate::{build, cross_browser, databases, install, native, npm, site, site_tests, sizes, slurm};
+use crate::{build, cross_browser, databases, install, native, node, npm, site, site_tests, sizes, slurm, transcript};
 
 /// The built page is tested below a path like this one, since a static host may serve it from any.
 const SUB_PATH: &str = "/some/sub/path/";
-
-/// The exercises are checked natively, and the suite `npm` compares grades in Wasm with the native ones.
-const NOT_IN_NODE: [&str; 3] = ["--", "--skip", "exercises::"];
 
 /// Node runs the portable tests on the same JavaScript engine, so Chrome runs only those that compare bits.
 const IN_CHROME: &str = "golden";
@@ -52,22 +50,33 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
     let mut rows = Vec::new();
     let row = |name, outcome, took| Row { name, outcome, took };
     // The steps before the native tests mostly use one core or wait for a server, so those run beside them.
-    let has_company = suites.iter().any(|suite| suite.scope().is_some());
-    let mut native = (has_company && suites.contains(&Suite::Native)).then(|| {
-        println!("The native tests run in the background. Their output follows that of the Wasm tests.");
+    let needs_wasm = suites.iter().any(|suite| suite.needs_wasm());
+    let mut native = (needs_wasm && suites.contains(&Suite::Native)).then(|| {
+        println!("The native tests run in the background. Their results follow those of the Wasm tests.");
         Beside::start(&mut native_tests(project, filter, level))
     });
-    let ready = suites.iter().find_map(|suite| suite.scope()).and_then(|scope| {
+    let mut ready = None;
+    if needs_wasm {
+        let needs: Vec<Need> = suites.iter().flat_map(|suite| suite.needs()).copied().collect();
         let mode = if suites.iter().any(|suite| suite.needs_site()) { mode } else { Mode::Quick };
-        let (ready, took) = under("set up", || {
-            mode.set_up(project, scope)
+        let (tools, took) = under("set up", || {
+            mode.set_up(project, &needs)
                 .inspect_err(|error| eprintln!("error: {error:#}"))
-                .or_else(|_| setup::present(scope))
+                .or_else(|_| setup::present(&needs))
         });
         rows.push(row("set up", Outcome::Prepared, took));
-        ready.ok()
-    });
+        ready = tools.ok();
+    }
     let runner = Runner { project, suites, filter, level, ready: ready.as_ref(), is_optimized };
+    let mut compiled = Ok(());
+    if suites.iter().any(|suite| !suite.wasm_programs().is_empty()) {
+        let (result, took) = under("compile the Wasm tests", || runner.compile_wasm_tests());
+        rows.push(row("compile the Wasm tests", Outcome::Prepared, took));
+        compiled = result;
+    }
+    // A Wasm test program uses one core, so the random runs go beside the others.
+    let mut random = (compiled.is_ok() && suites.contains(&Suite::Random))
+        .then(|| Beside::start(&mut runner.wasm_tests(Suite::Random)?));
     let mut site: Option<Result<()>> = None;
     for &suite in suites {
         let is_site_next = suite == Suite::Native && suites.iter().any(|suite| suite.needs_site());
@@ -77,17 +86,22 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
                 Some(ready.as_ref().context(NOT_SET_UP).and_then(|ready| build::build(project, ready.toolchain, mode)));
             rows.push(row("build the site", Outcome::Prepared, begun.elapsed()));
         }
-        let started = if suite == Suite::Native { native.take() } else { None };
-        let (tally, took) = under(suite.title(), || match (started, &site) {
-            (Some(started), _) => Tally::of_beside(started?),
-            (_, Some(Err(error))) if suite.needs_site() => bail!("{error:#}"),
+        let started = match suite {
+            Suite::Native => native.take(),
+            Suite::Random => random.take(),
+            _ => None,
+        };
+        let (tally, took) = under(suite.title(), || match (started, &site, &compiled) {
+            (Some(started), ..) => transcript::follow(started?),
+            (_, Some(Err(error)), _) if suite.needs_site() => bail!("{error:#}"),
+            (.., Err(error)) if !suite.wasm_programs().is_empty() => bail!("{error:#}"),
             _ => runner.run(suite),
         });
         let outcome = tally.inspect_err(|error| eprintln!("error: {error:#}")).map_or(Outcome::NotRun, Outcome::Tested);
         rows.push(row(suite.title(), outcome, took));
     }
     rows.push(row("everything", Outcome::Prepared, start.elapsed()));
-    let (lines, clean) = summary(&rows);
+    let (lines, clean) = summary(&rows, &Suite::left_out(suites));
     println!("\n{lines}");
     clean
 }
@@ -107,16 +121,14 @@ impl Runner<'_> {
         let Self { project, filter, .. } = *self;
         match suite {
             Suite::Native => Tally::of_command(&mut native_tests(project, filter, self.level)),
-            Suite::Node => self.in_node(),
-            Suite::Chrome if self.is_deep() || filter.is_some() => self.in_chrome(&mut self.wasm_tests("portable")?),
-            Suite::Chrome => self.in_chrome(self.wasm_tests("portable")?.arg(IN_CHROME)),
-            Suite::Components => self.in_chrome(&mut self.wasm_tests("components")?),
+            Suite::Node | Suite::Random => self.count(&mut self.wasm_tests(suite)?),
+            Suite::Chrome | Suite::Components => self.in_chrome(&mut self.wasm_tests(suite)?),
             // The compiler of TiKV's messages is not available for every system.
             Suite::Tikv if !cfg!(target_os = "linux") => Ok(Tally { skipped: 1, ..Tally::default() }),
             Suite::Tikv => self.count(native::tests(project).args(["--test", "tikv"])),
             Suite::Journeys => self.journeys(),
-            Suite::Lab => self.lab(&self.browser()?.fastest(), &self.rest_of(&selection::LAB)),
-            Suite::Site => self.site(&self.browser()?.fastest(), &self.rest_of(&selection::SITE)),
+            Suite::Lab => self.lab(),
+            Suite::Site => self.site(),
             Suite::Serve => self.count(&mut site_tests::serve(project, self.browser()?)?),
             Suite::Trunk => self.count(&mut site_tests::trunk(project, self.browser()?, self.is_optimized)?),
             Suite::Npm => self.npm(),
@@ -153,19 +165,19 @@ impl Runner<'_> {
         Tally::of_command(runner.envs(self.is_deep().then_some((DEEP, "1"))))
     }
 
-    fn wasm_tests(&self, program: &str) -> Result<Command> {
-        let mut cargo = wasm(self.project, self.ready()?);
-        cargo.args(QUICK_BUILD).args(["--test", program]).args(self.filter);
-        Ok(cargo)
+    /// One command compiles the programs of all suites, so that they are compiled side by side.
+    fn compile_wasm_tests(&self) -> Result<()> {
+        compile(wasm_tests::of_suites(self.project, self.ready()?, self.suites).arg("--no-run"))
     }
 
-    fn in_node(&self) -> Result<Tally> {
-        let mut cargo = self.wasm_tests("portable")?;
-        cargo.args(["--package", "headless-rust", "--test", "survival"]);
-        if !self.is_deep() && self.filter.is_none() {
-            cargo.args(NOT_IN_NODE);
+    fn wasm_tests(&self, suite: Suite) -> Result<Command> {
+        let mut cargo = wasm_tests::of_suites(self.project, self.ready()?, &[suite]);
+        if self.is_deep() || self.filter.is_some() {
+            cargo.args(self.filter).args(["--", "--include-ignored"]);
+        } else if suite == Suite::Chrome {
+            cargo.arg(IN_CHROME);
         }
-        self.count(&mut cargo)
+        Ok(cargo)
     }
 
     fn in_chrome(&self, cargo: &mut Command) -> Result<Tally> {
@@ -174,40 +186,46 @@ impl Runner<'_> {
     }
 
     fn journeys(&self) -> Result<Tally> {
-        ensure!(self.filter.is_none(), "to run one journey, give its name to the suite `lab` or `site`");
         let browser = self.browser()?;
         ensure!(
             self.level != Level::Ci || !browser.is_headless_shell(),
             "--ci needs an ordinary Chrome or Chromium, but {} is a headless shell",
             browser.chrome.display()
         );
-        let mut tally = self.lab(browser, &Selection::Only(selection::LAB.journeys))?;
-        tally.add(self.site(browser, &Selection::Only(selection::SITE.journeys))?);
-        Ok(tally)
+        let mut journeys = selection::JOURNEYS.to_vec();
+        if let Some(filter) = self.filter {
+            // The list may have only the start of a name.
+            journeys.retain(|journey| journey.name.contains(filter) || filter.contains(journey.name));
+            let names: Vec<&str> = selection::JOURNEYS.iter().map(|journey| journey.name).collect();
+            ensure!(!journeys.is_empty(), "no journey matches `{filter}`. The journeys are:\n  {}", names.join("\n  "));
+        }
+        self.count(&mut site_tests::pages(self.project, browser, &journeys)?)
     }
 
     /// The tests of a browser suite that belong to this level and have not run as journeys.
-    fn rest_of(&self, tests: &BrowserTests) -> Selection<'_> {
+    fn rest_of(&self, journeys: &[Test], layout_matrices: &[Test]) -> Selection<'_> {
         if let Some(filter) = self.filter {
             return Selection::Matching(filter);
         }
         let mut left_out = Vec::new();
         if self.suites.contains(&Suite::Journeys) {
-            left_out.extend(tests.journeys);
+            left_out.extend(journeys);
         }
         if self.level == Level::Ci {
-            left_out.extend(tests.layout_matrices);
+            left_out.extend(layout_matrices);
         }
         Selection::Except(left_out)
     }
 
-    fn lab(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
-        let mut tests = lab_command(self.project, browser, &NOT_LAB_TESTS)?;
+    fn lab(&self) -> Result<Tally> {
+        let selection = self.rest_of(&[], selection::LAB_LAYOUTS);
+        let mut tests = lab_command(self.project, &self.browser()?.fastest(), &NOT_LAB_TESTS)?;
         self.count(tests.command.arg(LAB_WORKERS).args(selection.rust_arguments()))
     }
 
-    fn site(&self, browser: &Browser, selection: &Selection) -> Result<Tally> {
-        self.count(&mut site_tests::site(self.project, browser, selection)?)
+    fn site(&self) -> Result<Tally> {
+        let selection = self.rest_of(selection::JOURNEYS, selection::SITE_LAYOUTS);
+        self.count(&mut site_tests::site(self.project, &self.browser()?.fastest(), &selection)?)
     }
 
     fn npm(&self) -> Result<Tally> {
@@ -224,13 +242,9 @@ impl Runner<'_> {
             None => Some(Selection::Except(selection::NATIVE_CLI.to_vec())),
         };
         let mut tally = npm::test::test(self.project, &package, &selection, cli.as_ref())?;
-        tally.add(self.count(&mut site_tests::course(
-            self.project,
-            &self.browser()?.fastest(),
-            &package,
-            &selection,
-        )?)?);
-        Ok(tally)
+        let mut course = site_tests::course(self.project, &self.browser()?.fastest(), &package, &selection)?;
+        tally.add(Tally::of_part(&mut course, &selection)?);
+        Ok(transcript::require_tests(tally))
     }
 
     fn frameworks(&self) -> Result<Tally> {
@@ -246,7 +260,7 @@ impl Runner<'_> {
         under("build the optimized front page", || build.program(&SIMPLE_VIEW)).0?;
         site::begin(&project)?;
         let mut tally = sizes::check_front_page(&project.dist())?;
-        tally.add(self.count(&mut site_tests::smoke(&project, self.browser()?)?)?);
+        tally.add(self.count(&mut site_tests::pages(&project, self.browser()?, selection::SMOKE)?)?);
         Ok(tally)
     }
 
@@ -266,29 +280,16 @@ impl Runner<'_> {
 
 fn native_tests(project: &Project, filter: Option<&str>, level: Level) -> Command {
     let mut cargo = native::tests(project);
-    cargo.args(filter);
+    // The student's tests fail until the blanks are filled, and the other package has none.
+    cargo.args(["--workspace", "--exclude=student", "--exclude=replicarium-bindgen"]).args(filter);
     if let Level::Deep(seconds) = level {
         // With all seeds, the tests' own models are worth optimizing.
-        cargo.args(["--config", "profile.test.package.replicarium.opt-level=1"]);
-        // Without `--tests`, the examples in the docs that are not meant to compile would be included too.
-        cargo.args(["--workspace", "--exclude", "student", "--tests", "--", "--include-ignored"]);
+        cargo.args(["--config", "profile.test.package.replicarium.opt-level=1", "--", "--include-ignored"]);
         cargo.env(DEEP, "1").env("REPLICARIUM_DEEP_SECONDS", seconds.to_string());
+    } else {
+        cargo.args(native::with_slow_tests());
     }
     cargo
-}
-
-/// Judges a student's protocol as Wasm, in Node or in Chrome. Returns whether it keeps every guarantee.
-pub fn student(project: &Project, ready: &Ready, in_chrome: bool) -> Result<bool> {
-    let mut cargo = wasm(project, ready);
-    // A Wasm stack trace would only bury the judge's report.
-    cargo.args(["--package", "student"]).env("NODE_OPTIONS", "--stack-trace-limit=0").env("RUST_BACKTRACE", "0");
-    let tally = if in_chrome {
-        in_browser(&mut cargo, project, ready.browser.as_ref().context("there is no browser with its driver")?)?;
-        Tally::of_command(cargo.env("WASM_BINDGEN_USE_BROWSER", "1"))?
-    } else {
-        Tally::of_command(&mut cargo)?
-    };
-    Ok(tally.failed == 0)
 }
 
 /// Serves the built page, starts a driver, and runs the lab's tests.
@@ -314,7 +315,7 @@ pub struct LabCommand {
 pub fn lab_command(project: &Project, browser: &Browser, filter: &[&str]) -> Result<LabCommand> {
     let site = Site::serve(&project.dist(), SUB_PATH, 0)?;
     let driver = Driver::start(browser)?;
-    let axe = setup::axe_script().context("axe-core is there no longer")?;
+    let axe = node::package("axe-core").context("axe-core is not installed")?.join("axe.min.js");
     let mut cargo = native::tests(project);
     cargo
         .args(["--test", "lab", "--"])
@@ -325,22 +326,4 @@ pub fn lab_command(project: &Project, browser: &Browser, filter: &[&str]) -> Res
         .env("REPLICARIUM_PROGRAM", native::command_line(project)?)
         .env("AXE_CORE", axe);
     Ok(LabCommand { command: cargo, _site: site, _driver: driver })
-}
-
-/// `cargo test` for Wasm in Node.
-pub fn wasm(project: &Project, ready: &Ready) -> Command {
-    let mut cargo = native::cargo_test(project);
-    cargo.args(["--target", TARGET]);
-    ready.toolchain.choose_for(&mut cargo, project);
-    cargo
-}
-
-/// Makes wasm-bindgen's test runner use this browser and driver.
-fn in_browser(cargo: &mut Command, project: &Project, browser: &Browser) -> Result<()> {
-    // The runner would prefer any of these.
-    for name in ["GECKODRIVER", "SAFARIDRIVER", "CHROMEDRIVER", "MSEDGEDRIVER"] {
-        cargo.env_remove(name).env_remove(format!("{name}_REMOTE"));
-    }
-    cargo.env("CHROMEDRIVER", &browser.driver).env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", browser.capabilities(project)?);
-    Ok(())
 }

@@ -37,7 +37,7 @@ pub fn node(folder: &Path, selection: &Selection) -> Result<Command> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::process::output;
+    use crate::checkout;
     use crate::project::Project;
 
     /// The programs that the Wasm suites run. No other suite runs a test that is only for Wasm.
@@ -89,7 +89,8 @@ mod tests {
             let has =
                 |attribute: &str| files::has_extension(path, "rs") && text.lines().any(|line| line.trim() == attribute);
             let is_for_wasm = has("#[wasm_bindgen_test]");
-            ((has("#[test]") || is_for_wasm) && !is_compiled(path, all))
+            let is_test = is_for_wasm || has("#[test]") || has("#[wasm_bindgen_test(unsupported = test)]");
+            (is_test && !is_compiled(path, all))
                 || (is_for_wasm
                     && !path.contains("benches/")
                     && !WASM_TESTS.iter().any(|start| path.starts_with(start)))
@@ -100,11 +101,9 @@ mod tests {
     #[test]
     fn a_suite_runs_every_test_file_of_the_checkout() {
         let project = Project::find().unwrap();
-        let mut git = command("git");
-        git.current_dir(project.root()).args(["ls-files", "--cached", "--others", "--exclude-standard"]);
-        let paths = output(&mut git).expect("the tests run in a clone");
-        let read = |path: &str| Some((path.to_owned(), files::read_text(&project.root().join(path)).ok()?));
-        let all: Vec<_> = paths.lines().filter_map(read).collect();
+        let paths = checkout::files(project.root()).unwrap();
+        let read = |path: &String| Some((path.clone(), files::read_text(&project.root().join(path)).ok()?));
+        let all: Vec<_> = paths.iter().filter_map(read).collect();
         assert_eq!(left_out(&all), [""; 0], "declare it with `mod`, or move it into the folder of a suite");
     }
 

@@ -7,7 +7,6 @@ use anyhow::{Context as _, Result};
 
 use crate::build::{self, Mode};
 use crate::project::Project;
-use crate::setup::Scope;
 use crate::{files, offline, sizes};
 
 /// Only the script with which `trunk serve` reloads a page has this.
@@ -25,7 +24,7 @@ pub fn hook(project: &Project) -> Result<()> {
     } else {
         (Mode::Quick, project.with_quick_site().with_site_in(staging))
     };
-    build::build(&project, mode.set_up(&project, Scope::Build)?.toolchain, mode)?;
+    build::build(&project, mode.set_up(&project, &[])?.toolchain, mode)?;
     match reload_script(&staged_page) {
         Some(script) => add_to_pages(&project, script),
         None if is_release => sizes::check_site(&project.dist()).map(drop),

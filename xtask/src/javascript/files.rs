@@ -1,9 +1,10 @@
 //! Which JavaScript files are checked: all in the checkout, except those listed here.
 
-use std::fs;
 use std::path::Path;
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
+
+use crate::checkout;
 
 /// The files that are older than the checks. Don't add to this list.
 pub const EXEMPT: &[&str] = &[
@@ -34,31 +35,8 @@ pub const EXEMPT: &[&str] = &[
 
 /// The files to check, sorted, as paths from `root` with forward slashes.
 pub fn checked(root: &Path) -> Result<Vec<String>> {
-    let gitignore = fs::read_to_string(root.join(".gitignore")).context(".gitignore can't be read")?;
-    let generated: Vec<&str> = gitignore.lines().filter_map(|line| line.trim_end().strip_prefix('/')).collect();
-    let mut files = Vec::new();
-    let mut folders = vec![String::new()];
-    while let Some(prefix) = folders.pop() {
-        let folder = root.join(&prefix);
-        let unreadable = || format!("{} can't be read", folder.display());
-        for entry in fs::read_dir(&folder).with_context(unreadable)? {
-            let entry = entry.with_context(unreadable)?;
-            let name = entry.file_name();
-            let path = format!("{prefix}{}", name.to_string_lossy());
-            if name == ".git" || name == "node_modules" || generated.contains(&path.as_str()) {
-                continue;
-            }
-            if entry.file_type().with_context(unreadable)?.is_dir() {
-                // Cargo marks its build folders, whatever their names are.
-                if !entry.path().join("CACHEDIR.TAG").exists() {
-                    folders.push(path + "/");
-                }
-            } else if is_javascript(&path) && !EXEMPT.contains(&path.as_str()) {
-                files.push(path);
-            }
-        }
-    }
-    files.sort_unstable();
+    let mut files = checkout::files(root)?;
+    files.retain(|path| is_javascript(path) && !EXEMPT.contains(&path.as_str()));
     Ok(files)
 }
 
@@ -73,6 +51,8 @@ fn is_javascript(path: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     #[test]

@@ -26,7 +26,8 @@ pub fn add(project: &Project) -> Result<()> {
     }
     let book = tempfile::tempdir().context("no temporary folder can be created")?;
     prepare(project, &docs, book.path())?;
-    run(command("mdbook").arg("build").arg(book.path())).context("the manual can't be built")?;
+    run(command("mdbook").arg("build").arg(book.path()).env("MDBOOK_LOG", "warn"))
+        .context("the manual can't be built")?;
     let built = book.path().join("book");
     let mut published = files::below(&built)?.into_iter().filter(|name| !name.starts_with('.'));
     published.try_for_each(|name| files::write(&manual.join(&name), files::read(&built.join(&name))?))?;

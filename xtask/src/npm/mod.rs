@@ -11,7 +11,7 @@ use anyhow::{Context as _, Result, bail};
 use crate::build::QUICK_BUILD;
 use crate::files::{self, read};
 use crate::headings::under;
-use crate::process::{command, run};
+use crate::process::{self, command, run};
 use crate::project::Project;
 use crate::setup::{self, TARGET, Toolchain};
 
@@ -45,7 +45,7 @@ fn compile(project: &Project, toolchain: Toolchain, purpose: Purpose) -> Result<
         }
     };
     toolchain.choose_for(cargo.current_dir(project.root()).args(["--target", TARGET]), project);
-    run(&mut cargo).context("the engine can't be built")?;
+    process::compile(&mut cargo).context("the engine can't be built")?;
     Ok(toolchain.target(project).join(TARGET).join(built))
 }
 

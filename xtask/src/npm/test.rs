@@ -10,7 +10,7 @@ use crate::process::{command, quietly, tee};
 use crate::project::Project;
 use crate::selection::Selection;
 use crate::tally::Tally;
-use crate::{files, native, setup, test_files};
+use crate::{files, native, test_files};
 
 /// Installs the package as a user would, and tests what was installed. `cli` selects among `tests/cli/`.
 pub fn test(project: &Project, package: &Path, selection: &Selection, cli: Option<&Selection>) -> Result<Tally> {
@@ -34,14 +34,16 @@ pub fn test(project: &Project, package: &Path, selection: &Selection, cli: Optio
     node.env("REPLICARIUM_NATIVE", &native)
         .env("REPLICARIUM_PROGRAM", &program)
         .env("REPLICARIUM_SITE", project.dist());
-    let mut tally = Tally::of_command(&mut node)?;
+    let mut tally = Tally::of_part(&mut node, selection)?;
     if let Some(cli) = cli {
         let name = if cfg!(windows) { "replicarium.cmd" } else { "replicarium" };
         let mut cargo = native::tests(project);
         cargo.env("REPLICARIUM_NPM_COMMAND", folder.join("node_modules/.bin").join(name));
-        tally.add(Tally::of_command(cargo.args(["--test", "cli", "--"]).args(cli.rust_arguments()))?);
+        cargo.args(["--test", "cli"]).args(native::with_slow_tests());
+        tally.add(Tally::of_command(cargo.args(cli.rust_arguments()))?);
     }
-    for configuration in files::below(&tests)?.iter().filter(|name| name.starts_with("tsconfig")) {
+    let is_selected = |name: &str| !matches!(selection, Selection::Matching(filter) if !name.contains(filter));
+    for configuration in files::below(&tests)?.iter().filter(|name| name.starts_with("tsconfig") && is_selected(name)) {
         tally.add(check_types(&folder, configuration)?);
     }
     Ok(tally)
@@ -90,7 +92,7 @@ fn native_runs(project: &Project, program: &Path) -> Result<String> {
 
 /// Type-checks a program that uses the package.
 fn check_types(folder: &Path, configuration: &str) -> Result<Tally> {
-    let compiler = setup::typescript_compiler().context("TypeScript is there no longer")?;
+    let compiler = crate::node::package("typescript").context("TypeScript is not installed")?.join("bin/tsc");
     let mut node = command("node");
     let status = tee(node.current_dir(folder).arg(compiler).args(["--project", configuration]), |_| ())?;
     println!("{} {configuration}", if status.success() { "ok" } else { "not ok" });

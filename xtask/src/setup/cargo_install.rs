@@ -1,10 +1,8 @@
 //! Programs that come as Rust packages.
 
-use std::fs;
+use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
-
-use anyhow::{Result, bail};
 
 use crate::process::{command, find, quietly};
 use crate::project;
@@ -47,8 +45,8 @@ pub fn prebuilt(tool: &Tool) -> Vec<Installer> {
     }
     if find("cargo-binstall").is_some() {
         let package = format!("{}@{}", tool.package, tool.version);
-        let options = ["binstall", "--no-confirm", "--force", "--disable-strategies", "compile"];
-        let binstall = move || quietly(command("cargo").args(options).arg(&package), Some(BINSTALL_LIMIT));
+        let options = ["--no-confirm", "--disable-strategies", "compile"];
+        let binstall = move || quietly(install_command("binstall", &package).args(options), Some(BINSTALL_LIMIT));
         installers.push(Installer::new("cargo binstall", binstall));
     }
     installers
@@ -57,10 +55,10 @@ pub fn prebuilt(tool: &Tool) -> Vec<Installer> {
 /// The ways to install a program: prebuilt if possible, and otherwise from source.
 pub fn installers(tool: &Tool) -> Vec<Installer> {
     let mut installers = prebuilt(tool);
-    let name = tool.package;
     let options = tool.options;
     let package = format!("{}@{}", tool.package, tool.version);
-    installers.push(Installer::new("cargo install", move || install(name, |cargo| cargo.arg(&package).args(options))));
+    let install = move || quietly(install_command("install", &package).args(options), None);
+    installers.push(Installer::new("cargo install", install));
     installers
 }
 
@@ -71,17 +69,26 @@ pub fn installers_with_conda(tool: &Tool) -> Vec<Installer> {
     installers.into_iter().chain(conda::installer(tool.package, &tool.version)).chain(from_source).collect()
 }
 
-/// Runs `cargo install` with the arguments that `select` adds.
-pub fn install(name: &str, select: impl Fn(&mut Command) -> &mut Command) -> Result<()> {
-    if find("cargo").is_none() {
-        bail!("there is no cargo");
-    }
-    // A persistent build folder lets an interrupted install resume.
-    let build = project::cache().join("build").join(name);
+/// The build folder of all tools. It stays, so that they share their libraries and an interrupted build can resume.
+pub fn build_folder() -> PathBuf {
+    project::cache().join("build")
+}
+
+/// Cargo, set up to compile a tool in the release profile.
+pub fn cargo() -> Command {
     let mut cargo = command("cargo");
-    cargo.args(["install", "--quiet", "--force"]).env("CARGO_TARGET_DIR", &build).envs(FAST_BUILD_PROFILE);
-    quietly(select(&mut cargo), None)?;
-    // The tool is installed, so its intermediate files are no longer needed.
-    let _ = fs::remove_dir_all(&build);
-    Ok(())
+    cargo.env("CARGO_TARGET_DIR", build_folder()).envs(FAST_BUILD_PROFILE);
+    cargo
+}
+
+/// Installs into the project's cache, so that the user's own version of the program stays as it is.
+fn install_command(subcommand: &str, package: &str) -> Command {
+    let mut cargo = cargo();
+    cargo.args([subcommand, package, "--force", "--root"]).arg(project::cache());
+    cargo
+}
+
+/// The instructions for doing that by hand.
+pub fn by_hand(arguments: &str) -> String {
+    format!("run `cargo install {arguments} --force --root \"{}\"`", project::cache().display())
 }

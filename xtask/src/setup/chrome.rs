@@ -1,9 +1,14 @@
 //! Step: Chrome or Chromium with its driver.
 
-use anyhow::Result;
+use std::time::Duration;
 
+use anyhow::{Context as _, Result};
+
+use crate::process::{command, quietly};
 use crate::setup::step::{Installer, Step};
-use crate::{apt, browser};
+use crate::{apt, browser, node};
+
+const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
 
 /// The browser the tests run in.
 pub struct Chrome;
@@ -24,6 +29,7 @@ impl Step for Chrome {
 
     fn installers(&self) -> Vec<Installer> {
         vec![
+            Installer::new("downloading the driver", download_driver),
             Installer::new("apt-get", || apt::install(&["chromium", "chromium-driver", "chromium-headless-shell"])),
             Installer::new("apt-get, without the headless shell", || apt::install(&["chromium", "chromium-driver"])),
             Installer::new("apt-get, by other names", || apt::install(&["chromium-browser", "chromium-chromedriver"])),
@@ -35,4 +41,13 @@ impl Step for Chrome {
          them in the variables CHROME and CHROMEDRIVER"
             .into()
     }
+}
+
+/// Gets the driver for an installed Chrome from Chrome for Testing. That needs no root, and works on every system.
+fn download_driver() -> Result<()> {
+    let major = browser::installed_major().context("there is no browser to get a driver for")?;
+    node::install("@puppeteer/browsers", "2")?;
+    let mut browsers = command("browsers");
+    browsers.args(["install", &format!("chromedriver@{major}"), "--path"]).arg(browser::downloads());
+    quietly(&mut browsers, Some(DOWNLOAD_LIMIT))
 }

@@ -52,7 +52,7 @@ impl Step for MdBook {
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `cargo install mdbook@{VERSION} --locked`")
+        cargo_install::by_hand(&format!("mdbook@{VERSION} --locked"))
     }
 }
 

@@ -1,6 +1,5 @@
 //! Finds or installs the tools that the builds and tests need, step by step.
 
-mod axe_core;
 mod cargo_install;
 mod chrome;
 mod conda;
@@ -8,15 +7,15 @@ mod javascript_tools;
 mod libraries;
 mod mdbook;
 mod node_step;
+mod npm_packages;
 mod other_browsers;
-mod platforms;
 mod release;
 mod splitter;
 mod step;
 mod toolchain;
 mod trunk;
-mod typescript;
 mod wasm_bindgen;
+mod wasm_bindgen_source;
 mod wasm_opt;
 mod wasm_pack;
 mod wasm_std;
@@ -29,16 +28,14 @@ use anyhow::{Context as _, Result, bail};
 use crate::browser::{self, Browser};
 use crate::process::Beside;
 use crate::project::Project;
-pub use crate::setup::axe_core::script as axe_script;
 pub use crate::setup::conda::install as conda_install;
 pub use crate::setup::libraries::Library;
+use crate::setup::node_step::Node;
 use crate::setup::other_browsers::{Firefox, OtherBrowsers, Puppeteer, WebKit};
-pub use crate::setup::platforms::packages as platform_packages;
 pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
-pub use crate::setup::typescript::compiler as typescript_compiler;
-pub use crate::setup::wasm_bindgen::{WITHOUT_NAMES, bindgen};
+pub use crate::setup::wasm_bindgen::{TEST_RUNNER, WITHOUT_NAMES, bindgen};
 
 /// Whether a usable wasm-opt is installed. The page also builds without one.
 pub fn has_wasm_opt() -> bool {
@@ -55,13 +52,13 @@ pub fn optimizers() -> Result<()> {
     step::run(&[Box::new(wasm_opt::WasmOpt), Box::new(splitter::Splitter)])
 }
 
-/// Gets mdBook, and returns whether it is installed. It is in no [`Scope`], so that the front page never waits for it.
+/// Gets mdBook, and returns whether it is installed. It is no [`Need`], so that the front page never waits for it.
 pub fn mdbook() -> Result<bool> {
     step::run(&[Box::new(mdbook::MdBook)])?;
     Ok(mdbook::MdBook.detect().is_ok())
 }
 
-/// Gets Trunk. It is in no [`Scope`], because only its own suite needs it.
+/// Gets Trunk. It is no [`Need`], because only its own suite needs it.
 pub fn trunk() -> Result<()> {
     step::run(&[Box::new(trunk::Trunk)])
 }
@@ -70,6 +67,12 @@ pub fn trunk() -> Result<()> {
 pub fn wasm_toolchain() -> Result<Toolchain> {
     step::run(&[Box::new(wasm_target::WasmTarget)])?;
     Toolchain::find()
+}
+
+/// Gets only the runner of Wasm tests, and prints nothing if it is there.
+pub fn test_runner(project: &Project) -> Result<()> {
+    let runner = wasm_bindgen::TestRunner(wasm_bindgen::WasmBindgen::of(project)?);
+    if runner.detect().is_ok() { Ok(()) } else { step::run(&[Box::new(runner)]) }
 }
 
 /// Gets wasm-pack, which only its own suite needs.
@@ -85,34 +88,71 @@ pub fn libraries() -> Result<bool> {
 
 /// Gets Node and the tools that check JavaScript, and returns the folder with their packages.
 pub fn javascript_tools() -> Result<PathBuf> {
-    step::run(&[Box::new(node_step::Node), Box::new(javascript_tools::JavaScriptTools)])?;
+    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(javascript_tools::JavaScriptTools)])?;
     Ok(javascript_tools::modules())
 }
 
-/// Installs Node, Firefox and WebKit if they are missing. They are in no [`Scope`], because CI doesn't need them.
+/// Installs Node, Firefox and WebKit if they are missing. They are no [`Need`], because CI doesn't need them.
 pub fn other_browsers() -> Result<OtherBrowsers> {
-    step::run(&[Box::new(node_step::Node), Box::new(Firefox), Box::new(Puppeteer), Box::new(WebKit)])?;
+    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(Firefox), Box::new(Puppeteer), Box::new(WebKit)])?;
     OtherBrowsers::find()
 }
 
-/// Which tools are needed.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Scope {
-    /// The tools for building the page.
-    Build,
-    /// Those, and the runner of Wasm tests.
-    Runner,
-    /// Those, and a browser with its driver.
+/// What a command may need in addition to the tools that build the page.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Need {
+    /// The runner of Wasm tests, and Node.
+    TestRunner,
+    /// Playwright, axe-core and a recent Node.
+    Playwright,
+    /// Third-party implementations of the learning platforms' protocols.
+    Platforms,
+    /// What the tests of the npm package use.
+    PackageTests,
+    /// Chrome with its driver.
     Browser,
-    /// The tools for all suites.
-    Everything,
+}
+
+impl Need {
+    pub const ALL: &[Self] = &[Self::TestRunner, Self::Playwright, Self::Platforms, Self::PackageTests, Self::Browser];
+
+    /// For driving the built site.
+    pub const SITE: &[Self] = &[Self::Playwright, Self::Browser];
+}
+
+/// The steps for these needs. The first one gets the toolchain.
+fn steps(project: &Project, needs: &[Need]) -> Result<Vec<Box<dyn Step>>> {
+    let bindgen = || wasm_bindgen::WasmBindgen::of(project);
+    let mut steps: Vec<Box<dyn Step>> = vec![Box::new(wasm_target::WasmTarget), Box::new(bindgen()?)];
+    if needs.contains(&Need::TestRunner) {
+        steps.push(Box::new(wasm_bindgen::TestRunner(bindgen()?)));
+    }
+    // Node comes before the npm packages, so that the error names it if it is missing.
+    if needs.contains(&Need::Playwright) || needs.contains(&Need::PackageTests) {
+        steps.push(Box::new(Node::FOR_JAVASCRIPT));
+    } else if needs.contains(&Need::TestRunner) {
+        steps.push(Box::new(Node::FOR_WASM));
+    }
+    for (need, packages) in [
+        (Need::Playwright, npm_packages::PLAYWRIGHT),
+        (Need::Platforms, npm_packages::PLATFORMS),
+        (Need::PackageTests, npm_packages::PACKAGE_TESTS),
+    ] {
+        if needs.contains(&need) {
+            steps.push(Box::new(packages));
+        }
+    }
+    if needs.contains(&Need::Browser) {
+        steps.push(Box::new(chrome::Chrome));
+    }
+    Ok(steps)
 }
 
 /// The result of the setup.
 pub struct Ready {
     /// The toolchain to build Wasm with.
     pub toolchain: Toolchain,
-    /// The browser to test with, if the scope needs one and it is installed.
+    /// The browser to test with, if one is needed and installed.
     pub browser: Option<Browser>,
 }
 
@@ -120,8 +160,8 @@ pub struct Ready {
 ///
 /// Checking a step is quick, so every command starts with this. An interruption leaves no partial installation that a
 /// later run would mistake for a complete one.
-pub fn setup(project: &Project, scope: Scope) -> Result<Ready> {
-    setup_beside(project, scope, None)
+pub fn setup(project: &Project, needs: &[Need]) -> Result<Ready> {
+    setup_beside(project, needs, None)
 }
 
 /// Starts background work that needs only the Wasm toolchain.
@@ -130,22 +170,8 @@ pub type Work<'a> = &'a dyn Fn(Toolchain) -> Result<Beside>;
 /// Like [`setup`], but runs `work` in the background if a step has something to install.
 ///
 /// Much of the setup uses one core or waits for a server, so the work adds little time.
-pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Result<Ready> {
-    let bindgen = || wasm_bindgen::WasmBindgen::of(project);
-    let mut steps: Vec<Box<dyn Step>> = vec![Box::new(wasm_target::WasmTarget), Box::new(bindgen()?)];
-    if scope >= Scope::Runner {
-        steps.push(Box::new(wasm_bindgen::TestRunner(bindgen()?)));
-        // Node comes before the npm packages, so that the error names it if it is missing.
-        steps.push(Box::new(node_step::Node));
-    }
-    if scope == Scope::Everything {
-        steps.push(Box::new(axe_core::AxeCore));
-        steps.push(Box::new(typescript::TypeScript));
-        steps.push(Box::new(platforms::Platforms));
-    }
-    if scope >= Scope::Browser {
-        steps.push(Box::new(chrome::Chrome));
-    }
+pub fn setup_beside(project: &Project, needs: &[Need], work: Option<Work>) -> Result<Ready> {
+    let steps = steps(project, needs)?;
     step::run_range(&steps, 0..1)?;
     let beside = match work {
         Some(work) if steps.iter().any(|step| step.without().is_none() && step.detect().is_err()) => {
@@ -158,16 +184,16 @@ pub fn setup_beside(project: &Project, scope: Scope, work: Option<Work>) -> Resu
         println!("Waiting for the front page, which has been compiling beside these steps.");
         beside.finish(None).context("the page can't be compiled")?;
     }
-    let ready = present(scope)?;
-    if scope >= Scope::Browser && ready.browser.is_none() {
+    let ready = present(needs)?;
+    if needs.contains(&Need::Browser) && ready.browser.is_none() {
         bail!("the browser is there no longer");
     }
     Ok(ready)
 }
 
 /// The tools that are already installed.
-pub fn present(scope: Scope) -> Result<Ready> {
+pub fn present(needs: &[Need]) -> Result<Ready> {
     let toolchain = Toolchain::find().context("no toolchain builds for Wasm")?;
-    let browser = if scope < Scope::Browser { None } else { browser::find().ok() };
+    let browser = if needs.contains(&Need::Browser) { browser::find().ok() } else { None };
     Ok(Ready { toolchain, browser })
 }

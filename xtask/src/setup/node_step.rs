@@ -1,12 +1,31 @@
 //! Step: Node, which runs the engine's Wasm tests.
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 
 use crate::node;
+use crate::setup::conda;
 use crate::setup::step::{Installer, Step};
 
 /// Node and npm.
-pub struct Node;
+pub struct Node {
+    /// The oldest major and minor version that works.
+    oldest: [u32; 2],
+}
+
+impl Node {
+    /// For the runner of Wasm tests.
+    pub const FOR_WASM: Self = Self { oldest: [18, 0] };
+
+    /// For Playwright, the linter, and the option `--test-concurrency` of Node's own test runner.
+    pub const FOR_JAVASCRIPT: Self = Self { oldest: [20, 10] };
+
+    fn check(&self, version: &str) -> Result<()> {
+        let numbers = version.trim_start_matches('v').split('.').map_while(|part| part.parse::<u32>().ok());
+        let [major, minor] = self.oldest;
+        ensure!(numbers.ge(self.oldest), "Node {major}.{minor} or later is needed, but this is {version}");
+        Ok(())
+    }
+}
 
 impl Step for Node {
     fn name(&self) -> String {
@@ -18,16 +37,34 @@ impl Step for Node {
     }
 
     fn detect(&self) -> Result<String> {
-        node::version().context("node or npm is not installed")
+        let version = node::version().context("node or npm is not installed")?;
+        self.check(&version)?;
+        Ok(version)
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("apt-get", node::install_node)]
+        conda::installer("nodejs", "22").into_iter().chain([Installer::new("apt-get", node::install_node)]).collect()
     }
 
     fn manual_instructions(&self) -> String {
-        "install Node 20 or later with npm: from https://nodejs.org, or by `brew install node`, \
+        "install a current Node with npm: from https://nodejs.org, or by `brew install node`, \
          `winget install OpenJS.NodeJS.LTS` or `sudo dnf install nodejs npm`"
             .into()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_old_node_is_refused_only_where_it_cannot_work() {
+        for version in ["v20.10.0", "v22.1.0", "v100.0.0"] {
+            assert!(Node::FOR_JAVASCRIPT.check(version).is_ok(), "{version}");
+        }
+        for version in ["v18.19.1", "v20.9.0", "v8.17.0", ""] {
+            assert!(Node::FOR_JAVASCRIPT.check(version).is_err(), "{version}");
+        }
+        assert!(Node::FOR_WASM.check("v18.19.1").is_ok());
     }
 }

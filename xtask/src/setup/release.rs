@@ -54,14 +54,13 @@ pub fn platform(linux: &str) -> Option<String> {
 }
 
 impl Release {
-    /// Downloads the archive, verifies its checksum, and installs its programs into cargo's `bin` folder.
+    /// Downloads the archive, verifies its checksum, and installs its programs into the project's cache.
     ///
     /// Nothing is installed unless every program starts.
     pub fn install(&self) -> Result<()> {
-        let bin = project::cargo_home().context("there is no folder for cargo's programs")?.join("bin");
         let name = self.file_name();
         let work = project::cache().join("download").join(format!("{}-{name}", std::process::id()));
-        let result = self.install_into(&bin, &work, SILENCE_SECONDS_LIMIT);
+        let result = self.install_into(&project::tools(), &work, SILENCE_SECONDS_LIMIT);
         // Leftovers in the cache are harmless.
         let _ = fs::remove_dir_all(&work);
         result
@@ -124,7 +123,7 @@ fn working(program: &str, unpacked: &Path) -> Result<PathBuf> {
 }
 
 /// Copies each program under a temporary name and then renames it, so that a partial copy is never used.
-fn install_atomically(programs: &[PathBuf], bin: &Path) -> Result<()> {
+pub fn install_atomically(programs: &[PathBuf], bin: &Path) -> Result<()> {
     fs::create_dir_all(bin).with_context(|| format!("{} can't be created", bin.display()))?;
     for program in programs {
         let name = program.file_name().context("a program without a name")?;

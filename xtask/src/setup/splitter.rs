@@ -36,6 +36,6 @@ impl Step for Splitter {
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `cargo install {PACKAGE}@{VERSION} --features build-binary`")
+        cargo_install::by_hand(&format!("{PACKAGE}@{VERSION} --features build-binary"))
     }
 }

@@ -70,19 +70,18 @@ fn run_step(step: &dyn Step, number: &str) -> Result<()> {
         }
         Err(reason) => vec![format!("at first: {reason:#}")],
     };
-    print!("installing (usually {}) … ", step.usual_duration());
-    flush();
+    println!("installing (usually {})", step.usual_duration());
     for installer in step.installers() {
         let outcome = (installer.install)().and_then(|()| step.detect());
         match outcome {
             Ok(found) => {
-                println!("done in {} ({found})", human(start.elapsed()));
+                println!("   done in {} ({found})", human(start.elapsed()));
                 return Ok(());
             }
             Err(reason) => reasons.push(format!("by {}: {reason:#}", installer.name)),
         }
     }
-    println!("failed");
+    println!("   failed");
     if let Some(consequence) = step.without() {
         println!("  {}\n  {consequence}\n  to get it: {}", reasons.join("\n  "), step.manual_instructions());
         return Ok(());

@@ -39,7 +39,7 @@ impl Step for Trunk {
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `cargo install trunk@{VERSION} --locked`")
+        cargo_install::by_hand(&format!("trunk@{VERSION} --locked"))
     }
 }
 

@@ -6,15 +6,16 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 
 use crate::process::{command, find, output};
-use crate::project::{self, Project};
+use crate::project::Project;
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Release};
 use crate::setup::step::{Installer, Step};
+use crate::setup::wasm_bindgen_source;
 
 const RELEASES: &str = "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
 
 const BINDGEN: &str = "wasm-bindgen";
-const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
+pub const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
 
 /// The program of `xtask/bindgen`, which stands in for `wasm-bindgen` and has a third of its dependencies.
 const STAND_IN: &str = "replicarium-bindgen";
@@ -45,21 +46,7 @@ fn tool(version: &str) -> Tool {
     Tool {
         package: "wasm-bindgen-cli",
         version: version.to_owned(),
-        // No `--locked`, because a registry mirror can lag behind the package's lock file. No TLS, because the tests'
-        // driver is local. wasm-pack looks for the runner beside `wasm-bindgen`, so both are installed.
-        options: &[
-            "--no-default-features",
-            "--bin",
-            BINDGEN,
-            "--bin",
-            TEST_RUNNER,
-            // Without these, each Wasm suite would take a minute to start.
-            "--config=profile.release.package.rustc-demangle.opt-level=1",
-            "--config=profile.release.package.walrus.opt-level=1",
-            "--config=profile.release.package.wasm-bindgen-cli-support.opt-level=1",
-            "--config=profile.release.package.wasm-encoder.opt-level=1",
-            "--config=profile.release.package.wasmparser.opt-level=1",
-        ],
+        options: &[],
         release: release::platform("musl").map(|platform| Release {
             archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
             checksum: release::Checksum::Published(".sha256sum"),
@@ -71,12 +58,22 @@ fn tool(version: &str) -> Tool {
 /// `wasm-bindgen`, or its stand-in.
 pub struct WasmBindgen {
     version: String,
-    stand_in: PathBuf,
+    root: PathBuf,
 }
 
 impl WasmBindgen {
     pub fn of(project: &Project) -> Result<Self> {
-        Ok(Self { version: project.locked_version(BINDGEN)?, stand_in: project.root().join("xtask").join("bindgen") })
+        Ok(Self { version: project.locked_version(BINDGEN)?, root: project.root().to_owned() })
+    }
+
+    /// The downloads, and then compiling these programs.
+    fn installers_of(&self, programs: &'static [&'static str]) -> Vec<Installer> {
+        let root = self.root.clone();
+        let version = self.version.clone();
+        let mut installers = cargo_install::prebuilt(&tool(&version));
+        installers
+            .push(Installer::new("compiling it", move || wasm_bindgen_source::install(&root, &version, programs)));
+        installers
     }
 }
 
@@ -86,7 +83,7 @@ impl Step for WasmBindgen {
     }
 
     fn usual_duration(&self) -> &'static str {
-        "10 s ready-made, 2 min from source"
+        "10 s ready-made, 4 min from source"
     }
 
     fn detect(&self) -> Result<String> {
@@ -94,19 +91,11 @@ impl Step for WasmBindgen {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        let source = self.stand_in.clone();
-        let build = move || {
-            cargo_install::install(STAND_IN, |cargo| {
-                cargo.args(["--locked", "--path"]).arg(&source).arg("--root").arg(project::cache())
-            })
-        };
-        let mut installers = cargo_install::prebuilt(&tool(&self.version));
-        installers.push(Installer::new("compiling its library", build));
-        installers
+        self.installers_of(&[STAND_IN])
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `cargo install wasm-bindgen-cli@{} --force`", self.version)
+        cargo_install::by_hand(&format!("wasm-bindgen-cli@{}", self.version))
     }
 }
 
@@ -119,7 +108,7 @@ impl Step for TestRunner {
     }
 
     fn usual_duration(&self) -> &'static str {
-        "10 s ready-made, 3 min from source"
+        "10 s ready-made, 2 min from source"
     }
 
     fn detect(&self) -> Result<String> {
@@ -127,7 +116,8 @@ impl Step for TestRunner {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        cargo_install::installers(&tool(&self.0.version))
+        // wasm-pack looks for the runner beside `wasm-bindgen`.
+        self.0.installers_of(&[BINDGEN, TEST_RUNNER])
     }
 
     fn manual_instructions(&self) -> String {

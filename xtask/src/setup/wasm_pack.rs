@@ -29,6 +29,6 @@ impl Step for WasmPack {
     }
 
     fn manual_instructions(&self) -> String {
-        format!("run `cargo install wasm-pack@{VERSION} --locked`")
+        cargo_install::by_hand(&format!("wasm-pack@{VERSION} --locked"))
     }
 }
