@@ -39,12 +39,15 @@ jobs:
           - name: native
             task: test "$LEVEL" --only native
           - name: wasm
-            task: test "$LEVEL" --only node,chrome,components,serve
+            task: test "$LEVEL" --only node,chrome,components,random,serve
           # The rest, so that a new suite can't be left out.
           - name: site
-            task: test "$LEVEL" --skip native,node,chrome,components,serve
+            task: test "$LEVEL" --skip native,node,chrome,components,random,serve
     steps:
       - uses: actions/checkout@v6
+      - if: github.ref_type == 'tag'
+        name: Compare the tag with the version
+        run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - name: Install Rust
         run: >-
           rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal
@@ -52,9 +55,6 @@ jobs:
       - uses: actions/cache@v5
         with:
           path: |
-            ~/.cargo/bin/mdbook
-            ~/.cargo/bin/trunk
-            ~/.cargo/bin/wasm*
             ~/.cargo/registry
             ~/.cache/replicarium
             target
@@ -83,6 +83,25 @@ jobs:
           name: release-packages
           path: packages
           if-no-files-found: error
+
+  # A release doesn't wait for this job, since the project is developed and tested on Linux.
+  other-systems:
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6
+      - name: Install Rust
+        run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --target wasm32-unknown-unknown
+      - run: cargo test --package xtask
+      - run: cargo run --profile unoptimized --package replicarium --no-default-features --features cli -- run three-copies
+      - run: cargo xtask test components
 
   dependencies:
     runs-on: ubuntu-24.04
