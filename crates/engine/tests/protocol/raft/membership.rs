@@ -45,7 +45,7 @@ fn a_leader_commits_an_entry_of_its_term_before_it_changes_the_voters() {
     leader.ticks();
     leader.ticks();
     assert_eq!((leader.terms(), leader.voters()), (vec![1], vec![S1, S2, S3]));
-    leader.receive(S2, ack(1, 1));
+    leader.receive(S2, ack(1, 3));
     leader.ticks();
     assert_eq!(leader.voters(), [S1, S2]);
 }
@@ -66,6 +66,18 @@ fn a_voter_stays_while_the_others_would_have_no_active_majority() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn only_a_reply_after_the_change_shows_that_a_voter_runs() {
+    let mut leader = leader(3, plain());
+    leader.receive(S3, ack(1, 1));
+    leader.state.on_members(&[S1]);
+    leader.ticks();
+    assert_eq!(leader.voters(), [S1, S2, S3]);
+    leader.receive(S2, ack(1, 2));
+    leader.ticks();
+    assert_eq!(leader.voters(), [S1, S2]);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_disk_must_catch_up_by_itself_and_its_old_voter_is_removed_first() {
     let mut leader = leader(3, plain());
     leader.receive(S2, Message { disk: 2, ..ack(0, 1) });
@@ -73,6 +85,7 @@ fn a_new_disk_must_catch_up_by_itself_and_its_old_voter_is_removed_first() {
     leader.ticks();
     assert_eq!(leader.voters(), [S1, S2, S3]);
     leader.receive(S2, Message { disk: 2, ..ack(1, 2) });
+    leader.receive(S3, ack(1, 2));
     leader.ticks();
     assert_eq!(leader.voters(), [S1, S3]);
 }
@@ -81,6 +94,10 @@ fn a_new_disk_must_catch_up_by_itself_and_its_old_voter_is_removed_first() {
 fn a_leaving_leader_hands_over_instead_of_removing_itself() {
     let mut leader = leader(3, plain());
     leader.state.on_members(&[S2, S3]);
+    leader.ticks();
+    for voter in [S2, S3] {
+        leader.receive(voter, ack(1, 2));
+    }
     leader.ticks();
     assert_eq!(leader.voters(), [S1, S2, S3]);
     assert!(leader.sent.iter().any(|(_, message)| message.rpc == Rpc::TimeoutNow));

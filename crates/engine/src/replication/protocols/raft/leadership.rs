@@ -35,6 +35,8 @@ pub(super) struct Leadership {
     /// The leader's own `match_index`: how far its log is on disk.
     pub stored_index: u64,
     pub round: Round,
+    /// The last round that began before the wanted members changed.
+    pub round_before_change: u64,
     pub writes: Vec<PendingWrite>,
     pub reads: VecDeque<PendingRead>,
     pub transfer: Option<Transfer>,

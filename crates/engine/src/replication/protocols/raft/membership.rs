@@ -13,6 +13,15 @@ enum ConfigurationStep {
 }
 
 impl Raft {
+    pub(super) fn set_wanted(&mut self, members: &[ServerId]) {
+        if self.wanted != members
+            && let Some(leadership) = self.leadership_mut()
+        {
+            leadership.round_before_change = leadership.round.number;
+        }
+        self.wanted = members.to_vec();
+    }
+
     /// The leader replicates to the voters, to the learners, and to a removed server until that knows of its removal.
     pub(super) fn update_peers(&mut self) {
         let Some(mut peers) = self.leadership_mut().map(|leadership| core::mem::take(&mut leadership.peers)) else {
@@ -61,12 +70,10 @@ impl Raft {
                 voters.insert(voters.partition_point(|voter| voter.server < learner.server), learner);
                 out.fact(Fact::VoterAdded { server: learner.server });
             }
+            ConfigurationStep::Remove(voter) if self.is_needed(voter) => return,
             ConfigurationStep::Remove(voter) if voter == self.me() => return self.hand_over(out),
             ConfigurationStep::Remove(voter) => {
                 voters.retain(|other| *other != voter);
-                if !self.has_active_majority(&voters) {
-                    return;
-                }
                 out.fact(Fact::VoterRemoved { server: voter.server, lost_disk: self.wanted.contains(&voter.server) });
             }
         }
@@ -89,12 +96,22 @@ impl Raft {
         }
         let unwanted = voters.iter().filter(|voter| !self.wanted.contains(&voter.server));
         // Silent voters must go first if the others would have no majority otherwise.
-        let is_needed = |voter: &Voter| {
-            let others: Vec<Voter> = voters.iter().copied().filter(|other| other != voter).collect();
-            !self.has_active_majority(&others)
-        };
-        let first = unwanted.min_by_key(|voter| (**voter == self.me(), is_needed(voter)));
+        let first = unwanted.min_by_key(|voter| (**voter == self.me(), self.is_needed(**voter)));
         first.map(|voter| ConfigurationStep::Remove(*voter))
+    }
+
+    /// Whether the other voters might have no majority. A configuration applies before it is committed, so a wrong
+    /// removal can't be taken back. Only a voter that has replied since the change was asked for is known to run.
+    fn is_needed(&self, voter: Voter) -> bool {
+        let Some(leadership) = self.leadership() else { return true };
+        // With an even number of voters, the removal also lowers the majority.
+        let lowers_majority = self.log.voters().len().is_multiple_of(2);
+        let is_confirmed = |peer: &Progress| {
+            (lowers_majority || peer.round.number > leadership.round_before_change)
+                && self.is_within_timeout(peer.silent_intervals)
+        };
+        let others: Vec<Voter> = self.log.voters().iter().copied().filter(|other| *other != voter).collect();
+        !self.majority_value(&others, true, is_confirmed)
     }
 
     /// A leader that is to be removed lets its successor do that.

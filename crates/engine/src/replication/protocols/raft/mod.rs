@@ -279,7 +279,7 @@ impl Protocol for Raft {
     }
 
     fn on_members(&mut self, members: &[ServerId]) {
-        self.wanted = members.to_vec();
+        self.set_wanted(members);
     }
 
     fn set_policy(&mut self, control: ControlPolicy, settings: Settings) {
