@@ -52,7 +52,14 @@ pub(crate) fn running_servers(world: &World) -> impl Iterator<Item = ServerId> +
 
 /// The files that have something to replicate.
 fn stored_files(world: &World) -> impl Iterator<Item = FileId> + '_ {
-    world.files().filter(|file| world.acknowledged(*file).is_some() && !is_lost(world, *file))
+    world.files().filter(|file| world.acknowledged(*file).is_some() && !is_lost(world, *file) && !is_gone(world, *file))
+}
+
+/// Whether an adjustable file was deleted, and no disk has even a record of that.
+fn is_gone(world: &World, file: FileId) -> bool {
+    let is_stored = |group| world.servers().any(|server| world.copy_on_disk(server, group, file).is_some());
+    world.acknowledged(file).is_some_and(|last| last.deletes)
+        && world.describe(file).is_some_and(|file| file.wanted.is_some() && !is_stored(file.group))
 }
 
 fn holder(file: &FileDescription, server: ServerId) -> Option<&HolderView> {

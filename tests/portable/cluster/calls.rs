@@ -163,6 +163,25 @@ fn each_fault_is_the_command_that_the_lab_gives() -> Outcome {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn a_deleted_file_holds_nothing_up_and_a_lost_one_can_be_written_again() -> Outcome {
+    for protocol in WITH_LEADER {
+        for is_deleted in [true, false] {
+            let mut cluster = with_file(&design(protocol))?;
+            cluster.set_copies("a", 1)?;
+            if is_deleted {
+                cluster.delete("a")?;
+            }
+            cluster.kill("S1")?;
+            cluster.settle()?;
+            cluster.add_server()?;
+            cluster.write("a", "two")?;
+            assert_eq!(cluster.read("a")?, "two", "{protocol}");
+        }
+    }
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn apply_waits_for_an_edit_under_every_protocol() -> Outcome {
     for protocol in PROTOCOLS {
         let mut cluster = design(protocol).build()?;

@@ -409,3 +409,83 @@ fn a_copy_that_writes_need_stays_until_a_crashed_server_returns() {
         assert_eq!(cluster.give("restart S3").settle().holders(), [1, 3], "{line}");
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn no_removal_costs_raft_its_majority() {
+    for line in ["remove S1", "remove S2", "copies a 1", "copies a 2"] {
+        for after in [0, 50, 2_000] {
+            let mut cluster = Cluster::new("raft", EVERYWHERE, "");
+            assert!(cluster.give("kill S3").wait(after).give(line).settle().can_write(), "{line} after {after} ms");
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn killed_voters_are_replaced_one_after_the_other() {
+    let mut cluster = Cluster::new("raft", EVERYWHERE, "");
+    for line in ["kill S1", "kill S2", "kill S3"] {
+        cluster.give("add server").settle().give(line).settle();
+    }
+    assert_eq!(cluster.holders(), [4, 5, 6]);
+    assert!(cluster.can_write());
+    assert!(matches!(cluster.outcome(write("b", Placement::EveryServer.adjustable())), Some(Outcome::Done(_))));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_last_copy_is_not_surplus_and_can_be_promoted() {
+    for mut cluster in each(&MANAGED, ON_S1) {
+        for line in ["copies a 2", "crash S1", "copies a 1", "kill S2", "restart S1", "promote S1"] {
+            cluster.give(line).settle();
+        }
+        assert_eq!(cluster.holders(), [1]);
+        assert!(cluster.reads("one"));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_restored_file_leaves_its_killed_servers() {
+    for protocol in PROTOCOLS {
+        let mut cluster =
+            Cluster::new(protocol, ON_S1, "cluster.servers = 4\nbackups = [{ name = 'vault', every = '24 h' }]");
+        cluster.give("copies a 2 S2").settle().give("kill S1").give("kill S2").settle();
+        assert_eq!(cluster.give("restore = 'vault'").wait(15_000).holders(), [3, 4]);
+        assert!(cluster.reads("one"));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_server_that_cannot_take_writes_is_chosen_last_and_dropped_first() {
+    for fault in ["cut = ['S1', 'S2']", "disk = { server = 'S2', full = true }"] {
+        for copies in [ON_S1, EVERYWHERE] {
+            let mut cluster = Cluster::new("primary-replica", copies, "");
+            assert_eq!(cluster.give(fault).give("copies a 2").settle().holders(), [1, 3], "{fault}");
+            assert!(cluster.can_write(), "{fault}");
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn copies_spread_over_the_zones() {
+    for protocol in PROTOCOLS {
+        for copies in [ON_S1, EVERYWHERE] {
+            let mut cluster = Cluster::new(protocol, copies, "cluster.zones = ['A', 'A', 'B', 'B']");
+            assert_eq!(cluster.give("copies a 2").settle().holders(), [1, 3]);
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_crashed_server_reserves_no_copy_of_a_new_file() {
+    for protocol in PROTOCOLS {
+        played(&format!(
+            "until = '8 s'
+             protocol.name = '{protocol}'
+             at = [
+               {{ time = '100 ms', crash = 'S3' }},
+               {{ time = '2 s', write = {{ file = 'a', text = 'one', copies = 3, adjustable = true }} }},
+               {{ time = '5 s', add_server = 'A' }},
+             ]
+             expect = [{{ file = 'a', copies = 3 }}]"
+        ));
+    }
+}

@@ -193,6 +193,12 @@ impl Client {
         }
     }
 
+    /// A group starts again on this server, so what the client knew of it is void.
+    pub(crate) fn redirect(&mut self, group: GroupId, leader: ServerId) {
+        self.directory.forget(group);
+        self.directory.learn_leader(group, leader);
+    }
+
     /// Drops all pending operations. Late answers to them are ignored.
     pub(crate) fn forget_operations(&mut self) {
         self.pending.clear();

@@ -289,6 +289,11 @@ impl Coordinator {
         self.manage(now, out, |manager, cluster, out| manager.promote(cluster, main, server, out));
     }
 
+    /// The same for a single group.
+    pub(crate) fn promote_in(&mut self, now: Time, group: GroupId, server: ServerId, out: &mut CoordinatorOut) {
+        self.manage(now, out, |manager, cluster, out| manager.promote_in(cluster, group, server, out));
+    }
+
     pub(crate) fn on_timer(&mut self, now: Time, out: &mut CoordinatorOut) {
         if self.consensus.on_timer(now, out) {
             self.lead(now, out);

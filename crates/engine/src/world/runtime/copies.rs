@@ -1,14 +1,17 @@
-//! Chooses the servers of the files whose number of copies can change.
+//! Assigns servers to the files whose number of copies can change.
 //!
 //! Each such file has a group of its own, and this module only says which servers should be its members. The coordinator,
 //! or a protocol that elects its leader, then adds and removes them safely. A choice stays until a command, a removal or
 //! a destroyed disk forces another, so no copy moves back when a server returns.
 
+use std::collections::BTreeMap;
+
 use super::apply::CommandError;
+use super::server_choice::{Candidate, Choice, Condition, Standing};
 use crate::check::Oracle as _;
 use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{CopyCount, GroupPlacement, GroupSpec, Ring};
-use crate::sim::{FileId, GroupId, ServerId};
+use crate::sim::{FileId, GroupId, NodeId, ServerId};
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::engine::World;
 use crate::world::state::server::Server;
@@ -23,14 +26,39 @@ struct Assignment {
     servers: Vec<ServerId>,
 }
 
+/// How many adjustable files are assigned to each server.
+#[derive(Default)]
+struct Loads(BTreeMap<ServerId, usize>);
+
+impl Loads {
+    fn of(&self, server: ServerId) -> usize {
+        self.0.get(&server).copied().unwrap_or(0)
+    }
+
+    fn add(&mut self, servers: &[ServerId]) {
+        for server in servers {
+            *self.0.entry(*server).or_default() += 1;
+        }
+    }
+
+    fn remove(&mut self, servers: &[ServerId]) {
+        for server in servers {
+            self.0.entry(*server).and_modify(|load| *load -= 1);
+        }
+    }
+}
+
 impl World {
     /// Adds an adjustable file to the catalogue, with a new group.
     pub(super) fn add_adjustable_file(&mut self, name: &str, first: FirstCopies, mut spec: GroupSpec) -> FileId {
         let placement = Placement::Adjustable(first);
-        let copies = at_least(placement.copies(), spec.fewest_members(&self.settings.policy));
+        let fewest = spec.fewest_members(&self.settings.policy);
+        let copies = at_least(placement.copies(), fewest);
         let mut servers = self.servers_by_preference(name, first);
         if let CopyCount::Exactly(count) = copies {
-            servers.truncate(count.into());
+            // A server that is down reserves no place, unless writes need it.
+            let running = servers.iter().rposition(|server| self.servers.is_up(*server)).map_or(0, |last| last + 1);
+            servers.truncate(usize::from(count).min(running.max(fewest).max(1)));
         }
         spec.placement = GroupPlacement::Adjustable(servers.clone());
         let group = self.add_group(&spec);
@@ -99,7 +127,8 @@ impl World {
                 next.servers.push(server);
             }
         }
-        self.resize(&mut next, named);
+        let candidates = self.candidates(&current, &self.loads());
+        next.servers = Choice { decided: named, ..self.choice(&next, &candidates) }.servers(&next.servers);
         if let Some(server) = named.filter(|server| !next.servers.contains(server)) {
             let has_running_server = next.servers.iter().any(|other| self.servers.is_up(*other));
             if !has_running_server || next.servers.len() < self.count_of(copies) {
@@ -133,13 +162,16 @@ impl World {
     pub(super) fn reassign_copies(&mut self, leaving: Option<ServerId>) {
         let files: Vec<FileId> = self.catalogue.adjustable_files().keys().copied().collect();
         let cause = self.log.cause();
+        let mut loads = self.loads();
         for file in files {
             let Some(current) = self.assignment(file) else { continue };
+            loads.remove(&current.servers);
+            let mut candidates = self.candidates(&current, &loads);
+            candidates.retain(|candidate| Some(candidate.id) != leaving);
             let mut next = current.clone();
             next.copies = at_least(next.copies, self.fewest_members(next.group));
-            next.servers.retain(|server| self.is_staying(*server) && Some(*server) != leaving);
-            self.replace_destroyed(&mut next, leaving);
-            self.resize(&mut next, leaving);
+            next.servers = self.choice(&next, &candidates).servers(&current.servers);
+            loads.add(&next.servers);
             if next != current {
                 self.assign(next);
                 self.log.set_cause(cause);
@@ -147,66 +179,83 @@ impl World {
         }
     }
 
-    /// Replaces the servers that were killed and not restarted in time, if there is a copy left to read from.
-    fn replace_destroyed(&self, next: &mut Assignment, excluded: Option<ServerId>) {
-        let has_source = self.servers.instances_of(next.group).any(|(server, _)| !self.is_killed(server));
-        if !has_source || next.copies == CopyCount::EveryServer {
-            return;
+    /// Replaces the killed servers of a file that is about to be written anew. Returns its servers, if it is adjustable.
+    pub(super) fn replace_all_killed(&mut self, group: GroupId) -> Option<Vec<ServerId>> {
+        let current = self.assignment(self.catalogue.adjustable_file(group)?)?;
+        let mut candidates = self.candidates(&current, &self.loads());
+        for candidate in candidates.iter_mut().filter(|candidate| candidate.condition == Condition::Killed) {
+            candidate.condition = Condition::GivenUp;
         }
-        for place in 0..next.servers.len() {
-            if self.servers.get(next.servers[place]).is_some_and(Server::is_given_up)
-                && let Some(spare) = self.best_spare(next, excluded)
-                && self.servers.is_up(spare)
-            {
-                next.servers[place] = spare;
+        let servers = Choice { has_source: true, ..self.choice(&current, &candidates) }.servers(&current.servers);
+        if servers != current.servers {
+            self.assign(Assignment { servers: servers.clone(), ..current });
+        }
+        Some(servers)
+    }
+
+    fn choice<'a>(&self, wanted: &Assignment, candidates: &'a [Candidate]) -> Choice<'a> {
+        let count = self.count_of(wanted.copies);
+        let required = if wanted.copies == CopyCount::EveryServer { count } else { self.fewest_members(wanted.group) };
+        let has_source = self.servers.instances_of(wanted.group).any(|(server, _)| !self.is_killed(server));
+        Choice { candidates, count, required, decided: None, has_source }
+    }
+
+    fn candidates(&self, current: &Assignment, loads: &Loads) -> Vec<Candidate> {
+        let status = self.group_status(current.group);
+        let leader = status.as_ref().and_then(|status| status.leader);
+        let is_written = self.acknowledged(current.file).is_some();
+        let standing = |id: ServerId| {
+            // The coordinator may not have noticed a lost disk yet.
+            let is_empty = self.is_killed(id) || (is_written && !self.has_updates(id, current.group));
+            match &status {
+                _ if is_empty => Standing::Empty,
+                _ if leader == Some(id) => Standing::Leader,
+                Some(status) if status.members.contains(&id) => Standing::InSync,
+                _ if self.has_updates(id, current.group) => Standing::Behind,
+                _ => Standing::Empty,
+            }
+        };
+        let source = leader.filter(|leader| self.is_reachable(*leader));
+        let candidate = |(id, server): (ServerId, &Server)| Candidate {
+            id,
+            zone: server.zone(),
+            condition: match server.status() {
+                ServerStatus::Killed if server.is_given_up() => Condition::GivenUp,
+                ServerStatus::Killed => Condition::Killed,
+                ServerStatus::Crashed | ServerStatus::Paused => Condition::Down,
+                ServerStatus::Up if !self.is_reachable(id) => Condition::Unreachable,
+                ServerStatus::Up if source.is_some_and(|source| self.is_cut(source.into(), id.into())) => {
+                    Condition::Unreachable
+                }
+                ServerStatus::Up if server.disk_condition().full => Condition::DiskFull,
+                ServerStatus::Up => Condition::Ready,
+            },
+            standing: standing(id),
+            is_suspected: !self.is_available(id),
+            load: loads.of(id),
+        };
+        self.servers.iter().filter(|(id, _)| self.is_staying(*id)).map(candidate).collect()
+    }
+
+    fn loads(&self) -> Loads {
+        let mut loads = Loads::default();
+        for (_, spec) in self.catalogue.groups() {
+            if let GroupPlacement::Adjustable(servers) = &spec.placement {
+                loads.add(servers);
             }
         }
+        loads
     }
 
-    /// Adds and removes servers until their number is right. The server `decided` is neither added nor removed.
-    fn resize(&self, next: &mut Assignment, decided: Option<ServerId>) {
-        let count = self.count_of(next.copies);
-        // A server that is down is chosen only if it has to be. Otherwise the place waits for any that is free.
-        let required = if next.copies == CopyCount::EveryServer { count } else { self.fewest_members(next.group) };
-        while next.servers.len() < count
-            && let Some(spare) = self.best_spare(next, decided)
-            && (self.servers.is_up(spare) || next.servers.len() < required)
-        {
-            next.servers.push(spare);
-        }
-        while next.servers.len() > count
-            && let Some(surplus) = self.least_needed(next, decided)
-        {
-            next.servers.retain(|server| *server != surplus);
-        }
+    /// Whether a server has any of a group's log, in its memory or on its disk.
+    pub(super) fn has_updates(&self, server: ServerId, group: GroupId) -> bool {
+        let Some(instance) = self.servers.instance(server, group) else { return false };
+        instance.log_end().max(instance.log_end_on_disk()).is_some_and(|end| end.index > 0)
     }
 
-    /// The best server for one more copy: it is reachable, shares a zone with the fewest copies, and has the fewest groups.
-    fn best_spare(&self, next: &Assignment, excluded: Option<ServerId>) -> Option<ServerId> {
-        let spares =
-            self.staying_servers().filter(|server| !next.servers.contains(server) && Some(*server) != excluded);
-        spares.min_by_key(|spare| {
-            let groups = self.servers.get(*spare).map_or(0, |server| server.instances().count());
-            (!self.servers.is_up(*spare), !self.is_available(*spare), self.copies_in_zone_of(next, *spare), groups)
-        })
-    }
-
-    /// The server whose copy would be missed least. Ties go to the one that was chosen last.
-    fn least_needed(&self, next: &Assignment, excluded: Option<ServerId>) -> Option<ServerId> {
-        let status = self.group_status(next.group);
-        let candidates = next.servers.iter().copied().filter(|server| Some(*server) != excluded);
-        candidates.max_by_key(|server| {
-            let is_behind = status.as_ref().is_none_or(|status| !status.members.contains(server));
-            let follows = status.as_ref().is_none_or(|status| status.leader != Some(*server));
-            let is_away = !self.is_available(*server);
-            (self.is_killed(*server), is_away, is_behind, follows, self.copies_in_zone_of(next, *server))
-        })
-    }
-
-    fn copies_in_zone_of(&self, next: &Assignment, server: ServerId) -> usize {
-        let zone = |id: ServerId| self.servers.get(id).map(Server::zone);
-        let has_disk = |other: ServerId| !self.is_killed(other);
-        next.servers.iter().filter(|other| zone(**other) == zone(server) && has_disk(**other)).count()
+    /// Whether a server is running, and connected to some client.
+    pub(super) fn is_reachable(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && self.clients().any(|client| !self.is_cut(NodeId::Client(client), server.into()))
     }
 
     fn assignment(&self, file: FileId) -> Option<Assignment> {
@@ -262,7 +311,7 @@ impl World {
         self.servers.is_up(server) && !is_suspected
     }
 
-    fn is_killed(&self, server: ServerId) -> bool {
+    pub(super) fn is_killed(&self, server: ServerId) -> bool {
         self.servers.get(server).is_some_and(|found| found.status() == ServerStatus::Killed)
     }
 }

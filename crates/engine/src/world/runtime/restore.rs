@@ -3,7 +3,6 @@
 use core::cmp::Reverse;
 
 use super::apply::CommandError;
-use crate::check::Oracle as _;
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
 use crate::replication::{Change, Instance, Update, WriteOrder};
@@ -184,29 +183,18 @@ impl World {
     fn appoint_leader(&mut self, group: GroupId, attempt: Span) {
         let Some(restore) = &self.backups.restore else { return };
         let is_overdue = |since| self.now.since(since) > attempt;
-        let (is_stuck, servers): (bool, Vec<ServerId>) = match self.votes(group) {
-            Some(votes) => (votes.left < votes.quorum, self.catalogue.members(group).to_vec()),
-            None => (self.waits_for_operator(group) || is_overdue(restore.progress_at), self.servers.ids().collect()),
+        let is_stuck = match self.votes(group) {
+            Some(votes) => votes.left < votes.quorum,
+            None => self.waits_for_operator(group) || is_overdue(restore.progress_at),
         };
         if !is_stuck || !restore.intervened_at.is_none_or(is_overdue) {
             return;
         }
-        let rank = |server: &ServerId| {
-            let is_member = self.membership(group).is_some_and(|membership| membership.has(*server));
-            (self.servers.instance(*server, group).and_then(Instance::log_end), is_member, Reverse(*server))
-        };
-        let Some(server) = servers.into_iter().filter(|server| self.servers.is_up(*server)).max_by_key(rank) else {
-            return;
-        };
+        let Some(server) = self.successor(group) else { return };
         if let Some(restore) = &mut self.backups.restore {
             restore.intervened_at = Some(self.now);
         }
-        if self.elects_leader(group) {
-            self.force_groups(server, vec![group]);
-        } else {
-            self.emit_as_cause(EventKind::PromotionAsked { server });
-            self.with_coordinators(|node, now, out| node.promote(now, group, server, out));
-        }
+        self.take_over(group, server);
     }
 
     /// An operation has ended. If it was a write of the restore that failed, the file is written again later.

@@ -6,6 +6,7 @@ use crate::event::EventKind;
 use crate::replication::{ConsensusRole, Copy, Instance, Voter};
 use crate::sim::{GroupId, NodeId, ServerId};
 use crate::world::engine::World;
+use crate::world::state::server::Server;
 
 impl World {
     /// Takes the next step in each group that this server leads. It has just sent its heartbeats.
@@ -32,7 +33,12 @@ impl World {
     pub(super) fn settle_voters(&mut self, group: GroupId, wanted: Vec<ServerId>) {
         let voters = self.elected_status(group).members;
         let surplus = voters.iter().filter(|voter| !wanted.contains(voter));
-        let all: Vec<ServerId> = wanted.iter().chain(surplus).copied().collect();
+        // A destroyed disk never votes again, and would only raise the majority.
+        let is_given_up = |id: ServerId| self.servers.get(id).is_some_and(Server::is_given_up);
+        let mut all: Vec<ServerId> = wanted.iter().chain(surplus).copied().collect();
+        if !all.iter().copied().all(is_given_up) {
+            all.retain(|server| !is_given_up(*server));
+        }
         let is_ready = wanted.iter().all(|server| voters.contains(server)) && !self.are_all_corrupt(group, &wanted);
         // A surplus voter may lead until the end.
         self.clients.change_members(group, &all);

@@ -73,6 +73,12 @@ impl Clients {
         }
     }
 
+    pub fn redirect(&mut self, group: GroupId, leader: ServerId) {
+        for ClientEntry { client, .. } in self.all.values_mut() {
+            client.redirect(group, leader);
+        }
+    }
+
     /// Stops all workloads, and drops all pending operations.
     pub fn silence(&mut self) {
         for ClientEntry { client, workload } in self.all.values_mut() {

@@ -168,9 +168,19 @@ fn another_server_can_be_promoted_if_the_named_one_dies_first() {
 }
 
 #[test]
-fn a_write_to_a_dead_server_says_why_it_fails_and_succeeds_after_the_advice() {
+fn a_lost_file_is_written_again_on_a_running_server() {
     let mut visitor = Visitor::after_opening();
     visitor.give(Command::Kill { server: S1 });
+    visitor.wait();
+    visitor.write("draft.txt");
+    visitor.wait();
+    assert!(visitor.caption().contains("The write is acknowledged. draft.txt is only on S2."), "{}", visitor.caption());
+}
+
+#[test]
+fn a_write_to_a_crashed_server_says_why_it_fails_and_succeeds_after_the_advice() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Crash { server: S1 });
     visitor.wait();
     visitor.write("draft.txt");
     visitor.wait();

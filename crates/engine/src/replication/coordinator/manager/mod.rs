@@ -258,6 +258,9 @@ impl Manager {
             let membership = &state.membership;
             let has_part = membership.has(server)
                 || membership.forgetful.contains(&server)
+                || (cluster.is_adjustable(**group)
+                    && cluster.is_draining(server)
+                    && membership.absent.contains_key(&server))
                 || state.last_holders(cluster).any(|holder| holder == server)
                 || cluster.wanted(**group).contains(&server);
             // The server that an operator named before may have failed since.
@@ -272,8 +275,13 @@ impl Manager {
         };
         let groups: Vec<GroupId> = self.groups.iter().filter(waits).map(|(group, _)| *group).collect();
         for group in groups {
-            self.start_election(cluster, group, Candidates::Named(server), out);
+            self.promote_in(cluster, group, server, out);
         }
+    }
+
+    /// An operator promotes this server in one group.
+    pub fn promote_in(&mut self, cluster: Cluster<'_>, group: GroupId, server: ServerId, out: &mut CoordinatorOut) {
+        self.start_election(cluster, group, Candidates::Named(server), out);
     }
 
     /// A decision about a group is committed and about to be published.

@@ -71,15 +71,14 @@ impl World {
             ServerStatus::Killed => true,
         };
         let zone = self.server_mut(id)?.zone();
+        let was_dropped_as_voter = self.server_mut(id)?.is_given_up() && self.elects_leader(MAIN_GROUP);
         // Stored runs and the simple view end an outage one server at a time.
         self.zones_without_power.remove(&zone);
         self.emit_as_cause(EventKind::ServerRestarted { server: id, with_empty_disk });
         self.start_server(id);
         // It may be the spare that the shards of a killed server are waiting for.
-        if self.servers.iter().any(|(_, server)| server.is_given_up()) {
+        if was_dropped_as_voter || self.servers.iter().any(|(_, server)| server.is_given_up()) {
             self.settle_all_members();
-        } else {
-            self.reassign_copies(None);
         }
         Ok(())
     }
@@ -102,7 +101,6 @@ impl World {
         for due in deferred {
             self.queue.push(self.now, due);
         }
-        self.reassign_copies(None);
         Ok(())
     }
 

@@ -82,6 +82,7 @@ impl World {
         }
         self.reserve_bytes(size_bytes)?;
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
+        self.restart_if_destroyed(file);
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Put(content), target, true))
     }
@@ -206,6 +207,7 @@ impl World {
 
     fn delete(&mut self, by: Requester, via: Option<Target>, name: &str) -> Result<OperationId, CommandError> {
         let file = self.find_file(name)?;
+        self.restart_if_destroyed(file);
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Delete, target, true))
     }

@@ -230,7 +230,12 @@ impl World {
             // The plan belongs to the session.
             Command::EndPlan => Ok(None),
             command => {
+                let assigns_copies = matches!(command, Command::SetCopies { .. } | Command::RemoveServer { .. });
                 self.operate(command)?;
+                // Any fault or repair may change which servers can take a copy.
+                if !assigns_copies {
+                    self.reassign_copies(None);
+                }
                 self.check_restore_source();
                 Ok(None)
             }
