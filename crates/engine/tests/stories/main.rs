@@ -1,0 +1,123 @@
+//! Tries every short sequence of ordinary actions on one file, and checks the [`rules`] after each.
+//!
+//! The search is breadth-first, so the first story that breaks a rule is a shortest one. A story is skipped if an earlier
+//! one has reached the same [`state`]. `REPLICARIUM_ACTIONS` sets the length of the stories.
+#![cfg(not(target_arch = "wasm32"))]
+
+mod action;
+mod rules;
+mod state;
+mod story;
+
+use std::collections::BTreeMap;
+
+use replicarium_engine::replication::ProtocolKind;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::Placement;
+
+use action::Action;
+use rules::Violation;
+use state::State;
+use story::Story;
+
+/// The zone of each server.
+const CLUSTERS: [&[u8]; 2] = [&[0, 1, 2], &[0, 0, 1, 1]];
+const FIRST_COPIES: [Placement; 2] = [Placement::OneServer(ServerId(1)), Placement::EveryServer];
+
+/// How many stories are shown for each violation.
+const EXAMPLES: usize = 6;
+
+/// A story that more actions follow.
+struct Prefix {
+    story: Story,
+    /// Whether the file is available if none does.
+    ends_available: bool,
+}
+
+#[derive(Default)]
+struct Search {
+    /// For each state, whether the file ends up available.
+    seen: BTreeMap<State, bool>,
+    violations: BTreeMap<Violation, Vec<String>>,
+}
+
+impl Search {
+    fn extend(&mut self, prefix: &Prefix, longer: &mut Vec<Prefix>) {
+        for action in Action::all(&prefix.story) {
+            let Some(story) = prefix.story.with(action) else { continue };
+            let ends_available = self.visit(&story, longer);
+            if action.is_maintenance() && prefix.ends_available && !ends_available {
+                self.report(Violation::MaintenanceCausesOutage, &story);
+            }
+        }
+    }
+
+    /// Checks a story whose state is new, and keeps it both as it is and settled. Returns whether it ends available.
+    fn visit(&mut self, story: &Story, longer: &mut Vec<Prefix>) -> bool {
+        let state = State::of(story);
+        if let Some(ends_available) = self.seen.get(&state) {
+            return *ends_available;
+        }
+        let ends_available = if story.is_settled() { self.check(story) } else { self.visit(&story.settled(), longer) };
+        self.seen.insert(state, ends_available);
+        longer.push(Prefix { story: story.clone(), ends_available });
+        ends_available
+    }
+
+    fn check(&mut self, story: &Story) -> bool {
+        let probe = story.probe();
+        if let Err(violation) = rules::check(story, probe) {
+            self.report(violation, story);
+        }
+        probe.is_available()
+    }
+
+    fn report(&mut self, violation: Violation, story: &Story) {
+        self.violations.entry(violation).or_default().push(story.text.clone());
+    }
+}
+
+fn enumerate(name: &str) {
+    let protocol = ProtocolKind::for_files(name).expect("the protocol exists");
+    let asked = std::env::var("REPLICARIUM_ACTIONS").map(|number| number.parse().expect("the variable is a number"));
+    let length = asked.unwrap_or(3);
+    let mut search = Search::default();
+    let mut prefixes = Vec::new();
+    for zones in CLUSTERS {
+        for copies in FIRST_COPIES {
+            assert!(search.visit(&Story::new(protocol, zones, copies), &mut prefixes));
+        }
+    }
+    for actions in 1..=length {
+        for prefix in std::mem::take(&mut prefixes) {
+            search.extend(&prefix, &mut prefixes);
+            if actions == length {
+                prefixes.clear();
+            }
+        }
+    }
+    println!("{name}: {} states", search.seen.len());
+    for (violation, stories) in &search.violations {
+        println!("{violation:?} after {} stories, such as:", stories.len());
+        stories.iter().take(EXAMPLES).for_each(|story| println!("    {story}"));
+    }
+    assert!(search.violations.is_empty());
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_short_story_under_primary_replica() {
+    enumerate("primary-replica");
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_short_story_in_a_chain() {
+    enumerate("chain");
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_short_story_under_raft() {
+    enumerate("raft");
+}
