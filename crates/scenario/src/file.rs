@@ -170,6 +170,13 @@ pub(crate) fn names(scenario: &Scenario) -> Names {
     keeping_file_names(document.and_then(|document| document.names()).unwrap_or_default(), scenario)
 }
 
+/// Whether a scenario may have one of these keys. Few have, and this saves parsing the others again.
+pub(crate) fn may_have_key(scenario: &Scenario, keys: &[&str]) -> bool {
+    // A key may be spelled with escapes.
+    let may_name = |text: &str| keys.iter().chain(&["\\u", "\\U", "\\x"]).any(|part| text.contains(part));
+    may_name(&scenario.source) || scenario.overrides.iter().any(|one| may_name(&one.key) || may_name(&one.value))
+}
+
 /// The backups of a scenario. One that was not parsed from its text has none.
 pub(crate) fn backups(scenario: &Scenario) -> Vec<BackupSettings> {
     let form = form_with(scenario, &["backups", "system"]);
@@ -182,9 +189,7 @@ pub(crate) fn workload_files(scenario: &Scenario) -> Vec<String> {
 
 /// A scenario's form, read again; none if it has none of these keys.
 fn form_with(scenario: &Scenario, keys: &[&str]) -> Option<ScenarioForm> {
-    // Every run asks, and few have any. A key may be spelled with escapes.
-    let may_name = |text: &str| keys.iter().chain(&["\\u", "\\U", "\\x"]).any(|part| text.contains(part));
-    if !may_name(&scenario.source) && !scenario.overrides.iter().any(|one| may_name(&one.key) || may_name(&one.value)) {
+    if !may_have_key(scenario, keys) {
         return None;
     }
     let changes = scenario.tried().map(|tried| tried.settings.clone()).unwrap_or_default();

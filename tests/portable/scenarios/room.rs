@@ -14,19 +14,6 @@ fn opened(rest: &str) -> Session {
     Session::new(&Arc::new(scenario.expect("the scenario is good")), 1)
 }
 
-#[test]
-fn an_opening_with_too_many_events_stops() {
-    let rest = "[cluster]\nservers = 300\n[policy]\nheartbeat_every = \"1 ms\"\n[network]\nbandwidth_per_second = \"1 kB\"\n\
-                [[files]]\nname = \"a\"\nsize = \"1 MB\"\n";
-    let mut session = opened(rest);
-    let full = session.check_room().expect_err("the run is full");
-    assert_eq!(full, RunIsFull::EventsOfOpening);
-    assert!(full.to_string().contains("before its initial files were written"), "{full}");
-    assert!(session.events().len() < 2_500_000, "{}", session.events().len());
-    session.advance(session.start() + Span::from_millis(1));
-    assert_eq!(session.now(), session.start(), "a full run doesn't go on");
-}
-
 const LOAD: &str = "read_percent = 0, files = 4, size = { least = \"4 MiB\", most = \"4 MiB\" }";
 
 #[wasm_bindgen_test(unsupported = test)]

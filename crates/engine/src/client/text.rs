@@ -51,7 +51,9 @@ pub fn content_bytes(salt: u64, size_bytes: u64) -> Vec<u8> {
         let mut bits = next(&mut state);
         for _ in 0..WORDS_IN_A_LINE {
             let word = low_bits(bits, 6);
-            bytes[end..end + 8].copy_from_slice(&WORDS_PADDED[word]);
+            if let Some(place) = bytes[end..].first_chunk_mut() {
+                *place = WORDS_PADDED[word];
+            }
             end += WORDS[word].len() + 1;
             bits >>= 6;
         }

@@ -52,6 +52,9 @@ impl Scenario {
     /// The real database that it names in `[system]`, with the overrides. This parses its text again.
     #[must_use]
     pub fn system(&self) -> Option<Configuration> {
+        if !crate::file::may_have_key(self, &["system"]) {
+            return None;
+        }
         let overrides = self.overrides_in_effect();
         let placed = document::place(&self.source, &overrides);
         let document = Document::parse(&self.slug, &self.source, &overrides, &placed).ok()?;

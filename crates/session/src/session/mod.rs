@@ -421,6 +421,9 @@ impl Session {
 
     /// Advances, and saves the world whenever a save is due.
     fn advance_and_save(&mut self, until: Time) {
+        if !self.saved.may_save_until(self.now(), until) {
+            return self.advance_without_saving(until);
+        }
         while self.now() < until {
             let next = next_multiple(self.start, self.now(), SAVE_INTERVAL);
             self.advance_without_saving(until.min(next));

@@ -9,6 +9,15 @@ use super::Session;
 /// second's worth of events.
 pub const EVENTS_LIMIT: usize = 2_000_000;
 
+/// [`EVENTS_LIMIT`], unless a unit test has lowered it.
+pub(super) fn events_limit() -> usize {
+    #[cfg(test)]
+    if let Some(limit) = tests::LOWERED_LIMIT.get() {
+        return limit;
+    }
+    EVENTS_LIMIT
+}
+
 /// A run has reached a size limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RunIsFull {
@@ -63,7 +72,7 @@ impl Session {
             let room_for = self.room_before(at);
             return Err(room_for.map_or(RunIsFull::ContentsOfOpening, |room_for| RunIsFull::Contents { room_for }));
         }
-        match self.events().get(EVENTS_LIMIT - 1) {
+        match self.events().get(events_limit() - 1) {
             None => Ok(()),
             Some(last) => {
                 let room_for = self.room_before(last.at);
@@ -79,5 +88,36 @@ impl Session {
             let milliseconds = last.since(self.start).as_micros() / 1_000;
             Span::from_millis(milliseconds)
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+    use std::sync::Arc;
+
+    use replicarium_scenario::Scenario;
+
+    use super::*;
+
+    thread_local! {
+        pub static LOWERED_LIMIT: Cell<Option<usize>> = const { Cell::new(None) };
+    }
+
+    #[test]
+    fn an_opening_with_too_many_events_stops() {
+        LOWERED_LIMIT.set(Some(40_000));
+        let text = "version = 2
+            cluster.servers = 6
+            policy.heartbeat_every = '1 ms'
+            network.bandwidth_per_second = '1 kB'
+            files = [{ name = 'a', size = '1 MB' }]";
+        let mut session = Session::new(&Arc::new(Scenario::parse("x.toml", text).unwrap()), 1);
+        let full = session.check_room().expect_err("the run is full");
+        assert_eq!(full, RunIsFull::EventsOfOpening);
+        assert!(full.to_string().contains("before its initial files were written"), "{full}");
+        assert!(session.events().len() < 50_000, "{}", session.events().len());
+        session.advance(session.start() + Span::from_millis(1));
+        assert_eq!(session.now(), session.start(), "a full run doesn't continue");
     }
 }

@@ -81,6 +81,11 @@ impl SavedWorlds {
             && self.last_until(now).is_none_or(|last| self.distance.is_reached(last, now, events))
     }
 
+    /// Whether a world can be due in this period.
+    pub fn may_save_until(&self, now: Time, until: Time) -> bool {
+        self.only_at.as_ref().is_none_or(|times| times.iter().any(|time| (now..=until).contains(time)))
+    }
+
     /// Saves a world. If there are too many, it doubles the spacing and drops about every other one.
     pub fn add(&mut self, at: Time, saved: Saved) {
         self.worlds.entry(at).or_insert_with(|| Arc::new(saved));

@@ -9,7 +9,7 @@ use replicarium_scenario::{RUN_LIMIT, Scenario};
 
 use crate::session::Session;
 use crate::session::observer::Observer;
-use crate::session::run_limit::EVENTS_LIMIT;
+use crate::session::run_limit::events_limit;
 use crate::session::stride::Stride;
 
 /// When the first initial file is written. The cluster has formed by then.
@@ -172,6 +172,6 @@ impl Entry {
     }
 
     fn has_room(&self) -> bool {
-        self.world.fresh_events().len() < EVENTS_LIMIT && self.world.out_of_room_at().is_none()
+        self.world.fresh_events().len() < events_limit() && self.world.out_of_room_at().is_none()
     }
 }
