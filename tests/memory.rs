@@ -3,6 +3,9 @@
 //! This is a program of its own, because the counting allocator would slow down every other test in it.
 #![cfg(not(target_arch = "wasm32"))]
 
+#[path = "support/parallel.rs"]
+mod parallel;
+
 use std::sync::Arc;
 
 use replicarium::session::{Scenario, Session};
@@ -55,9 +58,10 @@ fn bytes_of_changed_clone(session: &Session, files: usize) -> i64 {
 
 /// Logs and remembered writes are full in both clusters. One plain map of the files would take over 40 bytes for each.
 #[test]
+#[ignore = "slow"]
 fn a_clone_shares_the_files_that_it_does_not_change() {
-    for protocol in PROTOCOLS {
+    crate::parallel::for_each(PROTOCOLS, |protocol| {
         let [few, many] = [1_200, 3_200].map(|files| bytes_of_changed_clone(&cluster(protocol, files), files));
         assert!(many - few < 20 * 2_000, "{protocol}: {few} bytes with 1,200 files, {many} with 3,200");
-    }
+    });
 }

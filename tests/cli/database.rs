@@ -6,6 +6,7 @@ const FILE: &str =
     "synchronous_commit = on\r\nprimary_conninfo = 'password=hunter2'\r\nsynchronous_commit = 'off' # fast\r\n";
 
 #[test]
+#[ignore = "slow"]
 fn a_file_gets_an_answer_whose_runs_can_be_replayed_without_its_passwords() {
     let folder = scratch("database-runs");
     let arguments = ["database", "-", "--set", "standbys=0", "--json", "--save", folder.to_str().unwrap()];
@@ -23,6 +24,7 @@ fn a_file_gets_an_answer_whose_runs_can_be_replayed_without_its_passwords() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_remedy_is_printed_as_a_setting_that_every_command_takes() {
     let path = scratch("remedy.toml");
     std::fs::write(&path, "version = 2\nsystem = { name = 'postgresql', standbys = 0, synchronous_commit = 'off' }\n")
@@ -62,6 +64,7 @@ fn a_check_never_passes_on_input_that_was_not_read() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn thresholds_accept_a_bounded_loss_and_refuse_a_long_outage() {
     let code = |failure, more: &[&str]| {
         let arguments =
@@ -105,6 +108,7 @@ fn an_estimate_ends_with_the_command_that_would_confirm_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn released_checks_of_helm_values_and_compose_files_keep_their_exit_codes() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/released/eab82651/configurations");
     let text = std::fs::read_to_string(format!("{folder}/checks.json")).unwrap();

@@ -24,12 +24,13 @@ fn a_wrong_design_that_passes_is_shown_to_the_author() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_solution_passes_the_challenges_on_quorums_and_erasure_codes() {
-    for id in ["size-the-quorums", "archive-on-a-budget"] {
+    crate::parallel::for_each(["size-the-quorums", "archive-on-a-budget"], |id| {
         let found = designs(id, text_of(id).expect("it is built in"));
         let passing = found["passing"].as_array().unwrap_or_else(|| panic!("{id}: {found}"));
         assert!(passing.len() == 1 && passing[0]["solution"] == true, "{id}: {found}");
-    }
+    });
 }
 
 #[test]

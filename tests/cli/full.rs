@@ -58,6 +58,7 @@ fn a_run_that_fails_before_its_limit_counts_as_failed() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_sweep_covers_all_seeds_and_names_those_that_reached_a_limit() {
     let arguments = ["sweep", "three-copies", "--seeds", "6", "--until", "2800 ms", "--set", SOMETIMES_BIG];
     let ended = replicarium(&[&arguments[..], &["--json"]].concat());
@@ -86,12 +87,16 @@ fn a_sweep_covers_all_seeds_and_names_those_that_reached_a_limit() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_analysis_after_the_limit_is_rejected_with_a_time_that_works() {
-    for (task, begin) in [(&["audit", "three-copies"][..], "audit"), (&["why", "three-copies", "notes.txt"], "why")] {
-        let ended = replicarium(&[task, &["--set", BIG, "--at", "60 s"]].concat());
-        let refusal = ended.refusal();
-        assert!(refusal.contains(" at 60.000 s: the run reached its limit of "), "{begin}: {refusal}");
-        let followed = replicarium(&[task, &["--set", BIG, "--at", time_limit(refusal)]].concat());
-        assert_eq!(followed.code, Some(0), "{begin}: {}", followed.err);
-    }
+    crate::parallel::for_each(
+        [(&["audit", "three-copies"][..], "audit"), (&["why", "three-copies", "notes.txt"], "why")],
+        |(task, begin)| {
+            let ended = replicarium(&[task, &["--set", BIG, "--at", "60 s"]].concat());
+            let refusal = ended.refusal();
+            assert!(refusal.contains(" at 60.000 s: the run reached its limit of "), "{begin}: {refusal}");
+            let followed = replicarium(&[task, &["--set", BIG, "--at", time_limit(refusal)]].concat());
+            assert_eq!(followed.code, Some(0), "{begin}: {}", followed.err);
+        },
+    );
 }

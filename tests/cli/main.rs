@@ -29,6 +29,8 @@ mod names;
 #[cfg(unix)]
 mod outside;
 mod package;
+#[path = "../support/parallel.rs"]
+mod parallel;
 mod programs;
 mod released;
 mod run;

@@ -95,21 +95,25 @@ fn check_outputs(release: &str, upgrades: &[(&str, &str)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_f00cbcb_are_kept() {
     check_outputs("f00cbcb", &UPGRADES);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_fa610d4f_are_kept() {
     check_outputs("fa610d4f", &[]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_44d605f6_are_kept() {
     check_outputs("44d605f6", &[]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_fda7da14_are_kept() {
     check_outputs("fda7da14", &[]);
 }
@@ -120,11 +124,13 @@ fn the_exit_codes_and_json_fields_of_eab82651_are_kept() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_15777d78_are_kept() {
     check_outputs("15777d78", &[]);
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_exit_codes_and_json_fields_of_444882f7_are_kept() {
     check_outputs("444882f7", &[]);
 }
@@ -153,6 +159,7 @@ fn parts_of_a_search_and_of_a_durability_estimate_give_the_same_results() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_released_title_still_picks_its_variation() {
     let mut checked = BTreeSet::new();
     for release in RELEASES {

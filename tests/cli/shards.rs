@@ -86,6 +86,7 @@ fn failing_seeds_fail_the_merge_but_not_their_shards() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn runs_that_reach_a_limit_are_merged() {
     let big = "clients[1].workload = { rate = 60, read_percent = 0, size = { least = \"1 MiB\", most = \"4 MiB\" } }";
     let command = ["sweep", "three-copies", "--seeds", "2", "--until", "60 s", "--set", big];

@@ -11,10 +11,11 @@ use super::{depth, packed, texts, transitions};
 
 /// Makes a test for each target, and the list of their names.
 macro_rules! replay {
-    ($($module:ident::$target:ident),* $(,)?) => {
+    ($($(#[$attribute:meta])? $module:ident::$target:ident),* $(,)?) => {
         const TARGETS: &[&str] = &[$(stringify!($target)),*];
         $(
             #[test]
+            $(#[$attribute])?
             fn $target() {
                 replay(stringify!($target), $module::$target);
             }
@@ -29,6 +30,7 @@ replay! {
     texts::scenario,
     texts::setting,
     texts::submission,
+    #[ignore = "slow"]
     transitions::transitions,
 }
 

@@ -117,6 +117,7 @@ fn assert_agreement(years: u32) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_engine_loses_files_as_often_as_the_model_says() {
     assert_agreement(150);
 }

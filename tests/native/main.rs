@@ -18,6 +18,8 @@ mod ledger;
 #[cfg(feature = "report")]
 mod names;
 mod nines;
+#[path = "../support/parallel.rs"]
+mod parallel;
 mod policy;
 mod presets;
 mod protocols;

@@ -10,6 +10,8 @@ mod exercises;
 mod golden_bits;
 mod measure;
 mod model;
+#[path = "../support/parallel.rs"]
+mod parallel;
 mod scenarios;
 mod search;
 mod whole_cluster;

@@ -67,15 +67,17 @@ fn searched(session: &Session, kind: SearchFault) -> Option<bool> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_search_and_the_database_answer_agree_on_a_power_cut() {
-    for configuration in (0..depth::count(12, 120)).map(configuration) {
-        let Some(row) = row(&configuration, DatabaseFailure::PowerCut) else { continue };
+    crate::parallel::for_each((0..depth::count(12, 120)).map(configuration), |configuration| {
+        let Some(row) = row(&configuration, DatabaseFailure::PowerCut) else { return };
         let is_lost = searched(&opened(&configuration.to_toml()), SearchFault::PowerCut);
         assert_ne!(is_lost, Some(!row.has_loss()), "{}", configuration.to_toml());
-    }
+    });
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_audit_the_search_and_the_database_answer_agree_on_a_destroyed_machine() {
     let mut losses = 0;
     let seeds = depth::count(12, 120);

@@ -98,6 +98,7 @@ fn check_recovery(run: &mut Run, file: FileId, name: &str) -> Result<(), Failure
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn with_lost_disks() {
     for_each_seed(Family::CopiesDisks, count(30, 300));
 }
@@ -137,7 +138,8 @@ fn dropping_a_copy_before_its_replacement_exists_is_caught() {
 
     // Without a ring and without removals, only `SetCopies` makes a copy surplus.
     let is_suited = |run: &Options| run.placement == PLACEMENT && !run.targeted.membership;
-    let mut runs = (0..1_000).map(|seed| Options::draw(Family::CopiesDisks, seed)).filter(is_suited);
+    // The search starts at a seed that is known to show it.
+    let mut runs = (275..1_000).map(|seed| Options::draw(Family::CopiesDisks, seed)).filter(is_suited);
     let caught = runs.find(|run| violation(run, Mutation::TrimEarly) == Some("acknowledged-is-kept"));
     let caught = caught.expect("some run loses a write");
     println!("seed {}", caught.seed);

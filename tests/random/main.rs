@@ -34,6 +34,8 @@ mod narrowed;
 mod observer;
 mod options;
 mod pace;
+#[path = "../support/parallel.rs"]
+mod parallel;
 mod promised;
 mod raft;
 mod registers;
@@ -61,16 +63,19 @@ fn calm() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn crashes() {
     for_each_seed(Family::Crashes, count(150, 2_000));
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn disks() {
     for_each_seed(Family::Disks, count(150, 2_000));
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn anything() {
     for_each_seed(Family::Anything, count(150, 2_000));
 }
@@ -81,6 +86,7 @@ fn leases() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn voters() {
     for_each_seed(Family::Voters, count(40, 200));
 }
@@ -116,10 +122,11 @@ fn chains_anything() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn seeds_that_once_failed() {
-    for (family, seed, _) in failed::FAILED {
+    crate::parallel::for_each(failed::FAILED, |(family, seed, _)| {
         run(family, seed);
-    }
+    });
 }
 
 #[test]

@@ -329,7 +329,10 @@ impl Model {
             return Ok(());
         }
         let log = self.disks.entry((server, group)).or_default();
-        log.entries.split_off(&index);
+        // `split_off` would count the whole log each time.
+        while let Some(last) = log.entries.last_entry().filter(|last| *last.key() >= index) {
+            last.remove();
+        }
         let before = index.checked_sub(1).and_then(|before| log.entries.get(&before)).copied();
         let begins = index == 1 || log.begins_at == Some(index);
         let expected = self.predecessors.get(&place);

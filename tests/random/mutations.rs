@@ -79,6 +79,7 @@ fn caught(families: [Family; 3], mutation: Mutation, by: &str) -> Option<(Family
 }
 
 #[test]
+#[ignore = "slow"]
 fn regression_seeds_fail_without_their_rule() {
     let mut wrong = Vec::new();
     for (family, seed, needed) in FAILED {

@@ -52,7 +52,8 @@ pub struct Outcome {
 
 impl Runner {
     pub fn new(options: &Options) -> Result<Self, Failure> {
-        let session = Session::new(&Arc::new(options.scenario()), options.seed);
+        let mut session = Session::new(&Arc::new(options.scenario()), options.seed);
+        session.stop_saving_worlds();
         let model = Model::new(options);
         let mut stream = Streams::new(options.seed).stream(Purpose::Chaos, (u64::MAX - 20, options.family as u64));
         let next_check =

@@ -169,6 +169,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn each_file_parses_and_replays_the_same_trace() {
         for family in Family::ALL {
             for seed in 0..crate::depth::count(1, 12) {

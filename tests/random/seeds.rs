@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant, SystemTime};
 
@@ -19,7 +20,9 @@ const FAILURES_LIMIT: u64 = 20;
 /// Wasm runs only the first seeds of each family.
 const SEEDS_IN_WASM: u64 = 8;
 
-const IS_WASM: bool = cfg!(target_arch = "wasm32");
+fn is_wasm() -> bool {
+    cfg!(target_arch = "wasm32")
+}
 
 pub fn number_from_environment(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|value| value.parse().expect("the variable is a number"))
@@ -31,18 +34,20 @@ pub fn for_each_seed(family: impl Draw, default_count: u64) {
 }
 
 /// Runs each seed of a family. Unless only one seed or a tally is asked for, `inspect` sees the end of each run.
-pub fn inspect_each_seed(family: impl Draw, default_count: u64, mut inspect: impl FnMut(&Session)) {
+pub fn inspect_each_seed(family: impl Draw, default_count: u64, inspect: impl FnMut(&Session) + Send) {
     if let Some(seed) = number_from_environment("REPLICARIUM_SEED") {
         return run(family, seed);
     }
-    let default_count = if IS_WASM { SEEDS_IN_WASM } else { default_count };
+    let default_count = if is_wasm() { SEEDS_IN_WASM } else { default_count };
     let count = number_from_environment("REPLICARIUM_SEEDS").unwrap_or(default_count);
     if number_from_environment("REPLICARIUM_TALLY").is_some() {
         return tally(family, count);
     }
-    for seed in 0..count {
-        inspect(&passed(&family.draw(seed)));
-    }
+    let inspect = Mutex::new(inspect);
+    crate::parallel::for_each(0..count, |seed| {
+        let session = passed(&family.draw(seed));
+        inspect.lock().expect("no inspection has failed")(&session);
+    });
 }
 
 /// A seed that changes every second and repeats after six weeks. It has 32 bits, so that a scenario file can hold it.
@@ -79,7 +84,7 @@ pub fn passed(trial: &impl Trial) -> Session {
     let Some(failure) = outcome.failure else { return outcome.session.expect("a run that passes has begun") };
     // Shrinking needs a clock and a file.
     assert!(
-        !IS_WASM,
+        !is_wasm(),
         "{}: {}\nseed {seed} failed; shrink it and save it as a scenario with\n{}",
         failure.invariant,
         failure.detail,

@@ -10,7 +10,7 @@ use super::run::{Outcome, generate, replay};
 use super::scenario_file;
 
 /// A family of runs, one for each seed.
-pub trait Draw: Copy {
+pub trait Draw: Copy + Sync {
     fn draw(self, seed: u64) -> impl Trial;
 }
 

@@ -42,9 +42,12 @@ mod vocabulary_tests;
 mod window_events;
 mod workshop;
 
-#[cfg(test)]
 #[path = "../../../tests/support/depth.rs"]
+#[cfg(test)]
 mod depth;
+#[path = "../../../tests/support/parallel.rs"]
+#[cfg(test)]
+mod parallel;
 
 use browser::{crash, dom, saved_runs, tab, theme};
 use replicarium_stage::{geometry, handover};

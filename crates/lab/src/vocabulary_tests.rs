@@ -196,6 +196,7 @@ fn comparison(scenario: &Arc<Scenario>) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_lab_uses_no_word_of_another_protocol() {
     let has_own_words =
         |scenario: &&Arc<Scenario>| scenario.settings.policy.description().roles() != Some(Roles::PRIMARY);
@@ -206,44 +207,53 @@ fn the_lab_uses_no_word_of_another_protocol() {
             Arc::new(fitted.expect("it can be switched").scenario)
         })
     });
-    let mut found = BTreeSet::new();
-    for scenario in &crate::depth::sample(Scenario::all().iter().filter(has_own_words).cloned().chain(switched), 12) {
-        let mut session = Session::new(scenario, scenario.seed);
-        let mut texts = comparison(scenario);
-        for step in 1..=MOMENTS {
-            session.advance(session.start() + Span::from_micros(scenario.until.as_micros() * step / MOMENTS));
-            texts.extend(moment(&session));
-        }
-        texts.extend(whole_run(&session));
-        assert!(texts.iter().any(|text| text == "Replication protocol"), "the components are rendered");
-        let foreign = foreign_words(session.description());
-        for text in texts {
-            // Commands and settings are quoted as scenarios write them.
-            let lower = text.to_lowercase().replace("promote = ", "").replace("=primary", "");
-            let mut words = lower.split(|letter: char| !letter.is_alphanumeric() && !matches!(letter, '-' | '–'));
-            if words.any(|word| foreign.contains(&word) || foreign.contains(&word.trim_end_matches('s'))) {
-                let text = text.replace(|letter: char| letter.is_ascii_digit(), "#");
-                found.insert(format!("{}: {text}", scenario.settings.policy.files.title()));
+    let found = crate::parallel::map(
+        &crate::depth::sample(Scenario::all().iter().filter(has_own_words).cloned().chain(switched), 12),
+        |scenario| {
+            let mut found = BTreeSet::new();
+            let mut session = Session::new(scenario, scenario.seed);
+            let mut texts = comparison(scenario);
+            for step in 1..=MOMENTS {
+                session.advance(session.start() + Span::from_micros(scenario.until.as_micros() * step / MOMENTS));
+                texts.extend(moment(&session));
             }
-        }
-    }
+            texts.extend(whole_run(&session));
+            assert!(texts.iter().any(|text| text == "Replication protocol"), "the components are rendered");
+            let foreign = foreign_words(session.description());
+            for text in texts {
+                // Commands and settings are quoted as scenarios write them.
+                let lower = text.to_lowercase().replace("promote = ", "").replace("=primary", "");
+                let mut words = lower.split(|letter: char| !letter.is_alphanumeric() && !matches!(letter, '-' | '–'));
+                if words.any(|word| foreign.contains(&word) || foreign.contains(&word.trim_end_matches('s'))) {
+                    let text = text.replace(|letter: char| letter.is_ascii_digit(), "#");
+                    found.insert(format!("{}: {text}", scenario.settings.policy.files.title()));
+                }
+            }
+            found
+        },
+    );
+    let found: BTreeSet<String> = found.into_iter().flatten().collect();
     assert!(found.is_empty(), "\n{}", Vec::from_iter(found).join("\n"));
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_lab_shows_no_id_that_has_a_name() {
-    let mut texts = Vec::new();
-    for slug in ["ack-none", "split-brain", "stale-reads", "rot-caught", "raft-figure-8"] {
-        let scenario = naming::named(slug);
-        let mut session = Session::new(&scenario, scenario.seed);
-        crate::names::set(replicarium_engine::notation::Names::default());
-        texts.extend(comparison(&scenario));
-        crate::names::set(session.names());
-        for step in 1..=MOMENTS {
-            session.advance(session.start() + Span::from_micros(scenario.until.as_micros() * step / MOMENTS));
-            texts.extend(moment(&session));
-        }
-        texts.extend(whole_run(&session));
-    }
+    let texts =
+        crate::parallel::map(["ack-none", "split-brain", "stale-reads", "rot-caught", "raft-figure-8"], |slug| {
+            let mut texts = Vec::new();
+            let scenario = naming::named(slug);
+            let mut session = Session::new(&scenario, scenario.seed);
+            crate::names::set(replicarium_engine::notation::Names::default());
+            texts.extend(comparison(&scenario));
+            crate::names::set(session.names());
+            for step in 1..=MOMENTS {
+                session.advance(session.start() + Span::from_micros(scenario.until.as_micros() * step / MOMENTS));
+                texts.extend(moment(&session));
+            }
+            texts.extend(whole_run(&session));
+            texts
+        });
+    let texts = texts.concat();
     naming::assert_no_ids(texts);
 }

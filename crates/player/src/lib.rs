@@ -15,6 +15,9 @@ mod history;
 pub mod moments;
 mod options;
 mod pace;
+#[path = "../../../tests/support/parallel.rs"]
+#[cfg(test)]
+mod parallel;
 mod parts;
 #[cfg(feature = "program")]
 pub mod program;

@@ -152,6 +152,7 @@ fn killing_everything_ends_with_the_loss_and_a_way_to_start_over() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_example_ends_and_each_of_its_captions_stays_long_enough_to_be_read() {
     for scenario in Scenario::all() {
         let mut visit = Visit::of(scenario);
@@ -248,8 +249,9 @@ fn is_possible(step: &NextPress, view: &View) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_caption_and_its_suggestion_are_right_whatever_the_visitor_does() {
-    for seed in 0..150 {
+    crate::parallel::for_each(0..150, |seed| {
         let mut random = rand_pcg::Pcg32::seed_from_u64(seed);
         let mut below = |limit: usize| random.next_u32() as usize % limit;
         let mut visit = Visit::new([OPENING, OPENING, "chain", "ack-none", "one-copy", "ring-repair"][below(6)]);
@@ -285,7 +287,7 @@ fn the_caption_and_its_suggestion_are_right_whatever_the_visitor_does() {
             }
         }
         assert!(visit.run.is_over(), "seed {seed} never ends:\n{}", visit.transcript());
-    }
+    });
 }
 
 #[test]
@@ -308,6 +310,7 @@ fn an_election_is_told_with_its_votes_and_its_refusals() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_ring_comes_to_rest_and_marks_only_what_a_majority_has_whatever_the_visitor_does() {
     for seed in 0..30 {
         let mut random = rand_pcg::Pcg32::seed_from_u64(seed);

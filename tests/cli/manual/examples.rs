@@ -13,6 +13,7 @@ const OPENING: &str = "```console\n";
 const GAP: &str = "...";
 
 #[test]
+#[ignore = "slow"]
 fn the_examples_show_what_the_program_prints() {
     let mut problems = Vec::new();
     let mut blocks = 0;

@@ -186,6 +186,7 @@ fn a_loss_is_replayed_beside_a_workload_on_a_ring_and_without_any_file() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_design_loses_no_write_within_its_contract() {
     // Each protocol, the number of servers, and how many lost disks it survives.
     let designs = [

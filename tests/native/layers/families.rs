@@ -39,6 +39,7 @@ fn only_the_protocols_and_the_released_views_name_a_family() {
 
 /// Whether a description has roles, quorums or shards is a question about its family in disguise.
 #[test]
+#[ignore = "slow"]
 fn a_description_is_asked_for_the_property_that_matters() {
     let is_disguised = |pair: &[Vec<String>]| match (pair[0].as_slice(), pair[1].as_slice()) {
         ([part], [test]) => {

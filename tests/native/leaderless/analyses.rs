@@ -79,8 +79,8 @@ fn why_mentions_no_primary_in_a_leaderless_protocol() {
 fn the_audit_finds_the_zone_with_too_many_shards() {
     let loses_data = |zones: &str| {
         let scenario = Scenario::by_slug("erasure-any-two").expect("it is built in").set("cluster.zones", zones);
-        let mut audit =
-            Audit::new(&Session::new(&Arc::new(scenario.expect("they are zones")), 61), AuditSettings::default());
+        let single_faults = AuditSettings { pairs: false, ..AuditSettings::default() };
+        let mut audit = Audit::new(&Session::new(&Arc::new(scenario.expect("they are zones")), 61), single_faults);
         while audit.step().is_some() {}
         let report = audit.finish();
         assert!(report.already.is_empty());

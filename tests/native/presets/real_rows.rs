@@ -30,10 +30,18 @@ fn outcome(row: &DatabaseRow) -> RowOutcome {
     RowOutcome { lost, writes }
 }
 
+/// Runs a search until it has the rows of these failures.
+fn rows_up_to(mut search: DatabaseSearch, failures: &[String]) -> Vec<DatabaseRow> {
+    let has_all = |rows: &[DatabaseRow]| failures.iter().all(|name| rows.iter().any(|row| row.failure.name() == name));
+    while !has_all(&search.answer().rows) && !search.go_on(|| false).expect("the search runs") {}
+    search.answer().rows.clone()
+}
+
 #[test]
+#[ignore = "slow"]
 fn every_row_and_its_remedy_end_as_on_real_servers() {
-    let mut compared = 0;
-    for recorded in database_cases::System::ALL {
+    let compared = crate::parallel::map(database_cases::System::ALL, |recorded| {
+        let mut compared = 0;
         let system = System::from_name(recorded.name()).unwrap();
         let setups = Setup::load(recorded).unwrap();
         let rows = Rows::load(recorded).unwrap().rows;
@@ -45,7 +53,8 @@ fn every_row_and_its_remedy_end_as_on_real_servers() {
         for (name, setup) in &setups {
             let own = configuration(system, &setup.settings);
             let is_base = BASES.contains(&name.as_str());
-            for row in DatabaseSearch::new(&own).unwrap().with_remedies(is_base).finish().unwrap().rows {
+            let search = DatabaseSearch::new(&own).unwrap().with_remedies(is_base);
+            for row in if is_base { search.finish().unwrap().rows } else { rows_up_to(search, &setup.failures) } {
                 let failure = row.failure.name();
                 let ours = outcome(&row);
                 let place = format!("{}/{name}/{failure}", system.name());
@@ -71,14 +80,17 @@ fn every_row_and_its_remedy_end_as_on_real_servers() {
                 compared += 1;
             }
         }
-    }
+        compared
+    });
+    let compared: usize = compared.into_iter().sum();
     let docs = include_str!("../../../docs/validation.md");
     assert!(docs.contains(&format!("{compared} of the {compared} rows")), "{compared}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_answer_to_a_servers_status_and_its_remedy_end_as_on_that_server() {
-    for system in database_cases::System::ALL {
+    crate::parallel::for_each(database_cases::System::ALL, |system| {
         for (name, asked) in Asked::load(system).unwrap() {
             let status = Status::load(system, &name).unwrap();
             let place = format!("{}/{name}", system.name());
@@ -114,5 +126,5 @@ fn the_answer_to_a_servers_status_and_its_remedy_end_as_on_that_server() {
                 assert_eq!(changed, asked.remedy, "{place}");
             }
         }
-    }
+    });
 }

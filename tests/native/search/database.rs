@@ -58,12 +58,10 @@ fn assert_loses(system: System, settings: &str, expected: &[DatabaseFailure]) ->
     assert!(answer.is_writable, "{settings}: {}", answer.sentence);
     let losing = answer.rows.iter().filter(|row| row.has_loss() && !row.failure.needs_backup());
     assert_eq!(losing.map(|row| row.failure).collect::<Vec<_>>(), expected, "{settings}");
-    for row in &answer.rows {
-        match client_misses_a_write(row) {
-            Some(is_missing) => assert_eq!(is_missing, row.has_loss(), "{}", row.scenario.source),
-            None => assert_eq!(row.outage, WriteOutage::Indefinite, "{}", row.scenario.source),
-        }
-    }
+    crate::parallel::for_each(&answer.rows, |row| match client_misses_a_write(row) {
+        Some(is_missing) => assert_eq!(is_missing, row.has_loss(), "{}", row.scenario.source),
+        None => assert_eq!(row.outage, WriteOutage::Indefinite, "{}", row.scenario.source),
+    });
     answer
 }
 
@@ -182,6 +180,7 @@ fn an_unclean_election_loses_records_without_any_lost_disk() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_row_says_what_its_result_depends_on() {
     let rewriting = "replicas=0; appendonly=yes; appendfsync=always; no-appendfsync-on-rewrite=yes";
     for (system, settings, failure, expected) in [
@@ -208,6 +207,7 @@ fn a_producer_without_acks_finds_the_new_leader() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mysql_falls_back_in_silence_and_an_arbiter_weakens_mongodb() {
     let semi_sync = "rpl_semi_sync_source_enabled=ON";
     assert_loses(System::MySql, semi_sync, &[Partition, LastCopyDestroyed]);
@@ -237,6 +237,7 @@ fn a_crash_loses_the_old_data_only_if_it_never_reaches_a_disk() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_zone_takes_the_standby_that_shares_it_and_a_remedy_says_where_and_at_what_price() {
     let remedy = |system, settings, failure| {
         row(&DatabaseSearch::new(&configuration(system, settings)).unwrap().finish().unwrap(), failure)

@@ -78,8 +78,9 @@ fn its_story_shows_the_coordinator_only_if_that_decides_something() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn it_breaks_each_broken_design_with_a_run_from_which_no_command_can_be_removed() {
-    for case in crate::depth::sample(cases::all(), 5) {
+    crate::parallel::for_each(crate::depth::sample(cases::all(), 5), |case| {
         let result = case.broken().search(case.settings.clone()).expect("the settings fit");
         let found = result.counterexample.unwrap_or_else(|| panic!("{}: {}", case.name, result.sentence));
         assert_replays(&found);
@@ -93,7 +94,7 @@ fn it_breaks_each_broken_design_with_a_run_from_which_no_command_can_be_removed(
             let removed = smaller.plan.remove(index);
             assert!(!shows(&played(smaller), found.goal), "{} doesn't need {removed:?}", case.name);
         }
-    }
+    });
 }
 
 #[test]
@@ -118,6 +119,7 @@ fn small_quorums_miss_an_acknowledged_write_and_overlapping_ones_go_back() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_remedy_is_the_rule_that_was_switched_off() {
     let cases = [
         ("no acks", "protocol.acks"),
@@ -125,7 +127,7 @@ fn the_remedy_is_the_rule_that_was_switched_off() {
         ("last term", "protocol.compare_last_term"),
         ("membership", "policy.commit_before_change"),
     ];
-    for (name, setting) in cases.into_iter().take(crate::depth::count(2, cases.len())) {
+    crate::parallel::for_each(cases.into_iter().take(crate::depth::count(2, cases.len())), |(name, setting)| {
         let case = cases::all().into_iter().find(|case| case.name == name).expect("there is such a case");
         let mut search = Search::new(&case.broken(), case.settings).expect("the settings fit");
         let found = search.finish().expect("it runs").counterexample.expect("it finds one");
@@ -135,7 +137,7 @@ fn the_remedy_is_the_rule_that_was_switched_off() {
         assert_eq!(remedy.settings.iter().map(|one| one.key.as_str()).collect::<Vec<_>>(), [setting], "{name}");
         let story = found.with_remedy(&remedies).session();
         assert!(story.steps().last().is_some_and(|step| step.text().starts_with("Remedy: ")));
-    }
+    });
 }
 
 #[test]

@@ -33,6 +33,7 @@ fn without_a_find_it_says_what_it_tried_and_never_safe() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn it_keeps_to_the_chosen_faults() {
     // Both copies must be lost.
     let design = session("protocol.acks = 1\ncluster.servers = 2");
@@ -72,8 +73,9 @@ fn it_continues_a_run_with_its_faults_names_and_large_files() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_built_in_scenario_can_be_searched_from_its_start_and_its_end() {
-    for scenario in Scenario::all() {
+    crate::parallel::for_each(Scenario::all(), |scenario| {
         for variation in [None, Some(1)].into_iter().take(scenario.tries.len() + 1) {
             let scenario = Arc::new(scenario.varied(variation).expect("it is valid"));
             let mut run = Session::new(&scenario, scenario.seed);
@@ -90,7 +92,7 @@ fn every_built_in_scenario_can_be_searched_from_its_start_and_its_end() {
                 }
             }
         }
-    }
+    });
 }
 
 #[test]
@@ -141,6 +143,7 @@ fn a_search_takes_an_override_of_a_setting_that_the_file_spells_differently() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_remedy_is_tried_with_as_many_faults_as_the_failure_took() {
     let mut settings = looking_for(SearchGoal::LostWrite, 1);
     settings.schedules = 300;

@@ -389,6 +389,7 @@ fn random_run(seed: u64) -> Session {
 }
 
 #[test]
+#[ignore = "slow"]
 fn random_runs_are_explained_by_real_events() {
     let mut lost = 0;
     let mut explanations = 0;

@@ -79,14 +79,17 @@ fn three_of_four_criteria_score_more_than_two() {
 
 #[test]
 fn a_design_that_makes_any_progress_gets_the_points_of_every_criterion_that_it_meets() {
-    for exercise in crate::depth::sample(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), 3) {
-        for trial in &exercise.wrong {
-            let met = || exercise.criteria.iter().filter(|one| !trial.misses.contains(&one.id));
-            let expected = if met().all(|one| one.already) { 0 } else { met().map(|one| one.points).sum() };
-            let grade = grade(&exercise, &Submission::of(&exercise, Some(trial))).expect("it is graded");
-            assert_eq!(grade.score, expected, "{}: {}", exercise.id, trial.title);
-        }
-    }
+    crate::parallel::for_each(
+        crate::depth::sample(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), 3),
+        |exercise| {
+            for trial in &exercise.wrong {
+                let met = || exercise.criteria.iter().filter(|one| !trial.misses.contains(&one.id));
+                let expected = if met().all(|one| one.already) { 0 } else { met().map(|one| one.points).sum() };
+                let grade = grade(&exercise, &Submission::of(&exercise, Some(trial))).expect("it is graded");
+                assert_eq!(grade.score, expected, "{}: {}", exercise.id, trial.title);
+            }
+        },
+    );
 }
 
 #[test]

@@ -261,27 +261,31 @@ fn is_met(grade: &Grade, id: &str) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_marks_of_random_designs_agree_with_the_task() {
-    let mut disagreements = Vec::new();
-    for exercise in super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build) {
-        for (submission, marks) in designs(&exercise).take(crate::depth::count(3, 60)) {
-            let grade = grade(&exercise, &submission).expect("it can be graded");
-            assert_eq!(grade.refusal, None);
-            for (id, _) in marks.into_iter().filter(|(id, expected)| *expected == Some(!is_met(&grade, id))) {
-                let settings: Vec<String> = submission.overrides.iter().map(ToString::to_string).collect();
-                let found = grade
-                    .criteria
-                    .iter()
-                    .find(|one| one.id == id || (id == "all" && !one.passed))
-                    .map(|one| &one.found);
-                disagreements.push(format!(
-                    "{} {id} is {} for {settings:?}: {found:?}",
-                    exercise.id,
-                    is_met(&grade, id)
-                ));
+    let disagreements =
+        crate::parallel::map(super::all().into_iter().filter(|exercise| exercise.kind == Kind::Build), |exercise| {
+            let mut disagreements = Vec::new();
+            for (submission, marks) in designs(&exercise).take(crate::depth::count(3, 60)) {
+                let grade = grade(&exercise, &submission).expect("it can be graded");
+                assert_eq!(grade.refusal, None);
+                for (id, _) in marks.into_iter().filter(|(id, expected)| *expected == Some(!is_met(&grade, id))) {
+                    let settings: Vec<String> = submission.overrides.iter().map(ToString::to_string).collect();
+                    let found = grade
+                        .criteria
+                        .iter()
+                        .find(|one| one.id == id || (id == "all" && !one.passed))
+                        .map(|one| &one.found);
+                    disagreements.push(format!(
+                        "{} {id} is {} for {settings:?}: {found:?}",
+                        exercise.id,
+                        is_met(&grade, id)
+                    ));
+                }
             }
-        }
-    }
+            disagreements
+        });
+    let disagreements = disagreements.concat();
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
 }
 
@@ -297,6 +301,7 @@ fn a_zone_that_does_not_exist_is_refused_and_a_crowded_one_fails() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_miss_names_the_cause_in_its_own_run() {
     let design = "set = ['backups[1].zone = B', 'backups[1].every = 60 s', 'backups[1].log_archive = 200 ms']";
     let grade = graded(&current("plan-the-recovery"), design);

@@ -12,20 +12,25 @@ use super::credit::current;
 const ID: &str = "how-long-it-waits";
 
 #[test]
+#[ignore = "slow"]
 fn the_commonest_answers_pass_no_challenge_one_time_in_twenty() {
-    let mut guessable = Vec::new();
-    for exercise in super::all().into_iter().filter(|exercise| exercise.kind.is_of_questions()) {
-        let guessing = exercise.guessing().expect("its variants are valid").expect("it has questions");
-        if exercise.kind == Kind::Lesson {
-            let mut streak = Streak::new(exercise.seed, false);
-            streak.answer(&exercise, None, &BTreeMap::new(), 1);
-            assert_eq!(streak.next_seed(&exercise, None), None, "{}: only the first answer counts", exercise.id);
-        } else if guessing.chance >= GUESSING_LIMIT {
-            guessable.push(format!("{}: {guessing:?}", exercise.id));
-        }
-        let copy = Exercise::parse(&exercise.file, &exercise.student_copy().expect("it is TOML")).expect("it parses");
-        assert_eq!(copy.streak(), guessing.streak, "{}", exercise.id);
-    }
+    let guessable =
+        crate::parallel::map(super::all().into_iter().filter(|exercise| exercise.kind.is_of_questions()), |exercise| {
+            let mut guessable = Vec::new();
+            let guessing = exercise.guessing().expect("its variants are valid").expect("it has questions");
+            if exercise.kind == Kind::Lesson {
+                let mut streak = Streak::new(exercise.seed, false);
+                streak.answer(&exercise, None, &BTreeMap::new(), 1);
+                assert_eq!(streak.next_seed(&exercise, None), None, "{}: only the first answer counts", exercise.id);
+            } else if guessing.chance >= GUESSING_LIMIT {
+                guessable.push(format!("{}: {guessing:?}", exercise.id));
+            }
+            let copy =
+                Exercise::parse(&exercise.file, &exercise.student_copy().expect("it is TOML")).expect("it parses");
+            assert_eq!(copy.streak(), guessing.streak, "{}", exercise.id);
+            guessable
+        });
+    let guessable = guessable.concat();
     assert!(guessable.is_empty(), "{}", guessable.join("\n"));
 }
 

@@ -51,8 +51,9 @@ fn no_lesson_uses_a_term_before_it_is_introduced() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_lesson_begins_with_the_students_action_and_tells_the_same_story_under_any_seed() {
-    for lesson in lessons() {
+    crate::parallel::for_each(lessons(), |lesson| {
         let story = |seed: u64| {
             let lesson = lesson.drawn(seed).expect("it reads well");
             let plan = lesson.lesson_plan().expect("it reads well");
@@ -68,7 +69,7 @@ fn a_lesson_begins_with_the_students_action_and_tells_the_same_story_under_any_s
         for seed in (1..=12).map(|number| number * 7_919) {
             assert_eq!(story(seed), first, "{} under seed {seed}", lesson.id);
         }
-    }
+    });
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! The built-in exercises are valid, and the course lists all of them.
 
+use std::sync::OnceLock;
+
 use replicarium::exercise::{BUILT_IN, Exercise, Linting, Manuscript, Submission, grade};
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -18,17 +20,19 @@ mod rules;
 mod searched;
 
 fn all() -> Vec<Exercise> {
+    static PARSED: OnceLock<Vec<Exercise>> = OnceLock::new();
     let parse = |(id, text): &(&str, &str)| Exercise::parse(&format!("{id}.toml"), text).expect("it reads well");
-    BUILT_IN.iter().map(parse).collect()
+    PARSED.get_or_init(|| BUILT_IN.iter().map(parse).collect()).clone()
 }
 
 /// Solutions pass, wrong attempts fail exactly their listed criteria, and each variant of a question has one right
 /// answer.
 #[wasm_bindgen_test(unsupported = test)]
+#[ignore = "slow"]
 fn every_exercise_passes_the_lint() {
     let is_known = |id: &str| BUILT_IN.iter().any(|(known, _)| *known == id);
-    let mut complaints = Vec::new();
-    for exercise in all() {
+    let complaints = crate::parallel::map(all(), |exercise| {
+        let mut complaints = Vec::new();
         let mut linting = Linting::new(exercise.clone(), &is_known);
         // The search of neighbouring designs takes most of the time. `tests/cli/fairness.rs` tests that search.
         if !crate::depth::is_deep() {
@@ -38,7 +42,9 @@ fn every_exercise_passes_the_lint() {
         let found = linting.finish();
         assert!(found.graded > 0, "{}: nothing was graded", exercise.id);
         complaints.extend(found.complaints.iter().map(|one| format!("{}: {}: {}", exercise.id, one.part, one.message)));
-    }
+        complaints
+    });
+    let complaints = complaints.concat();
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
 }
 

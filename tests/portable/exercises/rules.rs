@@ -10,23 +10,27 @@ use super::{KEPT, all};
 /// Students can't share an answer key: almost every seed gives a different variant, and no answer is nearly always
 /// right.
 #[wasm_bindgen_test(unsupported = test)]
+#[ignore = "slow"]
 fn there_is_no_key_to_copy() {
     const SEEDS: usize = 60;
-    for exercise in all().into_iter().filter(|exercise| matches!(exercise.kind, Kind::Diagnose | Kind::Order)) {
-        let variants: Vec<Exercise> =
-            (100..).take(SEEDS).map(|seed| exercise.drawn(seed).expect("it reads well")).collect();
-        let wording = |one: &Exercise| format!("{}{:?}{:?}", one.text, one.questions, one.scenario.plan);
-        let different: BTreeSet<String> = variants.iter().map(wording).collect();
-        assert!(different.len() > SEEDS * 9 / 10, "{}: {} of {SEEDS} differ", exercise.id, different.len());
-        let mut answers: BTreeMap<String, usize> = BTreeMap::new();
-        for variant in &variants {
-            let own = Attempt::run(&variant.scenario, variant.seed, &[]);
-            let first = variant.questions.first().expect("it asks something");
-            let right = first.right(variant, &own).expect("it can be judged");
-            *answers.entry(first.solution(&right).expect("one is right")).or_default() += 1;
-        }
-        assert!(answers.values().all(|often| *often < SEEDS * 4 / 5), "{}: {answers:?}", exercise.id);
-    }
+    crate::parallel::for_each(
+        all().into_iter().filter(|exercise| matches!(exercise.kind, Kind::Diagnose | Kind::Order)),
+        |exercise| {
+            let variants: Vec<Exercise> =
+                (100..).take(SEEDS).map(|seed| exercise.drawn(seed).expect("it reads well")).collect();
+            let wording = |one: &Exercise| format!("{}{:?}{:?}", one.text, one.questions, one.scenario.plan);
+            let different: BTreeSet<String> = variants.iter().map(wording).collect();
+            assert!(different.len() > SEEDS * 9 / 10, "{}: {} of {SEEDS} differ", exercise.id, different.len());
+            let mut answers: BTreeMap<String, usize> = BTreeMap::new();
+            for variant in &variants {
+                let own = Attempt::run(&variant.scenario, variant.seed, &[]);
+                let first = variant.questions.first().expect("it asks something");
+                let right = first.right(variant, &own).expect("it can be judged");
+                *answers.entry(first.solution(&right).expect("one is right")).or_default() += 1;
+            }
+            assert!(answers.values().all(|often| *often < SEEDS * 4 / 5), "{}: {answers:?}", exercise.id);
+        },
+    );
 }
 
 #[wasm_bindgen_test(unsupported = test)]

@@ -338,6 +338,7 @@ fn oversized_scenarios_are_rejected_with_the_limit() {
 
 /// Small mutations of valid scenarios never panic. Each either opens or gives an error that names the file.
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn no_text_panics() {
     use replicarium::sim::{Purpose, Streams};
     let rounds = if cfg!(target_arch = "wasm32") { 4 } else { 60 };

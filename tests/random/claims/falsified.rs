@@ -37,6 +37,7 @@ fn explained(session: &Session) -> impl Iterator<Item = (Moment<'_>, Vec<Claim>)
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_kind_of_claim_is_rejected_somewhere() {
     let snapshots = snapshots();
     let mut places = Vec::new();

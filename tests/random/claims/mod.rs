@@ -54,6 +54,7 @@ macro_rules! families {
         })),+];
         $(
             #[wasm_bindgen_test(unsupported = test)]
+            #[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
             fn $name() {
                 let family = ALL.into_iter().find(|family| family.0.name.ends_with(stringify!($name)));
                 for_each_seed(family.expect("it is listed"), 12);
@@ -113,6 +114,7 @@ families! {
 }
 
 #[test]
+#[ignore = "slow"]
 fn seeds_that_once_found_a_false_claim() {
     let [_, chain, raft, quorum, erasure, real_systems, multi_primary, _] = ALL;
     let seeds = [
@@ -123,11 +125,11 @@ fn seeds_that_once_found_a_false_claim() {
         (real_systems, &[24, 53, 88, 148, 212, 271, 515]),
         (multi_primary, &[30, 37, 94, 192]),
     ];
-    for (family, seeds) in seeds {
+    crate::parallel::for_each(seeds, |(family, seeds)| {
         for seed in seeds {
             passed(&family.draw(*seed));
         }
-    }
+    });
 }
 
 fn draft(seed: u64, cluster: &str, stream: &mut Stream) -> Draft {

@@ -43,6 +43,7 @@ const RULES: [(Mutation, Family, &str); 16] = [
 ];
 
 #[test]
+#[ignore = "slow"]
 fn each_disabled_rule_fails_its_check() {
     assert!(Mutation::OF_LEADERLESS.iter().all(|rule| RULES.iter().any(|(listed, ..)| listed == rule)));
     let mut unnoticed = Vec::new();

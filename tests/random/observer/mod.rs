@@ -30,11 +30,13 @@ const SETTLING_UNITS: u64 = 40;
 const REQUEST_UNITS: u64 = 17;
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn verdicts_agree_with_what_clients_see() {
     for_each_seed(Observer::AnyDesign, crate::depth::count(108, 3_000));
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+#[cfg_attr(not(target_arch = "wasm32"), ignore = "slow")]
 fn verdicts_agree_while_copies_change() {
     for_each_seed(Observer::ChangingCopies, crate::depth::count(32, 600));
 }

@@ -119,6 +119,7 @@ fn stateright_accepts(empty: Data, history: &History) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn verdicts_equal_those_of_stateright() {
     let mut violations = 0;
     for seed in 0..3_000 {

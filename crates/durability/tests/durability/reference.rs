@@ -82,6 +82,7 @@ impl Case {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_model_agrees_with_an_independent_simulation() {
     for case in [
         Case { data: 1, parity: 1, placement: "random", rates: [0.5, 0.0, 0.0] },

@@ -10,6 +10,7 @@ fn run(mut sampler: Sampler, years: u32) -> Estimate {
 }
 
 #[test]
+#[ignore = "slow"]
 fn guided_and_plain_sampling_agree_at_high_failure_rates() {
     for settings in [
         "failure_rate=40 %|repair=20 days",

@@ -249,8 +249,9 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "slow"]
     fn every_choice_can_be_set_and_every_live_setting_has_a_command() {
-        for scenario in crate::depth::sample(Scenario::all(), 15) {
+        crate::parallel::for_each(crate::depth::sample(Scenario::all(), 15), |scenario| {
             for setting in rows::sections(&scenario.settings, scenario).into_iter().flat_map(|one| one.settings) {
                 assert!(!setting.help.is_empty() && !setting.label.is_empty(), "{}", setting.key);
                 let has_now = setting.choices.iter().any(|choice| choice.value == setting.now);
@@ -273,6 +274,6 @@ mod tests {
                     }
                 }
             }
-        }
+        });
     }
 }

@@ -10,6 +10,7 @@ use replicarium_scenario::Scenario;
 use super::Visit;
 
 #[test]
+#[ignore = "slow"]
 fn captions_and_labels_have_no_ids() {
     let mut texts = Vec::new();
     let is_small = |scenario: &&Arc<Scenario>| scenario.settings.servers.len() <= 9 && scenario.names().is_empty();

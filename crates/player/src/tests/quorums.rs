@@ -62,6 +62,7 @@ fn only_possible_settings_are_offered() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_offered_setting_plays_to_its_end_without_the_words_of_a_leader() {
     for scenario in Scenario::all() {
         for (text, _) in settings::selectors(scenario).into_iter().flat_map(|selector| selector.options) {

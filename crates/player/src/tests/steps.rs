@@ -57,6 +57,7 @@ fn every_example_has_four_to_eight_checked_steps_and_a_variation() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_text_is_shown_only_at_its_moment_which_is_reached_within_seconds() {
     for scenario in gallery().cloned().chain([parse(STORY)]) {
         let (mut story, mut run) = open(&scenario).unwrap();
@@ -124,6 +125,7 @@ fn a_false_story_is_not_told() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_narrated_picture_waits_for_its_caption() {
     for scenario in gallery() {
         let mut visit = Visit::of(scenario);

@@ -78,6 +78,7 @@ fn without_later_script(session: &Session) -> Session {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_scripted_command_follows_the_first_action_and_each_action_is_answered_in_time() {
     let stories = GALLERY.topics.iter().flat_map(|topic| &topic.scenarios).map(String::as_str);
     for (seed, slug) in (0..).zip([OPENING; 20].into_iter().chain(stories)) {

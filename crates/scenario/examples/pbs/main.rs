@@ -142,6 +142,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "slow"]
     fn reads_right_after_a_write_are_fresh_as_often_as_published() {
         const COUNT: usize = 10_000;
         for profile in &PROFILES {

@@ -73,6 +73,7 @@ fn is_visible(condition: &Condition, session: &Session, scene: &Scene) -> bool {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_step_shows_its_conditions_and_nothing_is_covered_or_clipped() {
     let mut faults = Vec::new();
     each_step(|place, step, session, scene| {

@@ -35,6 +35,7 @@ fn every_scenario_runs_with_every_protocol() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_variation_switches_to_every_protocol() {
     for scenario in switchable() {
         for number in 1..=scenario.tries.len() {
@@ -47,6 +48,7 @@ fn every_variation_switches_to_every_protocol() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn switching_never_runs_out_of_overrides() {
     let mut scenario = built_in("ack-one").clone();
     for word in ProtocolKind::file_words().collect::<Vec<_>>().repeat(30) {

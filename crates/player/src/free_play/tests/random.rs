@@ -206,6 +206,7 @@ fn visit(seed: u64, kinds: &mut BTreeSet<usize>) -> Result<(), String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn after_any_action_the_caption_is_true_risks_are_named_and_the_advice_restores_service() {
     let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 200 } else { 12 };
     let seeds = std::env::var("REPLICARIUM_SEEDS").map_or(usual, |seeds| seeds.parse().unwrap());

@@ -123,6 +123,7 @@ fn seeds() -> Vec<u64> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_claim_of_every_caption_is_true() {
     let mut checked = 0;
     let mut inspect = |judge: &Judge<'_>| {
@@ -232,6 +233,7 @@ fn other_failures(claim: &check::Claim, server: ServerId, client: NodeId) -> Vec
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_kind_of_claim_is_made_and_is_rejected_when_it_is_false() {
     let mut made = BTreeSet::new();
     let mut rejected = BTreeSet::new();

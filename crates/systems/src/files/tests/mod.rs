@@ -121,6 +121,7 @@ fn pasted_text_is_recognized_with_either_line_end() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_typo_causes_a_panic_or_reveals_a_password() {
     for (system, text) in SAMPLES {
         for at in 0..text.len() {

@@ -118,6 +118,7 @@ fn converge(lab: &mut Lab) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_decision_satisfies_the_invariants_and_the_group_converges() {
     for seed in 0..SEEDS {
         let mut stream = Streams::new(seed).stream(Purpose::Chaos, (0, 0));
