@@ -85,7 +85,7 @@ test("a challenge is solved by changing the design", async () => {
     const readQuorum = await lab.find("set-protocol-read-quorum");
     await readQuorum.locator("[data-step=less]").click();
     const conflicts = await lab.find("set-protocol-conflicts");
-    await conflicts.getByText("version vectors").click();
+    await conflicts.getByRole("radio", { name: "version vectors" }).click();
     await lab.click("hand-in");
     await lab.expect("grade", "data-passed", "true");
   });
