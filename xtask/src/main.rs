@@ -138,11 +138,17 @@ enum Task {
         suite: Option<Suite>,
         /// Only the tests with this in their names.
         filter: Option<String>,
-        /// Only these suites.
-        #[arg(long, value_name = "SUITES", value_delimiter = ',', conflicts_with = "suite")]
+        /// Only these suites, separated by commas.
+        #[arg(
+            long,
+            value_name = "SUITES",
+            value_delimiter = ',',
+            hide_possible_values = true,
+            conflicts_with = "suite"
+        )]
         only: Vec<Suite>,
-        /// Leave these suites out.
-        #[arg(long, value_name = "SUITES", value_delimiter = ',', conflicts_with_all = ["suite", "only"])]
+        /// Leave these suites out, separated by commas.
+        #[arg(long, value_name = "SUITES", value_delimiter = ',', hide_possible_values = true, conflicts_with_all = ["suite", "only"])]
         skip: Vec<Suite>,
         /// Accepted for earlier scripts: the quick site is tested unless --full or --deep is given.
         #[arg(long, hide = true)]
@@ -150,7 +156,7 @@ enum Task {
         /// Print each test's result, and not only the failures.
         #[arg(long)]
         verbose: bool,
-        /// Also the native tests with the slow ones, the other browser tests except layout matrices, a short npm
+        /// Also the native tests with the slow ones, most other browser tests, a short npm
         /// suite, and the optimized front page.
         #[arg(long)]
         ci: bool,
@@ -270,6 +276,9 @@ fn run(task: Task) -> Result<ExitCode> {
                 None if ci => Level::Ci,
                 None => Level::Usual,
             };
+            if suite == Some(Suite::Journeys) {
+                selection::journeys(filter.as_deref())?;
+            }
             only.extend(suite);
             test::test(&project, &Suite::chosen(&only, &skip, level), filter.as_deref(), level)
         }

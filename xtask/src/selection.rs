@@ -1,5 +1,7 @@
 //! Which tests run at which level. `docs/testing.md` describes the levels.
 
+use anyhow::{Result, ensure};
+
 /// The tests in one file whose names contain a text.
 #[derive(Clone, Copy)]
 pub struct Test {
@@ -71,6 +73,17 @@ pub const JOURNEYS: &[Test] = &[
     test("lab", "branches can be undone and survive a reload"),
     test("site", "every page has the header and a link preview"),
 ];
+
+/// All journeys, or those that match a filter.
+pub fn journeys(filter: Option<&str>) -> Result<Vec<Test>> {
+    let filter = filter.unwrap_or_default();
+    let mut journeys = JOURNEYS.to_vec();
+    // The list may have only the start of a name.
+    journeys.retain(|journey| journey.name.contains(filter) || filter.contains(journey.name));
+    let names: Vec<&str> = JOURNEYS.iter().map(|journey| journey.name).collect();
+    ensure!(!journeys.is_empty(), "no journey matches `{filter}`. The journeys are:\n  {}", names.join("\n  "));
+    Ok(journeys)
+}
 
 /// The layout matrices in `tests/lab/`, which CI leaves to `--full`.
 pub const LAB_LAYOUTS: &[Test] = &[

@@ -69,7 +69,7 @@ pub enum Suite {
     Install,
     /// The solution of the students' protocol as Wasm in Node (--deep).
     Solution,
-    /// The front page in Firefox and `WebKit` (--deep).
+    /// The front page in Firefox and in Safari's engine (--deep).
     Browsers,
     /// The array script against a real Slurm (--deep).
     Slurm,
@@ -94,8 +94,7 @@ impl Suite {
         for level in [Level::Usual, Level::Ci, Level::Full, Level::Deep(0)] {
             let suites =
                 Self::value_variants().iter().filter(|suite| suite.level() == level && !chosen.contains(suite));
-            let values = suites.filter_map(ValueEnum::to_possible_value);
-            let names: Vec<String> = values.map(|value| value.get_name().to_owned()).collect();
+            let names: Vec<String> = suites.map(|suite| suite.name()).collect();
             if !names.is_empty() {
                 lines.push(line(level.command(), &names.join(", ")));
             }
@@ -118,6 +117,11 @@ impl Suite {
             Self::Downloads | Self::Frameworks | Self::WasmPack | Self::Install => Level::Full,
             Self::Solution | Self::Browsers | Self::Slurm | Self::Databases => Level::Deep(0),
         }
+    }
+
+    /// Its name on the command line.
+    pub fn name(self) -> String {
+        self.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
     }
 
     /// Its heading in the output.

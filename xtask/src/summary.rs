@@ -14,7 +14,7 @@ pub enum Outcome {
 }
 
 pub struct Row {
-    pub name: &'static str,
+    pub name: String,
     pub outcome: Outcome,
     pub took: Duration,
 }
@@ -28,7 +28,7 @@ impl Row {
             }
             Outcome::NotRun => "could not be run".to_owned(),
         };
-        format!("{:<35}{counts:>35}{:>13}\n", self.name, human(self.took))
+        format!("{:<45}{counts:>35}{:>13}\n", self.name, human(self.took))
     }
 }
 
@@ -40,7 +40,7 @@ pub fn summary(rows: &[Row], left_out: &[String]) -> (String, bool) {
         match &row.outcome {
             Outcome::Prepared => {}
             Outcome::Tested(tally) => total.add(tally.clone()),
-            Outcome::NotRun => not_run.push(row.name),
+            Outcome::NotRun => not_run.push(row.name.as_str()),
         }
     }
     let Tally { passed, failed, skipped, failures } = total;
@@ -63,7 +63,7 @@ mod tests {
     fn row(name: &'static str, counts: Option<(u64, u64, u64)>) -> Row {
         let tested =
             |(passed, failed, skipped)| Outcome::Tested(Tally { passed, failed, skipped, failures: Vec::new() });
-        Row { name, outcome: counts.map_or(Outcome::NotRun, tested), took: Duration::from_secs(2) }
+        Row { name: name.into(), outcome: counts.map_or(Outcome::NotRun, tested), took: Duration::from_secs(2) }
     }
 
     #[test]

@@ -48,7 +48,7 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
     let is_optimized = level >= Level::Full || suites.contains(&Suite::Downloads);
     let (mode, project) = if is_optimized { (Mode::Small, project) } else { (Mode::Quick, &project.with_quick_site()) };
     let mut rows = Vec::new();
-    let row = |name, outcome, took| Row { name, outcome, took };
+    let row = |name: &str, outcome, took| Row { name: name.to_owned(), outcome, took };
     // The steps before the native tests mostly use one core or wait for a server, so those run beside them.
     let needs_wasm = suites.iter().any(|suite| suite.needs_wasm());
     let mut native = (needs_wasm && suites.contains(&Suite::Native)).then(|| {
@@ -77,6 +77,9 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
     // A Wasm test program uses one core, so the random runs go beside the others.
     let mut random = (compiled.is_ok() && suites.contains(&Suite::Random))
         .then(|| Beside::start(&mut runner.wasm_tests(Suite::Random)?));
+    if random.is_some() && suites.len() > 1 {
+        println!("The random runs start in the background. Their time in the summary is only the wait for their end.");
+    }
     let mut site: Option<Result<()>> = None;
     for &suite in suites {
         let is_site_next = suite == Suite::Native && suites.iter().any(|suite| suite.needs_site());
@@ -98,7 +101,7 @@ pub fn test(project: &Project, suites: &[Suite], filter: Option<&str>, level: Le
             _ => runner.run(suite),
         });
         let outcome = tally.inspect_err(|error| eprintln!("error: {error:#}")).map_or(Outcome::NotRun, Outcome::Tested);
-        rows.push(row(suite.title(), outcome, took));
+        rows.push(row(&format!("{}: {}", suite.name(), suite.title()), outcome, took));
     }
     rows.push(row("everything", Outcome::Prepared, start.elapsed()));
     let (lines, clean) = summary(&rows, &Suite::left_out(suites));
@@ -192,12 +195,9 @@ impl Runner<'_> {
             "--ci needs an ordinary Chrome or Chromium, but {} is a headless shell",
             browser.chrome.display()
         );
-        let mut journeys = selection::JOURNEYS.to_vec();
-        if let Some(filter) = self.filter {
-            // The list may have only the start of a name.
-            journeys.retain(|journey| journey.name.contains(filter) || filter.contains(journey.name));
-            let names: Vec<&str> = selection::JOURNEYS.iter().map(|journey| journey.name).collect();
-            ensure!(!journeys.is_empty(), "no journey matches `{filter}`. The journeys are:\n  {}", names.join("\n  "));
+        let journeys = selection::journeys(self.filter)?;
+        for journey in &journeys {
+            println!("   {}", journey.name);
         }
         self.count(&mut site_tests::pages(self.project, browser, &journeys)?)
     }
