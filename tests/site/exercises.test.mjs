@@ -59,6 +59,7 @@ test("a newcomer takes the first lesson by mouse", async () => {
     await lab.click("answer-always");
     await lab.click("lock-crash");
     await lab.expect("judged-read", "data-right", "false");
+    assert.match(await lab.text("judged-read"), /✕ Your answer/);
     const descriptions = await lab.until(() => [...window.descriptions].filter(Boolean).length, "the verdicts describe the panel");
     assert.equal(descriptions, 1);
     assert.match(await lab.text("correct-read"), /It is gone for good\./);

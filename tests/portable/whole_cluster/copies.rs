@@ -443,6 +443,14 @@ fn the_last_copy_is_not_surplus_and_can_be_promoted() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn fewer_copies_keep_the_only_holder_although_it_has_crashed() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("crash S1").give("copies a 2").give("copies a 1");
+        assert_eq!(cluster.give("restart S1").settle().holders(), [1]);
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn a_restored_file_leaves_its_killed_servers() {
     for protocol in PROTOCOLS {
         let mut cluster =
