@@ -11,8 +11,11 @@ impl World {
     pub(super) fn force_configuration(&mut self, server: ServerId) -> Result<(), CommandError> {
         let mut groups = self.catalogue.electing_groups();
         groups.retain(|group| {
+            let status = self.elected_status(*group);
+            // A voter whose removal can never be committed may have the last copy.
+            let is_stranded = status.has_lost_quorum() && self.has_entries(server, *group);
             let is_surplus_voter =
-                self.catalogue.is_adjustable(*group) && self.elected_status(*group).members.contains(&server);
+                self.catalogue.is_adjustable(*group) && (status.members.contains(&server) || is_stranded);
             self.catalogue.members(*group).contains(&server) || is_surplus_voter
         });
         let lacks_majority = |group: GroupId| self.votes(group).is_some_and(|votes| votes.running < votes.quorum);
