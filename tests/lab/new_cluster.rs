@@ -35,7 +35,9 @@ fn a_new_cluster_starts_empty_shows_its_files_and_survives_a_reload() {
         page.expect_text("copy-S5-mine.txt", "<b>Hello</b>").await;
         page.click("button-S1").await;
         page.click("menu-S2").await;
-        page.click("action-crash").await;
+        let crash = page.find("action-crash").await;
+        page.find_css(".board-server[data-role=leader]").await;
+        crash.click().await.expect("an election changes the menu, but keeps its buttons");
         page.expect_text("caption", "S1 is gone, and so is its disk. S2 has crashed.").await;
         page.find_css(".board-server[data-role=leader]").await;
         page.check_accessibility().await;

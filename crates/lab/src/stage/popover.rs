@@ -156,11 +156,11 @@ impl Popover {
 fn draw_section(section: Section, go: &OpenMenu) -> Html {
     let Section { title, items } = section;
     let role = if items.iter().any(|item| item.present.is_some()) { "radiogroup" } else { "group" };
+    // An `if` among the items would have no key. Yew would then replace every button when one item comes or goes.
+    let heading = (!title.is_empty()).then(|| html! { <h3 key="title" aria-hidden="true">{ title.clone() }</h3> });
     html! {
         <div key={title.clone()} class="actions" {role} aria-label={(!title.is_empty()).then(|| title.clone())}>
-            if !title.is_empty() {
-                <h3 key="title" aria-hidden="true">{ title }</h3>
-            }
+            { for heading }
             { for items.into_iter().map(|item| draw_item(item, go)) }
         </div>
     }
