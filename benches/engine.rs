@@ -60,3 +60,10 @@ fn a_second_of_a_thousand_servers(bencher: Bencher<'_, '_>) {
     assert!(work::copies(&world) >= 100_000, "the copies are there");
     bencher.with_inputs(|| world.clone()).bench_values(|mut world| work::run(&mut world, 1_000));
 }
+
+/// Writes so many files one after the other, with the defaults of `Cluster`.
+#[divan::bench(args = [100, 1_000], sample_count = 5, sample_size = 1)]
+fn adjustable_files(files: usize) -> Result<(), replicarium::Error> {
+    let mut cluster = replicarium::Cluster::new(3)?;
+    (0..files).try_for_each(|file| cluster.write(&file.to_string(), "hello"))
+}

@@ -3,12 +3,13 @@
 // Earlier releases exported it from this module.
 pub use replicarium_engine::sim::SERVERS_LIMIT;
 pub use replicarium_engine::world::{
-    BackupAction, BackupFailure, BackupPlace, BackupSettings, BackupStatus, BackupView, CHAOS_SPAN_LIMIT,
-    CLOCK_OFFSET_LIMIT_US, CONTENTS_LIMIT_BYTES, Cargo, ClientView, Command, CommandError, ConsensusServerView,
-    ConsensusView, CoordinatorNodeView, CoordinatorView, CopyCount, CopyView, Direction, DiskSettings, Duty, Event,
-    EventKind, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, FileDescription, FileRequest, FirstCopies, GroupRoleView, GroupView,
-    HolderView, Importance, InstanceView, LinkView, LogEntryView, LossReason, MAIN_GROUP, MessageKind, MessageView,
-    OperationKind, OperationView, OutcomeView, Placement, QuorumView, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault,
-    RandomFaultKind, ReadFrom, Recovery, RestoreFailure, Ripple, RippleStep, Role, SLOW_FACTOR_LIMIT, ServerStatus,
-    ServerView, ServiceSettings, ServiceView, SpreadView, Traffic, View, WaitingView, WindowView, World, WorldSettings,
+    Advice, BackupAction, BackupFailure, BackupPlace, BackupSettings, BackupStatus, BackupView, Blocker,
+    CHAOS_SPAN_LIMIT, CLOCK_OFFSET_LIMIT_US, CONTENTS_LIMIT_BYTES, Cargo, ClientView, Command, CommandError,
+    ConsensusServerView, ConsensusView, CoordinatorNodeView, CoordinatorView, CopyCount, CopyView, Direction,
+    DiskSettings, Duty, Event, EventKind, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, FileDescription, FileRequest,
+    FirstCopies, GroupRoleView, GroupView, HolderView, Importance, InstanceView, Intervention, LinkView, LogEntryView,
+    LossReason, MAIN_GROUP, MessageKind, MessageView, OperationKind, OperationView, OutcomeView, Placement, QuorumView,
+    RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault, RandomFaultKind, ReadFrom, Recovery, RestoreFailure, Ripple,
+    RippleStep, Role, SLOW_FACTOR_LIMIT, ServerStatus, ServerView, ServiceSettings, ServiceView, SpreadView,
+    TakeoverRisk, Traffic, View, WaitingView, WindowView, World, WorldSettings,
 };

@@ -4,7 +4,7 @@ use replicarium::check::Oracle as _;
 use replicarium::client::Outcome;
 use replicarium::session::Session;
 use replicarium::sim::{Content, FileId, ServerId, Stream};
-use replicarium::world::{Command, CopyCount, Placement};
+use replicarium::world::{Command, CopyCount, EventKind, OperationKind, Placement};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::depth::count;
@@ -43,8 +43,25 @@ pub fn draw(stream: &mut Stream, files: &[&str], servers: &[ServerId]) -> Comman
 
 /// How many of so many servers should have a file, going by the accepted commands alone.
 pub fn asked_for(session: &Session, name: &str, first: Placement, servers: usize) -> usize {
-    let last = session.commands().iter().rev().find_map(|timed| match &timed.command {
+    let is_deleted = |at| {
+        let mut changes = session.events().iter().filter(|event| event.at <= at).filter_map(|event| match event.kind {
+            EventKind::OperationDone { file, kind, .. } if session.file_name(file) == name => Some((file, kind)),
+            _ => None,
+        });
+        // Acks may arrive out of order, so the last one doesn't tell.
+        changes.find(|(_, kind)| *kind == OperationKind::Delete).is_some_and(|(file, _)| {
+            let mut past = session.clone();
+            past.seek(at);
+            past.world().acknowledged(file).is_some_and(|last| last.deletes)
+        })
+    };
+    let last = session.commands().iter().rev().find_map(|timed| match &*timed.command.plain() {
         Command::SetCopies { file, copies, .. } if file == name => Some(*copies),
+        Command::Write { file, placement, .. }
+            if file == name && *placement != Placement::EveryServer && is_deleted(timed.at) =>
+        {
+            Some(placement.copies())
+        }
         _ => None,
     });
     match last.unwrap_or(first.copies()) {

@@ -4,7 +4,7 @@ use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::GroupPlacement;
 use replicarium_engine::sim::{FileId, GroupId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{FileDescription, HolderView, MAIN_GROUP, ServerStatus, World};
+use replicarium_engine::world::{Advice, FileDescription, HolderView, MAIN_GROUP, ServerStatus, World};
 
 use crate::outcome::is_lost;
 
@@ -23,20 +23,42 @@ pub(crate) fn of_server(world: &World, server: ServerId) -> Option<String> {
         return is_joining(world, MAIN_GROUP, server).then(|| format!("{server} has not joined"));
     }
     let mut files = stored_files(world).filter_map(|file| world.describe(file));
-    files.find_map(|file| missing_replacement(world, &file).or_else(|| missing_copy(world, &file, server)))
+    files.find_map(|file| {
+        let lag = missing_replacement(world, &file).or_else(|| missing_copy(world, &file, server))?;
+        Some(with_advice(lag, world.advice(file.file)))
+    })
 }
 
 pub(crate) fn of_file(world: &World, file: FileId) -> Option<String> {
     let file = world.describe(file)?;
-    outage(world, &file)
+    let lag = outage(world, &file)
         .or_else(|| missing_replacement(world, &file))
         .or_else(|| running_servers(world).find_map(|server| missing_copy(world, &file, server)))
-        .or_else(|| surplus_copy(world, &file))
+        .or_else(|| surplus_copy(world, &file))?;
+    Some(with_advice(lag, world.advice(file.file)))
+}
+
+pub(crate) fn of_removal(world: &World, server: ServerId) -> Option<String> {
+    world.servers().find(|other| *other == server)?;
+    let has_file =
+        |file: &FileId| world.group_of(*file).is_some_and(|group| world.copy_on_disk(server, group, *file).is_some());
+    let advice = world.files().filter(has_file).find_map(|file| world.advice(file));
+    Some(with_advice("it stays until the other servers are in sync and can acknowledge writes".to_owned(), advice))
+}
+
+fn with_advice(lag: String, advice: Option<Advice>) -> String {
+    match advice {
+        Some(advice) => format!("{lag}. {} {}", advice.reason(), advice.intervention),
+        None => lag,
+    }
 }
 
 /// Until a server leads every group that has all servers.
 pub(crate) fn of_promotion(world: &World, server: ServerId) -> Option<String> {
-    let leads_main_group = world.group_status(MAIN_GROUP).is_some_and(|status| status.leader == Some(server));
+    // New files start on the main group's leader, as long as that group can have one.
+    let leads_main_group = world.group_status(MAIN_GROUP).is_some_and(|status| {
+        status.leader == Some(server) || (world.is_bypassed(MAIN_GROUP) && status.has_lost_quorum())
+    });
     if !leads_main_group {
         return Some(world.reword(format!("{server} is not the primary")));
     }

@@ -4,7 +4,7 @@ use replicarium_engine::check::Oracle as _;
 use replicarium_engine::client::{Outcome, Refusal};
 use replicarium_engine::replication::Copy;
 use replicarium_engine::sim::{Content, FileId, OperationId};
-use replicarium_engine::world::{OperationKind, World};
+use replicarium_engine::world::{Advice, Intervention, OperationKind, World};
 use replicarium_session::Session;
 
 use crate::error::{Error, ErrorKind};
@@ -31,6 +31,14 @@ pub(crate) fn ledger_reason(session: &Session, file: FileId) -> String {
 pub(crate) fn loss(session: &Session, file: FileId) -> Error {
     let reason = ledger_reason(session, file);
     Error::new(ErrorKind::Lost, format!("An acknowledged write of {} was lost. {reason}", session.file_name(file)))
+}
+
+/// The cause already says what the request waited for, but not what a takeover risks.
+fn after_cause(advice: &Advice) -> String {
+    match advice.intervention {
+        Intervention::Promote(..) | Intervention::ForceConfiguration(..) => format!(" {advice}"),
+        intervention => format!(" {intervention}."),
+    }
 }
 
 impl Operation {
@@ -62,8 +70,10 @@ impl Operation {
         if !world.servers().any(|server| world.is_up(server)) {
             return Error::new(kind, format!("The {noun} of {file} {what_happened}: no server was running."));
         }
+        let advice = session.advice(self.file).filter(|advice| advice.blocker.stops_requests());
+        let advice = advice.map(|advice| session.named(after_cause(&advice))).unwrap_or_default();
         let cause = session.failure(self.id).map(|cause| format!(": {}", session.named(cause.in_the_past())));
-        Error::new(kind, format!("The {noun} of {file} {what_happened}{}.", cause.unwrap_or_default()))
+        Error::new(kind, format!("The {noun} of {file} {what_happened}{}.{advice}", cause.unwrap_or_default()))
     }
 
     fn value(self, session: &Session, newest: Option<&Copy>) -> Result<Vec<u8>, Error> {

@@ -3,7 +3,7 @@
 use replicarium_engine::replication::Failover;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{
-    Command, Importance, OperationKind, OutcomeView, ReadFrom, ServerStatus, ServerView, View,
+    Advice, Command, Importance, OperationKind, OutcomeView, ReadFrom, ServerStatus, ServerView, View,
 };
 use replicarium_session::Session;
 
@@ -23,6 +23,10 @@ pub struct Hint {
 #[must_use]
 pub fn hint(session: &Session, view: &View) -> Hint {
     let state = outage(session, view).unwrap_or_else(|| caption(&Beat::Summary, session, view).text());
+    if let Some(advice) = advice(session, view) {
+        let text = format!("{state} {}", session.named(advice.to_string()));
+        return Hint { text, button: next_action(session, view) };
+    }
     let button = next_action(session, view);
     let advice = match &button {
         Some((label, Command::Promote { .. })) => {
@@ -38,7 +42,15 @@ pub fn hint(session: &Session, view: &View) -> Hint {
 
 /// The label and the command of the one thing to try, if something is broken.
 pub(crate) fn next_action(session: &Session, view: &View) -> Option<(String, Command)> {
-    promotion(view).or_else(|| read(session, view)).or_else(|| repair(view))
+    let advised = advice(session, view).map(|advice| (advice.intervention.to_string(), advice.command()));
+    advised.or_else(|| promotion(view)).or_else(|| read(session, view)).or_else(|| repair(view))
+}
+
+/// The most urgent advice on an adjustable file.
+fn advice(session: &Session, view: &View) -> Option<Advice> {
+    let stored = view.ledger.rows.iter().filter(|row| row.verdict.is_intact() && row.verdict != Verdict::Deleted);
+    let adjustable = stored.filter(|row| session.world().is_adjustable(row.file));
+    adjustable.filter_map(|row| session.advice(row.file)).min_by_key(|advice| !advice.blocker.stops_requests())
 }
 
 /// Why requests wait. A lost file with a group of its own waits forever, which the summary explains better.

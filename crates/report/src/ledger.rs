@@ -29,7 +29,7 @@ pub struct LedgerRowReport {
     pub file: String,
     /// The verdict.
     pub verdict: VerdictLabel,
-    /// The verdict's reason in one sentence.
+    /// The verdict's reason. If an adjustable file waits for an operator, the advice follows.
     pub reason: String,
     /// Whether none of the file's data is lost.
     pub intact: bool,

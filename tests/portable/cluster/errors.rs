@@ -61,7 +61,7 @@ fn only_a_write_with_an_unknown_outcome_can_have_an_effect() -> Outcome {
     let mut cluster = with_file(&Cluster::builder().servers(1))?;
     cluster.fill_disk("S1")?;
     let refusal = failure(cluster.write("a", "two"), ErrorKind::Unavailable);
-    assert_eq!(refusal.reason(), "The write of a failed: the disk of S1 was full.");
+    assert_eq!(refusal.reason(), "The write of a failed: the disk of S1 was full. Repair the disk of S1.");
     cluster.repair_disk("S1")?;
     cluster.expect_read("a", "one")?;
     cluster.cut_one_way("S1", "client 1")?;
@@ -101,7 +101,10 @@ fn a_wait_ends_at_the_time_limit_and_names_what_is_missing() -> Outcome {
     cluster.crash("coordinator")?;
     let before = cluster.elapsed();
     let error = failure(cluster.add_server(), ErrorKind::TimedOut);
-    assert_eq!(error.reason(), "Adding S4 did not finish within 2 s: S4 has no copy of a.");
+    assert_eq!(
+        error.reason(),
+        "Adding S4 did not finish within 2 s: S4 has no copy of a. Another copy of a waits for the coordinator. Restart the coordinator."
+    );
     assert_eq!(cluster.elapsed(), before + limit);
     Ok(())
 }

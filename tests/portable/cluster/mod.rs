@@ -2,6 +2,7 @@
 
 mod calls;
 mod errors;
+mod idle_files;
 mod random;
 
 use replicarium::cluster::Builder;

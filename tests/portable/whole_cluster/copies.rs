@@ -3,7 +3,7 @@
 use replicarium::check::{Oracle as _, Verdict};
 use replicarium::client::Outcome;
 use replicarium::session::{Scenario, Session, command_from_line};
-use replicarium::sim::{ClientId, Content, ServerId, Span};
+use replicarium::sim::{ClientId, Content, DiskCondition, FileId, ServerId, Span};
 use replicarium::world::{Command, CommandError, EventKind, Placement};
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -84,6 +84,21 @@ impl Cluster {
     fn reads(&mut self, text: &str) -> bool {
         let expected = Some(Content::new(text.as_bytes()));
         matches!(self.outcome(typed("read a")), Some(Outcome::Found(Some(copy))) if copy.content == expected)
+    }
+
+    fn rot(&mut self, server: u16) -> &mut Self {
+        self.0.apply(Command::Rot { server: ServerId(server), file: "a".to_owned(), bit: 0 }).expect("it has a copy");
+        self
+    }
+
+    /// Returns the advice, with which the ledger's reason must end.
+    #[track_caller]
+    fn follow_advice(&mut self) -> String {
+        let advice = self.0.advice(FileId(0)).expect("there is advice");
+        assert!(self.0.ledger().rows[0].reason.ends_with(&advice.to_string()));
+        self.0.apply(advice.command()).expect("the advice is possible");
+        self.settle();
+        advice.to_string()
     }
 
     fn has_said(&self, sentence: &str) -> bool {
@@ -495,5 +510,172 @@ fn a_crashed_server_reserves_no_copy_of_a_new_file() {
              ]
              expect = [{{ file = 'a', copies = 3 }}]"
         ));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_ledger_says_what_a_change_waits_for_and_its_advice_ends_the_wait() {
+    for mut cluster in each(&MANAGED, EVERYWHERE) {
+        cluster.give("kill S3").wait(1_000).give("copies a 2 S2").settle();
+        assert_eq!(cluster.follow_advice(), "S2 keeps a while the cluster waits for a free server. Add a server.");
+        assert_eq!(cluster.holders(), [1, 4]);
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_copy_that_is_on_disk_but_not_confirmed_comes_back_by_the_advice() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("copies a 2 S2");
+        while cluster.holders() != [1, 2] {
+            cluster.wait(1);
+        }
+        assert_eq!(cluster.give("kill S1").settle().verdict(), Verdict::Unavailable);
+        assert!(cluster.follow_advice().contains("S2 has the latest version, but the cluster can't confirm that."));
+        assert!(cluster.reads("one"));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_failover_needs_advice_only_if_it_cannot_finish_by_itself() {
+    for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
+        cluster.give("kill S1");
+        assert!((0..100).all(|_| cluster.wait(10).0.advice(FileId(0)).is_none()));
+    }
+    let mut cluster = Cluster::new("primary-replica", EVERYWHERE, "policy.failover = 'manual'");
+    cluster.give("crash coordinator").give("kill S1").give("pause S3").settle();
+    for step in ["Restart the coordinator.", "Resume S3.", "Promote S2."] {
+        assert!(cluster.follow_advice().ends_with(step), "{step}");
+    }
+    assert!(cluster.reads("one"));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_lost_file_can_be_written_again_under_manual_failover() {
+    let mut cluster = Cluster::new("primary-replica", ON_S1, "policy.failover = 'manual'");
+    assert!(cluster.give("kill S1").settle().can_write());
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_file_that_is_written_after_its_deletion_gets_the_copies_that_it_asks_for() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("delete a").settle().outcome(write("a", Placement::EveryServer.adjustable()));
+        assert_eq!(cluster.holders(), [1, 2, 3]);
+        cluster.give("delete a").settle().outcome(write("a", Placement::OneServer(ServerId(3))));
+        assert_eq!(cluster.holders(), [3]);
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_corrupt_file_is_not_lost_while_a_log_can_bring_it_back() {
+    for mut cluster in each(&MANAGED, ON_S1) {
+        assert!(!cluster.rot(1).reads("one"));
+        assert_eq!(cluster.verdict(), Verdict::Unavailable);
+        assert!(cluster.follow_advice().ends_with("Raise the copies to 2."));
+        assert!(cluster.reads("one"));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_copy_that_stays_is_repaired_before_the_good_one_goes() {
+    for mut cluster in each(&PROTOCOLS, ON_S1) {
+        cluster.give("copies a 2 S2").settle().rot(2).give("copies a 1 S1").settle();
+        assert_eq!(cluster.holders(), [2]);
+        assert_eq!(cluster.0.metrics().rot_repairs.started, 1);
+        assert!(cluster.reads("one"));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_chain_is_safe_although_its_client_still_reads_through_the_head() {
+    let mut cluster = Cluster::new("chain", ON_S1, "");
+    cluster.give("crash coordinator").wait(300).give("restart coordinator").settle();
+    assert_eq!(cluster.give("copies a 2").settle().verdict(), Verdict::Safe);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn expectations_and_the_log_speak_of_the_group_that_has_the_file() {
+    for protocol in PROTOCOLS {
+        let session = played(&format!(
+            "until = '5 s'
+             protocol.name = '{protocol}'
+             files = [{{ name = 'notes', text = 'one', copies = 'one server S1' }}]
+             at = [{{ time = '1 s', set_copies = {{ file = 'notes', copies = 1, server = 'S3' }} }}, {{ time = '3 s', kill = 'S1' }}]
+             expect = [{{ primary = 'S3' }}, {{ in_sync = ['S3'] }}, {{ count = 'promotions', at_least = 1, at_most = 1 }}]"
+        ));
+        for event in session.events().iter().filter(|event| event.kind.group().is_some()) {
+            let sentence = session.sentence(&event);
+            assert_ne!(sentence.contains("notes"), session.concerns_nobody(&event), "{sentence}");
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_client_without_retries_finds_the_new_raft_leader_of_each_file() {
+    let session = played(
+        "until = '4 s'
+         protocol.name = 'raft'
+         files = [{ name = 'a', text = '1', adjustable = true }, { name = 'b', text = '1', adjustable = true }]
+         at = [
+           { time = '1 s', kill = 'S1' },
+           { time = '1.8 s', write = { file = 'a', text = '2' } },
+           { time = '3 s', write = { file = 'b', text = '2' } },
+         ]",
+    );
+    assert_eq!(session.metrics().writes.ok, 2);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn fewer_copies_of_several_files_are_spread_over_the_servers() {
+    let mut cluster = Cluster::new("primary-replica", EVERYWHERE, "cluster.servers = 6");
+    for name in ["b", "c", "d"] {
+        cluster.outcome(write(name, Placement::EveryServer.adjustable()));
+    }
+    for name in ["a", "b", "c", "d"] {
+        cluster.give(&format!("copies {name} 2"));
+    }
+    let servers = cluster.settle().0.view().servers;
+    assert!(servers[1..].iter().all(|server| server.copies.len() <= 1), "only the primary keeps them all");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_quorum_of_one_server_is_not_said_to_wait_for_a_repair() {
+    let settings = "protocol = { name = 'quorum', replication_factor = 1, write_quorum = 1, read_quorum = 1 }";
+    let mut cluster = Cluster(opened(&format!("{settings}\n{FILE}")));
+    let remove = format!("remove S{}", cluster.holders()[0]);
+    assert!(matches!(cluster.refusal(&remove), CommandError::OnlyCopy { .. }));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_advice_for_one_file_costs_no_other_its_writes() {
+    for protocol in PROTOCOLS {
+        let settings = if protocol == "raft" { "" } else { "policy.failover = 'manual'" };
+        let mut cluster = Cluster::new(protocol, ON_S1, settings);
+        cluster.outcome(write("b", Placement::OneServer(ServerId(1)).adjustable()));
+        cluster.give("copies a 2 S2").give("copies b 2 S3").settle().give("kill S1").settle();
+        cluster.follow_advice();
+        let advice = cluster.0.advice(FileId(1)).expect("the other file still waits");
+        cluster.0.apply(advice.command()).expect("the advice is possible");
+        assert!(cluster.settle().reads("one"));
+        assert!(matches!(cluster.outcome(typed("read b")), Some(Outcome::Found(Some(_)))));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_replica_that_cannot_store_updates_is_named() {
+    for condition in [DiskCondition::STALLED, DiskCondition { full: true, slow_factor: 1 }] {
+        for mut cluster in each(&PROTOCOLS, EVERYWHERE) {
+            cluster.0.apply(Command::SetDisk { server: ServerId(2), condition }).expect("the server exists");
+            cluster.outcome(write("a", Placement::EveryServer));
+            assert!(cluster.follow_advice().ends_with("Repair the disk of S2."));
+            assert!(cluster.can_write());
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_last_running_copy_moves_to_a_free_server() {
+    for mut cluster in each(&MANAGED, ON_S1) {
+        cluster.give("copies a 2 S2").settle().give("crash S2").settle().give("copies a 1 S1").settle();
+        assert_eq!(cluster.give("restart S2").settle().holders(), [3]);
     }
 }

@@ -105,9 +105,23 @@ impl<'a> Moment<'a> {
         let version = self.world.frontier(self.file).first().map(|write| write.version);
         let is_it = |entry: &LogEntryView| matches!(entry.kind, EntryKind::Update { file, version: of, .. } if (file, Some(of)) == (self.file, version));
         let servers = self.world.consensus_view_of(self.group()).into_iter().flat_map(|view| view.servers);
+        // A full copy leaves no log behind.
+        let came_as_update = || {
+            self.events().rev().find_map(|event| match event.kind {
+                EventKind::UpdateOnDisk { server: on, file, .. } if on == server && file == self.file => Some(true),
+                EventKind::FullCopyTaken { server: on, group, .. } if on == server && group == self.group() => {
+                    Some(false)
+                }
+                _ => None,
+            })
+        };
         self.world.policy().checksums
             && self.on_disk(server).iter().any(|copy| Some(copy.version) >= version)
-            && servers.filter(|found| found.id == server).any(|found| found.log.iter().any(is_it))
+            && if self.world.is_appointed(self.group()) {
+                self.world.is_adjustable(self.file) && came_as_update() == Some(true)
+            } else {
+                servers.filter(|found| found.id == server).any(|found| found.log.iter().any(is_it))
+            }
     }
 
     /// The intact copies on a server's disk. A site can rebuild a corrupt one, if the update has reached its log.

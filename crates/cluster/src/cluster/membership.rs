@@ -32,10 +32,7 @@ impl Cluster {
     pub fn remove_server(&mut self, server: &str) -> Result<(), Error> {
         let server = self.find_server(server)?;
         self.execute(vec![Command::RemoveServer { server }])?;
-        self.run_until(&format!("Removing {server}"), |world| {
-            let is_present = world.servers().any(|other| other == server);
-            is_present.then(|| "it stays until the other servers are in sync and can acknowledge writes".to_owned())
-        })
+        self.run_until(&format!("Removing {server}"), |world| lag::of_removal(world, server))
     }
 
     /// Makes a server the primary, as an operator would, and waits until it is. Writes that it lacks can be lost.

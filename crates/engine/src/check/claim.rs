@@ -227,7 +227,8 @@ impl fmt::Display for Claim {
             Self::Voters { needed, running } => {
                 let needs = tense("needs", "needed");
                 let has = tense("has", "had");
-                write!(formatter, "a majority {needs} {needed} running voters and {has} {running}")
+                let voters = if *needed == 1 { "voter" } else { "voters" };
+                write!(formatter, "a majority {needs} {needed} running {voters} and {has} {running}")
             }
             Self::CutFromCoordinator(client) => {
                 write!(formatter, "{client} {} reach the coordinator", tense("can't", "could not"))

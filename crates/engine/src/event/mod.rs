@@ -3,6 +3,7 @@
 //! An observer of a run reads these, and needs no knowledge of the world that emits them.
 
 mod backup;
+mod group;
 mod importance;
 mod kind;
 mod phrase;

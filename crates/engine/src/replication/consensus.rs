@@ -43,6 +43,8 @@ pub enum OperatorRequest {
         /// A term after which its own terms begin.
         term: Epoch,
     },
+    /// Verify the checksum of every copy, and repair those that fail.
+    VerifyCopies,
 }
 
 /// A server's role in a group that elects its own leader.

@@ -51,6 +51,10 @@ impl Stored for LogDisk {
         self.store.rot(file, bit)
     }
 
+    fn logged_copy(&self, file: FileId) -> Option<Copy> {
+        self.store.find(self.store.file_map().get(&file)?.write).map(|update| update.copy())
+    }
+
     fn log_end(&self) -> Option<Position> {
         Some(self.store.last())
     }

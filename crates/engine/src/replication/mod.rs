@@ -80,6 +80,7 @@ pub use observed::{Observed, Rank, Station, VersionedCopy, Waiting};
 pub use options::QuorumSizeForm;
 pub use options::{CLIENTS_WITH_OPTIONS_LIMIT, ClientOptions, OperationOptions, QuorumSize};
 pub use packet::Packet;
+pub(crate) use placement::ALWAYS_AWAKE_FILES;
 pub use placement::{CopyCount, GroupPlacement};
 pub use policy::{
     AfterRestart, ControlChange, ControlForm, ControlPolicy, ControlRemedy, Failover, Standbys, Successor, SyncPolicy,

@@ -42,3 +42,6 @@ impl fmt::Display for CopyCount {
         }
     }
 }
+
+/// With more adjustable files than this, idle groups go quiet. Until then heartbeats are cheap, and a learner can watch them.
+pub(crate) const ALWAYS_AWAKE_FILES: usize = 20;

@@ -357,6 +357,12 @@ pub trait Protocol: Clone + Debug + Sized {
     /// The regular tick of the server, once in each heartbeat interval.
     fn on_tick(&mut self, _now: Time, _out: &mut Out<Self>) {}
 
+    /// The group is idle and healthy, and gets no ticks until it wakes.
+    fn on_quiet(&mut self) {}
+
+    /// The ticks resume. The other members' silence until now is no sign of a failure.
+    fn on_wake(&mut self, _now: Time, _out: &mut Out<Self>) {}
+
     /// A timer fired.
     fn on_timer(&mut self, now: Time, timer: Self::Timer, out: &mut Out<Self>);
 

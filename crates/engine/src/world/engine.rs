@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::settings::WorldSettings;
+use super::state::activity::Activity;
 use super::state::backup::Backups;
 use super::state::budget::ContentBudget;
 use super::state::catalogue::Catalogue;
@@ -42,6 +43,7 @@ pub struct World {
     pub(super) coordinators: Coordinators,
     pub(super) clients: Clients,
     pub(super) catalogue: Catalogue,
+    pub(super) activity: Activity,
     pub(super) operations: OperationRecords,
     pub(super) contexts: Contexts,
     /// The last quorums of the files that have no leader.
@@ -79,6 +81,7 @@ impl World {
             coordinators: Coordinators::default(),
             clients: Clients::default(),
             catalogue: Catalogue::default(),
+            activity: Activity::default(),
             operations: OperationRecords::default(),
             contexts: Contexts::default(),
             quorums: LastQuorums::default(),
@@ -253,6 +256,7 @@ impl World {
     pub(super) fn add_group(&mut self, spec: &GroupSpec) -> GroupId {
         let ledger_model = LedgerModel::of(spec.protocol.description(&self.settings.policy), &spec.placement);
         let id = self.catalogue.add_group(spec.clone(), ledger_model);
+        self.activity.record(id, self.now);
         if spec.protocol.is_managed() {
             self.with_coordinators(|node, now, out| node.add_group(now, id, spec.clone(), out));
         } else {

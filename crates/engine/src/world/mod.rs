@@ -2,7 +2,8 @@
 //!
 //! [`World`] takes [`Command`]s, advances time, and emits [`Event`]s. A [`View`] is a snapshot of it.
 //!
-//! `state` has the parts of a world, `runtime` runs them, [`ledger`] judges the files, and `view` shows one moment.
+//! `state` has the parts of a world, `runtime` runs them, `placement` chooses servers,
+//! [`ledger`] judges the files, and `view` shows one moment.
 //!
 //! **Groups.** Group 0 has every server. Each replication factor and shard of the consistent-hash ring becomes a group
 //! once a file falls into it; the ring picks its servers, different zones first. A file with one copy has a group on
@@ -18,6 +19,7 @@
 mod command;
 mod engine;
 pub mod ledger;
+mod placement;
 mod random_fault;
 mod runtime;
 mod settings;
@@ -28,6 +30,7 @@ mod view;
 pub use crate::replication::CopyCount;
 pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
+pub use placement::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use runtime::apply::{CLOCK_OFFSET_LIMIT_US, CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT};
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};

@@ -80,7 +80,7 @@ impl Search {
 fn enumerate(name: &str) {
     let protocol = ProtocolKind::for_files(name).expect("the protocol exists");
     let asked = std::env::var("REPLICARIUM_ACTIONS").map(|number| number.parse().expect("the variable is a number"));
-    let length = asked.unwrap_or(3);
+    let length = asked.unwrap_or(if std::env::var_os("REPLICARIUM_DEEP").is_some() { 4 } else { 3 });
     let mut search = Search::default();
     let mut prefixes = Vec::new();
     for zones in CLUSTERS {

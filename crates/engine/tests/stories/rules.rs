@@ -1,7 +1,10 @@
 //! What must hold once a story has settled, judged by real requests and by the disks. Killed servers stay dead.
 
-use replicarium_engine::check::Oracle as _;
-use replicarium_engine::world::Command;
+use std::collections::BTreeSet;
+
+use replicarium_engine::sim::ZoneId;
+use replicarium_engine::world::ledger::Verdict;
+use replicarium_engine::world::{CopyCount, Intervention};
 
 use crate::action::Action;
 use crate::state::{Condition, Disk, Process, ServerState};
@@ -16,15 +19,24 @@ pub enum Violation {
     MaintenanceCausesOutage,
     TooFewCopies,
     TooManyCopies,
-    /// The manual's steps don't make the file available.
+    SameZone,
+    WaitsWithoutAdvice,
+    LedgerIsSilent,
+    AdviceRefused,
+    AdviceInVain,
+    /// The advice doesn't make the file available.
     NoRecovery,
-    /// The manual's steps lose a file that a disk had.
+    /// The advice loses a file that a disk had.
     RecoveryLosesFile,
 }
 
 pub fn check(story: &Story, probe: Probe) -> Result<(), Violation> {
     check_value(story, probe)?;
-    if probe.is_available() { check_copies(story, probe) } else { check_recovery(story) }
+    if probe.is_available() {
+        check_copies(story, probe)?;
+        check_zones(story)?;
+    }
+    check_advice(story, probe)
 }
 
 fn require(holds: bool, violation: Violation) -> Result<(), Violation> {
@@ -47,60 +59,77 @@ fn is_reachable(server: Condition) -> bool {
 }
 
 /// A server that is only away keeps its place, so its copy counts even if it has missed a write.
+fn has_copy(server: Condition) -> bool {
+    server.disk == Disk::Current || (server.disk == Disk::Outdated && !is_reachable(server))
+}
+
 fn check_copies(story: &Story, probe: Probe) -> Result<(), Violation> {
     if !matches!(probe.read, Ok(Some(_))) || !story.is_on_disk() {
         return Ok(());
     }
     let servers = || story.settled_servers.iter().map(|server| server.condition);
-    let has_copy =
-        |server: &Condition| server.disk == Disk::Current || (server.disk == Disk::Outdated && !is_reachable(*server));
-    let copies = servers().filter(has_copy).count();
-    let is_any_free = servers().any(|server| is_reachable(server) && server.is_staying && !has_copy(&server));
+    let copies = servers().filter(|server| has_copy(*server)).count();
+    let is_any_free = servers().any(|server| is_reachable(server) && server.is_staying && !has_copy(server));
     // The cluster rightly waits for the server that the user asked for.
     let is_awaited = |server: &ServerState| {
         Some(server.id) == story.named && server.condition.is_assigned && server.condition.is_cut_off
     };
     let awaited =
-        story.settled_servers.iter().filter(|server| is_awaited(server) && !has_copy(&server.condition)).count();
+        story.settled_servers.iter().filter(|server| is_awaited(server) && !has_copy(server.condition)).count();
     require(copies + awaited >= story.wanted_copies() || !is_any_free, Violation::TooFewCopies)?;
     require(copies <= story.wanted_copies() || !servers().all(is_reachable), Violation::TooManyCopies)
 }
 
-/// Follows "If a file stays unavailable" in `docs/copies.md`, and takes each step only once.
-fn check_recovery(before: &Story) -> Result<(), Violation> {
-    let mut story = with_servers_back(before);
-    let mut probe = story.probe();
-    if !probe.can_write {
-        promote_newest_copy(&mut story)?;
+/// A copy stays where it is, so the zones are only checked if every running server could always take one.
+fn check_zones(story: &Story) -> Result<(), Violation> {
+    let usable =
+        story.settled_servers.iter().filter(|server| is_reachable(server.condition) && server.condition.is_staying);
+    let holders = usable.clone().filter(|server| server.condition.disk == Disk::Current);
+    let all_zones: BTreeSet<ZoneId> = usable.map(|server| server.zone).collect();
+    let used_zones: BTreeSet<ZoneId> = holders.clone().map(|server| server.zone).collect();
+    require(!story.had_free_choice || used_zones.len() == holders.count().min(all_zones.len()), Violation::SameZone)
+}
+
+/// Whether the file has its copies, and no server is still leaving.
+fn is_complete(story: &Story) -> bool {
+    let servers = || story.settled_servers.iter().map(|server| server.condition);
+    let wanted = match story.copies {
+        CopyCount::Exactly(count) => count.into(),
+        CopyCount::EveryServer => servers().filter(|server| server.process != Process::Killed).count(),
+    };
+    let holders = || servers().filter(|server| has_copy(*server) || (story.is_lost() && server.disk != Disk::Empty));
+    let is_surplus_left = holders().filter(|server| is_reachable(*server)).count() > wanted;
+    servers().all(|server| server.is_staying) && holders().count() >= wanted && !is_surplus_left
+}
+
+/// Follows the product's advice until there is none.
+fn check_advice(before: &Story, mut probe: Probe) -> Result<(), Violation> {
+    let mut story = before.clone();
+    let mut followed = Vec::new();
+    while let Some(advice) = story.world.advice(story.file()) {
+        let row = story.world.ledger_row(story.file());
+        let is_told = row.reason.contains(&advice.to_string());
+        require(is_told || story.is_lost() || row.verdict == Verdict::Deleted, Violation::LedgerIsSilent)?;
+        // Each missing copy may need a server of its own.
+        let limit = if advice.intervention == Intervention::AddServer { story.wanted_copies() } else { 1 };
+        let command = advice.command();
+        require(followed.iter().filter(|earlier| **earlier == command).count() < limit, Violation::AdviceInVain)?;
+        require(story.world.apply(command.clone()).is_ok(), Violation::AdviceRefused)?;
+        followed.push(command);
         story = story.settled();
-        probe = story.probe();
     }
-    if !probe.is_available() && story.world.servers().all(|server| story.copy_on(server).is_none()) {
+    let is_gone = story.world.servers().all(|server| story.copy_on(server).is_none());
+    if is_gone {
         story = story.with(Action::Write).ok_or(Violation::NoRecovery)?.settled();
+    }
+    if is_gone || !followed.is_empty() {
         probe = story.probe();
     }
     require(probe.is_available(), Violation::NoRecovery)?;
     require(before.is_lost() || !story.is_lost() || story.has_restored, Violation::RecoveryLosesFile)?;
-    check(&story, probe)
-}
-
-fn with_servers_back(story: &Story) -> Story {
-    let servers = &story.settled_servers;
-    let mut actions = vec![Action::Heal];
-    let crashed = servers.iter().filter(|server| server.condition.process == Process::Crashed);
-    actions.extend(crashed.map(|server| Action::Restart(server.id)));
-    let is_gone = |server: &ServerState| server.condition.process == Process::Killed || !server.condition.is_staying;
-    if servers.iter().all(is_gone) {
-        actions.push(Action::Add);
+    check_value(&story, probe)?;
+    if is_gone && story.is_on_disk() {
+        return check_advice(&story, probe);
     }
-    actions.into_iter().fold(story.clone(), |story, action| story.with(action).unwrap_or(story)).settled()
-}
-
-fn promote_newest_copy(story: &mut Story) -> Result<(), Violation> {
-    let holders = story.world.servers().filter(|server| story.copy_on(*server).is_some());
-    let newest = holders.max_by_key(|server| story.world.last_on_disk(*server, story.group()));
-    let server = newest.ok_or(Violation::NoRecovery)?;
-    let is_elected = story.world.elects_leader(story.group());
-    let command = if is_elected { Command::ForceConfiguration { server } } else { Command::Promote { server } };
-    require(story.world.apply(command).is_ok(), Violation::NoRecovery)
+    require(is_complete(&story), Violation::WaitsWithoutAdvice)
 }

@@ -55,6 +55,8 @@ pub struct Story {
     /// The values that a restore may bring back.
     pub backed_up: BTreeSet<Value>,
     pub has_restored: bool,
+    /// Whether no server was named, away for a while, or added.
+    pub had_free_choice: bool,
     /// Whether the disks have ever lacked a value that the file may have had.
     pub was_destroyed: bool,
     /// The actions since the cluster last settled.
@@ -85,6 +87,7 @@ impl Story {
             possible: BTreeSet::from([Some(0)]),
             backed_up: BTreeSet::from([Some(0)]),
             has_restored: false,
+            had_free_choice: true,
             was_destroyed: false,
             recent: Vec::new(),
             settled_servers: Vec::new(),
@@ -140,6 +143,10 @@ impl Story {
             next.open.push((operation, (action == Action::Write).then_some(next.writes)));
         }
         next.was_destroyed |= !next.is_on_disk();
+        next.had_free_choice &= !matches!(
+            action,
+            Action::MoveCopy(_) | Action::Crash(_) | Action::Restart(_) | Action::CutOff(_) | Action::Add
+        );
         next.recent.push(action);
         write!(next.text, " {action:?}").expect("a string has room");
         Some(next)

@@ -120,11 +120,6 @@ const FIRST_SPACING: Span = Span::from_millis(1);
 /// The maximum spacing, which is enough for the longest run.
 const WIDEST_SPACING: Span = Span::from_millis(3_600_000);
 
-/// Whether an event is about a group without files.
-fn concerns_nobody(event: &Event, session: &Session, focus: Option<Focus>) -> bool {
-    session.concerns_nobody(event) || focus.is_some_and(|focus| focus.is_of_empty_group(&event.kind))
-}
-
 impl Timeline {
     /// Starts scanning a session from its beginning.
     pub(crate) fn new(session: &Session) -> Self {
@@ -189,11 +184,8 @@ impl Timeline {
     /// Appends the newest events to the log. Only the lines that fit are formatted.
     fn append_lines(&mut self, session: &Session) {
         let events = session.events();
-        let focus = Focus::of(session);
         let is_logged = |event: &Event| {
-            event.importance() != Importance::Routine
-                && event.at >= session.start()
-                && !concerns_nobody(event, session, focus)
+            event.importance() != Importance::Routine && event.at >= session.start() && !session.concerns_nobody(event)
         };
         let is_shown = |event: &Event| self.all || is_logged(event);
         let unlogged = events.skip(self.logged);
@@ -213,16 +205,13 @@ impl Timeline {
         let mut last_good = self.next_track.marks.iter().rev().find(is_good).map(|mark| mark.at);
         for (place, event) in (self.read..).zip(new) {
             let importance = event.importance();
-            if place >= self.old
-                && is_recovery(&event)
-                && focus.is_none_or(|focus| !focus.is_of_empty_group(&event.kind))
-            {
+            if place >= self.old && is_recovery(&event) && !session.concerns_nobody(&event) {
                 announcements.push(Rc::new(Line::of(session, &event)));
             }
             let is_marked = !matches!(importance, Importance::Routine | Importance::Notable | Importance::Waiting);
             let is_crowded =
                 importance == Importance::Good && last_good.is_some_and(|last| event.at.since(last) < self.spacing);
-            if !is_marked || is_crowded || concerns_nobody(&event, session, focus) {
+            if !is_marked || is_crowded || session.concerns_nobody(&event) {
                 continue;
             }
             let line = Rc::new(Line::of(session, &event));

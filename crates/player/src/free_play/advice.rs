@@ -1,7 +1,7 @@
 //! What the visitor can do next. Whatever is broken comes first, with the action that helps and its risk.
 
 use replicarium_engine::sim::ServerId;
-use replicarium_engine::world::{Command, CopyCount, OutcomeView, View};
+use replicarium_engine::world::{Command, Intervention, OutcomeView, View};
 use replicarium_session::Session;
 
 use super::board::Board;
@@ -81,7 +81,12 @@ impl Situation<'_> {
     fn remedy(&self) -> Option<Advice> {
         if let Some((row, request)) = self.failed_request() {
             if !self.takes_writes(row) {
-                return self.restore_service(row);
+                let is_read = matches!(request, Command::Read { .. });
+                let advice = self.restore_service(row);
+                // A write brings a file without copies to running servers by itself.
+                if advice.is_some() || row.exists() || is_read {
+                    return advice;
+                }
             }
             let text = format!("The servers of {} are ready now.", short_name(&row.name));
             return Some(Advice::offer(text, "Retry the request", request.clone()));
@@ -116,56 +121,27 @@ impl Situation<'_> {
 
     /// The least risky step towards a file that can be read and written.
     fn restore_service(&self, row: &Row) -> Option<Advice> {
-        let name = short_name(&row.name);
-        let columns = || self.board.columns.iter();
-        let is_involved = |column: &&Column| {
-            row.placed.contains(&column.id) || row.in_sync.contains(&column.id) || row.has_copy_on(column.id)
-        };
-        let away = columns().filter(is_involved).filter(|column| !column.is_running());
-        let best = away.min_by_key(|column| {
-            (column.state == ServerState::Killed, !row.in_sync.contains(&column.id), !row.has_copy_on(column.id))
-        });
-        if row.primary.is_some() {
-            let reason = format!("A write of {name} needs {} servers in sync.", row.fewest);
-            return Some(best.map_or_else(|| self.another_server(&reason), |column| bring_back(column, &reason)));
+        if row.protocol.has_leader() {
+            return self.advice_of_engine(row);
         }
-        let reason = format!("{name} has no primary.");
-        if let Some(column) = best.filter(|column| column.state != ServerState::Killed) {
-            return Some(bring_back(column, &reason));
-        }
-        let candidates = columns().filter(is_involved).filter(|column| column.is_running()).map(|column| column.id);
-        let candidate = candidates.min_by_key(|server| (!row.holders.contains(server), !row.has_copy_on(*server)));
-        let Some(server) = candidate else {
-            return best
-                .map(|column| bring_back(column, &format!("{name} belongs on {}, which was killed.", column.id)));
-        };
-        let text = if !row.has_copy_on(server) {
-            format!("{reason} {server} can take over, but it starts without the file.")
-        } else if row.holders.contains(&server) && row.in_sync.contains(&server) {
-            format!("{reason} {server} is in sync, and can take over.")
-        } else if row.holders.contains(&server) {
-            format!(
-                "{server} has {name}, but the cluster can't confirm that it is in sync. Promoting such a server can lose the latest writes."
-            )
-        } else {
-            format!("{server} has only an older version of {name}. If you promote it, clients get that version.")
-        };
-        Some(Advice::offer(text, format!("Promote {server}"), Command::Promote { server }))
+        let away = self.board.columns.iter().find(|column| row.has_copy_on(column.id) && !column.is_running())?;
+        Some(bring_back(away, &format!("{} is unavailable.", short_name(&row.name))))
+    }
+
+    fn advice_of_engine(&self, row: &Row) -> Option<Advice> {
+        let mut advice = self.session.advice(row.file)?;
+        let command = advice.command();
+        advice.file = short_name(&row.name);
+        Some(match advice.intervention {
+            Intervention::AddServer => self.another_server(&advice.reason()),
+            intervention => Advice::offer(advice.reason(), intervention.to_string(), command),
+        })
     }
 
     fn finish_removal(&self) -> Option<Advice> {
         let leaving = self.board.columns.iter().find(|column| column.is_leaving)?.id;
-        let Some(away) = self.board.columns.iter().find(|column| !column.is_running()) else {
-            return Some(self.another_server(&format!("{leaving} can't leave, because writes need it.")));
-        };
-        let reason = format!("{leaving} can't leave until every other server is in sync.");
-        let has_successor = self.board.columns.iter().any(|column| column.is_running() && !column.is_leaving);
-        if away.state == ServerState::Killed && !away.is_leaving && has_successor {
-            let server = away.id;
-            let text = format!("{reason} {server} is dead, so restart it or remove it too.");
-            return Some(Advice::offer(text, format!("Remove {server}"), Command::RemoveServer { server }));
-        }
-        Some(bring_back(away, &reason))
+        let mut held = self.board.rows.iter().filter(|row| row.has_copy_on(leaving) || row.in_sync.contains(&leaving));
+        held.find_map(|row| self.advice_of_engine(row))
     }
 
     /// Offers to add a server, or to bring one back if there is no room for more.
@@ -238,12 +214,11 @@ impl Situation<'_> {
         {
             return bring_back(first, "No server can be reached.");
         }
-        let lacks_server =
-            |row: &Row| matches!(row.wanted, Some(CopyCount::Exactly(count)) if usize::from(count) > row.places);
         if self.is_at_rest
-            && let Some(row) = self.board.files().find(|row| row.exists() && lacks_server(row))
+            && let Some(advice) =
+                self.board.files().filter(|row| row.exists()).find_map(|row| self.advice_of_engine(row))
         {
-            return self.another_server(&format!("No server is free for another copy of {}.", short_name(&row.name)));
+            return advice;
         }
         let primary = self.board.files().find_map(|row| row.primary);
         if let Some(server) = primary
@@ -255,7 +230,10 @@ impl Situation<'_> {
             return Advice::default();
         }
         match self.board.files().find(|row| row.status == Status::AtRisk && row.holders.len() == 1) {
-            Some(row) => self.second_copy(row),
+            Some(row) => match self.board.columns.iter().find(|column| row.is_offline_on(column.id)) {
+                Some(away) => bring_back(away, &format!("A copy of {} is offline.", short_name(&row.name))),
+                None => self.second_copy(row),
+            },
             None => Advice::hint("Write a file, change its copies with − and +, or break another server."),
         }
     }
@@ -272,8 +250,10 @@ fn bring_back(column: &Column, reason: &str) -> Advice {
             format!("Resume {server}"),
             Command::Resume { server },
         ),
-        ServerState::CutOff | ServerState::Running => {
-            Advice::offer(format!("{reason} {server} is cut off."), "Reconnect", Command::HealAll)
-        }
+        ServerState::CutOff | ServerState::Running => Advice::offer(
+            format!("{reason} {server} is cut off."),
+            Intervention::RestoreLinks.to_string(),
+            Command::HealAll,
+        ),
     }
 }

@@ -160,6 +160,9 @@ impl<'a> Writer<'a> {
         };
         let successors: Vec<ServerId> =
             self.board.columns.iter().filter(has_taken_over).map(|column| column.id).collect();
+        if successors.is_empty() && self.board.files().any(|row| row.is_failing_over) {
+            self.say(Tone::Plain, "A new primary is being chosen.");
+        }
         if !successors.is_empty() {
             let led =
                 self.files(|row| row.exists() && row.primary.is_some_and(|primary| successors.contains(&primary)));

@@ -82,6 +82,8 @@ pub(crate) struct Row {
     pub(crate) in_sync: Vec<ServerId>,
     /// Its primary, if that is running.
     pub(crate) primary: Option<ServerId>,
+    /// Whether it has no primary, but gets one without the visitor's help.
+    pub(crate) is_failing_over: bool,
     /// How many servers a write needs.
     pub(crate) fewest: usize,
     pub(crate) protocol: Description,
@@ -112,6 +114,10 @@ impl Row {
             holders: fresh.filter(is_running).collect(),
             in_sync: group.map(|group| group.in_sync.clone()).unwrap_or_default(),
             primary: description.leader.filter(is_running),
+            is_failing_over: entry.verdict == Verdict::Unavailable
+                && description.protocol.has_leader()
+                && !description.leader.is_some_and(|leader| is_running(&leader))
+                && session.advice(entry.file).is_none(),
             fewest: session.fewest_copies(entry.file),
             protocol: description.protocol,
         };
@@ -133,11 +139,12 @@ impl Row {
 
     fn flaw(&self, column: &Column, copy: &CopyView) -> Option<Flaw> {
         let has_in_sync_set = self.wanted.is_some() && self.protocol.has_appointed_leader();
+        let is_replaced = self.placed.iter().all(|server| self.holders.contains(server));
         match copy.health {
             CopyHealth::Corrupt => Some(Flaw::Corrupt),
             CopyHealth::Stale | CopyHealth::Diverged | CopyHealth::Missing => Some(Flaw::Stale),
             CopyHealth::Fresh if !column.is_running() => Some(Flaw::Unreachable),
-            CopyHealth::Fresh if !self.placed.contains(&column.id) => Some(Flaw::Surplus),
+            CopyHealth::Fresh if !self.placed.contains(&column.id) && is_replaced => Some(Flaw::Surplus),
             CopyHealth::Fresh if has_in_sync_set && !self.in_sync.contains(&column.id) => Some(Flaw::NotInSync),
             CopyHealth::Fresh => None,
         }
@@ -169,13 +176,23 @@ impl Row {
         self.cells.iter().any(|cell| cell.server == server && matches!(cell.state, CellState::Copy { .. }))
     }
 
+    pub(crate) fn is_offline_on(&self, server: ServerId) -> bool {
+        let is_offline = |state: &CellState| matches!(state, CellState::Copy { flaw: Some(Flaw::Unreachable), .. });
+        self.cells.iter().any(|cell| cell.server == server && is_offline(&cell.state))
+    }
+
     pub(crate) fn free_servers(&self) -> impl Iterator<Item = ServerId> + '_ {
         self.cells.iter().filter(|cell| cell.state == CellState::Free).map(|cell| cell.server)
     }
 
     /// The words below its name.
     pub(crate) fn verdict(&self) -> String {
+        let offline = self.cells.iter().filter(|cell| self.is_offline_on(cell.server)).count();
         match self.status {
+            Status::Safe | Status::AtRisk if offline > 0 && !self.protocol.splits_files() => {
+                format!("{} copies, {offline} offline", self.holders.len() + offline)
+            }
+            Status::Unavailable if self.is_failing_over => "failing over".to_owned(),
             Status::Safe if self.holders.len() < 2 => "safe".to_owned(),
             Status::Safe if self.protocol.splits_files() => format!("{} shards", self.holders.len()),
             Status::Safe => format!("{} copies", self.holders.len()),

@@ -11,7 +11,7 @@ use replicarium_engine::notation::shown;
 use replicarium_engine::replication::IS_SPLIT;
 use replicarium_engine::sim::{OperationId, ServerId, Span, Time};
 use replicarium_engine::text::quoted;
-use replicarium_engine::world::{EventKind, OperationKind, OutcomeView, Recovery, Role, View};
+use replicarium_engine::world::{Event, EventKind, OperationKind, OutcomeView, Recovery, Role, View};
 use replicarium_scenario::embedding::{describe, percent};
 use replicarium_scenario::{Condition, Counted, Expectation, Health, RecoveryMeasure, StatusLabel};
 
@@ -402,7 +402,10 @@ fn latencies(events: EventList<'_>, kind: OperationKind) -> Vec<Span> {
 }
 
 fn count(session: &Session, view: &View, counted: Counted) -> u64 {
-    let count = |is_one: fn(&EventKind) -> u64| session.events().iter().map(|event| is_one(&event.kind)).sum();
+    // The network loses messages, whatever their group.
+    let counts = |event: &Event| counted == Counted::LostMessages || !session.is_of_bypassed_group(event);
+    let count =
+        |is_one: fn(&EventKind) -> u64| session.events().iter().filter(counts).map(|event| is_one(&event.kind)).sum();
     match counted {
         Counted::Done => count(|kind| {
             let is_done = matches!(
@@ -437,6 +440,7 @@ fn count(session: &Session, view: &View, counted: Counted) -> u64 {
                 |kind: &EventKind, at| at < session.start() && matches!(kind, EventKind::BecamePrimary { .. });
             let incidents = session.events().incidents().iter();
             incidents
+                .filter(|event| counts(event))
                 .filter(|event| session.appointment(&event.kind).is_some() && !is_first(&event.kind, event.at))
                 .count() as u64
         }

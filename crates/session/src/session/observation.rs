@@ -4,7 +4,7 @@ use replicarium_engine::check::{Metrics, Violation};
 use replicarium_engine::replication::Epoch;
 use replicarium_engine::sim::{FileId, GroupId, OperationId, ServerId};
 use replicarium_engine::world::ledger::Ledger;
-use replicarium_engine::world::{ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World};
+use replicarium_engine::world::{Advice, ConsensusView, Event, EventKind, MAIN_GROUP, MessageView, View, World};
 
 use super::{EventList, Session, events, readable};
 
@@ -135,10 +135,20 @@ impl Session {
         })
     }
 
-    /// Whether an event is irrelevant: it is about the leadership of the file group in a world that has only services.
+    /// Whether an event is irrelevant: it is about a group without files, beside services or adjustable files.
     #[must_use]
     pub fn concerns_nobody(&self, event: &Event) -> bool {
-        self.world.serves_only() && events::leads(&event.kind) == Some(MAIN_GROUP)
+        self.is_of_bypassed_group(event) || (events::leads(&event.kind) == Some(MAIN_GROUP) && self.world.serves_only())
+    }
+
+    pub(super) fn is_of_bypassed_group(&self, event: &Event) -> bool {
+        event.kind.group().is_some_and(|group| self.world.is_bypassed(group))
+    }
+
+    /// Why a file can't be written or can't get its copies, and what to do next. None if it needs no operator.
+    #[must_use]
+    pub fn advice(&self, file: FileId) -> Option<Advice> {
+        self.world.advice(file)
     }
 
     /// The name of a file or service that one of this session's events refers to.

@@ -1,7 +1,6 @@
 //! Where each file has a group of its own, the one group whose roles the stage shows.
 //!
-//! A view's roles are those of the main group, which stores nothing in such a run and may have another leader than any
-//! file. So the stage takes them from one file, and names the files that another server leads.
+//! The stage takes the roles from the file that the story is about, and names the files that another server leads.
 
 use std::borrow::Cow;
 
@@ -92,16 +91,22 @@ impl Focus {
         }
     }
 
-    /// Whether an event belongs to another group.
+    /// Whether an event is about the roles or messages of another group. What happens to any file's copies is shown.
     #[must_use]
     pub fn excludes(self, event: &EventKind) -> bool {
-        group_of(event).is_some_and(|group| group != self.group)
-    }
-
-    /// Whether an event belongs to the main group, although that has none of the scenario's files.
-    #[must_use]
-    pub fn is_of_empty_group(self, event: &EventKind) -> bool {
-        self.group != MAIN_GROUP && group_of(event) == Some(MAIN_GROUP)
+        let is_about_copies = matches!(
+            event,
+            EventKind::UpdateLogged { .. }
+                | EventKind::UpdateOnDisk { .. }
+                | EventKind::UpdateApplied { .. }
+                | EventKind::AckCounted { .. }
+                | EventKind::UpdateAnswered { .. }
+                | EventKind::Truncated { .. }
+                | EventKind::GroupDropped { .. }
+                | EventKind::MessageLost { .. }
+                | EventKind::ConfigurationForced { .. }
+        );
+        !is_about_copies && event.group().is_some_and(|group| group != self.group)
     }
 }
 
@@ -125,25 +130,4 @@ pub fn focused(view: &View, focus: Option<Focus>) -> Cow<'_, View> {
 #[must_use]
 pub fn consensus_view(session: &Session, focus: Option<Focus>) -> Option<ConsensusView> {
     focus.map_or_else(|| session.consensus_view(), |focus| session.consensus_view_of(focus.group))
-}
-
-/// The group of a message, or of an event about its leader, its members or its log.
-fn group_of(event: &EventKind) -> Option<GroupId> {
-    match *event {
-        EventKind::MessageSent { cargo, .. } | EventKind::MessageReceived { cargo, .. } => cargo.group,
-        EventKind::BecamePrimary { group, .. }
-        | EventKind::BecameCandidate { group, .. }
-        | EventKind::SteppedDown { group, .. }
-        | EventKind::Fenced { group, .. }
-        | EventKind::ElectionStarted { group, .. }
-        | EventKind::Promoted { group, .. }
-        | EventKind::NoCandidate { group, .. }
-        | EventKind::WaitsForOperator { group, .. }
-        | EventKind::InSyncChanged { group, .. }
-        | EventKind::RepairStarted { group, .. }
-        | EventKind::FullCopySent { group, .. }
-        | EventKind::FullCopyTaken { group, .. }
-        | EventKind::Protocol { group, .. } => Some(group),
-        _ => None,
-    }
 }

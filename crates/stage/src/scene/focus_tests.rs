@@ -52,7 +52,7 @@ fn a_replica_that_leads_another_file_says_so() {
 fn the_leader_of_the_empty_main_group_is_not_called_the_primary() {
     let mut session = at("free-play", 200);
     take_from_s1(&mut session, "notes.txt");
-    assert_eq!(session.view().coordinator.primary, Some(ServerId(1)));
+    assert_eq!(session.view().coordinator.groups[0].primary, Some(ServerId(1)));
     let scene = full(&session);
     let leader = session.describe(FileId(0)).and_then(|file| file.leader);
     assert_eq!(scene.hub, leader);

@@ -80,7 +80,12 @@ impl Meter {
             stale_reads: self.stale_reads.count,
             corrupt_reads: self.corrupt_reads,
             damaged_reads: self.corrupt_reads,
-            lags: self.lags.iter().flat_map(|(group, lag)| lag.lags(world, *group)).collect(),
+            lags: self
+                .lags
+                .iter()
+                .filter(|(group, _)| !world.is_unused(**group))
+                .flat_map(|(group, lag)| lag.lags(world, *group))
+                .collect(),
             failovers: self.failovers.last(),
             failover_count: self.failovers.count,
             copies: self.copies.series(),
@@ -179,7 +184,10 @@ impl Meter {
                 Arc::make_mut(&mut self.rot_repairs).on_started(at, (*server, *file));
             }
             EventKind::RotRepaired { server, file, .. } => {
-                Arc::make_mut(&mut self.rot_repairs).on_ended(at, &(*server, *file));
+                let repairs = Arc::make_mut(&mut self.rot_repairs);
+                // A server that checks all its copies repairs them without reporting the rot first.
+                repairs.on_started(at, (*server, *file));
+                repairs.on_ended(at, &(*server, *file));
             }
             EventKind::Trimmed { server, group } => Arc::make_mut(&mut self.repairs).abandon(&(*server, *group)),
             // A write may have replaced an earlier corrupt copy without a repair.

@@ -25,6 +25,7 @@ mod manager;
 mod membership_index;
 mod note;
 mod placement;
+mod resending;
 mod suspicion_quorum;
 #[cfg(test)]
 mod tests;
@@ -40,6 +41,7 @@ use self::consensus::Consensus;
 use self::controller::Controller;
 use self::manager::{LeaseRequest, Manager};
 use self::membership_index::MembershipIndex;
+use self::resending::Resending;
 use self::suspicion_quorum::{Assessment, Observation, SuspicionQuorum};
 use super::{
     ClientMessage, ConsensusMessage, ControlMessage, Decisions, Directive, Epoch, Failover, GroupPlacement, GroupSpec,
@@ -110,6 +112,7 @@ pub struct Coordinator {
     reported: Arc<MembershipIndex>,
     /// The decisions last sent to the servers.
     published: Arc<MembershipIndex>,
+    resending: Resending,
     subscribers: BTreeMap<GroupId, BTreeSet<NodeId>>,
 }
 
@@ -135,6 +138,7 @@ impl Coordinator {
             unpublished: BTreeMap::new(),
             reported: Arc::default(),
             published: Arc::default(),
+            resending: Resending::default(),
             subscribers: BTreeMap::new(),
         };
         node.with_timing(timing)
@@ -201,6 +205,12 @@ impl Coordinator {
     #[must_use]
     pub fn is_electing(&self, group: GroupId) -> bool {
         self.controller.as_ref().is_some_and(|controller| controller.manager().is_electing(group))
+    }
+
+    /// Whether the group's election has waited in vain for a server that could win it.
+    pub(crate) fn is_election_stalled(&self, group: GroupId) -> bool {
+        let is_suspected = |server| self.suspects().any(|suspect| suspect == server);
+        self.controller.as_ref().is_some_and(|controller| controller.manager().is_election_stalled(group, is_suspected))
     }
 
     /// Whether the group waits for an operator to name a primary.
@@ -285,8 +295,15 @@ impl Coordinator {
     }
 
     /// An operator promotes this server to primary of the group, even if it lacks updates.
-    pub(crate) fn promote(&mut self, now: Time, main: GroupId, server: ServerId, out: &mut CoordinatorOut) {
-        self.manage(now, out, |manager, cluster, out| manager.promote(cluster, main, server, out));
+    pub(crate) fn promote(
+        &mut self,
+        now: Time,
+        main: GroupId,
+        server: ServerId,
+        spared: &BTreeSet<GroupId>,
+        out: &mut CoordinatorOut,
+    ) {
+        self.manage(now, out, |manager, cluster, out| manager.promote(cluster, main, server, spared, out));
     }
 
     /// The same for a single group.
@@ -379,7 +396,7 @@ impl Coordinator {
                 self.with_controller(out, |controller, configuration, out| {
                     controller.on_heartbeat(configuration, now, incarnation, request, out);
                 });
-                if missed && self.consensus.leads() {
+                if self.consensus.leads() && self.resending.on_heartbeat(&self.configuration, now, server, missed) {
                     self.resend_memberships(now, server, incarnation, out);
                 }
             }

@@ -87,6 +87,10 @@ pub enum Input<'a> {
     Disconnected(ServerId),
     /// The name of the file that the next request is for.
     FileName(FileId, &'a str),
+    /// The group gets no ticks until it wakes.
+    Quiet,
+    /// The ticks resume.
+    Wake,
 }
 
 /// What a protocol asks of the world.

@@ -103,6 +103,8 @@ impl<P: Registered> Member<P> {
             Input::Started(startup) => state.on_started(now, startup, &mut out),
             Input::Operator(request) => state.on_operator(now, request, &mut out),
             Input::Disconnected(peer) => state.on_disconnected(now, peer, &mut out),
+            Input::Quiet => state.on_quiet(),
+            Input::Wake => state.on_wake(now, &mut out),
             Input::Tick => state.on_tick(now, &mut out),
             Input::Timer(timer) => {
                 if let Some(own) = P::own_timer(timer) {

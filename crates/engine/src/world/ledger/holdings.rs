@@ -95,16 +95,18 @@ impl World {
         if writes.iter().all(is_whole) { servers.into_iter().collect() } else { Vec::new() }
     }
 
-    /// Whether a server's copy is corrupt, and it would notice that and rebuild what was acknowledged from its log.
-    pub(super) fn has_only_in_log(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+    /// Whether a server's copy is corrupt, and its log can bring back what was acknowledged: by the next read, or as a
+    /// further copy of an adjustable file.
+    pub(crate) fn has_only_in_log(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let Some(instance) = self.servers.instance(server, group) else { return false };
         instance.copy_on_disk(file).is_some_and(Copy::is_corrupt)
             && self.policy().checksums
+            && (!self.is_appointed(group) || self.catalogue.is_adjustable(group))
             && self.health(file, instance.logged_copy(file).as_ref()) == CopyHealth::Fresh
     }
 
     /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.
-    pub(super) fn has_acknowledged(&self, file: FileId, copy: Option<&Copy>) -> bool {
+    pub(crate) fn has_acknowledged(&self, file: FileId, copy: Option<&Copy>) -> bool {
         let writes = self.history.frontier(file);
         copy.is_some_and(|copy| writes.iter().all(|write| self.history.descends_from(file, copy.revision(), *write)))
     }

@@ -84,13 +84,22 @@ impl World {
             }
             health => health,
         };
+        let mut reason = self.with_restorable(file, verdict, reason).to_string();
+        let is_stored = verdict != Verdict::Deleted
+            && evidence.holdings.iter().any(|holding| holding.health != CopyHealth::Missing);
+        if is_stored
+            && self.is_adjustable(file)
+            && let Some(advice) = self.advice(file)
+        {
+            reason = format!("{reason} {advice}");
+        }
         LedgerRow {
             file,
             name: self.file_name(file).to_owned(),
             acknowledged: evidence.acknowledged.max(outranked),
             copies: evidence.holdings.iter().map(|holding| (holding.server, health(holding))).collect(),
             verdict,
-            reason: self.with_restorable(file, verdict, reason).to_string(),
+            reason,
             is_reachable,
             obstacle,
             is_deletion: self.is_about_deletion(file),

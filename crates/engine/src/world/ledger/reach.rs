@@ -102,6 +102,8 @@ impl World {
             None => Reach::Blocked(obstacle),
             Some((server, _)) if !self.reads_at_tail(group) => Reach::FormerPrimary(*server),
             Some((server, _)) if self.reader(group) == Some(*server) => Reach::TailAlone(*server),
+            // The head forwards reads to the present tail.
+            Some((server, reader)) if primary == Some(*server) && self.reader(group) == Some(*reader) => Reach::Served,
             Some((server, _)) => Reach::FormerTail(*server),
         }
     }
@@ -223,7 +225,7 @@ impl World {
         if copy.map(|copy| copy.write) != latest.map(|copy| copy.write) {
             return true;
         }
-        if self.has_only_in_log(server, group, file) {
+        if !self.is_appointed(group) && self.has_only_in_log(server, group, file) {
             return false;
         }
         let can_repair = |member: &ServerId| {

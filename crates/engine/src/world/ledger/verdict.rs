@@ -287,7 +287,7 @@ impl Votes {
     pub(super) fn shortage(self) -> Option<Statement> {
         if self.left < self.quorum {
             let have = ("have", "had");
-            return Some(say![Claim::VotersLost, "too many voters ", have, " lost their disks to form a majority"]);
+            return Some(say![Claim::VotersLost, "too many voters ", have, " lost their data to form a majority"]);
         }
         (self.running < self.quorum).then(|| say![Claim::Voters { needed: self.quorum, running: self.running }])
     }

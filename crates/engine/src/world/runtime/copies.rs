@@ -7,13 +7,13 @@
 use std::collections::BTreeMap;
 
 use super::apply::CommandError;
-use super::server_choice::{Candidate, Choice, Condition, Standing};
 use crate::check::Oracle as _;
 use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{CopyCount, GroupPlacement, GroupSpec, Ring};
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::engine::World;
+use crate::world::placement::choice::{Candidate, Choice, Condition, Standing};
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
@@ -54,12 +54,7 @@ impl World {
         let placement = Placement::Adjustable(first);
         let fewest = spec.fewest_members(&self.settings.policy);
         let copies = at_least(placement.copies(), fewest);
-        let mut servers = self.servers_by_preference(name, first);
-        if let CopyCount::Exactly(count) = copies {
-            // A server that is down reserves no place, unless writes need it.
-            let running = servers.iter().rposition(|server| self.servers.is_up(*server)).map_or(0, |last| last + 1);
-            servers.truncate(usize::from(count).min(running.max(fewest).max(1)));
-        }
+        let mut servers = self.first_servers(name, first, fewest);
         spec.placement = GroupPlacement::Adjustable(servers.clone());
         let group = self.add_group(&spec);
         let file = self.catalogue.add_file(name, placement, group);
@@ -75,6 +70,39 @@ impl World {
             self.emit(EventKind::CopiesPlaced { file, copies, servers });
         }
         file
+    }
+
+    /// A file that is written after its deletion gets the copies that this write asks for, as a new file would.
+    pub(super) fn place_again(&mut self, file: FileId, placement: Placement) {
+        // This is also the placement of a write that asks for none.
+        if placement == Placement::EveryServer || !self.acknowledged(file).is_some_and(|last| last.deletes) {
+            return;
+        }
+        let (Some(current), Placement::Adjustable(first)) = (self.assignment(file), placement.adjustable()) else {
+            return;
+        };
+        let fewest = self.fewest_members(current.group);
+        let copies = at_least(placement.copies(), fewest);
+        let is_elsewhere = matches!(first, FirstCopies::OneServer(named) if !current.servers.contains(&named));
+        if copies != current.copies || is_elsewhere {
+            let servers = self.first_servers(self.file_name(file), first, fewest);
+            self.assign(Assignment { copies, servers, ..current });
+            self.log.set_cause(None);
+        }
+    }
+
+    /// The servers of a new file, which needs `fewest` of them for a write.
+    fn first_servers(&self, name: &str, first: FirstCopies, fewest: usize) -> Vec<ServerId> {
+        let copies = at_least(Placement::Adjustable(first).copies(), fewest);
+        let count = self.count_of(copies);
+        let named = if let FirstCopies::OneServer(server) = first { Some(server) } else { None };
+        let mut preferred = self.servers_by_preference(name, first);
+        if copies != CopyCount::EveryServer {
+            preferred.retain(|server| self.servers.is_up(*server) || Some(*server) == named);
+            preferred.truncate(count);
+        }
+        let candidates = &self.candidates(None, &Loads::default());
+        Choice { candidates, count, required: fewest.max(1), decided: named, has_source: true }.servers(&preferred)
     }
 
     /// The staying servers, in the order in which a new file takes them. The first one becomes its primary.
@@ -127,14 +155,20 @@ impl World {
                 next.servers.push(server);
             }
         }
-        let candidates = self.candidates(&current, &self.loads());
+        let candidates = self.candidates(Some(current.file), &self.loads());
         next.servers = Choice { decided: named, ..self.choice(&next, &candidates) }.servers(&next.servers);
+        if named.is_some() && !next.servers.iter().any(|server| self.servers.is_up(*server)) {
+            // The named server has the last running copy, so that moves to a free server.
+            next.servers.pop();
+            next.servers = Choice { decided: named, ..self.choice(&next, &candidates) }.servers(&next.servers);
+        }
         if let Some(server) = named.filter(|server| !next.servers.contains(server)) {
             let has_running_server = next.servers.iter().any(|other| self.servers.is_up(*other));
             if !has_running_server || next.servers.len() < self.count_of(copies) {
                 return Err(CommandError::NoFreeServer { server, file: name });
             }
         }
+        self.catalogue.set_named_server(file, named);
         self.assign(next);
         Ok(())
     }
@@ -166,11 +200,19 @@ impl World {
         for file in files {
             let Some(current) = self.assignment(file) else { continue };
             loads.remove(&current.servers);
-            let mut candidates = self.candidates(&current, &loads);
+            let mut candidates = self.candidates(Some(current.file), &loads);
             candidates.retain(|candidate| Some(candidate.id) != leaving);
             let mut next = current.clone();
             next.copies = at_least(next.copies, self.fewest_members(next.group));
             next.servers = self.choice(&next, &candidates).servers(&current.servers);
+            if let Some(donor) = self.donor(file).filter(|donor| next.servers.contains(donor)) {
+                let others =
+                    Choice { decided: Some(donor), ..self.choice(&next, &candidates) }.servers(&current.servers);
+                // The user's choice holds, unless no running server would be left.
+                if others.len() == next.servers.len() && others.iter().any(|other| self.servers.is_up(*other)) {
+                    next.servers = others;
+                }
+            }
             loads.add(&next.servers);
             if next != current {
                 self.assign(next);
@@ -179,10 +221,17 @@ impl World {
         }
     }
 
+    /// The server that the user has told to give up its copy, while it is still a member.
+    pub(super) fn donor(&self, file: FileId) -> Option<ServerId> {
+        let server = self.catalogue.named_server(file)?;
+        let Assignment { group, servers, .. } = self.assignment(file)?;
+        (!servers.contains(&server) && self.group_status(group)?.members.contains(&server)).then_some(server)
+    }
+
     /// Replaces the killed servers of a file that is about to be written anew. Returns its servers, if it is adjustable.
     pub(super) fn replace_all_killed(&mut self, group: GroupId) -> Option<Vec<ServerId>> {
         let current = self.assignment(self.catalogue.adjustable_file(group)?)?;
-        let mut candidates = self.candidates(&current, &self.loads());
+        let mut candidates = self.candidates(Some(current.file), &self.loads());
         for candidate in candidates.iter_mut().filter(|candidate| candidate.condition == Condition::Killed) {
             candidate.condition = Condition::GivenUp;
         }
@@ -200,18 +249,26 @@ impl World {
         Choice { candidates, count, required, decided: None, has_source }
     }
 
-    fn candidates(&self, current: &Assignment, loads: &Loads) -> Vec<Candidate> {
-        let status = self.group_status(current.group);
+    fn candidates(&self, file: Option<FileId>, loads: &Loads) -> Vec<Candidate> {
+        let staying = self.all_candidates(file).into_iter().filter(|server| self.is_staying(server.id));
+        staying.map(|server| Candidate { load: loads.of(server.id), ..server }).collect()
+    }
+
+    /// Every server, as this file or a new one sees it.
+    pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
+        let group = file.and_then(|file| self.catalogue.group(file));
+        let status = group.and_then(|group| self.group_status(group));
         let leader = status.as_ref().and_then(|status| status.leader);
-        let is_written = self.acknowledged(current.file).is_some();
+        let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
         let standing = |id: ServerId| {
+            let has_updates = group.is_some_and(|group| self.has_updates(id, group));
             // The coordinator may not have noticed a lost disk yet.
-            let is_empty = self.is_killed(id) || (is_written && !self.has_updates(id, current.group));
+            let is_empty = self.is_killed(id) || (is_written && !has_updates);
             match &status {
                 _ if is_empty => Standing::Empty,
                 _ if leader == Some(id) => Standing::Leader,
                 Some(status) if status.members.contains(&id) => Standing::InSync,
-                _ if self.has_updates(id, current.group) => Standing::Behind,
+                _ if has_updates => Standing::Behind,
                 _ => Standing::Empty,
             }
         };
@@ -222,7 +279,8 @@ impl World {
             condition: match server.status() {
                 ServerStatus::Killed if server.is_given_up() => Condition::GivenUp,
                 ServerStatus::Killed => Condition::Killed,
-                ServerStatus::Crashed | ServerStatus::Paused => Condition::Down,
+                ServerStatus::Crashed => Condition::Crashed,
+                ServerStatus::Paused => Condition::Paused,
                 ServerStatus::Up if !self.is_reachable(id) => Condition::Unreachable,
                 ServerStatus::Up if source.is_some_and(|source| self.is_cut(source.into(), id.into())) => {
                     Condition::Unreachable
@@ -232,9 +290,9 @@ impl World {
             },
             standing: standing(id),
             is_suspected: !self.is_available(id),
-            load: loads.of(id),
+            load: 0,
         };
-        self.servers.iter().filter(|(id, _)| self.is_staying(*id)).map(candidate).collect()
+        self.servers.iter().map(candidate).collect()
     }
 
     fn loads(&self) -> Loads {

@@ -1,7 +1,8 @@
 //! Groups that elect their own leader: how they start, what their status is, and how operators intervene.
 
 use super::apply::CommandError;
-use crate::event::EventKind;
+use crate::check::Oracle as _;
+use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{
     ConsensusLog, EntryKind, Epoch, GroupStatus, Input, Instance, OperatorRequest, ProtocolKind, Voter, majority,
 };
@@ -161,6 +162,9 @@ impl World {
 
     /// Removes the leaving servers whose removal every group has committed.
     pub(super) fn finish_removals(&mut self) {
+        while let Some(server) = self.held_by_unused_group() {
+            self.decommission(server);
+        }
         while let Some(place) = self.leaving.iter().position(|server| self.is_released(*server)) {
             let server = self.leaving[place];
             if self.settings.coordinators > 0 && self.servers.is_up(server) {
@@ -171,6 +175,37 @@ impl World {
             }
             self.decommission(server);
         }
+    }
+
+    /// A leaving server that no file needs, but that the main group can't let go because other servers are away.
+    fn held_by_unused_group(&self) -> Option<ServerId> {
+        if !self.is_bypassed(MAIN_GROUP) {
+            return None;
+        }
+        let mut leaving = self.servers.ids().filter(|server| !self.is_staying(*server)).peekable();
+        leaving.peek()?;
+        let main = self.group_status(MAIN_GROUP)?;
+        let is_reachable = |server: &ServerId| self.is_reachable(*server);
+        let is_stuck = match main.quorum {
+            Some(quorum) => {
+                main.members.iter().filter(|voter| is_reachable(voter) && self.is_staying(**voter)).count() < quorum
+            }
+            None => {
+                !self.staying_servers().all(|server| is_reachable(&server))
+                    || self.current_primary(MAIN_GROUP).is_none()
+            }
+        };
+        let has_part = |server: ServerId, group: GroupId| {
+            let Some(status) = self.group_status(group) else { return false };
+            let is_settled = self
+                .current_primary(group)
+                .is_some_and(|(leader, _)| status.quorum.is_some() && self.has_committed_configuration(leader, group));
+            let may_be_elected = self.is_electing(group) && !self.is_election_stalled(group);
+            may_be_elected || status.members.contains(&server) || (self.has_updates(server, group) && !is_settled)
+        };
+        leaving.find(|server| {
+            is_stuck && !self.catalogue.groups().any(|(group, _)| group != MAIN_GROUP && has_part(*server, group))
+        })
     }
 
     fn is_released(&self, server: ServerId) -> bool {

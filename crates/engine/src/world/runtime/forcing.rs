@@ -25,6 +25,14 @@ impl World {
         if groups.is_empty() {
             return Err(CommandError::NothingToForce(server));
         }
+        let spared = self.spared_groups(server);
+        groups.retain(|group| !spared.contains(group));
+        if groups.is_empty() {
+            let command = format!("force a configuration on {server}");
+            let reason = format!("{server} lacks the files that need it, and another server has them");
+            self.emit(EventKind::CommandRefused { command, reason });
+            return Ok(());
+        }
         self.force_groups(server, groups);
         Ok(())
     }

@@ -1,5 +1,6 @@
 //! Runs the cluster: applies commands, delivers messages, fires timers, and carries out the effects of the parts.
 
+mod advice;
 pub(crate) mod apply;
 mod backup_jobs;
 mod connections;
@@ -10,8 +11,8 @@ mod forcing;
 mod notes;
 mod operations;
 mod page_cache;
+mod quiescence;
 mod restore;
-mod server_choice;
 mod servers;
 mod takeover;
 mod traffic;

@@ -109,7 +109,7 @@ impl World {
         };
         if server.runs_or_defers(|| Due::ServerTick { server: id, start }) {
             self.send_heartbeat(id);
-            self.with_all_instances(id, || Input::Tick);
+            self.tick_awake_groups(id);
             self.set_tick(id, start);
             self.continue_moves(id);
             self.finish_removals();
@@ -181,6 +181,7 @@ impl World {
 
     /// Like `with_instance`, but returns the effects.
     pub(super) fn effects_of(&mut self, id: ServerId, group: GroupId, input: Input<'_>) -> Vec<InstanceEffect> {
+        self.wake_for_input(group, &input);
         let now = self.now;
         let is_started = self.servers.instance(id, group).is_some_and(Instance::is_started);
         let mut started = if is_started { Vec::new() } else { self.effects_of_start(id, group) };
@@ -205,6 +206,7 @@ impl World {
         mut effects: Vec<InstanceEffect>,
         asked: Option<(OperationId, u32)>,
     ) {
+        self.wake_for_effects(group, &effects);
         let from = NodeId::Server(id);
         let mut wrote = false;
         for effect in effects.drain(..) {

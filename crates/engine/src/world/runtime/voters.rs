@@ -1,9 +1,10 @@
 //! Moves an adjustable file whose group elects its own leader, as an operator would: new voters are added, then the
 //! surplus ones are removed, and then their logs are deleted.
 
-use crate::check::Oracle as _;
+use crate::check::{CopyHealth, Oracle as _};
+use crate::client::Client;
 use crate::event::EventKind;
-use crate::replication::{ConsensusRole, Copy, Instance, Voter};
+use crate::replication::{ConsensusRole, Copy, GroupPlacement, Input, Instance, OperatorRequest, Voter};
 use crate::sim::{GroupId, NodeId, ServerId};
 use crate::world::engine::World;
 use crate::world::state::server::Server;
@@ -14,8 +15,8 @@ impl World {
         if self.catalogue.adjustable_files().is_empty() {
             return;
         }
-        for group in self.catalogue.electing_groups() {
-            if self.elected_status(group).leader != Some(server) {
+        for group in self.activity.awake() {
+            if !self.elects_leader(group) || self.elected_status(group).leader != Some(server) {
                 continue;
             }
             if self.catalogue.is_adjustable(group) {
@@ -24,6 +25,8 @@ impl World {
                 if self.catalogue.members(group) != before {
                     self.announce_members(group);
                 }
+                self.repair_before_move(group);
+                self.redirect_stranded_clients(server, group);
             }
             self.drop_former_voters(server, group);
         }
@@ -45,6 +48,36 @@ impl World {
         self.catalogue.set_members(group, if is_ready { wanted } else { all });
     }
 
+    /// A surplus voter may have the last good copy, so the servers that stay must repair theirs first.
+    fn repair_before_move(&mut self, group: GroupId) {
+        let Some(GroupPlacement::Adjustable(wanted)) = self.catalogue.spec(group).map(|spec| &spec.placement) else {
+            return;
+        };
+        let is_moving = self.servers.ids().any(|server| !wanted.contains(&server) && self.has_entries(server, group));
+        if is_moving && self.are_all_corrupt(group, wanted) {
+            for server in wanted.clone() {
+                self.with_instance(server, group, Input::Operator(OperatorRequest::VerifyCopies));
+            }
+        }
+    }
+
+    /// Without this directory service, a client would learn of a dead server anew for each file, by a request that fails.
+    fn redirect_stranded_clients(&mut self, leader: ServerId, group: GroupId) {
+        let is_stranded = |client: &Client| {
+            let answers = |server: ServerId| {
+                self.servers.is_up(server) && self.can_communicate(NodeId::Client(client.id()), server.into())
+            };
+            let may_ask = |server: &ServerId| match client.taken_for_primary(group) {
+                Some(known) => known == *server,
+                None => client.knows_member(group, *server),
+            };
+            answers(leader) && !self.servers.ids().filter(may_ask).all(answers)
+        };
+        if self.clients.iter().any(is_stranded) {
+            self.clients.redirect(group, leader);
+        }
+    }
+
     /// Whether the file fails its checksum on each of these servers.
     fn are_all_corrupt(&self, group: GroupId, servers: &[ServerId]) -> bool {
         let Some(file) = self.catalogue.adjustable_file(group) else { return false };
@@ -54,7 +87,9 @@ impl World {
 
     fn drop_former_voters(&mut self, leader: ServerId, group: GroupId) {
         let holders = self.servers.instances_of(group).map(|(server, _)| server);
-        let former: Vec<ServerId> = holders.filter(|server| self.may_drop(*server, leader, group)).collect();
+        let former: Vec<ServerId> = holders
+            .filter(|server| self.may_drop(*server, leader, group) || self.must_rejoin(*server, leader, group))
+            .collect();
         for id in former {
             if self.has_entries(id, group) {
                 self.emit(EventKind::GroupDropped { server: id, group });
@@ -75,6 +110,22 @@ impl World {
             && !self.servers.instance(server, group).is_some_and(Instance::has_unsynced)
             // A late reply could get the deleted log a vote again.
             && !self.has_messages_in_flight(server.into(), group)
+    }
+
+    /// After a forced configuration, an old voter can join only without its log. Wiping it would cost its other files too.
+    fn must_rejoin(&self, server: ServerId, leader: ServerId, group: GroupId) -> bool {
+        let Some(file) = self.catalogue.adjustable_file(group) else { return false };
+        if self.cluster_of(server, group) >= self.cluster_of(leader, group)
+            || !self.left_behind(group).contains(&server)
+        {
+            return false;
+        }
+        let quorum = self.supporters(server, group).1;
+        self.left_behind(group).len() < quorum
+            && self.health(file, self.copy_on_disk(leader, group, file)) == CopyHealth::Fresh
+            && self.servers.is_up(server)
+            && self.can_communicate(leader.into(), server.into())
+            && !self.servers.instance(server, group).is_some_and(Instance::has_unsynced)
     }
 
     /// A leaving server may wait long for one file. If it missed its removal from another group, it would depose each

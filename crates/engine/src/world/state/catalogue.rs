@@ -1,6 +1,6 @@
 //! The names of all files and services, and the groups that they belong to.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use rpds::VectorSync;
@@ -39,11 +39,15 @@ struct Groups {
     /// The fallback servers of each unmanaged group.
     fallbacks: BTreeMap<GroupId, Vec<ServerId>>,
     /// The groups that elect their own leader, with their first members.
-    founders: Vec<(GroupId, Vec<Voter>)>,
+    founders: BTreeMap<GroupId, Vec<Voter>>,
     /// How many copies each adjustable file should have.
     wanted_copies: BTreeMap<FileId, CopyCount>,
     /// The file of each adjustable group.
     adjustable: BTreeMap<GroupId, FileId>,
+    /// The server that the last change of each file's copies has named.
+    named_servers: BTreeMap<FileId, ServerId>,
+    /// The groups with a file or a service.
+    used: BTreeSet<GroupId>,
 }
 
 impl Catalogue {
@@ -111,6 +115,10 @@ impl Catalogue {
         &self.groups.wanted_copies
     }
 
+    pub fn is_used(&self, group: GroupId) -> bool {
+        self.groups.used.contains(&group)
+    }
+
     pub fn is_adjustable(&self, group: GroupId) -> bool {
         self.groups.adjustable.contains_key(&group)
     }
@@ -129,6 +137,16 @@ impl Catalogue {
         let groups = Arc::make_mut(&mut self.groups);
         groups.adjustable.insert(group, file);
         groups.wanted_copies.insert(file, copies);
+    }
+
+    pub fn named_server(&self, file: FileId) -> Option<ServerId> {
+        self.groups.named_servers.get(&file).copied()
+    }
+
+    pub fn set_named_server(&mut self, file: FileId, server: Option<ServerId>) {
+        let named = &mut Arc::make_mut(&mut self.groups).named_servers;
+        named.remove(&file);
+        named.extend(server.map(|server| (file, server)));
     }
 
     pub fn set_spec(&mut self, group: GroupId, spec: GroupSpec) {
@@ -156,15 +174,15 @@ impl Catalogue {
 
     /// The groups that elect their own leader.
     pub fn electing_groups(&self) -> Vec<GroupId> {
-        self.groups.founders.iter().map(|(group, _)| *group).collect()
+        self.groups.founders.keys().copied().collect()
     }
 
     pub fn founders(&self, group: GroupId) -> &[Voter] {
-        self.groups.founders.iter().find(|(known, _)| *known == group).map_or(&[], |(_, founders)| founders)
+        self.groups.founders.get(&group).map_or(&[], Vec::as_slice)
     }
 
     pub fn set_founders(&mut self, group: GroupId, founders: Vec<Voter>) {
-        Arc::make_mut(&mut self.groups).founders.push((group, founders));
+        Arc::make_mut(&mut self.groups).founders.insert(group, founders);
     }
 
     /// All groups, in the order of their ids.
@@ -200,6 +218,9 @@ impl Catalogue {
         let name: Arc<str> = Arc::from(name);
         self.entries.push_back_mut(Entry { name: Arc::clone(&name), group, placement });
         self.by_name.insert(name, file);
+        if !self.is_used(group) {
+            Arc::make_mut(&mut self.groups).used.insert(group);
+        }
         file
     }
 }

@@ -70,7 +70,8 @@ impl World {
     /// A view of the first group that elects its own leader, if there is one.
     #[must_use]
     pub fn consensus_view(&self) -> Option<ConsensusView> {
-        self.consensus_view_of(*self.catalogue.electing_groups().first()?)
+        let representative = Some(self.representative_group()).filter(|group| self.elects_leader(*group));
+        self.consensus_view_of(representative.or_else(|| self.catalogue.electing_groups().first().copied())?)
     }
 
     /// A view of this group, if it elects its own leader.

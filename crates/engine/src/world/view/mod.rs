@@ -4,6 +4,7 @@ pub(crate) mod backups;
 pub(crate) mod consensus;
 mod divergence;
 pub(crate) mod file;
+mod groups;
 mod inspection;
 mod oracle;
 mod reader;

@@ -102,7 +102,7 @@ impl Oracle for World {
     }
 
     fn is_unused(&self, group: GroupId) -> bool {
-        self.catalogue.len() > 0 && self.catalogue.entries().all(|(_, entry)| entry.group != group)
+        self.catalogue.len() > 0 && !self.catalogue.is_used(group)
     }
 
     fn is_up(&self, server: ServerId) -> bool {

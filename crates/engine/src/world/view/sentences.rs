@@ -14,21 +14,29 @@ impl World {
         let text =
             self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
         let text = self.reword(text);
-        let text = self.with_file_for_group(&text).unwrap_or(text);
+        let text = event.kind.group().and_then(|group| self.with_file_for_group(&text, group)).unwrap_or(text);
         // Refer to a service's group by the service's name.
         self.catalogue.services().fold(text, |text, (name, group)| {
             text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
         })
     }
 
-    /// The text with the name of an adjustable file instead of the number of its group, if it mentions one.
-    fn with_file_for_group(&self, text: &str) -> Option<String> {
-        let (_, rest) = text.split_once(" group ")?;
-        let number = rest.split(|character: char| !character.is_ascii_digit()).next()?;
-        let group = GroupId(number.parse().ok()?);
+    /// Where each file has a group of its own, the text with that file's name.
+    fn with_file_for_group(&self, text: &str, group: GroupId) -> Option<String> {
+        if self.is_bypassed(group) {
+            return Some(format!("{text} This affects no file."));
+        }
         let name = self.adjustable_name(group)?;
-        let text = text.replace(&format!("the files of {group}"), name);
-        Some(text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}")))
+        let text = text
+            .replace(&format!("In {group}, "), "")
+            .replace(&format!("the files of {group}"), name)
+            .replace(&in_group(group), &format!(" for {name}"))
+            .replace(&of_group(group), &format!(" of {name}"));
+        let is_word = |(start, _): (usize, &str)| {
+            !text[..start].ends_with(char::is_alphanumeric)
+                && !text[start + name.len()..].starts_with(char::is_alphanumeric)
+        };
+        Some(if text.match_indices(name).any(is_word) { text } else { format!("{name}: {text}") })
     }
 
     fn adjustable_name(&self, group: GroupId) -> Option<&str> {

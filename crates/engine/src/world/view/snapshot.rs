@@ -25,10 +25,11 @@ impl World {
     /// A snapshot of the world.
     #[must_use]
     pub fn view(&self) -> View {
+        let group = self.representative_group();
         View {
             now: self.now,
-            servers: self.servers.iter().map(|(id, server)| self.server_view(id, server)).collect(),
-            coordinator: self.coordinator_view(),
+            servers: self.servers.iter().map(|(id, server)| self.server_view(id, server, group)).collect(),
+            coordinator: self.coordinator_view(group),
             clients: self
                 .clients
                 .iter()
@@ -51,16 +52,17 @@ impl World {
         self.network.flights().map(|flight| self.message_view(flight)).collect()
     }
 
-    fn server_view(&self, id: ServerId, server: &Server) -> ServerView {
+    fn server_view(&self, id: ServerId, server: &Server, representative: GroupId) -> ServerView {
         let groups: Vec<GroupRoleView> =
             server.instances().filter_map(|(group, instance)| self.group_role(id, group, instance)).collect();
-        let main = server.instance(MAIN_GROUP);
+        let main = server.instance(representative);
         let shown = self.shown_instance(server);
-        let main_role = groups.iter().find(|role| role.group == MAIN_GROUP);
+        let main_role = groups.iter().find(|role| role.group == representative);
         let role = match main_role {
             _ if !server.receives() => Role::Down,
             Some(main) => main.role,
             None if self.description(MAIN_GROUP).has(Property::AnyMemberServes) => Role::Replica,
+            None if representative != MAIN_GROUP && !groups.is_empty() => Role::Replica,
             None => Role::Joining,
         };
         let epoch_on_disk = main.map_or(Epoch(0), Instance::epoch_on_disk);
@@ -187,9 +189,9 @@ impl World {
         })
     }
 
-    fn coordinator_view(&self) -> CoordinatorView {
+    fn coordinator_view(&self, representative: GroupId) -> CoordinatorView {
         let groups: Vec<GroupView> = self.catalogue.groups().filter_map(|(id, _)| self.group_view(id)).collect();
-        let main = groups.iter().find(|group| group.id == MAIN_GROUP);
+        let main = groups.iter().find(|group| group.id == representative);
         CoordinatorView {
             epoch: main.map_or(Epoch(0), |main| main.epoch),
             primary: main.and_then(|main| main.primary),

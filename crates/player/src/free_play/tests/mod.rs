@@ -118,7 +118,7 @@ fn the_first_loss_leads_to_a_second_copy_and_to_the_same_kill_survived() {
         visitor.give(Command::Kill { server: S1 });
         assert_eq!(
             visitor.caption(),
-            "S1 is gone, and so is its disk. notes.txt survives on S2 and S3. draft.txt is lost."
+            "S1 is gone, and so is its disk. A new primary is being chosen. notes.txt survives on S2 and S3. draft.txt is lost."
         );
         visitor.wait();
         visitor.accept("Undo, and save it");
@@ -152,9 +152,28 @@ fn a_copy_that_is_not_confirmed_is_marked_and_can_be_promoted() {
     visitor.give(Command::Kill { server: S1 });
     visitor.wait();
     assert!(matches!(visitor.row("notes.txt").cells[3].state, CellState::Copy { flaw: Some(Flaw::NotInSync), .. }));
-    assert!(visitor.advice().text.contains("can lose the latest writes"), "{:?}", visitor.advice());
+    assert!(visitor.advice().text.contains("can't confirm"), "{:?}", visitor.advice());
     visitor.accept("Promote S4");
     assert_eq!(visitor.row("notes.txt").status, Status::AtRisk);
+}
+
+#[test]
+fn a_crashed_copy_still_counts_and_the_last_one_is_never_surplus() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(visitor.row("draft.txt").more().unwrap());
+    visitor.wait();
+    visitor.give(Command::Crash { server: S1 });
+    assert_eq!(visitor.row("draft.txt").verdict(), "failing over");
+    visitor.wait();
+    assert_eq!(visitor.row("draft.txt").verdict(), "2 copies, 1 offline");
+    visitor.give(visitor.row("draft.txt").fewer().unwrap());
+    visitor.wait();
+    visitor.give(Command::Kill { server: S2 });
+    visitor.wait();
+    visitor.accept("Restart S1");
+    assert!(matches!(visitor.row("draft.txt").cells[0].state, CellState::Copy { flaw: Some(Flaw::NotInSync), .. }));
+    visitor.accept("Promote S1");
+    assert_eq!(visitor.row("draft.txt").primary, Some(S1));
 }
 
 #[test]

@@ -183,7 +183,7 @@ impl Narrator {
             self.note_arrival(&event);
             has_changed |=
                 self.has_elections() || cargo(&event.kind).is_none_or(|one| one.kind != MessageKind::Heartbeat);
-            if self.focus.is_some_and(|focus| focus.is_of_empty_group(&event.kind))
+            if (self.focus.is_some() && session.concerns_nobody(&event))
                 && cargo(&event.kind).is_none_or(|cargo| cargo.file.is_none())
             {
                 continue;

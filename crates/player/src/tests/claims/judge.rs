@@ -280,8 +280,9 @@ impl Judge<'_> {
             }
             check::Claim::Voters { needed, running } => self.lacks_majority(then, group, (running, needed)),
             check::Claim::VotersLost => {
-                let lost =
-                    (1..=self.design.servers + 3).filter(|server| has_lost_disk(then, ServerId(*server))).count();
+                let has_dropped = |server| then.kinds().any(|kind| *kind == EventKind::GroupDropped { server, group });
+                let servers = (1..=self.design.servers + 3).map(ServerId);
+                let lost = servers.filter(|server| has_lost_disk(then, *server) || has_dropped(*server)).count();
                 self.voters(group).is_none_or(|voters| lost > 0 && 2 * lost >= voters.len())
             }
             check::Claim::NoLeader => {

@@ -131,6 +131,11 @@ impl Election {
         self.without_candidate || matches!(self.candidates, Candidates::OldPrimary(_) | Candidates::AfterHandOver(_))
     }
 
+    /// The server that an operator named may have failed since.
+    pub(super) fn is_stalled(&self, is_silent: impl Fn(ServerId) -> bool) -> bool {
+        self.without_candidate || self.candidates.only().is_some_and(is_silent)
+    }
+
     /// Whether this is the server's hand-over and the server has not promised yet.
     pub(super) fn awaits_hand_over_of(&self, server: ServerId) -> bool {
         self.candidates == Candidates::AfterHandOver(server) && !self.has_promised(server)

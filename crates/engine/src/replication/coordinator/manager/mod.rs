@@ -139,6 +139,11 @@ impl Manager {
         self.groups.get(&group).is_some_and(|state| state.election.is_some())
     }
 
+    pub fn is_election_stalled(&self, group: GroupId, is_silent: impl Fn(ServerId) -> bool) -> bool {
+        let election = self.groups.get(&group).and_then(|state| state.election.as_ref());
+        election.is_some_and(|election| election.is_stalled(is_silent))
+    }
+
     /// Whether the group waits for an operator to name a primary.
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|state| state.waits_for_operator)
@@ -252,8 +257,16 @@ impl Manager {
     }
 
     /// An operator promotes this server, even if it lacks updates. This always applies to the main group. It also
-    /// applies to the server's other groups that wait for an operator or whose election may be stalled.
-    pub fn promote(&mut self, cluster: Cluster<'_>, main: GroupId, server: ServerId, out: &mut CoordinatorOut) {
+    /// applies to the server's other groups that wait for an operator or whose election may be stalled, unless they are
+    /// `spared`.
+    pub fn promote(
+        &mut self,
+        cluster: Cluster<'_>,
+        main: GroupId,
+        server: ServerId,
+        spared: &BTreeSet<GroupId>,
+        out: &mut CoordinatorOut,
+    ) {
         let waits = |(group, state): &(&GroupId, &ManagedGroup)| {
             let membership = &state.membership;
             let has_part = membership.has(server)
@@ -263,18 +276,16 @@ impl Manager {
                     && membership.absent.contains_key(&server))
                 || state.last_holders(cluster).any(|holder| holder == server)
                 || cluster.wanted(**group).contains(&server);
-            // The server that an operator named before may have failed since.
-            let awaits_silent =
-                |election: &Election| election.candidates().only().is_some_and(|only| !cluster.is_heard(only));
-            let is_stalled =
-                state.election.as_ref().is_some_and(|election| election.may_be_stalled() || awaits_silent(election));
+            let is_stalled = state.election.as_ref().is_some_and(|election| {
+                election.may_be_stalled() || election.is_stalled(|server| !cluster.is_heard(server))
+            });
             let can_switch = cluster.is_adjustable(**group)
                 && membership.in_sync.contains(&server)
                 && membership.primary != Some(server);
             **group == main || can_switch || (has_part && (state.waits_for_operator || is_stalled))
         };
         let groups: Vec<GroupId> = self.groups.iter().filter(waits).map(|(group, _)| *group).collect();
-        for group in groups {
+        for group in groups.into_iter().filter(|group| !spared.contains(group)) {
             self.promote_in(cluster, group, server, out);
         }
     }

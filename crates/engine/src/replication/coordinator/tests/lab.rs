@@ -258,7 +258,9 @@ impl Lab {
     /// An operator wants this server to be the primary.
     pub fn promote(&mut self, server: ServerId) {
         self.named = Some(server);
-        self.input(Cause::Configured, |node, now, out| node.promote(now, GROUP, server, out));
+        self.input(Cause::Configured, |node, now, out| {
+            node.promote(now, GROUP, server, &std::collections::BTreeSet::new(), out)
+        });
     }
 
     pub fn server(&mut self, server: ServerId) -> &mut Server {

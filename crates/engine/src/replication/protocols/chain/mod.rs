@@ -412,6 +412,10 @@ impl Protocol for Chain {
         self.watch_chain(now, out);
     }
 
+    fn on_wake(&mut self, now: Time, _: &mut ChainOut) {
+        self.next_heard = now;
+    }
+
     fn on_policy_changed(&mut self, now: Time, out: &mut ChainOut) {
         if let Some(every) = self.scrubber.begin(&self.identity.control) {
             out.set_timer(every, Scrub);

@@ -388,6 +388,12 @@ impl Protocol for PrimaryReplica {
         self.check_timeouts(now, Trigger::Heartbeat, out);
     }
 
+    fn on_wake(&mut self, now: Time, _: &mut RecordOut) {
+        for peer in self.leadership.iter_mut().flat_map(|leadership| leadership.peers.values_mut()) {
+            peer.heard = now;
+        }
+    }
+
     fn on_policy_changed(&mut self, now: Time, out: &mut RecordOut) {
         if let Some(every) = self.scrubber.begin(&self.identity.control) {
             out.set_timer(every, Timer::Scrub);

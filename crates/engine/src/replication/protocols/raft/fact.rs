@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::replication::{Describe, Epoch, FileNames, Importance, Position, Topic, in_group};
+use crate::replication::{Describe, Epoch, FileNames, Importance, MAIN_GROUP, Position, Topic};
 use crate::sim::{FileId, GroupId, ServerId};
 
 /// Why a server refuses its vote.
@@ -114,7 +114,7 @@ impl Describe for Fact {
             }
             Self::ClusterJoined { leader } => format!("joins the new cluster of {leader} as a learner"),
         };
-        format!("{server}{} {text}.", in_group(group))
+        if group == MAIN_GROUP { format!("{server} {text}.") } else { format!("In {group}, {server} {text}.") }
     }
 
     fn label(&self) -> String {

@@ -96,6 +96,8 @@ pub struct Raft {
     timer: Option<ElectionTimer>,
     /// An election timer with an earlier number is ignored.
     timer_number: u64,
+    /// Whether the group sends no heartbeats for now, so that silence is no reason for an election.
+    is_quiet: bool,
     random: Option<Stream>,
     /// The servers that the operator wants in the group. The leader changes the configuration to match.
     wanted: Vec<ServerId>,
@@ -249,6 +251,7 @@ impl Protocol for Raft {
             votes: Vec::new(),
             timer: None,
             timer_number: 0,
+            is_quiet: false,
             random: None,
             wanted: Vec::new(),
             after_sync: AfterSync::default(),
@@ -340,6 +343,7 @@ impl Protocol for Raft {
     fn on_operator(&mut self, now: Time, request: OperatorRequest, out: &mut RaftOut) {
         match request {
             OperatorRequest::TimeOut => self.on_election_timeout(now, out),
+            OperatorRequest::VerifyCopies => drop(self.repair_all_copies(out)),
             OperatorRequest::TransferTo(server) => self.begin_transfer(server, out),
             OperatorRequest::ForceConfiguration { cluster_id, term } => {
                 self.force_configuration(now, cluster_id, term, out);
@@ -352,9 +356,22 @@ impl Protocol for Raft {
         self.on_heartbeat_interval(now, out);
     }
 
+    fn on_quiet(&mut self) {
+        self.is_quiet = true;
+    }
+
+    fn on_wake(&mut self, now: Time, out: &mut RaftOut) {
+        if core::mem::take(&mut self.is_quiet) && self.leadership().is_none() {
+            self.heard_leader_at = Some(now);
+            self.reset_election_timer(now, out);
+        }
+    }
+
     fn on_timer(&mut self, now: Time, timer: Timer, out: &mut RaftOut) {
         match timer {
-            Timer::Election(number) if number == self.timer_number => self.on_election_timeout(now, out),
+            Timer::Election(number) if number == self.timer_number && !self.is_quiet => {
+                self.on_election_timeout(now, out);
+            }
             Timer::Election(_) => {}
             Timer::Scrub => self.scrub_next(out),
         }

@@ -82,6 +82,7 @@ impl World {
         }
         self.reserve_bytes(size_bytes)?;
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
+        self.place_again(file, placement);
         self.restart_if_destroyed(file);
         let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Put(content), target, true))

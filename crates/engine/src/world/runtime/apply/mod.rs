@@ -22,7 +22,7 @@ use crate::world::status::ServerStatus;
 
 /// The maximum number of file names in a world.
 pub const FILES_LIMIT: usize = 100_000;
-/// The maximum number of files whose copies can change. Each has a group, which sends heartbeats of its own.
+/// The maximum number of files whose copies can change. Each has a group of its own.
 const ADJUSTABLE_FILES_LIMIT: usize = 1_000;
 /// The maximum file size, in bytes: 4 MiB.
 pub const FILE_SIZE_LIMIT_BYTES: u64 = crate::client::CONTENT_LIMIT_BYTES;
@@ -88,7 +88,7 @@ pub enum CommandError {
     AlreadyUp(ServerId),
     #[error("{0} is already down")]
     AlreadyDown(ServerId),
-    #[error("{0} is down; restart it first")]
+    #[error("{0} is not running; restart or resume it first")]
     Down(ServerId),
     #[error("there is no file named {0}")]
     NoSuchFile(String),
@@ -105,7 +105,7 @@ pub enum CommandError {
     #[error("{server} has the only copy of {file}; delete that file first, or kill the server to lose it")]
     OnlyCopy { server: ServerId, file: String },
     #[error(
-        "no other in-sync server has all the data on {0}; restart the servers that are down, and let them catch up first"
+        "no other in-sync server has all the data on {0}; bring back the servers that are down or cut off, and let them catch up first"
     )]
     OnlyInSync(ServerId),
     #[error("a cluster needs at least one server")]
@@ -143,7 +143,9 @@ pub enum CommandError {
     NotInFlight { from: NodeId, to: NodeId },
     #[error("{0}")]
     ImpossibleSetting(String),
-    #[error("{file} would be lost without {server}; wait until it has been repaired, or kill the server to lose it")]
+    #[error(
+        "{file} would be lost without {server}; bring its other servers back and read the file to repair it, or kill the server to lose it"
+    )]
     StillNeeded { server: ServerId, file: String },
     #[error("{0} has no power; restore it, or restart one of its servers, before you add a server there")]
     NoPower(ZoneId),
@@ -231,7 +233,11 @@ impl World {
             Command::EndPlan => Ok(None),
             command => {
                 let assigns_copies = matches!(command, Command::SetCopies { .. } | Command::RemoveServer { .. });
+                let is_about_one_file = matches!(command, Command::SetCopies { .. });
                 self.operate(command)?;
+                if !is_about_one_file {
+                    self.wake_all_groups();
+                }
                 // Any fault or repair may change which servers can take a copy.
                 if !assigns_copies {
                     self.reassign_copies(None);
@@ -345,7 +351,7 @@ impl World {
         }
         self.emit_as_cause(EventKind::PromotionAsked { server });
         self.transfer_leadership(server);
-        self.with_coordinators(|node, now, out| node.promote(now, MAIN_GROUP, server, out));
+        self.promote_everywhere(MAIN_GROUP, server);
         Ok(())
     }
 }

@@ -57,7 +57,14 @@ impl World {
         }
         self.check_spread_under(&self.settings.policy, self.servers.count() - self.leaving.len() - 1)?;
         if let Some(file) = self.file_that_needs(server) {
-            return Err(CommandError::StillNeeded { server, file: self.file_name(file).to_owned() });
+            let is_only_member =
+                self.catalogue.group(file).is_some_and(|group| self.catalogue.members(group) == [server]);
+            let file = self.file_name(file).to_owned();
+            return Err(if is_only_member {
+                CommandError::OnlyCopy { server, file }
+            } else {
+                CommandError::StillNeeded { server, file }
+            });
         }
         let groups: Vec<GroupId> = self
             .coordinators

@@ -1,5 +1,7 @@
 //! The writes that count as on disk although they are not synced yet.
 
+use std::sync::Arc;
+
 use super::Server;
 use crate::sim::GroupId;
 
@@ -21,7 +23,7 @@ impl Server {
     pub fn apply_written(&mut self, is_cached: bool) -> Vec<GroupId> {
         let mut groups: Vec<GroupId> = self.unsynced.drain(..).collect();
         for group in &groups {
-            match self.instances.get_mut(group) {
+            match self.instances.get_mut(group).map(Arc::make_mut) {
                 Some(instance) if is_cached => instance.cache_one(),
                 Some(instance) => instance.sync_one(),
                 None => {}
@@ -40,7 +42,7 @@ impl Server {
         }
         self.cache = Cache { is_dirty: false, generation: self.cache.generation + 1 };
         self.disk.crash();
-        for instance in self.instances.values_mut() {
+        for instance in self.instances.values_mut().map(Arc::make_mut) {
             instance.empty_cache(is_flushed);
         }
         true

@@ -17,7 +17,7 @@ impl Server {
         let Some(capacity) = self.capacity_bytes else { return false };
         let others =
             self.instances.iter().filter(|(other, _)| **other != group).map(|(_, instance)| instance.held_bytes());
-        let instance = self.instances.get(&group);
+        let instance = self.instance(group);
         let before = instance.map_or(0, Instance::held_bytes);
         let after = bytes_after(instance, packet).unwrap_or(before);
         after > before && others.sum::<u64>().saturating_add(after) > capacity

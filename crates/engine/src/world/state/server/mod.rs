@@ -5,6 +5,7 @@ mod disk_space;
 
 use core::ops::Bound;
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use super::due::Due;
 use crate::replication::{Incarnation, Instance, Packet, Policy, ProtocolKind};
@@ -23,7 +24,8 @@ pub(crate) struct Server {
     capacity_bytes: Option<u64>,
     /// The groups of the records that were written and not yet synced, oldest first.
     unsynced: VecDeque<GroupId>,
-    instances: BTreeMap<GroupId, Instance>,
+    /// The clones of a world share an instance until it changes.
+    instances: BTreeMap<GroupId, Arc<Instance>>,
     /// When it finishes the work that it has accepted.
     busy_until: Time,
     /// What came due while it was paused.
@@ -132,7 +134,7 @@ impl Server {
         self.unsynced.clear();
         self.deferred.clear();
         self.busy_until = Time::ZERO;
-        for instance in self.instances.values_mut() {
+        for instance in self.instances.values_mut().map(Arc::make_mut) {
             instance.crash();
         }
     }
@@ -176,21 +178,21 @@ impl Server {
 
     /// Its protocol instance for a group.
     pub fn instance(&self, group: GroupId) -> Option<&Instance> {
-        self.instances.get(&group)
+        self.instances.get(&group).map(Arc::as_ref)
     }
 
     pub fn instance_mut(&mut self, group: GroupId) -> Option<&mut Instance> {
-        self.instances.get_mut(&group)
+        self.instances.get_mut(&group).map(Arc::make_mut)
     }
 
     /// Its protocol instance for a group, created if needed.
     pub fn instance_or_new(&mut self, group: GroupId, kind: ProtocolKind) -> &mut Instance {
-        self.instances.entry(group).or_insert_with(|| kind.instance())
+        Arc::make_mut(self.instances.entry(group).or_insert_with(|| Arc::new(kind.instance())))
     }
 
     /// All its instances, ordered by group.
     pub fn instances(&self) -> impl Iterator<Item = (GroupId, &Instance)> {
-        self.instances.iter().map(|(group, instance)| (*group, instance))
+        self.instances.iter().map(|(group, instance)| (*group, &**instance))
     }
 
     /// The next group after `group` for which it has an instance, or the first for `None`.
@@ -205,14 +207,14 @@ impl Server {
     }
 
     pub fn set_policy(&mut self, policy: &Policy) {
-        for instance in self.instances.values_mut() {
+        for instance in self.instances.values_mut().map(Arc::make_mut) {
             instance.set_policy(policy);
         }
     }
 
     /// The bytes of files on its disk.
     pub fn used_bytes(&self) -> u64 {
-        self.instances.values().map(Instance::bytes_on_disk).sum()
+        self.instances.values().map(|instance| instance.bytes_on_disk()).sum()
     }
 
     pub fn disk_condition(&self) -> DiskCondition {
@@ -239,7 +241,7 @@ impl Server {
         let count = self.disk.end_sync();
         let mut groups: Vec<GroupId> = self.unsynced.drain(..count.min(self.unsynced.len())).collect();
         for group in &groups {
-            if let Some(instance) = self.instances.get_mut(group) {
+            if let Some(instance) = self.instance_mut(*group) {
                 instance.sync_one();
             }
         }

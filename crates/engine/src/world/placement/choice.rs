@@ -4,12 +4,12 @@ use crate::sim::{ServerId, ZoneId};
 
 /// How well a server can take a copy, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Condition {
+pub(crate) enum Condition {
     Ready,
     DiskFull,
     Unreachable,
-    /// It has crashed or is paused, and keeps its disk.
-    Down,
+    Paused,
+    Crashed,
     /// Its disk is destroyed, but it may still be restarted in time.
     Killed,
     /// Its disk is destroyed, and the cluster no longer waits for it.
@@ -18,7 +18,7 @@ pub(super) enum Condition {
 
 /// What a server has of the file, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Standing {
+pub(crate) enum Standing {
     Leader,
     InSync,
     /// It has a copy that may lack writes.
@@ -26,9 +26,9 @@ pub(super) enum Standing {
     Empty,
 }
 
-/// A server that stays in the cluster.
+/// A server, as one file sees it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Candidate {
+pub(crate) struct Candidate {
     pub id: ServerId,
     pub zone: ZoneId,
     pub condition: Condition,
@@ -39,17 +39,18 @@ pub(super) struct Candidate {
 }
 
 impl Candidate {
-    fn is_running(&self) -> bool {
-        self.condition < Condition::Down
+    pub fn is_running(&self) -> bool {
+        self.condition < Condition::Paused
     }
 
-    fn has_disk(&self) -> bool {
+    pub fn has_disk(&self) -> bool {
         self.condition < Condition::Killed
     }
 }
 
 /// One file's need for servers.
-pub(super) struct Choice<'a> {
+pub(crate) struct Choice<'a> {
+    /// The servers that stay in the cluster.
     pub candidates: &'a [Candidate],
     /// The wanted number of copies.
     pub count: usize,
@@ -100,7 +101,7 @@ impl Choice<'_> {
             Condition::Ready | Condition::Killed => None,
             Condition::GivenUp => self.best_spare(chosen, Candidate::is_running),
             // A spare that is in sync is giving up its copy, and taking it would cancel that move.
-            Condition::DiskFull | Condition::Unreachable | Condition::Down => {
+            Condition::DiskFull | Condition::Unreachable | Condition::Paused | Condition::Crashed => {
                 self.best_spare(chosen, |spare| spare.condition == Condition::Ready && !is_in_sync(spare))
             }
         }

@@ -1,0 +1,157 @@
+//! Why a file waits, and the operator's action that ends the wait.
+
+use core::fmt;
+
+use crate::replication::CopyCount;
+use crate::sim::{CoordinatorId, DiskCondition, ServerId};
+use crate::world::command::Command;
+
+/// What a file lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Blocker {
+    /// No server that clients can reach takes its writes.
+    NoLeader,
+    /// A write needs this many servers in sync, and there are fewer.
+    TooFewInSync(usize),
+    /// It has fewer copies than it should have.
+    MissingCopy,
+    /// This server should give up its copy, but the others are not all in sync.
+    SurplusCopy(ServerId),
+    /// One of its servers is running, but can't get or store updates.
+    BlockedReplica,
+    /// Its copies are corrupt, and only a log has it intact.
+    OnlyInLog,
+}
+
+impl Blocker {
+    /// Whether requests may fail meanwhile. Otherwise only a change of the copies waits.
+    #[must_use]
+    pub fn stops_requests(self) -> bool {
+        !matches!(self, Self::MissingCopy | Self::SurplusCopy(_))
+    }
+}
+
+/// What may be lost if a server takes over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum TakeoverRisk {
+    /// It is in sync, and has every acknowledged write.
+    InSync,
+    /// It has every acknowledged write, but the cluster can't know that.
+    Unconfirmed,
+    /// It lacks an acknowledged write.
+    Outdated,
+}
+
+/// An operator's action.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+#[allow(missing_docs, reason = "the names say it")]
+pub enum Intervention {
+    RestartCoordinator(CoordinatorId),
+    RestoreLinks,
+    Resume(ServerId),
+    Restart(ServerId),
+    RepairDisk(ServerId),
+    AddServer,
+    RemoveKilled(ServerId),
+    RaiseCopies(u8),
+    Promote(ServerId, TakeoverRisk),
+    ForceConfiguration(ServerId, TakeoverRisk),
+}
+
+/// Why a file makes no progress by itself, and the least risky next step. It is displayed as two or three sentences.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Advice {
+    /// The file's name.
+    pub file: String,
+    /// What it lacks.
+    pub blocker: Blocker,
+    /// What to do. Further steps may follow.
+    pub intervention: Intervention,
+}
+
+impl Advice {
+    /// The command that follows the advice.
+    #[must_use]
+    pub fn command(&self) -> Command {
+        match self.intervention {
+            Intervention::RestartCoordinator(node) => Command::RestartCoordinator { node },
+            Intervention::RestoreLinks => Command::HealAll,
+            Intervention::Resume(server) => Command::Resume { server },
+            Intervention::Restart(server) => Command::Restart { server },
+            Intervention::RepairDisk(server) => Command::SetDisk { server, condition: DiskCondition::default() },
+            Intervention::AddServer => Command::AddServer { zone: None },
+            Intervention::RemoveKilled(server) => Command::RemoveServer { server },
+            Intervention::RaiseCopies(count) => {
+                Command::SetCopies { file: self.file.clone(), copies: CopyCount::Exactly(count), server: None }
+            }
+            Intervention::Promote(server, _) => Command::Promote { server },
+            Intervention::ForceConfiguration(server, _) => Command::ForceConfiguration { server },
+        }
+    }
+
+    /// What the file waits for and what the action risks, without the action itself.
+    #[must_use]
+    pub fn reason(&self) -> String {
+        let file = &self.file;
+        let need = match self.blocker {
+            Blocker::NoLeader => format!("Writes to {file} wait"),
+            Blocker::TooFewInSync(needed) => format!("Writes to {file} need {needed} servers in sync, and wait"),
+            Blocker::MissingCopy => format!("Another copy of {file} waits"),
+            Blocker::SurplusCopy(server) => format!("{server} keeps {file} while the cluster waits"),
+            Blocker::BlockedReplica => format!("The replication of {file} waits"),
+            Blocker::OnlyInLog => format!("The repair of {file} waits"),
+        };
+        let awaited = match self.intervention {
+            Intervention::RestartCoordinator(_) => "the coordinator".to_owned(),
+            Intervention::RestoreLinks => "a server that is cut off".to_owned(),
+            Intervention::Resume(server) => format!("{server}, which is paused"),
+            Intervention::Restart(server) => format!("{server}, which has crashed"),
+            Intervention::RepairDisk(server) => format!("the disk of {server}"),
+            Intervention::AddServer => "a free server".to_owned(),
+            Intervention::RemoveKilled(server) => format!("{server}, which was killed"),
+            Intervention::RaiseCopies(_) => "a new copy, which is made from the log".to_owned(),
+            Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
+                format!("an operator. {}", risk.sentence(server))
+            }
+        };
+        format!("{need} for {awaited}.")
+    }
+}
+
+impl TakeoverRisk {
+    fn sentence(self, server: ServerId) -> String {
+        match self {
+            Self::InSync => format!("{server} is in sync, and can take over"),
+            Self::Unconfirmed => format!("{server} has the latest version, but the cluster can't confirm that"),
+            Self::Outdated => format!("{server} can take over, but it lacks the latest version"),
+        }
+    }
+}
+
+impl fmt::Display for Advice {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} {}.", self.reason(), self.intervention)
+    }
+}
+
+/// An imperative, as on a button.
+impl fmt::Display for Intervention {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::RestartCoordinator(_) => write!(formatter, "Restart the coordinator"),
+            Self::RestoreLinks => write!(formatter, "Restore the links"),
+            Self::Resume(server) => write!(formatter, "Resume {server}"),
+            Self::Restart(server) => write!(formatter, "Restart {server}"),
+            Self::RepairDisk(server) => write!(formatter, "Repair the disk of {server}"),
+            Self::AddServer => write!(formatter, "Add a server"),
+            Self::RemoveKilled(server) => write!(formatter, "Remove {server}"),
+            Self::RaiseCopies(count) => write!(formatter, "Raise the copies to {count}"),
+            Self::Promote(server, _) => write!(formatter, "Promote {server}"),
+            Self::ForceConfiguration(server, _) => write!(formatter, "Force a configuration on {server}"),
+        }
+    }
+}

@@ -1,0 +1,160 @@
+//! Whether a file reaches its chosen servers by itself, or else what it waits for.
+
+use super::advice::{Blocker, Intervention};
+use super::choice::{Candidate, Condition, Standing};
+use crate::sim::{CoordinatorId, ServerId};
+
+/// Whether some server takes a file's writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Leadership {
+    Working,
+    /// The servers that are ready suffice to choose a leader.
+    FailingOver,
+    /// They don't. The takeover is the last resort, and there is none if no running server has the file.
+    Stuck {
+        takeover: Option<Intervention>,
+    },
+}
+
+/// A wait that the cluster can't end by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stall {
+    pub blocker: Blocker,
+    pub intervention: Intervention,
+}
+
+/// How far a file has got.
+pub(crate) struct Progress<'a> {
+    /// All servers, including those that are leaving.
+    pub servers: &'a [Candidate],
+    /// The servers that leave the cluster, or were told to give up this file.
+    pub leaving: &'a [ServerId],
+    /// The servers that should have the file.
+    pub chosen: &'a [ServerId],
+    /// The servers that are in sync, or have a vote.
+    pub members: &'a [ServerId],
+    /// The wanted number of copies, unless every server should have one.
+    pub count: Option<usize>,
+    /// How many servers a write needs.
+    pub fewest: usize,
+    pub leadership: Leadership,
+    /// A node that must restart before the coordinator can decide anything about this file.
+    pub missing_coordinator: Option<CoordinatorId>,
+    pub is_only_in_log: bool,
+}
+
+impl Progress<'_> {
+    pub fn stall(&self) -> Option<Stall> {
+        let blocker = self.blocker()?;
+        let intervention = match (self.missing_coordinator, self.leadership) {
+            (Some(node), _) => Intervention::RestartCoordinator(node),
+            (None, Leadership::FailingOver) => return None,
+            (None, Leadership::Stuck { takeover }) => self.find_leader(takeover)?,
+            (None, Leadership::Working) => self.find_server(blocker)?,
+        };
+        Some(Stall { blocker, intervention })
+    }
+
+    /// The most serious thing that the file lacks.
+    fn blocker(&self) -> Option<Blocker> {
+        if self.leadership != Leadership::Working {
+            return Some(Blocker::NoLeader);
+        }
+        if self.is_only_in_log {
+            return Some(Blocker::OnlyInLog);
+        }
+        let in_sync = self.servers.iter().filter(|server| is_ready(server) && server.standing <= Standing::InSync);
+        if in_sync.count() < self.fewest {
+            return Some(Blocker::TooFewInSync(self.fewest));
+        }
+        let is_surplus = |server: &&Candidate| {
+            !self.chosen.contains(&server.id)
+                && has_copy(server)
+                && (self.members.contains(&server.id) || self.leaving.contains(&server.id))
+        };
+        if let Some(surplus) = self.servers.iter().find(is_surplus) {
+            return Some(Blocker::SurplusCopy(surplus.id));
+        }
+        let wanted = self.count.unwrap_or_else(|| self.chosen().filter(|server| server.has_disk()).count());
+        if self.chosen().filter(|server| has_copy(server)).count() < wanted {
+            return Some(Blocker::MissingCopy);
+        }
+        self.chosen().any(is_blocked).then_some(Blocker::BlockedReplica)
+    }
+
+    /// A server that is away may have newer writes, so it comes back before another takes over.
+    fn find_leader(&self, takeover: Option<Intervention>) -> Option<Intervention> {
+        let mut involved: Vec<&Candidate> =
+            self.servers.iter().filter(|server| has_copy(server) || self.members.contains(&server.id)).collect();
+        involved.sort_by_key(|server| server.standing);
+        let recovery = involved.into_iter().find_map(bring_back).or(takeover);
+        // If no disk has the file, its next write only needs some server.
+        recovery.or_else(|| one_more_of(self.staying()))
+    }
+
+    fn find_server(&self, blocker: Blocker) -> Option<Intervention> {
+        let usable = self.chosen().filter(|server| server.has_disk()).count();
+        let spares = self.staying().filter(|server| !self.chosen.contains(&server.id));
+        let is_awaited = |server: &&Candidate| match blocker {
+            Blocker::MissingCopy => !has_copy(server),
+            Blocker::BlockedReplica => is_blocked(server),
+            _ => true,
+        };
+        if let Some(action) = self.chosen().filter(is_awaited).find_map(bring_back) {
+            return Some(action);
+        }
+        if usable < self.count.unwrap_or(self.fewest) {
+            return one_more_of(spares);
+        }
+        match blocker {
+            Blocker::SurplusCopy(surplus) => {
+                let killed = self.chosen().find(|server| !server.has_disk());
+                let holder = self.servers.iter().find(|server| server.id == surplus)?;
+                killed.map(|server| Intervention::RemoveKilled(server.id)).or_else(|| bring_back(holder))
+            }
+            Blocker::OnlyInLog if self.chosen().all(has_copy) || usable < self.chosen.len() => {
+                one_more_of(spares).or(u8::try_from(usable + 1).ok().map(Intervention::RaiseCopies))
+            }
+            _ => None,
+        }
+    }
+
+    fn chosen(&self) -> impl Iterator<Item = &Candidate> {
+        self.servers.iter().filter(|server| self.chosen.contains(&server.id))
+    }
+
+    fn staying(&self) -> impl Iterator<Item = &Candidate> + Clone {
+        self.servers.iter().filter(|server| !self.leaving.contains(&server.id))
+    }
+}
+
+fn is_ready(server: &Candidate) -> bool {
+    server.condition == Condition::Ready
+}
+
+fn is_blocked(server: &Candidate) -> bool {
+    server.is_running() && !is_ready(server)
+}
+
+fn has_copy(server: &Candidate) -> bool {
+    server.standing != Standing::Empty
+}
+
+/// What makes one of these servers ready, or adds another. None if one is ready already.
+fn one_more_of<'a>(mut servers: impl Iterator<Item = &'a Candidate> + Clone) -> Option<Intervention> {
+    if servers.clone().any(is_ready) {
+        return None;
+    }
+    Some(servers.find_map(bring_back).unwrap_or(Intervention::AddServer))
+}
+
+/// Killed servers stay dead, since they would bring nothing back.
+fn bring_back(server: &Candidate) -> Option<Intervention> {
+    match server.condition {
+        Condition::DiskFull => Some(Intervention::RepairDisk(server.id)),
+        Condition::Unreachable => Some(Intervention::RestoreLinks),
+        Condition::Paused => Some(Intervention::Resume(server.id)),
+        Condition::Crashed => Some(Intervention::Restart(server.id)),
+        Condition::Ready | Condition::Killed | Condition::GivenUp => None,
+    }
+}

@@ -1,0 +1,151 @@
+//! Gathers the facts from which a file's advice follows.
+
+use core::cmp::Reverse;
+
+use crate::check::Oracle as _;
+use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Instance, Membership};
+use crate::sim::{CoordinatorId, FileId, GroupId, NodeId, ServerId};
+use crate::world::engine::World;
+use crate::world::placement::advice::{Advice, Intervention, TakeoverRisk};
+use crate::world::placement::choice::{Candidate, Condition, Standing};
+use crate::world::placement::progress::{Leadership, Progress, Stall};
+
+impl World {
+    /// Why a file can't be written or can't get its copies, and what an operator should do next.
+    ///
+    /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
+    #[must_use]
+    pub fn advice(&self, file: FileId) -> Option<Advice> {
+        let group = self.catalogue.group(file).filter(|group| self.description(*group).has_leader())?;
+        let unformed = || GroupStatus::from(&Membership::default());
+        let status = self.group_status(group).unwrap_or_else(unformed);
+        let servers = self.servers_for_advice(file, group, &status);
+        let leaving: Vec<ServerId> =
+            self.servers.ids().filter(|server| !self.is_staying(*server)).chain(self.donor(file)).collect();
+        let chosen = match &self.catalogue.spec(group)?.placement {
+            GroupPlacement::Adjustable(servers) | GroupPlacement::Fixed(servers) => servers.clone(),
+            GroupPlacement::Everyone => self.staying_servers().collect(),
+            GroupPlacement::Ring { .. } => status.servers().collect(),
+        };
+        let progress = Progress {
+            servers: &servers,
+            leaving: &leaving,
+            chosen: &chosen,
+            members: &status.members,
+            count: match self.catalogue.wanted_copies(file) {
+                Some(CopyCount::Exactly(count)) => Some(count.into()),
+                Some(CopyCount::EveryServer) | None => None,
+            },
+            fewest: self.fewest_members(group),
+            leadership: self.leadership(file, group, &status, &servers),
+            missing_coordinator: self.missing_coordinator(group),
+            is_only_in_log: self.is_appointed(group)
+                && status.leader.is_some_and(|leader| self.has_only_in_log(leader, group, file))
+                && self.fresh_copies(file) == 0,
+        };
+        let Stall { blocker, intervention } = progress.stall()?;
+        Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention })
+    }
+
+    /// A server is also of no use if its disk has stalled, or if it can't take part in choosing a leader.
+    fn servers_for_advice(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<Candidate> {
+        let is_isolated = |server: ServerId| {
+            let reaches = |other: NodeId| other == server.into() || self.can_communicate(server.into(), other);
+            let Some(quorum) = status.quorum else {
+                return self.has_coordinator_majority()
+                    && !self.coordinators.running().map(NodeId::Coordinator).any(reaches);
+            };
+            let running = || status.members.iter().filter(|voter| self.servers.is_up(**voter));
+            running().filter(|voter| reaches((**voter).into())).count() < running().count().min(quorum)
+        };
+        let mut servers = self.all_candidates(Some(file));
+        for server in servers.iter_mut().filter(|server| server.condition == Condition::Ready) {
+            if !self.has_client(server.id) || is_isolated(server.id) {
+                server.condition = Condition::Unreachable;
+            } else if self.servers.get(server.id).is_some_and(|found| found.disk_condition().is_stalled()) {
+                server.condition = Condition::DiskFull;
+            }
+        }
+        // A group that has lost its data still takes writes.
+        if status
+            .leader
+            .is_some_and(|leader| !self.has_updates(leader, group) && self.is_working_primary(leader, group))
+        {
+            for server in servers.iter_mut().filter(|server| server.has_disk() && status.members.contains(&server.id)) {
+                server.standing = Standing::InSync;
+            }
+        }
+        servers
+    }
+
+    fn missing_coordinator(&self, group: GroupId) -> Option<CoordinatorId> {
+        if !self.is_appointed(group) || self.has_coordinator_majority() {
+            return None;
+        }
+        self.coordinators.ids().find(|node| self.coordinators.status(*node) == Some(false))
+    }
+
+    fn leadership(&self, file: FileId, group: GroupId, status: &GroupStatus, servers: &[Candidate]) -> Leadership {
+        let is_ready =
+            |id: &ServerId| servers.iter().any(|server| server.id == *id && server.condition == Condition::Ready);
+        let ready_members = status.members.iter().filter(|member| is_ready(member)).count();
+        let has_majority = status.quorum.is_none_or(|quorum| ready_members >= quorum);
+        if let Some((leader, _)) = self.current_primary(group)
+            && self.is_working_primary(leader, group)
+        {
+            // Nobody replaces a leader that only its clients can't use.
+            let is_usable = is_ready(&leader) && has_majority;
+            return if is_usable { Leadership::Working } else { Leadership::Stuck { takeover: None } };
+        }
+        let may_fail_over = match status.quorum {
+            Some(_) => {
+                // A candidate counts by its own configuration, which may be older than that of a server that is away.
+                let ready =
+                    self.servers.instances_of(group).filter(|(id, _)| is_ready(id) && status.members.contains(id));
+                let candidate = ready.max_by_key(|(_, instance)| instance.log_end());
+                has_majority && candidate.is_some_and(|(id, _)| self.reaches_most_voters(id, group))
+            }
+            None => self.may_appoint_leader(group, status, ready_members),
+        };
+        if may_fail_over {
+            Leadership::FailingOver
+        } else {
+            Leadership::Stuck { takeover: self.takeover(file, group, status) }
+        }
+    }
+
+    fn may_appoint_leader(&self, group: GroupId, status: &GroupStatus, ready_members: usize) -> bool {
+        if self.waits_for_operator(group) {
+            return false;
+        }
+        if self.is_electing(group) {
+            return !self.is_election_stalled(group);
+        }
+        let is_starting = status.leader.is_some_and(|leader| self.is_reachable(leader));
+        ready_members > 0 && (self.policy().failover == Failover::Automatic || is_starting)
+    }
+
+    pub(super) fn is_election_stalled(&self, group: GroupId) -> bool {
+        self.coordinators.best_informed().is_some_and(|node| node.is_election_stalled(group))
+    }
+
+    /// The takeover by the running server with the newest log.
+    fn takeover(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Option<Intervention> {
+        let is_member = |server: &ServerId| status.members.contains(server);
+        let has_part = |server: &ServerId| self.has_updates(*server, group) || is_member(server);
+        let running = self.servers.ids().filter(|server| self.servers.is_up(*server));
+        let server = running.filter(has_part).max_by_key(|server| {
+            (self.servers.instance(*server, group).and_then(Instance::log_end), is_member(server), Reverse(*server))
+        })?;
+        let is_written = self.acknowledged(file).is_some();
+        let risk = if is_written && !self.has_acknowledged(file, self.copy_in_memory(server, group, file)) {
+            TakeoverRisk::Outdated
+        } else if is_member(&server) && status.quorum.is_none() {
+            TakeoverRisk::InSync
+        } else {
+            TakeoverRisk::Unconfirmed
+        };
+        let action = if self.elects_leader(group) { Intervention::ForceConfiguration } else { Intervention::Promote };
+        Some(action(server, risk))
+    }
+}
