@@ -78,8 +78,14 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     }
     host.clear_progress();
     let report = WhyReport::new(causes.explanation(), &remedies.finish());
-    let explained =
-        Explained { start: session.start(), interrupted: host.is_interrupted() && !report.remedy.is_complete, report };
+    let row = session.ledger().rows.into_iter().find(|row| row.name == file && session.world().is_adjustable(row.file));
+    let advice = row.and_then(|row| session.advice(row.file)).map(|advice| session.named(advice.to_string()));
+    let explained = Explained {
+        advice,
+        start: session.start(),
+        interrupted: host.is_interrupted() && !report.remedy.is_complete,
+        report,
+    };
     if arguments.json {
         target.json(&explained)?;
     } else {
@@ -120,6 +126,9 @@ fn default_file(host: &dyn Host, session: &Session) -> Result<Option<String>> {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Explained {
+    /// What an operator should do now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    advice: Option<String>,
     /// When the initial files were written. Times in the text are measured from here.
     #[serde(skip)]
     start: Time,
@@ -148,6 +157,8 @@ fn report_healthy(arguments: &Arguments, target: Output<'_>, session: &Session, 
             sentences.push("A client deleted it.".to_owned());
         } else if let Some(risk) = session.risk(row.file) {
             sentences = vec![risk.to_string(), row.reason, "Nothing else is wrong with it now.".to_owned()];
+        } else if let Some(advice) = session.advice(row.file) {
+            sentences = vec![advice.to_string(), "Nothing else is wrong with it now.".to_owned()];
         }
     }
     sentences.push(limits(session, Some(file)));
@@ -212,6 +223,9 @@ impl Explained {
         lines.add(format_args!("{}: {}", report.file, report.trouble.as_str()));
         lines.blank();
         lines.add(&report.summary);
+        if let Some(advice) = &self.advice {
+            lines.add(advice);
+        }
         lines.blank();
         let steps = report.steps.iter().map(|step| (value::moment(step.at_ms, self.start), step.sentence.clone()));
         lines.append(&table::pairs(steps));
@@ -265,7 +279,7 @@ fn add_limits(lines: &mut Lines, remedy: &RemedyReport) {
 /// Adds the options that rerun the scenario with a remedy.
 fn add_settings(lines: &mut Lines, settings: &[String]) {
     if settings.is_empty() {
-        lines.add("  (No --set option makes this change.)");
+        lines.add("  (--set alone can't make this change. Edit the scenario, including its commands.)");
     }
     for setting in settings {
         lines.add(format_args!("  --set {}", quoted(setting)));

@@ -32,3 +32,28 @@ fn a_file_that_lost_its_new_copy_too_needs_a_third() {
     assert!(summary.contains("the disks of S1 and S3 were lost"), "{summary}");
     assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
 }
+
+#[test]
+fn a_setting_that_only_moves_a_copy_away_from_the_faults_is_no_remedy() {
+    let session =
+        story(ON_S1, "copies = 2, server = \"S2\"", &[at("2 s", "kill = \"S1\""), at("2.1 s", "kill = \"S2\"")]);
+    assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+}
+
+#[test]
+fn two_raft_copies_need_a_third() {
+    let session = story(ON_S1, "copies = 2", &[at("2 s", "kill = \"S1\""), "[protocol]\nname = \"raft\"\n".to_owned()]);
+    assert_eq!(changes(&session, "a"), [RemedyChange::Copies { copies: 3 }]);
+}
+
+#[test]
+fn a_change_of_copies_is_part_of_the_story() {
+    let steps = explained(&story("", "copies = 1", &[at("2 s", "kill = \"S1\"")]), "a").steps;
+    assert!(steps.iter().any(|step| step.sentence == "a should have 1 copy, so it belongs on S1."), "{steps:#?}");
+}
+
+#[test]
+fn the_default_of_a_rule_that_caused_the_loss_is_offered() {
+    let faults = [at("2 s", "wipe = \"S1\""), "[policy]\nafter_restart = \"always resume\"\n".to_owned()];
+    assert_eq!(changes(&story("", "copies = 3", &faults), "a"), [RemedyChange::DefaultRule("after_restart")]);
+}

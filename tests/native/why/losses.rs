@@ -154,7 +154,7 @@ fn rot_of_the_only_copy() {
     let report = remedy(&session, "draft.txt");
     let found = report.remedy.expect("more copies save it");
     assert_eq!(found.changes, [RemedyChange::Copies { copies: 2 }]);
-    assert!(found.confirmation.contains("target the copies on S2 and S3"), "{}", found.confirmation);
+    assert!(found.confirmation.contains("is then on S2 and S3"), "{}", found.confirmation);
 }
 
 #[test]

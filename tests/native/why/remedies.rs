@@ -119,7 +119,7 @@ fn two_copies_are_enough_for_the_draft_on_the_front_page() {
     assert_eq!(lines(&found), ["files[2].copies=2"]);
     assert_eq!(
         found.confirmation,
-        "It also works with 7 other seeds. It still works when the faults target the copies on S2 and S3."
+        "It also works with 7 other seeds. The file is then on S2 and S3, and the test moved the same number of faults to its new servers."
     );
 }
 

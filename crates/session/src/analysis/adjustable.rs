@@ -3,14 +3,21 @@
 use std::collections::BTreeSet;
 
 use replicarium_engine::replication::CopyCount;
-use replicarium_engine::sim::{FileId, GroupId, ServerId, Span};
-use replicarium_engine::world::{Event, EventKind, World};
+use replicarium_engine::sim::{FileId, GroupId, ServerId, Span, Time};
+use replicarium_engine::world::{Command, Event, EventKind, World};
 
 use crate::session::{Session, Subject};
 
 /// None unless the file is adjustable.
 pub(super) fn wanted_copies(world: &World, file: FileId) -> Option<CopyCount> {
     world.describe(file)?.wanted
+}
+
+/// The times at which a command changed a file's copies.
+pub(super) fn changes_of_copies(session: &Session, name: &str) -> Vec<Time> {
+    let commands = session.command_history().into_iter();
+    let changes = commands.filter(|timed| matches!(&timed.command, Command::SetCopies { file, .. } if file == name));
+    changes.map(|timed| timed.at).collect()
 }
 
 /// The groups of the adjustable files.

@@ -14,6 +14,7 @@ use replicarium_systems::Safeguard;
 use super::ack_level;
 use super::backups::{LOG_ARCHIVE, log_archives, off_site};
 use super::copies::{FileCopies, raised_count, raised_placement};
+use super::defaults;
 use super::offers::SettingValue;
 use crate::analysis::trouble::Trouble;
 
@@ -52,6 +53,8 @@ pub enum RemedyChange {
     OffSiteBackups,
     /// Send an idempotency key with every retry.
     IdempotencyKey,
+    /// Give the rule of `[policy]` with this name its default again.
+    DefaultRule(&'static str),
 }
 
 #[expect(non_upper_case_globals, reason = "earlier releases had variants of these names")]
@@ -104,6 +107,10 @@ impl RemedyChange {
                 .any(|client| client.attempts > 1 && !client.with_key)
                 .then_some(Self::IdempotencyKey),
         );
+        // A real database has its own defaults.
+        if scenario.system().is_none() {
+            found.extend(defaults::changed_rules(policy.control).map(Self::DefaultRule));
+        }
         found.extend(has_standbys.then_some(Self::AnyStandby));
         found.extend(
             settings
@@ -130,7 +137,7 @@ impl RemedyChange {
             Self::Rule(remedy) => (remedy.price(), 0),
             Self::ReadFromPrimary => (Price::Load, 0),
             Self::IdempotencyKey => (Price::NextToNothing, 0),
-            Self::AnyStandby => (Price::Trust, 0),
+            Self::AnyStandby | Self::DefaultRule(_) => (Price::Trust, 0),
             Self::AckLevel(_) => (Price::Waiting, 0),
             Self::ArchiveLog | Self::OffSiteBackups => (Price::Disks, 0),
             Self::DefaultTimeouts | Self::System(_) => (Price::Waiting, 1),
@@ -164,7 +171,8 @@ impl RemedyChange {
 
     /// Whether the protocol doesn't recommend it, so that it may help only by shifting the timing of one run.
     pub(crate) fn is_speculative(self) -> bool {
-        matches!(self, Self::Setting(_)) || matches!(self, Self::System(safeguard) if safeguard.is_alternative())
+        matches!(self, Self::Setting(_) | Self::DefaultRule(_))
+            || matches!(self, Self::System(safeguard) if safeguard.is_alternative())
     }
 
     pub(crate) fn safeguard(self) -> Option<Safeguard> {
@@ -185,6 +193,7 @@ impl RemedyChange {
         match self {
             Self::Rule(remedy) => Some(remedy.name()),
             Self::Setting(setting) => Some(setting.name()),
+            Self::DefaultRule(name) => Some(name),
             Self::AnyStandby => Some("standbys"),
             _ => None,
         }
@@ -194,6 +203,7 @@ impl RemedyChange {
     fn changes_same_setting(self, other: Self) -> bool {
         match (self, other) {
             (Self::Rule(one), Self::Rule(other)) => one.name() == other.name(),
+            (Self::DefaultRule(one), Self::DefaultRule(other)) => one == other,
             _ => core::mem::discriminant(&self) == core::mem::discriminant(&other),
         }
     }
@@ -221,6 +231,7 @@ impl RemedyChange {
             // One may be valid only with another, so `system::changed` applies them together.
             Self::System(_) => {}
             Self::AckLevel(least) => ack_level::raise_clients(&mut settings.policy, least),
+            Self::DefaultRule(name) => settings.policy.control = defaults::with_default(settings.policy.control, name),
             Self::AnyStandby => settings.policy.control.standbys = Standbys::default(),
             Self::ArchiveLog | Self::OffSiteBackups => {
                 let overrides = if self == Self::ArchiveLog { log_archives(scenario) } else { off_site(scenario) };
@@ -308,7 +319,10 @@ impl RemedyChange {
                 })
             }
             // The changed rule holds for the whole run, so drop the operator's changes to it.
-            (Self::Rule(_) | Self::Setting(_) | Self::AnyStandby, Command::SetPolicy { changes }) => {
+            (
+                Self::Rule(_) | Self::Setting(_) | Self::AnyStandby | Self::DefaultRule(_),
+                Command::SetPolicy { changes },
+            ) => {
                 let changes: Vec<PolicyChange> =
                     changes.into_iter().filter(|other| Some(other.name()) != self.rule()).collect();
                 (!changes.is_empty()).then_some(Command::SetPolicy { changes })
@@ -334,7 +348,7 @@ impl RemedyChange {
             Self::OneMoreServer => "one more machine",
             Self::DefaultTimeouts => "a longer wait before a client learns of a failure",
             Self::Setting(_) | Self::System(_) if self.weakens() => "a weaker guarantee",
-            Self::Setting(_) | Self::System(_) => "the setting's usual trade-off",
+            Self::Setting(_) | Self::System(_) | Self::DefaultRule(_) => "the setting's usual trade-off",
         }
     }
 
@@ -351,6 +365,7 @@ impl RemedyChange {
             Self::Setting(setting) => setting.describe(),
             Self::DefaultTimeouts => "raise the clients' timeouts to their defaults".to_owned(),
             Self::AckLevel(_) => "let no client or operation ask for a lower ack level than the protocol's".to_owned(),
+            Self::DefaultRule(name) => format!("return policy.{name} to its default"),
             Self::AnyStandby => "remove the list of standbys, so that the ack of any replica counts".to_owned(),
             Self::ArchiveLog => format!("ship the log to the backups every {}", exact(LOG_ARCHIVE)),
             Self::OffSiteBackups => "keep the backups off-site".to_owned(),

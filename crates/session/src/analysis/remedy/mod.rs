@@ -8,6 +8,7 @@ mod backups;
 mod candidates;
 mod change;
 mod copies;
+mod defaults;
 mod offers;
 pub(super) mod policy;
 mod setting;

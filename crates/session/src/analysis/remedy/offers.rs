@@ -97,8 +97,12 @@ fn values_to_try(policy: &Policy, setting: &Offered) -> Vec<(&'static str, &'sta
     let is_current = |value: &(&str, &str)| with_setting(policy, policy.files, setting.name, value.0) == Some(*policy);
     let middle = values.iter().position(is_current).unwrap_or(values.len() / 2);
     let last = values.len().saturating_sub(1);
+    let default = Policy::default();
+    let is_default =
+        |value: &(&str, &str)| with_setting(&default, policy.files, setting.name, value.0) == Some(default);
+    let usual = values.iter().position(is_default).unwrap_or(middle);
     let mut indices = Vec::new();
-    for index in [middle, middle + 1, middle.saturating_sub(1), last, 0] {
+    for index in [middle, middle + 1, middle.saturating_sub(1), last, 0, usual] {
         if !indices.contains(&index) {
             indices.push(index);
         }

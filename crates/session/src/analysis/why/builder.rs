@@ -37,6 +37,10 @@ impl<'a> Steps<'a> {
         events.into_iter().for_each(|event| self.list(event));
     }
 
+    pub(super) fn last(&self) -> Option<EventId> {
+        self.steps.keys().next_back().copied()
+    }
+
     /// Lists an event, with a sentence about what it means here.
     pub(super) fn explain(&mut self, event: EventId, meaning: Statement) {
         self.steps.entry(event).or_default().push(meaning);

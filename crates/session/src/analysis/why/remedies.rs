@@ -251,6 +251,9 @@ impl Remedies {
             outcome.skipped + self.commands.len() - self.design.translate(changes, &self.commands).len();
         let cost = Told::cost(self.responses, with);
         let layout = self.failure.layout(changes, &outcome.session, &self.goal.file);
+        if self.failure.is_dodged(changes, &layout) {
+            return None;
+        }
         let remedy = Remedy {
             changes: changes.clone(),
             settings: self.settings(changes),

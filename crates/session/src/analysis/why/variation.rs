@@ -20,7 +20,7 @@ use replicarium_scenario::TimedCommand;
 
 use super::targets::{is_about_links, is_fault, mirror, retarget, servers_hit};
 use super::{Explanation, Trouble};
-use crate::analysis::adjustable::holders_before;
+use crate::analysis::adjustable::{changes_of_copies, holders_before};
 use crate::analysis::remedy::RemedyChange;
 use crate::session::{Session, Subject};
 
@@ -154,8 +154,9 @@ impl OriginalFailure {
             RemedyChange::Copies { copies } => Some(usize::from(*copies)),
             _ => None,
         });
-        // Another server on the ring can move a file, too.
-        let copies = copies.or(own_count(changed, file)).unwrap_or(if adds_server { self.holders.len() } else { 0 });
+        // Another server on the ring can move a file, too, and any setting can move an adjustable one.
+        let may_move = adds_server || holders_before(changed, file, self.onset).is_some();
+        let copies = copies.or(own_count(changed, file)).unwrap_or(if may_move { self.holders.len() } else { 0 });
         let mut holders = holders(changed, file, copies, self.onset);
         if holders.len() == self.holders.len() && holders.iter().all(|holder| self.holders.contains(holder)) {
             holders.clear();
@@ -166,6 +167,15 @@ impl OriginalFailure {
             zones: changed.scenario().settings.servers.clone(),
             holders,
         }
+    }
+
+    /// Whether a change that adds neither copies nor servers has made the commands put the file elsewhere.
+    pub(super) fn is_dodged(&self, changes: &[RemedyChange], layout: &Layout) -> bool {
+        let names_server = |timed: &TimedCommand| matches!(timed.command, Command::SetCopies { server: Some(_), .. });
+        !layout.adds_server
+            && !layout.holders.is_empty()
+            && !changes.iter().any(|change| matches!(change, RemedyChange::Copies { .. }))
+            && self.commands.iter().any(names_server)
     }
 
     /// The runs that a change with this layout has to survive: under the original seed first, then under others.
@@ -268,7 +278,10 @@ impl OriginalFailure {
         if !layout.holders.is_empty() {
             let mut holders = layout.holders.clone();
             holders.sort_unstable();
-            sentences.push(format!("It still works when the faults target the copies on {}.", listed(&holders)));
+            sentences.push(format!(
+                "The file is then on {}, and the test moved the same number of faults to its new servers.",
+                listed(&holders)
+            ));
         }
         let is_hit = self.extend_to_added_server(self.commands.clone(), layout) != self.commands;
         if is_hit && let Some(model) = self.model_of_added_server(layout) {
@@ -331,7 +344,11 @@ fn moved(
     zones: &BTreeMap<ZoneId, ZoneId>,
 ) -> Vec<TimedCommand> {
     let node = |node| servers.get(&node).copied().unwrap_or(node);
-    expand(commands, |command| vec![retarget(&command, node, |zone| zones.get(&zone).copied().unwrap_or(zone))])
+    expand(commands, |command| match command {
+        // Otherwise the copy would evade the faults again.
+        Command::SetCopies { .. } => vec![command],
+        _ => vec![retarget(&command, node, |zone| zones.get(&zone).copied().unwrap_or(zone))],
+    })
 }
 
 /// The last leader that the servers of a file had elected by some time.
@@ -377,10 +394,14 @@ fn own_count(session: &Session, name: &str) -> Option<usize> {
     session.world.description(session.world.group_named(name)?).servers()
 }
 
-/// The time since the start of the first fault that an explanation names, or else of the end of the run.
+/// The time since the start of the first fault that an explanation names. If it names none, that of the first fault
+/// since the copies were last changed, or else of the end of the run.
 pub(super) fn onset(session: &Session, explanation: &Explanation) -> Span {
-    let is_named = |timed: &TimedCommand| explanation.steps.iter().any(|step| step.at == timed.at);
-    let fault = session.command_history().into_iter().find(|timed| is_fault(&timed.command) && is_named(timed));
+    let is_named = |timed: &&TimedCommand| explanation.steps.iter().any(|step| step.at == timed.at);
+    let mut faults = session.command_history();
+    faults.retain(|timed| is_fault(&timed.command));
+    let last_change = changes_of_copies(session, &explanation.file).pop();
+    let fault = faults.iter().find(is_named).or_else(|| faults.iter().find(|timed| Some(timed.at) >= last_change));
     fault.map_or(session.now(), |timed| timed.at).max(session.start()).since(session.start())
 }
 

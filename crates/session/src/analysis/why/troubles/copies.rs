@@ -122,6 +122,9 @@ fn explain(
         session.world.frontier(file).iter().filter_map(|write| Trace::of(session, events, file, write.write.operation));
     let trace = traces.min_by_key(|trace| trace.holders.contains_key(&server))?;
     steps.list_all(trace.done);
+    if session.world.is_up(server) && session.view().servers.iter().any(|one| one.id == server && one.disk.full) {
+        return Some(say![copy, " is stale, and ", Claim::DiskFull(server), "."]);
+    }
     Some(say![copy, " is stale", lag(steps, events, &trace, &[server]).map(|lag| say![" because ", lag]), "."])
 }
 

@@ -102,38 +102,35 @@ fn explain_failure(
         earlier.failure(*operation).cloned()
     });
     // If the operation also fails without the fault that it met, that fault is not the reason.
-    let why = why.filter(|why| !blames_irrelevant_stop(why, events, started.id, attribution));
+    let stops = why.as_ref().map(|why| blamed_stops(why, events, started.id)).unwrap_or_default();
+    let why = why.filter(|_| !stops.iter().any(|stop| attribution.irrelevant.contains(stop)));
+    steps.list_all(stops);
     let outcome =
         if matches!(end.kind, EventKind::OperationUnknown { .. }) { " was not acknowledged" } else { " failed" };
     Some(say![request(session, *kind, file), outcome, why.map(|why| say![" because ", why]), "."])
 }
 
-/// Whether a diagnosis rests on a server that stopped, although the reruns have shown that this makes no difference.
-fn blames_irrelevant_stop(
-    diagnosis: &Statement,
-    events: EventList<'_>,
-    started: EventId,
-    attribution: &Attribution,
-) -> bool {
+/// The faults that stopped the servers on which a diagnosis rests.
+fn blamed_stops(diagnosis: &Statement, events: EventList<'_>, started: EventId) -> Vec<EventId> {
     let stop = |claim: &Claim| match *claim {
-        Claim::Stopped { server, .. } => last_stop(events, server),
-        Claim::Received(server) => last_stop(events, server).filter(|stop| *stop > started),
+        Claim::Stopped { server, .. } => stops(events, server).next_back(),
+        Claim::Received(server) => stops(events.after(started), server).next(),
         _ => None,
     };
-    diagnosis.claims().filter_map(stop).any(|stop| attribution.irrelevant.contains(&stop))
+    diagnosis.claims().filter_map(stop).collect()
 }
 
-/// The last fault that stopped a server.
-fn last_stop(events: EventList<'_>, of: ServerId) -> Option<EventId> {
-    let stop = events.incidents().iter().rfind(|event| match event.kind {
+/// The faults that stopped a server.
+fn stops(events: EventList<'_>, of: ServerId) -> impl DoubleEndedIterator<Item = EventId> {
+    let stops = events.incidents().iter().filter(move |event| match event.kind {
         EventKind::ServerCrashed { server, .. }
         | EventKind::ServerKilled { server }
         | EventKind::ServerPaused { server }
         | EventKind::DiskWiped { server } => server == of,
         _ => false,
-    })?;
+    });
     // A crash may be the effect of another fault, such as the outage of a zone.
-    Some(stop.cause.unwrap_or(stop.id))
+    stops.map(|stop| stop.cause.unwrap_or(stop.id))
 }
 
 fn explain_wait(steps: &mut Steps<'_>, session: &Session, file: FileId) -> Option<Statement> {
