@@ -46,7 +46,11 @@ impl Search {
         for action in Action::all(&prefix.story) {
             let Some(story) = prefix.story.with(action) else { continue };
             let ends_available = self.visit(&story, longer);
-            if action.is_maintenance() && prefix.ends_available && !ends_available {
+            if action.is_maintenance()
+                && prefix.ends_available
+                && !ends_available
+                && !rules::is_restore_abandoned(&story)
+            {
                 self.report(Violation::MaintenanceCausesOutage, &story);
             }
         }
@@ -102,6 +106,39 @@ fn enumerate(name: &str) {
         stories.iter().take(EXAMPLES).for_each(|story| println!("    {story}"));
     }
     assert!(search.violations.is_empty());
+}
+
+/// A story on three servers, which settles after each group of actions.
+fn tell(protocol: &str, first: Placement, groups: &[&[Action]]) -> Story {
+    let mut story = Story::new(ProtocolKind::for_files(protocol).expect("the protocol exists"), CLUSTERS[0], first);
+    for actions in groups {
+        story = actions.iter().fold(story, |story, action| story.with(*action).expect("the action is valid")).settled();
+    }
+    story
+}
+
+#[test]
+fn a_leaving_server_stays_while_it_may_have_the_last_copy() {
+    let [s1, s2, s3] = [1, 2, 3].map(ServerId);
+    let groups: [&[Action]; 3] = [&[Action::Kill(s1)], &[Action::Remove(s3)], &[Action::Kill(s2), Action::Crash(s3)]];
+    for protocol in ["primary-replica", "chain"] {
+        let story = tell(protocol, Placement::EveryServer, &groups);
+        assert!(!story.is_lost(), "{protocol}");
+        assert_eq!(rules::check(&story, story.probe()), Ok(()), "{protocol}");
+    }
+}
+
+#[test]
+fn a_change_that_restores_the_majority_ends_before_the_next_one() {
+    let [s1, s2, s3] = [1, 2, 3].map(ServerId);
+    for actions in [
+        [Action::MoreCopies, Action::Kill(s2), Action::Remove(s3)],
+        [Action::FewerCopies, Action::CutOff(s2), Action::MoveCopy(s2)],
+        [Action::MoveCopy(s1), Action::Kill(s2), Action::MoveCopy(s3)],
+    ] {
+        let story = tell("raft", Placement::OneServer(s1), &[&[Action::MoreCopies], &actions]);
+        assert!(story.probe().is_available(), "{}", story.text);
+    }
 }
 
 #[test]

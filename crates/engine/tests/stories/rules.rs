@@ -39,6 +39,12 @@ pub fn check(story: &Story, probe: Probe) -> Result<(), Violation> {
     check_advice(story, probe)
 }
 
+/// Whether the user has left a restore without any server to write to.
+pub fn is_restore_abandoned(story: &Story) -> bool {
+    let is_usable = |server: &ServerState| is_reachable(server.condition) && server.condition.is_staying;
+    story.world.is_restoring() && !ServerState::all(story).iter().any(is_usable)
+}
+
 fn require(holds: bool, violation: Violation) -> Result<(), Violation> {
     if holds { Ok(()) } else { Err(violation) }
 }
@@ -69,7 +75,12 @@ fn check_copies(story: &Story, probe: Probe) -> Result<(), Violation> {
     }
     let servers = || story.settled_servers.iter().map(|server| server.condition);
     let copies = servers().filter(|server| has_copy(*server)).count();
-    let is_any_free = servers().any(|server| is_reachable(server) && server.is_staying && !has_copy(server));
+    // The cluster rightly avoids the server that the user has just taken the copy from.
+    let allowed =
+        story.settled_servers.iter().filter(|server| Some(server.id) != story.named || server.condition.is_assigned);
+    let is_any_free = allowed
+        .map(|server| server.condition)
+        .any(|server| is_reachable(server) && server.is_staying && !has_copy(server));
     // The cluster rightly waits for the server that the user asked for.
     let is_awaited = |server: &ServerState| {
         Some(server.id) == story.named && server.condition.is_assigned && server.condition.is_cut_off
@@ -118,7 +129,8 @@ fn check_advice(before: &Story, mut probe: Probe) -> Result<(), Violation> {
         followed.push(command);
         story = story.settled();
     }
-    let is_gone = story.world.servers().all(|server| story.copy_on(server).is_none());
+    let is_on_no_disk = |story: &Story| story.world.servers().all(|server| story.copy_on(server).is_none());
+    let is_gone = is_on_no_disk(&story);
     if is_gone {
         story = story.with(Action::Write).ok_or(Violation::NoRecovery)?.settled();
     }
@@ -128,7 +140,7 @@ fn check_advice(before: &Story, mut probe: Probe) -> Result<(), Violation> {
     require(probe.is_available(), Violation::NoRecovery)?;
     require(before.is_lost() || !story.is_lost() || story.has_restored, Violation::RecoveryLosesFile)?;
     check_value(&story, probe)?;
-    if is_gone && story.is_on_disk() {
+    if is_gone && !is_on_no_disk(&story) {
         return check_advice(&story, probe);
     }
     require(is_complete(&story), Violation::WaitsWithoutAdvice)

@@ -201,11 +201,20 @@ impl World {
                 .current_primary(group)
                 .is_some_and(|(leader, _)| status.quorum.is_some() && self.has_committed_configuration(leader, group));
             let may_be_elected = self.is_electing(group) && !self.is_election_stalled(group);
-            may_be_elected || status.members.contains(&server) || (self.has_updates(server, group) && !is_settled)
+            may_be_elected
+                || self.is_vote_awaited(server, group)
+                || status.members.contains(&server)
+                || (self.has_updates(server, group) && !is_settled)
         };
         leaving.find(|server| {
             is_stuck && !self.catalogue.groups().any(|(group, _)| group != MAIN_GROUP && has_part(*server, group))
         })
+    }
+
+    fn is_vote_awaited(&self, server: ServerId, group: GroupId) -> bool {
+        self.elects_leader(group)
+            && self.catalogue.members(group).contains(&server)
+            && self.is_regaining_majority(group)
     }
 
     fn is_released(&self, server: ServerId) -> bool {
@@ -217,7 +226,8 @@ impl World {
                 self.servers.instance(server, group).is_some()
             };
             let is_settled = |leader| self.has_committed_configuration(leader, group);
-            !status.members.contains(&server) && (!has_part || status.leader.is_some_and(is_settled))
+            let is_awaited = self.is_vote_awaited(server, group);
+            !is_awaited && !status.members.contains(&server) && (!has_part || status.leader.is_some_and(is_settled))
         })
     }
 

@@ -34,6 +34,9 @@ impl World {
     /// The running server that loses the least as the group's leader. An adjustable file first leaves its killed servers.
     pub(super) fn successor(&mut self, group: GroupId) -> Option<ServerId> {
         let assigned = self.replace_all_killed(group).unwrap_or_default();
+        if self.elects_leader(group) && self.catalogue.is_adjustable(group) {
+            self.settle_members(group);
+        }
         let may_lead = |server: &ServerId| !self.elects_leader(group) || self.catalogue.members(group).contains(server);
         let rank = |server: &ServerId| {
             let log_end = self.servers.instance(*server, group).and_then(Instance::log_end);

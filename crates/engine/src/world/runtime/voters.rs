@@ -4,7 +4,7 @@
 use crate::check::{CopyHealth, Oracle as _};
 use crate::client::Client;
 use crate::event::EventKind;
-use crate::replication::{ConsensusRole, Copy, GroupPlacement, Input, Instance, OperatorRequest, Voter};
+use crate::replication::{ConsensusRole, Copy, GroupPlacement, Input, Instance, OperatorRequest, Voter, majority};
 use crate::sim::{GroupId, NodeId, ServerId};
 use crate::world::engine::World;
 use crate::world::state::server::Server;
@@ -34,6 +34,9 @@ impl World {
 
     /// Sets the members of an adjustable group. Its present voters stay until the wanted ones can do without them.
     pub(super) fn settle_voters(&mut self, group: GroupId, wanted: Vec<ServerId>) {
+        if self.is_regaining_majority(group) {
+            return;
+        }
         let voters = self.elected_status(group).members;
         let surplus = voters.iter().filter(|voter| !wanted.contains(voter));
         // A destroyed disk never votes again, and would only raise the majority.
@@ -46,6 +49,20 @@ impl World {
         // A surplus voter may lead until the end.
         self.clients.change_members(group, &all);
         self.catalogue.set_members(group, if is_ready { wanted } else { all });
+    }
+
+    /// Whether the leader has just lost its majority, and the change that is under way gives it a new one.
+    pub(super) fn is_regaining_majority(&self, group: GroupId) -> bool {
+        let members = self.catalogue.members(group);
+        let still_leads = |id: &ServerId| {
+            self.servers.instance(*id, group).and_then(Instance::rank).is_some_and(|rank| rank.is_primary)
+        };
+        let leader = self.elected_status(group).leader.or_else(|| members.iter().copied().find(still_leads));
+        let Some(leader) = leader.filter(|leader| members.contains(leader)) else { return false };
+        let is_reached = |id: &&ServerId| self.servers.is_up(**id) && !self.is_cut(leader.into(), (**id).into());
+        !self.reaches_most_voters(leader, group)
+            && members.iter().all(|id| self.servers.get(*id).is_some())
+            && members.iter().filter(is_reached).count() >= majority(members.len())
     }
 
     /// A surplus voter may have the last good copy, so the servers that stay must repair theirs first.

@@ -200,7 +200,11 @@ impl Manager {
     fn report_drained(&mut self, cluster: Cluster<'_>, out: &mut CoordinatorOut) {
         for (server, _) in cluster.configuration.servers.iter().filter(|(_, place)| place.draining) {
             let needs = |state: &ManagedGroup| {
-                state.membership.has(*server) || state.last_holders(cluster).any(|holder| holder == *server)
+                let membership = &state.membership;
+                // A silent server may have lost its disk, and then this one has the last copy.
+                let may_be_last = membership.absent.contains_key(server)
+                    && !membership.in_sync.iter().any(|member| cluster.is_heard(*member));
+                membership.has(*server) || may_be_last || state.last_holders(cluster).any(|holder| holder == *server)
             };
             let is_needed = self.groups.values().any(needs);
             if !is_needed && self.drained.insert(*server) {

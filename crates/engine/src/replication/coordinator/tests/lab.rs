@@ -259,7 +259,7 @@ impl Lab {
     pub fn promote(&mut self, server: ServerId) {
         self.named = Some(server);
         self.input(Cause::Configured, |node, now, out| {
-            node.promote(now, GROUP, server, &std::collections::BTreeSet::new(), out)
+            node.promote(now, GROUP, server, &std::collections::BTreeSet::new(), out);
         });
     }
 
