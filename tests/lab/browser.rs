@@ -27,7 +27,7 @@ pub struct Screen {
 }
 
 pub const DESKTOP: Screen = Screen { width: 1440, height: 900, dark: false };
-pub const PHONE: Screen = Screen { width: 390, height: 844, dark: false };
+pub const PHONE: Screen = Screen { width: 390, height: 664, dark: false };
 
 /// The page in a tab and on an origin of its own, so that it shares no storage, worker or emulation with another test.
 pub struct Page {

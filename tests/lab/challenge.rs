@@ -7,7 +7,7 @@ use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
 use crate::course::{course, open};
 use crate::depth::sample;
 
-const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: true };
+const LAPTOP: Screen = Screen { width: 1280, height: 600, dark: true };
 const STAGE: &str = "document.querySelector('.lesson-stage')?.shadowRoot";
 
 /// Presses a button on a server's card.

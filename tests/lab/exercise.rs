@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::browser::{DESKTOP, PHONE, Page, Screen, with_page};
 use crate::scenario_file::{choose, drop};
 
-const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
+const LAPTOP: Screen = Screen { width: 1280, height: 600, dark: false };
 
 /// The submission of a student who killed S1 in time.
 pub const SUBMISSION: &str = r#"submission = 1

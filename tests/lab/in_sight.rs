@@ -3,7 +3,7 @@
 use crate::browser::{DESKTOP, PHONE, Screen, with_page};
 
 /// A small laptop.
-const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
+const LAPTOP: Screen = Screen { width: 1280, height: 600, dark: false };
 
 #[test]
 fn a_phone_shows_the_primary_and_its_copies_at_once() {

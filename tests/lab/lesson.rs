@@ -8,7 +8,7 @@ use crate::course::{answer, course, observe, open};
 use crate::depth::sample;
 use crate::scenario_file::drop;
 
-const LAPTOP: Screen = Screen { width: 1366, height: 768, dark: true };
+const LAPTOP: Screen = Screen { width: 1280, height: 600, dark: true };
 const FRAME: Screen = Screen { width: 700, height: 450, dark: false };
 const SMALL_PHONE: Screen = Screen { width: 360, height: 640, dark: false };
 const STAGE: &str = "document.querySelector('.lesson-stage').shadowRoot";

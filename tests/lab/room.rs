@@ -8,9 +8,9 @@ use crate::browser::{Page, Screen, with_page};
 use crate::scenario_file::choose;
 
 const TABLET: Screen = Screen { width: 900, height: 700, dark: false };
-const LAPTOP: Screen = Screen { width: 1280, height: 720, dark: false };
+const LAPTOP: Screen = Screen { width: 1280, height: 600, dark: false };
 const SMALL_PHONE: Screen = Screen { width: 360, height: 640, dark: false };
-const PHONE: Screen = Screen { width: 390, height: 844, dark: false };
+const PHONE: Screen = Screen { width: 390, height: 664, dark: false };
 
 /// The matching elements that are not fully visible between the top of `main` and the top of the `foot` element.
 async fn hidden(page: &Page, parts: &str, foot: &str) -> Value {
@@ -40,6 +40,10 @@ fn the_smallest_phone_shows_the_primary_and_the_clock_beside_its_buttons() {
     with_page(SMALL_PHONE, "", async |page| {
         page.find("copy-S1-draft.txt").await;
         assert_eq!(hidden(&page, "[data-testid=server-S1]", "footer").await, json!([]));
+        let is_reachable = "const button = document.querySelector('[data-testid=write-open]');
+            const box = button.getBoundingClientRect();
+            return document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2) === button;";
+        assert_eq!(page.measure(is_reachable, Vec::new()).await, json!(true), "Write a file is out of sight");
         let apart = "const middle = id => { const box = document.querySelector(`[data-testid=${id}]`).getBoundingClientRect(); return (box.top + box.bottom) / 2; };
             return Math.abs(middle('clock') - middle('play'));";
         let apart = page.measure(apart, Vec::new()).await.as_f64().expect("a distance");
