@@ -9,7 +9,7 @@ const require = createRequire(join(String(process.env.NPM_PACKAGES), "from-here.
 const [{ chromium }, { GIFEncoder, applyPalette, quantize }, { PNG }] = ["playwright-core", "gifenc", "pngjs"].map(require);
 
 const [address, file] = process.argv.slice(2);
-const [width, height] = [960, 600];
+const [width, height] = [1100, 600];
 const FRAME_MS = 100;
 /** The palette's last entry: a pixel that is as in the frame before. */
 const UNCHANGED = 255;
@@ -39,7 +39,7 @@ const frames = [];
  */
 async function recordUntil(text, seconds) {
   for (let left = (seconds * 1_000) / FRAME_MS; left > 0; left -= await page.getByText(text).count()) {
-    if (frames.length > 600) {
+    if (frames.length > 900) {
       throw new Error(`the page never says "${text}"`);
     }
     await page.clock.runFor(FRAME_MS);
@@ -65,7 +65,9 @@ await recordUntil("Copy it to S2", 2);
 await press("offer");
 await recordUntil("Kill S1 again", 2);
 await press("offer");
-await recordUntil("The second copy saved", 1.5);
+await recordUntil("The second copy saved", 2);
+await press("offer");
+await recordUntil("Write twice", 1);
 await browser.close();
 
 const samples = Buffer.concat(frames.filter((_, index) => index % 40 === 0));

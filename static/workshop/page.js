@@ -251,7 +251,12 @@ byId("types").replaceChildren(...types.replaceAll("declare ", "").split(/(\/\/.*
 byId("run").onclick = () => perform(async (isCurrent) => (await run(isCurrent), revealResults()));
 byId("break").onclick = () => perform(isGrading ? async () => say("Stopped.") : tryToBreak);
 byId("share").onclick = () => perform(share);
-byId("copy").onclick = () => navigator.clipboard?.writeText(/** @type {HTMLTextAreaElement} */ (byId("link")).value);
+byId("copy").onclick = () => {
+  const field = /** @type {HTMLTextAreaElement} */ (byId("link"));
+  field.select();
+  // A page without HTTPS has no clipboard interface.
+  return navigator.clipboard?.writeText(field.value) ?? document.execCommand("copy");
+};
 byId("download").onclick = () => perform(handIn);
 byId("show-types").onclick = () => /** @type {HTMLDialogElement} */ (byId("types-dialog")).showModal();
 ladder.onchange = () => (location.hash = ladder.value);

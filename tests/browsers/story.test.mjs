@@ -136,6 +136,15 @@ async function followTheCaptions(browser) {
   await page.says(byId("file-write"), /^Write/);
   await page.click(byId("file-write"));
   await page.says(byId("tally-todo.txt"), /2 copies/);
+  for (const label of [/^Add a server/, /^Write twice/, /^Back up/, /^Delete/, /^Restore/]) {
+    await page.says(byId("offer"), label);
+    await page.click(byId("offer"));
+  }
+  await page.says(byId("guide-step"), /^6 of 6/);
+  await page.click(byId("more-draft.txt"));
+  await page.says(byId("tally-draft.txt"), /^\W*3 copies/);
+  await page.click(byId("offer"));
+  await page.says(byId("pairs-verdict"), /^Every file survives/);
   await page.assertNoErrors();
 }
 
@@ -166,7 +175,7 @@ async function rebuildFromShards(browser) {
 }
 
 for (const [name, launch] of [["Firefox", firefox], ["WebKit", webkit]]) {
-  test(`${name}: following the captions shows update, ack, loss, survival, failover and repair`, async (context) =>
+  test(`${name}: the six steps of the guide are taken`, async (context) =>
     followTheCaptions(await launch(context)));
   test(`${name}: only the lines from the decoded shards are solid`, async (context) =>
     rebuildFromShards(await launch(context)));

@@ -52,8 +52,8 @@ export async function throttle(page) {
 }
 
 /** A window of its own in the browser, which has kept nothing yet. Its pages may complain only as `allowed` has it. */
-export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800 } = {}) {
-  const own = context ?? (await browser.newContext({ viewport: { width, height } }));
+export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800, hasTouch = false } = {}) {
+  const own = context ?? (await browser.newContext({ viewport: { width, height }, hasTouch }));
   own.setDefaultTimeout(PATIENCE_MS);
   const page = await own.newPage();
   await page.addInitScript(PROBE);

@@ -54,6 +54,8 @@ test("captions survive a reload, and become a story in the preview, the link and
   await page.getByTestId("button-S1").click();
   assert.match(await caption(page, "A first try"), /draft\.txt/);
   await caption(page, "One too many");
+  await page.getByTestId("undo").click();
+  await says(page.getByRole("dialog"), /would leave out the captions/);
   await page.reload();
   await page.getByTestId("server-S1").waitFor();
   await page.getByTestId("caption-open").click();
@@ -82,15 +84,20 @@ test("captions survive a reload, and become a story in the preview, the link and
     const figure = url.endsWith("iframe") ? other.frameLocator("iframe") : other;
     await says(figure.getByTestId("step-count"), /^Step 1 of 2$/);
     assert.equal(await figure.getByTestId("caption").textContent(), MARKUP);
-    await figure.getByTestId("file-draft.txt").waitFor();
+    await figure.getByTestId("button-S2").click();
+    await says(figure.locator(".board").getByTestId("server-S2"), /killed/);
     assert.deepEqual(other.complaints, []);
     await other.close();
   }
 
   await page.getByTestId("close").click();
   await page.getByTestId("replay").click();
-  await page.getByTestId("share").click();
-  await says(page.getByTestId("share-left-out"), /1 of your 2 steps/);
+  await page.getByTestId("caption-open").click();
+  await says(page.getByTestId("demo-others"), /2 steps/);
+  assert.equal(await page.getByTestId("demo-step-1").count(), 0, "another run starts without captions");
+  await page.getByText("Your demos of other runs").click();
+  await page.getByRole("button", { name: "Edit it in this run" }).click();
+  assert.equal(await page.getByTestId("demo-step-2").inputValue(), "S1 is **gone**");
   await close(page);
 });
 

@@ -125,3 +125,13 @@ test("a reload loses nothing of a challenge", async () => {
     await lab.find("ledger-row-draft.txt");
   });
 });
+
+test("a challenge that allows set_copies has a counter for each file", async () => {
+  await withLab(DESKTOP, "?course=/copies/course.toml#/course/second-copy", async (lab) => {
+    await lab.expect("fewer-menu.txt", "aria-disabled", "true");
+    assert.doesNotMatch(await lab.text("exercise"), /No more commands/);
+    await lab.click("more-menu.txt");
+    await lab.expectText("wanted-menu.txt", "2");
+    await lab.assertAccessible();
+  });
+});

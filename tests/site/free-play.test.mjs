@@ -69,14 +69,12 @@ test("a kept run that can't be read is reported and set aside", async () => {
 });
 
 test("on a phone, servers are crashed, cut off and removed by touch, and nothing moves after a failure", async () => {
-  const first = await visit(`${site.origin}/favicon.svg`);
-  const context = await first.context().browser().newContext({ viewport: { width: 390, height: 844 }, hasTouch: true });
-  await close(first);
-  const page = await open({ context });
+  const page = await open({ width: 390, height: 664, hasTouch: true });
+  await page.getByTestId("guide-skip").tap();
   const places = () =>
     page.locator(".board-server, .board-file, .controls button").evaluateAll((parts) => parts.map((part) => JSON.stringify(part.getBoundingClientRect())));
   const before = await places();
-  for (const [fault, cure] of [["Crash", "Restart S1"], ["Cut off", "Reconnect"]]) {
+  for (const [fault, cure] of [["Crash", "Restart S1"], ["Cut off", "Restore the links"]]) {
     await page.getByTestId("menu-S1").tap();
     await choose(page, fault);
     await says(page.getByTestId("offer"), new RegExp(cure));

@@ -145,7 +145,7 @@ test("by keyboard everything can be killed, and the caption then offers a way ba
 });
 
 test("three to eight servers fit every screen with their buttons", async () => {
-  for (const [width, height] of sample([[1366, 768], [390, 844], [700, 450], [360, 640]], 2)) {
+  for (const [width, height] of sample([[1280, 600], [390, 664], [700, 450], [360, 640]], 2)) {
     const page = await open("", { width, height });
     for (let servers = 3; servers <= 8; servers++) {
       await page.getByTestId(`button-S${servers}`).waitFor();
@@ -172,19 +172,19 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await says(page.getByTestId("notice"), /me.png was scaled down/);
   const widths = () => page.locator(".board-cell img").evaluateAll((images) => images.map((image) => image.naturalWidth));
   await until(async () => String(await widths()) === "700,700,700", "three servers show the picture");
-  await says(page.getByTestId("tally-me.jpg"), /3 copies/);
+  await says(page.getByTestId("tally-me-scaled.jpg"), /3 copies/);
   await page.getByTestId("button-S2").click();
   await until(async () => (await widths()).length === 2, "the killed server's copy is gone");
 
   await page.getByTestId("open-lab").click();
-  await page.getByTestId("ledger-row-me.jpg").waitFor();
+  await page.getByTestId("ledger-row-me-scaled.jpg").waitFor();
   assert.equal(await page.getByTestId("server-S2").getAttribute("data-status"), "killed");
   await says(page.getByTestId("caption"), /^S2 is gone, and so is its disk/);
   await says(page.getByTestId("button-S1"), /^Kill$/);
   assert.equal(await page.getByTestId("invitation").count(), 0);
   await page.getByTestId("copy-S1-draft.txt").dragTo(page.getByTestId("copy-S3-draft.txt"));
   await says(page.getByTestId("wanted-draft.txt"), /^2$/);
-  await page.getByTestId("read-me.jpg").click();
+  await page.getByTestId("read-me-scaled.jpg").click();
   await page.getByTestId("speed").selectOption({ label: "1×" });
   await page.getByTestId("tab-client").click();
   await page.locator("[data-testid=operation][data-kind=read][data-outcome=ok]").getByRole("button", { name: /^Open/ }).click();
@@ -201,6 +201,9 @@ test("the form says when a name exists, and a long text has its beginning on the
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill("notes.txt");
   await says(page.getByTestId("file-exists"), /exists/);
+  await page.getByTestId("file-name").fill("x".repeat(61));
+  await page.keyboard.press("Enter");
+  await says(page.getByTestId("file-exists"), /Shorten it to 60/);
   await page.getByTestId("file-name").fill("mine.txt");
   await says(page.getByTestId("file-exists"), /^$/);
   await page.getByTestId("file-text").fill("A long story. ".repeat(2000));
@@ -214,8 +217,8 @@ test("the form says when a name exists, and a long text has its beginning on the
 
 test("a file that is too big is refused with the limit", async () => {
   const page = await open();
-  await page.getByTestId("picture").setInputFiles({ name: "<b>.zip", mimeType: "application/zip", buffer: Buffer.alloc(2 << 20) });
-  await says(page.getByTestId("notice"), /^<b>.zip is too big.*1 MB/);
+  await page.getByTestId("picture").setInputFiles({ name: "<b>.zip", mimeType: "application/zip", buffer: Buffer.alloc(5 << 20) });
+  await says(page.getByTestId("notice"), /^<b>.zip .*4 Mi?B/);
   await page.getByTestId("picture").setInputFiles({ name: "cat.png", mimeType: "image/png", buffer: Buffer.alloc(2 << 20) });
   await says(page.getByTestId("notice"), /^cat.png is damaged, or in a format/);
   await close(page);

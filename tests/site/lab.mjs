@@ -2,17 +2,18 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 
 import { dist, folder, require, serve, until, visit } from "./browser.mjs";
 
 export const DESKTOP = { width: 1440, height: 900, mobile: false };
-export const PHONE = { width: 390, height: 844, mobile: true };
+export const PHONE = { width: 390, height: 664, mobile: true };
 
 const SUB_PATH = "/some/sub/path/";
 const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
 const FIND_VIOLATIONS = readFileSync(new URL("../lab/violations.js", import.meta.url), "utf8");
 
-const site = await serve({ [SUB_PATH]: folder(dist) });
+const site = await serve({ [SUB_PATH]: folder(dist), "/copies/": folder(fileURLToPath(new URL("copies-course", import.meta.url))) });
 
 /** Runs a journey in a new window. The console must have no errors or warnings, even as the page closes. */
 export async function withLab(screen, address, journey) {

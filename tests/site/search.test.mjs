@@ -29,7 +29,8 @@ test("a find has its why and its remedy, is saved as a scenario, and is told in 
   await page.getByTestId("try").click();
   await page.getByTestId("search").click();
   await ended(page);
-  await says(page.getByTestId("search-sentence"), /^With 1 fault, an acknowledged write to \S+ is lost/);
+  await says(page.getByTestId("search-sentence"), /^With 1 fault, an acknowledged write to \S+ would be lost/);
+  await says(page.getByTestId("search-fault-list"), /^The faults: kill S1\.$/i);
   await says(page.getByTestId("search-why"), /only S1 had it on disk/);
   await says(page.getByTestId("search-remedy"), /^How to prevent it: Wait for an ack from 1 replica/);
   await page.getByTestId("search-details").click();
@@ -64,7 +65,7 @@ test("the game starts healthy, shows the loss, and searches again with the fix",
   assert.equal(await page.getByTestId("server-S1").getAttribute("data-status"), "up");
   await page.getByTestId("play-all").click();
   await page.getByTestId("fix").waitFor(SLOW);
-  assert.equal(await page.getByTestId("copy-S1-draft.txt").getAttribute("data-health"), "lost");
+  await says(page.getByTestId("tally-draft.txt"), /lost/);
   await page.getByTestId("fix").click();
   await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
   await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s*1–3\s*\d+–\d+ ms[^]*3 copies/);

@@ -75,7 +75,7 @@ export async function navigate(page, id) {
 
 /** Presses Tab until the element with this test id has the focus. */
 export async function tabTo(page, id) {
-  for (let presses = 0; presses < 40; presses++) {
+  for (let presses = 0; presses < 80; presses++) {
     if (await page.getByTestId(id).evaluate((element) => globalThis.probe.idle().then(() => element.matches(":focus")))) {
       return;
     }

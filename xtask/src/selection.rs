@@ -131,6 +131,7 @@ pub const SMOKE: &[Test] = &[
     SHARED_LINK,
     STORY,
     test("figure", "a figure with a history draws the operations"),
+    test("guide", "the six steps are taken"),
     test("parts", "the main part has only"),
     test("parts", "the front page plays without any part"),
     test("parts", "a figure with a scenario of its own gets the reader"),

@@ -9,6 +9,7 @@ use replicarium_session::{Opening, StoredBranches};
 
 use crate::action::Button;
 use crate::demo::snippet::TABLE_SUFFIX;
+use crate::free_play::is_before_backup;
 use crate::gallery::GALLERY;
 use crate::parts::{NOT_LOADED, part, with_protocols};
 use crate::run::Run;
@@ -80,7 +81,7 @@ pub(crate) struct Options {
     pub(crate) captions: Captions,
     /// Whether the clients' history is shown below the stage.
     pub(crate) history: bool,
-    /// Whether the steps of a story are shown in the table.
+    /// Whether the run is shown in the table.
     pub(crate) table: bool,
     pub(crate) autoplay: bool,
     /// The index of the step at which a story opens. Without one, the narrator has the run.
@@ -179,7 +180,8 @@ impl Options {
     /// The buttons for a run. In a ring a server usually crashes, so that it can come back with its log.
     pub(crate) fn buttons_for(&self, run: &Run) -> Vec<Button> {
         let mut buttons = self.buttons.clone();
-        if run.scene().topology != Topology::Ring {
+        // The table's servers keep their own buttons.
+        if run.scene().topology != Topology::Ring || (self.table && self.has_usual_buttons) {
             buttons.retain(|button| ![Button::Timeout, Button::Drop].contains(button));
         } else if self.has_usual_buttons {
             buttons.retain(|button| ![Button::Kill, Button::Add, Button::Picture].contains(button));
@@ -203,9 +205,9 @@ impl Options {
             let store = if topology == Topology::Row { Button::Picture } else { Button::Write };
             buttons.extend([store, Button::Read, Button::Settings]);
         }
-        if run.session().backups().is_empty() {
+        if run.table().is_some() || run.session().backups().is_empty() {
             buttons.retain(|button| *button != Button::Restore);
-        } else if self.has_usual_buttons {
+        } else if self.has_usual_buttons && !is_before_backup(run.session()) {
             buttons.retain(|button| *button != Button::Add);
             buttons.push(Button::Restore);
         }

@@ -88,7 +88,14 @@ impl Figure {
         let root = root.unchecked_into::<Element>();
         let run = SharedRun::default();
         style::adopt(&root);
-        let props = Props { options, run: run.clone(), is_front: false, is_covered: false, notify };
+        let props = Props {
+            options,
+            run: run.clone(),
+            is_front: false,
+            is_covered: false,
+            notify,
+            make_demo: Callback::noop(),
+        };
         Ok(Self { app: Renderer::<Player>::with_root_and_props(root, props).render(), run })
     }
 

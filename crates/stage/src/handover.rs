@@ -3,6 +3,8 @@
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 
 const KEY: &str = "replicarium-handover";
+/// Here the lab keeps its address's fragment, a line break, and the ID of the run that the user has changed in this tab.
+pub const LAB_RUN_KEY: &str = "replicarium-run";
 
 fn storage() -> Option<web_sys::Storage> {
     web_sys::window()?.session_storage().ok().flatten()
@@ -22,4 +24,11 @@ pub fn take(link: &str) -> Option<Vec<u8>> {
     storage.remove_item(KEY).ok();
     let (_, runs) = stored.split_once('\n').filter(|(stored_for, _)| *stored_for == link)?;
     BASE64_STANDARD.decode(runs).ok()
+}
+
+/// The fragment under which the lab continues this tab's run, if it has one.
+#[must_use]
+pub fn fragment_of_lab_run() -> Option<String> {
+    let kept = storage()?.get_item(LAB_RUN_KEY).ok()??;
+    Some(kept.split_once('\n')?.0.to_owned())
 }

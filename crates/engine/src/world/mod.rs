@@ -32,7 +32,9 @@ pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
 pub use placement::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
-pub use runtime::apply::{CLOCK_OFFSET_LIMIT_US, CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT};
+pub use runtime::apply::{
+    CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
+};
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
 pub use state::backup::{BackupPlace, BackupSettings, Recovery};
 pub use state::budget::CONTENTS_LIMIT_BYTES;

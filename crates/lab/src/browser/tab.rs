@@ -5,7 +5,7 @@ use replicarium_engine::sim::Span;
 
 use crate::browser::dom;
 
-const RUN: &str = "replicarium-run";
+const RUN: &str = replicarium_stage::handover::LAB_RUN_KEY;
 const VIEW_SETTINGS: &str = "replicarium-look";
 const RUNS: &str = "replicarium-runs";
 const WATCHED: &str = "replicarium-watched";

@@ -2,7 +2,8 @@
 
 use replicarium_course::{Exercise, Kind, Limits, NotAllowed, is_test, name_of};
 use replicarium_engine::sim::{Content, DiskCondition, LinkQuality, NodeId, ServerId, Time, ZoneId};
-use replicarium_engine::world::{Command, Direction, Placement, ReadFrom, ServerStatus, View};
+use replicarium_engine::world::ledger::LedgerRow;
+use replicarium_engine::world::{Command, CopyCount, Direction, Placement, ReadFrom, ServerStatus, View};
 use replicarium_scenario::TimedCommand;
 use replicarium_session::command_label;
 
@@ -56,6 +57,8 @@ const TESTS: [&str; 12] = [
 ];
 /// A server's card has room for one button: the first of these that is possible.
 const ON_CARDS: [&str; 5] = ["restart", "resume", "kill", "crash", "pause"];
+/// This command has − and + beside each file instead of a verb.
+const SET_COPIES: &str = "set_copies";
 /// The slowdown of a slow disk. It is large enough to make the disk useless.
 const SLOW_FACTOR: u16 = 1_000;
 
@@ -80,6 +83,14 @@ pub(super) struct Targets {
     pub(super) choices: Vec<(String, Choice)>,
 }
 
+/// A file's wanted copies, and the commands that lower and raise them, where those are possible.
+pub(super) struct Counter {
+    pub(super) file: String,
+    pub(super) wanted: u8,
+    pub(super) fewer: Option<Command>,
+    pub(super) more: Option<Command>,
+}
+
 /// What the student can do at the present moment of a run.
 pub(super) struct Moves<'a> {
     pub(super) exercise: &'a Exercise,
@@ -99,8 +110,37 @@ impl Moves<'_> {
 
     /// The allowed commands that only the lab has controls for.
     pub(super) fn only_in_lab(&self) -> Vec<String> {
-        let others = self.exercise.allowed.commands.iter().filter(|name| VERBS.iter().all(|(verb, _)| verb != name));
+        let others = self
+            .exercise
+            .allowed
+            .commands
+            .iter()
+            .filter(|name| *name != SET_COPIES && VERBS.iter().all(|(verb, _)| verb != name));
         others.map(|name| name.replace('_', " ")).collect()
+    }
+
+    pub(super) fn counters(&self) -> Vec<Counter> {
+        let session = self.playback.session();
+        let servers = u8::try_from(self.view().servers.len()).unwrap_or(u8::MAX);
+        let counter = |row: &LedgerRow| {
+            let wanted = match session.describe(row.file)?.wanted? {
+                CopyCount::Exactly(count) => count,
+                CopyCount::EveryServer => servers,
+            };
+            let set = |count: u8| {
+                let command =
+                    Command::SetCopies { file: row.name.clone(), copies: CopyCount::Exactly(count), server: None };
+                let is_possible = count <= servers && usize::from(count) >= session.fewest_copies(row.file);
+                (is_possible && self.check(&command).is_ok()).then_some(command)
+            };
+            Some(Counter {
+                file: row.name.clone(),
+                wanted,
+                fewer: set(wanted - 1),
+                more: wanted.checked_add(1).and_then(set),
+            })
+        };
+        self.view().ledger.rows.iter().filter(|_| self.is_offered(SET_COPIES)).filter_map(counter).collect()
     }
 
     /// The verbs that have a target, and fit the limits.

@@ -7,7 +7,7 @@ use replicarium_scenario::shown_span;
 use replicarium_session::command_label;
 use yew::prelude::*;
 
-use super::moves::{Choice, Moves, Verb};
+use super::moves::{Choice, Counter, Moves, Verb};
 use super::{Challenge, Message, Props, TargetMenu, placement, takeaway};
 use crate::course::card::{self, button};
 use crate::course::{CourseAct, ask, graded};
@@ -137,10 +137,32 @@ impl Panel<'_> {
         });
         html! {
             <>
+                <div key="counters">{ for moves.counters().into_iter().map(|counter| self.counter(counter)) }</div>
                 <div key="verbs" class="challenge-verbs" data-testid="moves">{ for moves.panel_verbs().into_iter().map(verb) }</div>
                 { for targets }
                 { self.given(moves) }
             </>
+        }
+    }
+
+    fn counter(&self, Counter { file, wanted, fewer, more }: Counter) -> Html {
+        let button = |sign: &'static str, label: &str, command: Option<Command>| {
+            let is_disabled = command.is_none().then_some("true");
+            let onclick =
+                command.map(|command| self.send.reform(move |_| Message::Choose(Choice::Give(command.clone()))));
+            html! {
+                <button aria-label={format!("{label} copies of {file}")} aria-disabled={is_disabled} data-testid={format!("{label}-{file}")} {onclick}>{ sign }</button>
+            }
+        };
+        html! {
+            <div key={file.clone()} class="challenge-counter">
+                <span>{ "Copies of " }<b dir="auto">{ file.clone() }</b></span>
+                <div class="board-count">
+                    { button("−", "fewer", fewer) }
+                    <b data-testid={format!("wanted-{file}")}>{ wanted }</b>
+                    { button("+", "more", more) }
+                </div>
+            </div>
         }
     }
 
@@ -164,7 +186,8 @@ impl Panel<'_> {
         if moves.is_testing {
             notes.push("Your test is not submitted.".to_owned());
         }
-        if moves.verbs().is_empty() {
+        let can_count = moves.counters().iter().any(|counter| counter.fewer.is_some() || counter.more.is_some());
+        if moves.verbs().is_empty() && !can_count && moves.only_in_lab().is_empty() {
             notes.push("No more commands are possible here. Go back or undo to give another.".to_owned());
         }
         let line = |(index, timed): (usize, &replicarium_scenario::TimedCommand)| {

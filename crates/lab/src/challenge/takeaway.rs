@@ -85,8 +85,10 @@ pub(super) fn draw(takeaway: Option<&Takeaway>, exercise: &Exercise) -> Html {
         let is_complete = takeaway.ablation.is_complete();
         html! {
             <div key="own" data-testid="own-design" data-complete={is_complete.to_string()}>
-                <h3>{ "Why your design works" }</h3>
-                <ul>{ for takeaway.ablation.found().iter().map(line) }</ul>
+                if !takeaway.ablation.found().is_empty() {
+                    <h3>{ "Why your design works" }</h3>
+                    <ul>{ for takeaway.ablation.found().iter().map(line) }</ul>
+                }
                 if !is_complete { <p class="quiet-note">{ "Taking back each of your changes in turn…" }</p> }
             </div>
         }

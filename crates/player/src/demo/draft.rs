@@ -144,6 +144,14 @@ impl Draft {
         Scenario::parse("steps.toml", &text).map(|scenario| scenario.presentation().steps).unwrap_or_default()
     }
 
+    /// How many steps describe this run's own actions. None if the draft is another run's: it describes actions, and none
+    /// of these.
+    pub(crate) fn shared_steps(&self, run: &Fingerprints) -> Option<usize> {
+        let after_actions = || self.steps.iter().filter(|step| step.fingerprint != run.before_actions());
+        let shared = after_actions().filter(|step| step.fingerprint == run.at(step.at)).count();
+        (shared > 0 || after_actions().next().is_none()).then_some(shared)
+    }
+
     /// The title as a scenario accepts it.
     pub(super) fn valid_title(&self) -> String {
         let title = cleaned(&self.title);

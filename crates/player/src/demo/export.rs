@@ -14,7 +14,7 @@ use replicarium_session::{Opening, Session};
 use super::draft::{Draft, DraftStep};
 use super::fingerprint::Fingerprints;
 use super::omission::Omission;
-use super::{is_own, outcome};
+use super::{authored, is_own, outcome};
 use crate::free_play;
 
 /// The longest text of a write that is kept. The first limit with which the scenario fits applies.
@@ -144,7 +144,10 @@ impl Exporter {
 
     fn start_checking(&mut self, session: &Session) -> Result<(), ExportError> {
         let plan = plan(session)?;
-        let scenario = Scenario::parse(&file_name(&self.title), &self.text(&plan)).map_err(|error| {
+        let text = self.text(&plan);
+        let parse = |text: &str| Scenario::parse(&file_name(&self.title), text);
+        let whole = authored::with_variations(&text, &self.run, &plan).and_then(|text| parse(&text).ok());
+        let scenario = whole.map_or_else(|| parse(&text), Ok).map_err(|error| {
             let place = if error.field.is_empty() { String::new() } else { format!("{}: ", error.field) };
             ExportError::Invalid(place + &error.message)
         })?;
@@ -155,14 +158,14 @@ impl Exporter {
         if self.outcome.len() > EXPECTATIONS_LIMIT {
             self.omissions.push(Omission::Expectations(self.outcome.len()));
         }
-        self.omissions.extend(Omission::of_original(self.run.scenario()));
+        self.omissions.extend(Omission::of_original(&self.run, &scenario));
         self.phase = Phase::Checking;
         self.opening = Opening::like_until(&Arc::new(scenario), session.seed(), Vec::new(), self.until);
         Ok(())
     }
 
     fn text(&self, plan: &[TimedCommand]) -> String {
-        let head = format!("title = {}\n", toml_string(&self.title));
+        let head = format!("title = {}\n{}", toml_string(&self.title), authored::description(self.run.scenario()));
         let mut tail: String = self.steps.iter().map(DraftStep::to_toml).collect();
         for fields in self.outcome.iter().take(EXPECTATIONS_LIMIT) {
             let _ = write!(tail, "\n[[expect]]\n{fields}\n");
@@ -193,9 +196,7 @@ fn zero_coordinators_line(text: &str) -> Option<std::ops::RangeInclusive<usize>>
 /// Whether the scenario's own text already says everything about the run.
 fn is_original(session: &Session, draft: &Draft) -> bool {
     let scenario = session.scenario();
-    let is_untouched =
-        session.commands().is_empty() && scenario.overrides.is_empty() && session.seed() == scenario.seed;
-    if !is_untouched || (scenario.expectations.is_empty() && session.steps().is_empty()) {
+    if !authored::is_as_written(session) || (scenario.expectations.is_empty() && session.steps().is_empty()) {
         return false;
     }
     let unedited = Draft::of(scenario);
@@ -208,7 +209,11 @@ fn length(session: &Session) -> Span {
     let recorded = session.end().since(session.start()).max(SHORTEST_RUN);
     let has_plan = !scenario.plan.is_empty() || scenario.chaos.is_some();
     let has_plan_ended = session.commands().iter().any(|timed| timed.command == Command::EndPlan);
-    if has_plan && !has_plan_ended && is_own(scenario) { recorded.max(scenario.until) } else { recorded }
+    if (has_plan || !scenario.tries.is_empty()) && !has_plan_ended && is_own(scenario) {
+        recorded.max(scenario.until)
+    } else {
+        recorded
+    }
 }
 
 fn plan(session: &Session) -> Result<Vec<TimedCommand>, ExportError> {

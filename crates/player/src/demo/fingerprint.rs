@@ -5,13 +5,17 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, command_text};
 use replicarium_session::{STAND_IN_ABOVE_BYTES, Session};
 
+use crate::free_play::backup;
+
 pub(crate) fn checksum(text: &str) -> u32 {
     Content::new(text.as_bytes()).checksum()
 }
 
 /// The fingerprint before the first command.
 pub(super) fn initial(seed: u64, overrides: &[Override]) -> u32 {
-    overrides.iter().fold(checksum(&seed.to_string()), |before, one| checksum(&format!("{before} {one}")))
+    // The visitor's first backup changes nothing that came before it.
+    let settings = overrides.iter().filter(|one| **one != backup::setting());
+    settings.fold(checksum(&seed.to_string()), |before, one| checksum(&format!("{before} {one}")))
 }
 
 struct Change {
@@ -36,6 +40,11 @@ impl Fingerprints {
             changes.push(Change { at, fingerprint });
         }
         Self { initial, changes }
+    }
+
+    /// The fingerprint that all runs with these settings begin with.
+    pub(super) fn before_actions(&self) -> u32 {
+        self.initial
     }
 
     pub(crate) fn at(&self, moment: Span) -> u32 {

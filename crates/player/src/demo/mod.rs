@@ -1,5 +1,6 @@
 //! A visitor's own demo: captions for moments of a run, and the scenario file that holds the run and its captions.
 
+mod authored;
 pub(crate) mod draft;
 pub(crate) mod export;
 pub(crate) mod fingerprint;

@@ -4,8 +4,9 @@ use std::fmt;
 
 use replicarium_engine::text::counted;
 use replicarium_scenario::{EXPECTATIONS_LIMIT, Scenario, StepMoment, StoryStep};
+use replicarium_session::Session;
 
-use super::is_own;
+use super::{authored, is_own};
 use crate::story::{list, short_name};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,7 +22,8 @@ pub(crate) enum Omission {
 }
 
 impl Omission {
-    pub(super) fn of_original(scenario: &Scenario) -> Option<Self> {
+    pub(super) fn of_original(run: &Session, exported: &Scenario) -> Option<Self> {
+        let scenario = run.scenario();
         if !is_own(scenario) {
             return None;
         }
@@ -29,11 +31,10 @@ impl Omission {
         let is_conditional =
             |step: &StoryStep| !step.conditions.is_empty() || !matches!(step.moment, StepMoment::Time(_));
         let mut parts = Vec::new();
-        if [&scenario.teaches, &scenario.story, &scenario.invitation].iter().any(|text| !text.is_empty()) {
-            parts.push("its description");
-        }
-        if !scenario.tries.is_empty() {
+        if exported.tries.len() < scenario.tries.len() {
             parts.push("its variations with their steps");
+        } else if steps.iter().any(|step| step.variation.is_some()) && !authored::is_as_written(run) {
+            parts.push("the steps of its variations");
         }
         if steps.iter().any(is_conditional) {
             parts.push("the events and conditions of its steps");

@@ -59,6 +59,7 @@ impl Site {
         format!("{}/figure/index.html#{parameters}", self.folder())
     }
 
+    /// The link inside it shows only if the script can't load.
     pub(crate) fn element(&self, target: &Target) -> String {
         let attributes = match target {
             Target::Example(slug) => format!("scenario=\"{slug}\""),
@@ -68,8 +69,9 @@ impl Site {
         };
         format!(
             "<script type=\"module\" src=\"{}/figure/figure.js\"></script>\n\
-             <replicarium-figure {attributes}></replicarium-figure>",
-            html_escape::encode_double_quoted_attribute(self.folder())
+             <replicarium-figure {attributes}><a href=\"{}\">Open the figure</a></replicarium-figure>",
+            html_escape::encode_double_quoted_attribute(self.folder()),
+            html_escape::encode_double_quoted_attribute(&self.link(target))
         )
     }
 

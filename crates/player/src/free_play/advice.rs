@@ -4,12 +4,13 @@ use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Command, Intervention, OutcomeView, View};
 use replicarium_session::Session;
 
+use super::backup::{RESTORE, RestorePreview};
 use super::board::Board;
 use super::caption::receivers;
 use super::column::{Column, ServerState};
 use super::given;
 use super::row::{Row, Status};
-use crate::story::short_name;
+use crate::story::{list, short_name};
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +23,15 @@ pub(crate) struct Rescue {
 pub(crate) enum Step {
     Give(Command),
     Rescue(Rescue),
+    /// Leaves a replay.
+    BackToNow,
+    WriteTwice(String),
+    /// Makes a backup, after asking if the old one has the last copy of a file.
+    BackUp,
+    ReplaceBackup,
+    /// Restores the backup, after asking if that would undo writes.
+    Restore,
+    TryPairs,
 }
 
 /// A button beside the advice.
@@ -37,15 +47,25 @@ pub(crate) struct Advice {
     pub(crate) offer: Option<Offer>,
     /// Whether the advice repairs something that is broken.
     pub(crate) is_remedy: bool,
+    /// The command whose control in the table gets a ring.
+    pub(crate) meant: Option<Command>,
 }
 
 impl Advice {
-    fn hint(text: impl Into<String>) -> Self {
+    pub(super) fn hint(text: impl Into<String>) -> Self {
         Self { text: text.into(), ..Self::default() }
     }
 
-    fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
-        Self { offer: Some(Offer { label: label.into(), step: Step::Give(command) }), ..Self::hint(text) }
+    pub(super) fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
+        Self::with_step(text, label, Step::Give(command.clone())).pointing_at(command)
+    }
+
+    pub(super) fn with_step(text: impl Into<String>, label: impl Into<String>, step: Step) -> Self {
+        Self { offer: Some(Offer { label: label.into(), step }), ..Self::hint(text) }
+    }
+
+    pub(super) fn pointing_at(self, command: Command) -> Self {
+        Self { meant: Some(command), ..self }
     }
 }
 
@@ -63,9 +83,10 @@ pub(crate) struct Situation<'a> {
 }
 
 impl Situation<'_> {
-    pub(crate) fn advice(&self) -> Advice {
-        if self.session.given() < self.session.commands().len() {
-            return Advice::hint("This is a replay, and more actions follow. An action of yours takes their place.");
+    /// `prompt` asks the guide.
+    pub(crate) fn advice(&self, prompt: impl FnOnce() -> Option<Advice>) -> Advice {
+        if self.is_replay() {
+            return self.leave_replay();
         }
         if self.is_at_rest
             && let Some(remedy) = self.remedy()
@@ -74,8 +95,32 @@ impl Situation<'_> {
         }
         self.undo_loss()
             .or_else(|| self.while_copying())
+            .or_else(prompt)
+            .or_else(|| self.after_rescue())
             .or_else(|| self.continue_rescue())
             .unwrap_or_else(|| self.next_idea())
+    }
+
+    pub(super) fn is_replay(&self) -> bool {
+        self.session.given() < self.session.commands().len()
+    }
+
+    fn leave_replay(&self) -> Advice {
+        let mut files: Vec<String> = Vec::new();
+        for timed in &self.session.commands()[self.session.given()..] {
+            if let Command::Write { file, .. } = &timed.command
+                && !files.contains(&short_name(file))
+            {
+                files.push(short_name(file));
+            }
+        }
+        let writes = if files.is_empty() {
+            String::new()
+        } else {
+            format!(", including your writes of {}", list(&files, 3, "files"))
+        };
+        let text = format!("This is a replay. An action now discards what you did later{writes}.");
+        Advice::with_step(text, "Back to now", Step::BackToNow)
     }
 
     fn remedy(&self) -> Option<Advice> {
@@ -106,7 +151,8 @@ impl Situation<'_> {
         let is_request = |command: &Command| {
             matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
         };
-        let last = given(self.session).rfind(|command| is_request(command) || command.is_fault())?;
+        let last =
+            given(self.session).rfind(|command| is_request(command) || command.is_fault() || **command == RESTORE)?;
         is_request(last).then_some((self.board.row(&operation.name)?, last))
     }
 
@@ -145,7 +191,7 @@ impl Situation<'_> {
     }
 
     /// Offers to add a server, or to bring one back if there is no room for more.
-    fn another_server(&self, reason: &str) -> Advice {
+    pub(super) fn another_server(&self, reason: &str) -> Advice {
         let add = Command::AddServer { zone: None };
         match self.board.columns.iter().find(|column| !column.is_running()) {
             Some(away) if self.board.limit(&add).is_some() => bring_back(away, reason),
@@ -155,9 +201,8 @@ impl Situation<'_> {
 
     fn undo_loss(&self) -> Option<Advice> {
         let loss = self.loss?;
-        let offer = Offer { label: "Undo, and save it".to_owned(), step: Step::Rescue(loss.clone()) };
         let text = format!("{} had the only copy of {}.", loss.server, short_name(&loss.file));
-        Some(Advice { offer: Some(offer), ..Advice::hint(text) })
+        Some(Advice::with_step(text, "Undo, and save it", Step::Rescue(loss.clone())))
     }
 
     fn while_copying(&self) -> Option<Advice> {
@@ -172,16 +217,25 @@ impl Situation<'_> {
         )))
     }
 
-    fn continue_rescue(&self) -> Option<Advice> {
+    /// The name of the rescued file, if the visitor's last action was the kill that it has now survived.
+    pub(super) fn saved_file(&self) -> Option<String> {
+        let Rescue { file, server } = self.rescue?;
+        let row = self.board.row(file).filter(|row| row.exists())?;
+        let is_killed = given(self.session).next_back() == Some(&Command::Kill { server: *server });
+        (is_killed && row.holders.iter().any(|holder| row.in_sync.contains(holder))).then(|| short_name(file))
+    }
+
+    fn after_rescue(&self) -> Option<Advice> {
+        Some(Advice::hint(format!("The second copy saved {}. Now write a file of your own.", self.saved_file()?)))
+    }
+
+    pub(super) fn continue_rescue(&self) -> Option<Advice> {
         let Rescue { file, server } = self.rescue?;
         let row = self.board.row(file).filter(|row| row.exists())?;
         let has_standby = row.holders.iter().any(|holder| holder != server && row.in_sync.contains(holder));
         let kill = Command::Kill { server: *server };
         if self.board.column(*server)?.state == ServerState::Killed {
-            let is_saved = has_standby && given(self.session).next_back() == Some(&kill);
-            return is_saved.then(|| {
-                Advice::hint(format!("The second copy saved {}. Now write a file of your own.", short_name(file)))
-            });
+            return None;
         }
         if has_standby {
             return Some(Advice::offer(
@@ -196,7 +250,7 @@ impl Situation<'_> {
         Some(self.second_copy(row))
     }
 
-    fn second_copy(&self, row: &Row) -> Advice {
+    pub(super) fn second_copy(&self, row: &Row) -> Advice {
         let name = short_name(&row.name);
         match row.free_servers().next() {
             Some(server) => Advice::offer(
@@ -206,6 +260,15 @@ impl Situation<'_> {
             ),
             None => self.another_server(&format!("Another copy of {name} needs another running server.")),
         }
+    }
+
+    pub(super) fn restore_missing_file(&self) -> Option<Advice> {
+        let row = self.board.rows.iter().find(|row| row.backup.is_some() && !row.exists())?;
+        let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too. " } else { "" };
+        let text = format!("{lesson}The backup still has {}.", short_name(&row.name));
+        let label = RestorePreview::of(self.view, self.board).label();
+        (!self.session.world().is_restoring())
+            .then(|| Advice::with_step(text, label, Step::Restore).pointing_at(RESTORE))
     }
 
     fn next_idea(&self) -> Advice {
@@ -218,6 +281,9 @@ impl Situation<'_> {
             && let Some(advice) =
                 self.board.files().filter(|row| row.exists()).find_map(|row| self.advice_of_engine(row))
         {
+            return advice;
+        }
+        if let Some(advice) = self.restore_missing_file() {
             return advice;
         }
         let primary = self.board.files().find_map(|row| row.primary);

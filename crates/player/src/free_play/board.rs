@@ -5,13 +5,14 @@ use std::rc::Rc;
 
 use replicarium_engine::notation::Names;
 use replicarium_engine::replication::Roles;
-use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId};
+use replicarium_engine::sim::{ClientId, FileId, NodeId, ServerId, Span};
 use replicarium_engine::text::listed;
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
 use replicarium_session::Session;
 
 use super::column::{Column, ServerState};
+use super::is_before_backup;
 use super::row::{Row, Status};
 use crate::action::SERVERS_LIMIT;
 use crate::story::short_name;
@@ -29,6 +30,8 @@ pub(crate) fn lane(one: NodeId, other: NodeId) -> [NodeId; 2] {
 pub(crate) struct Board {
     pub(crate) columns: Vec<Column>,
     pub(crate) rows: Vec<Rc<Row>>,
+    /// When the backup that has a column was made, since the start of the run.
+    pub(crate) backup_time: Option<Span>,
     pub(crate) roles: Roles,
     pub(crate) names: Names,
     /// The lanes that are drawn even without a message. None if they follow from the rows.
@@ -63,9 +66,17 @@ impl Board {
     }
 
     pub(crate) fn with_columns(columns: Vec<Column>, session: &Session, view: &View) -> Self {
-        let rows = entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(Rc::new).collect();
+        let backup =
+            session.backups().into_iter().next().filter(|backup| backup.point.is_some() && !is_before_backup(session));
+        let with_backup = |row: Row| {
+            let kept = backup.iter().flat_map(|backup| &backup.files).find(|(file, ..)| *file == row.file);
+            Rc::new(Row { backup: kept.map(|(.., content)| content.clone()), ..row })
+        };
+        let rows =
+            entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(with_backup).collect();
+        let backup_time = backup.and_then(|backup| backup.point);
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
-        Self { columns, rows, roles, names: Names::default(), lanes: None }
+        Self { columns, rows, backup_time, roles, names: Names::default(), lanes: None }
     }
 
     /// The lanes from the client to each file's primary, and from there to its replicas.
@@ -99,6 +110,16 @@ impl Board {
     /// The files that have not been deleted.
     pub(crate) fn files(&self) -> impl Iterator<Item = &Rc<Row>> {
         self.rows.iter().filter(|row| row.status != Status::Deleted)
+    }
+
+    /// A deleted file keeps its row while the backup has it.
+    pub(crate) fn shown_rows(&self) -> impl Iterator<Item = &Rc<Row>> {
+        self.rows.iter().filter(|row| row.status != Status::Deleted || row.backup.is_some())
+    }
+
+    /// The number of columns, including the backup's.
+    pub(crate) fn width(&self) -> usize {
+        self.columns.len() + usize::from(self.backup_time.is_some())
     }
 
     /// Whether a server is the primary of some file.
@@ -136,7 +157,7 @@ impl Board {
             (Status::AtRisk, "At risk"),
             (Status::Unavailable, "Unavailable"),
             (Status::NotAcknowledged, "Not acknowledged"),
-            (Status::WriteLost, "Last write lost"),
+            (Status::WriteLost, "A write was lost"),
             (Status::Lost, "Lost"),
         ];
         let mut sentences = Vec::new();

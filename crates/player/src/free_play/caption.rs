@@ -4,7 +4,9 @@ use replicarium_engine::client::Refusal;
 use replicarium_engine::replication::Acks;
 use replicarium_engine::sim::{NodeId, ServerId, Time};
 use replicarium_engine::text::listed;
-use replicarium_engine::world::{Command, EventKind, MessageKind, OperationKind, OperationView, OutcomeView, View};
+use replicarium_engine::world::{
+    BackupAction, Command, EventKind, MessageKind, OperationKind, OperationView, OutcomeView, View,
+};
 use replicarium_session::Session;
 use replicarium_stage::scene::short_text;
 
@@ -25,12 +27,20 @@ pub(crate) fn caption(session: &Session, view: &View, board: &Board) -> Caption 
 }
 
 /// The running servers that a file's primary is bringing up to date.
-pub(super) fn receivers(row: &Row, board: &Board) -> Vec<ServerId> {
+pub(crate) fn receivers(row: &Row, board: &Board) -> Vec<ServerId> {
     if row.wanted.is_none() || !row.primary.is_some_and(|primary| row.has_copy_on(primary)) {
         return Vec::new();
     }
     let is_behind = |server: &ServerId| !row.in_sync.contains(server) || !row.has_copy_on(*server);
     running_places(row, board).filter(is_behind).collect()
+}
+
+/// Whether the visitor's last action was two writes at once, and their primary is still at work on them.
+pub(crate) fn is_writing_twice(session: &Session, view: &View) -> bool {
+    let [.., first, second] = &session.commands()[..session.given()] else { return false };
+    first.at == second.at
+        && matches!([&first.command, &second.command], [Command::Write { .. }, Command::Write { .. }])
+        && view.operations.iter().rev().take(2).any(|operation| operation.ended.is_none())
 }
 
 fn running_places<'a>(row: &'a Row, board: &'a Board) -> impl Iterator<Item = ServerId> + 'a {
@@ -65,9 +75,7 @@ impl<'a> Writer<'a> {
         self.board.files().map(AsRef::as_ref).filter(|row| is_wanted(row)).collect()
     }
 
-    /// Describes the scenario's two writes. The second waits for the acks of the first.
     fn opening(&mut self) {
-        let is_sent = |kind| self.view.messages.iter().any(|message| message.kind == kind);
         let is_pending = self.view.operations.iter().any(|operation| operation.ended.is_none());
         let is_planned = self
             .session
@@ -75,20 +83,24 @@ impl<'a> Writer<'a> {
             .plan
             .iter()
             .any(|timed| self.session.start() + timed.at.since(Time::ZERO) >= self.view.now);
-        let mut events = self.session.events().within(self.session.start(), self.view.now).iter();
-        let has_acks = events.any(|event| matches!(event.kind, EventKind::UpdateAnswered { .. }));
-        let has_queue = self.board.columns.iter().any(|column| column.queue.is_some());
+        if is_pending || is_planned { self.two_writes("notes.txt") } else { self.summary() }
+    }
+
+    /// The second write waits for the acks of the first.
+    fn two_writes(&mut self, file: &str) {
         let waits_for_all = self.view.contracts.iter().all(|contract| contract.promises.acks.by == Acks::All);
-        let sentence = if !waits_for_all || !(is_pending || is_planned) {
+        let Some(primary) = self.board.row(file).and_then(|row| row.primary).filter(|_| waits_for_all) else {
             return self.summary();
-        } else if has_acks {
-            "The acks have arrived, so S1 answers the client and sends the next update."
-        } else if !has_queue {
-            "A client writes notes.txt twice. Both writes go to S1, the primary."
-        } else if is_sent(MessageKind::Update) {
-            "S1 sends the first update to its replicas. The second waits in a queue."
+        };
+        let mut events = self.session.events().within(self.action_time(), self.view.now).iter();
+        let sentence = if events.any(|event| matches!(event.kind, EventKind::UpdateAnswered { .. })) {
+            format!("The acks have arrived, so {primary} answers the client and sends the next update.")
+        } else if self.board.columns.iter().all(|column| column.queue.is_none()) {
+            format!("A client writes {} twice. Both writes go to {primary}, the primary.", short_name(file))
+        } else if self.view.messages.iter().any(|message| message.kind == MessageKind::Update) {
+            format!("{primary} sends the first update to its replicas. The second waits in a queue.")
         } else {
-            "Each replica stores the update and sends an ack. The next update waits for those acks."
+            "Each replica stores the update and sends an ack. The next update waits for those acks.".to_owned()
         };
         self.say(Tone::Plain, sentence);
     }
@@ -101,8 +113,15 @@ impl<'a> Writer<'a> {
                 [NodeId::Server(server)] => self.fault(server, "is cut off from the network"),
                 _ => self.change("The network is split.".to_owned()),
             },
+            Command::Write { file, .. } if is_writing_twice(self.session, self.view) => self.two_writes(file),
+            Command::Backup { action: BackupAction::Snapshot, .. }
+                if self.has_happened(|kind| matches!(kind, EventKind::BackupTaken { .. })) =>
+            {
+                self.say(Tone::Plain, "The backup is made. Changes that are acknowledged later don't reach it.");
+            }
+            Command::Restore { .. } => self.restore(),
             Command::Write { .. } | Command::Read { .. } | Command::Delete { .. } => {
-                match self.view.operations.last() {
+                match self.view.operations.iter().rfind(|operation| operation.started == self.action_time()) {
                     Some(operation) => self.request(operation),
                     None => self.summary(),
                 }
@@ -138,11 +157,25 @@ impl<'a> Writer<'a> {
         }
     }
 
+    fn action_time(&self) -> Time {
+        self.session.commands()[..self.session.given()].last().map_or(self.session.start(), |timed| timed.at)
+    }
+
     /// Whether such an event has happened since the last action.
     fn has_happened(&self, is_wanted: impl Fn(&EventKind) -> bool) -> bool {
-        let since = self.session.commands()[..self.session.given()].last().map_or(Time::ZERO, |timed| timed.at);
+        let since = self.action_time();
         let recent = self.session.events().incidents().iter().rev().take_while(|event| event.at >= since);
         recent.map(|event| &event.kind).any(is_wanted)
+    }
+
+    fn restore(&mut self) {
+        if self.session.world().is_restoring() {
+            self.say(Tone::Plain, "The client writes the files of the backup to the cluster.");
+        } else if self.has_happened(|kind| matches!(kind, EventKind::RestoreFinished { .. })) {
+            self.say(Tone::Good, "Every file is back as it was in the backup.");
+        } else {
+            self.say(Tone::Bad, "The restore failed, because a file could not be written.");
+        }
     }
 
     fn change(&mut self, sentence: String) {
@@ -174,6 +207,16 @@ impl<'a> Writer<'a> {
             self.survivors();
         }
         self.losses();
+        let was_cut_short = |operation: &OperationView| {
+            operation.kind == OperationKind::Write
+                && operation.outcome == OutcomeView::Unknown
+                && operation.ended >= Some(self.action_time())
+        };
+        if self.view.operations.iter().any(was_cut_short)
+            && self.files(|row| row.status == Status::NotAcknowledged).is_empty()
+        {
+            self.say(Tone::Plain, "A write got no ack.");
+        }
     }
 
     fn survivors(&mut self) {
@@ -202,7 +245,7 @@ impl<'a> Writer<'a> {
             self.say(Tone::Bad, format!("{} {} lost.", names(&lost), verb(&lost)));
         }
         if !outdated.is_empty() {
-            self.say(Tone::Bad, format!("The last write of {} is lost.", names(&outdated)));
+            self.say(Tone::Bad, format!("An acknowledged write of {} was lost.", names(&outdated)));
         }
         if !unavailable.is_empty() {
             self.say(Tone::Strong, format!("{} {} unavailable.", names(&unavailable), verb(&unavailable)));
@@ -276,10 +319,12 @@ impl<'a> Writer<'a> {
                 self.say(Tone::Plain, sentence);
             }
             OutcomeView::Ok { .. } if operation.kind == OperationKind::Delete => {
-                self.say(
-                    Tone::Plain,
-                    format!("{name} is deleted. A deletion is replicated too, so copies don't protect against it."),
-                );
+                let lesson = if row.backup.is_some() {
+                    "The deletion is replicated like any write."
+                } else {
+                    "A deletion is replicated too, so only a backup protects against it."
+                };
+                self.say(Tone::Plain, format!("{name} is deleted. {lesson}"));
             }
             OutcomeView::Ok { .. } => {
                 self.say(Tone::Good, "The write is acknowledged.");
@@ -287,6 +332,9 @@ impl<'a> Writer<'a> {
             }
             OutcomeView::Refused(Refusal::TooFewInSync) => {
                 self.say(Tone::Bad, format!("The {noun} of {name} was refused, because too few servers are in sync."));
+            }
+            OutcomeView::Refused(Refusal::Restoring) => {
+                self.say(Tone::Bad, format!("The {noun} of {name} was refused during the restore."));
             }
             OutcomeView::Refused(_) => self.say(Tone::Bad, format!("The {noun} of {name} failed.")),
             OutcomeView::Unknown => self.say(Tone::Bad, format!("The {noun} of {name} timed out.")),

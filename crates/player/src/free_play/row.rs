@@ -8,7 +8,7 @@ use replicarium_engine::world::{Command, CopyCount, CopyView, View};
 use replicarium_session::Session;
 
 use super::column::{Column, ServerState};
-use super::given;
+use super::{given, has_visitors_backup};
 use crate::story::short_name;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub(crate) enum Status {
     NotAcknowledged,
     /// Its first write failed, and no server has it.
     NotStored,
-    /// Only other versions than the acknowledged one are served.
+    /// It has copies, but an acknowledged write is gone.
     WriteLost,
     Lost,
     Deleted,
@@ -39,6 +39,8 @@ pub(crate) enum CellState {
     Missing,
     /// The copy went with the server's disk.
     Gone,
+    /// The server has applied the file's deletion.
+    Deleted,
     Copy {
         content: Content,
         flaw: Option<Flaw>,
@@ -86,6 +88,9 @@ pub(crate) struct Row {
     pub(crate) is_failing_over: bool,
     /// How many servers a write needs.
     pub(crate) fewest: usize,
+    /// What the backup has of it.
+    pub(crate) backup: Option<Content>,
+    pub(crate) is_written_since_backup: bool,
     pub(crate) protocol: Description,
 }
 
@@ -106,7 +111,7 @@ impl Row {
         let mut row = Self {
             file: entry.file,
             name: entry.name.clone(),
-            status: status(entry, copies.iter().any(Option::is_some), view),
+            status: status(entry, copies.iter().any(Option::is_some), session, view),
             cells: Vec::new(),
             wanted: description.wanted,
             places: placed.iter().filter(|server| state_of(server) != Some(ServerState::Killed)).count(),
@@ -119,6 +124,8 @@ impl Row {
                 && !description.leader.is_some_and(|leader| is_running(&leader))
                 && session.advice(entry.file).is_none(),
             fewest: session.fewest_copies(entry.file),
+            backup: None,
+            is_written_since_backup: is_written_since_backup(&entry.name, session),
             protocol: description.protocol,
         };
         let cell = |(column, copy): (&Column, Option<&CopyView>)| {
@@ -134,6 +141,13 @@ impl Row {
         };
         row.cells = columns.iter().zip(copies).map(cell).collect();
         row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();
+        if row.status == Status::WriteLost && is_restored(entry, session) {
+            row.status = match row.holders.len() {
+                _ if !entry.is_reachable => Status::Unavailable,
+                0 | 1 => Status::AtRisk,
+                _ => Status::Safe,
+            };
+        }
         Some(row)
     }
 
@@ -154,6 +168,7 @@ impl Row {
         let is_placed = self.placed.contains(&column.id);
         match column.state {
             ServerState::Killed if is_placed && self.is_older_than_kill(column.id, session) => CellState::Gone,
+            ServerState::Running if is_placed && self.status == Status::Deleted => CellState::Deleted,
             ServerState::Running if !self.exists() || column.is_leaving => CellState::Empty,
             ServerState::Running if is_placed && self.primary.is_some() => CellState::Coming,
             ServerState::Running if !is_placed && self.wanted.is_some() => CellState::Free,
@@ -174,6 +189,21 @@ impl Row {
 
     pub(crate) fn has_copy_on(&self, server: ServerId) -> bool {
         self.cells.iter().any(|cell| cell.server == server && matches!(cell.state, CellState::Copy { .. }))
+    }
+
+    /// What each copy contains.
+    pub(crate) fn contents(&self) -> impl Iterator<Item = &Content> {
+        self.cells.iter().filter_map(|cell| match &cell.state {
+            CellState::Copy { content, .. } => Some(content),
+            _ => None,
+        })
+    }
+
+    /// Whether a running server could take over from its primary.
+    pub(crate) fn has_replica(&self) -> bool {
+        self.primary.is_some_and(|primary| {
+            self.holders.iter().any(|holder| *holder != primary && self.in_sync.contains(holder))
+        })
     }
 
     pub(crate) fn is_offline_on(&self, server: ServerId) -> bool {
@@ -202,7 +232,7 @@ impl Row {
             Status::BeingWritten => "being written".to_owned(),
             Status::NotAcknowledged => "not acknowledged".to_owned(),
             Status::NotStored => "not stored".to_owned(),
-            Status::WriteLost => "last write lost".to_owned(),
+            Status::WriteLost => "a write was lost".to_owned(),
             Status::Lost => "lost".to_owned(),
             Status::Deleted => "deleted".to_owned(),
         }
@@ -257,7 +287,20 @@ impl Row {
     }
 }
 
-fn status(entry: &LedgerRow, has_copy: bool, view: &View) -> Status {
+fn is_written_since_backup(name: &str, session: &Session) -> bool {
+    let mut since =
+        given(session).rev().take_while(|command| !matches!(command, Command::Backup { .. } | Command::Restore { .. }));
+    since.any(|command| matches!(command, Command::Write { file, .. } if file == name))
+}
+
+/// The visitor has agreed to the writes that a restore undoes, so the row shows the copies that the file has now.
+fn is_restored(entry: &LedgerRow, session: &Session) -> bool {
+    has_visitors_backup(session)
+        && session.world().recoveries().iter().any(|recovery| recovery.finished.is_some())
+        && entry.copies.iter().any(|(_, health)| *health == CopyHealth::Fresh)
+}
+
+fn status(entry: &LedgerRow, has_copy: bool, session: &Session, view: &View) -> Status {
     let is_under_way = || view.operations.iter().any(|one| one.file == entry.file && one.ended.is_none());
     match entry.verdict {
         Verdict::Safe => Status::Safe,
@@ -267,6 +310,9 @@ fn status(entry: &LedgerRow, has_copy: bool, view: &View) -> Status {
         Verdict::Pending => Status::NotAcknowledged,
         Verdict::LostUnacknowledged => Status::NotStored,
         Verdict::LostAcknowledged if has_copy => Status::WriteLost,
+        Verdict::LostAcknowledged if session.world().acknowledged(entry.file).is_some_and(|last| last.deletes) => {
+            Status::Deleted
+        }
         Verdict::LostAcknowledged => Status::Lost,
         Verdict::Deleted => Status::Deleted,
     }

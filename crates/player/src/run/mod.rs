@@ -16,6 +16,7 @@ use replicarium_stage::scene::{Detail, Scene};
 use self::free_play::FreePlay;
 pub(crate) use self::free_play::Table;
 use crate::action::Action;
+use crate::free_play::guide::Guide;
 use crate::history::{HistoryPanel, Judge};
 use crate::pace::{Pace, milliseconds};
 use crate::settings;
@@ -64,6 +65,15 @@ struct AwaitedWrite {
     elapsed_ms: f64,
 }
 
+/// The run before an action.
+struct UndoStep {
+    session: Session,
+    /// Where the guide was, if the action has replaced the whole run.
+    guide: Option<Guide>,
+    /// Whether the author has captioned what the action led to.
+    is_captioned: bool,
+}
+
 /// A run that is being watched.
 pub struct Run {
     session: Session,
@@ -82,7 +92,7 @@ pub struct Run {
     pace: Pace,
     /// Where the run comes to rest, as far as is known.
     horizon: Time,
-    before_actions: Vec<Session>,
+    before_actions: Vec<UndoStep>,
     hidden: Hidden,
     hides_anomalies: bool,
     has_left_story: bool,
@@ -434,13 +444,28 @@ impl Run {
         if self.before_actions.len() == UNDO_LIMIT {
             self.before_actions.remove(0);
         }
-        self.before_actions.push(before);
+        self.before_actions.push(UndoStep { session: before, guide: None, is_captioned: false });
+    }
+
+    pub(crate) fn mark_captioned(&mut self) {
+        let now = self.session.now();
+        if let Some(step) = self.before_actions.iter_mut().rfind(|step| step.session.now() < now) {
+            step.is_captioned = true;
+        }
+    }
+
+    /// Whether an undo would take back something that a caption describes.
+    pub(crate) fn is_last_action_captioned(&self) -> bool {
+        self.before_actions.last().is_some_and(|step| step.is_captioned)
     }
 
     /// Takes back the last action.
     pub fn undo(&mut self) {
         if let Some(before) = self.before_actions.pop() {
-            self.session = before;
+            self.session = before.session;
+            if let Some((state, guide)) = self.free_play.as_mut().zip(before.guide) {
+                state.guide = guide;
+            }
             self.awaited = None;
             self.horizon = planned_end(&self.session);
             self.show_now();

@@ -6,11 +6,11 @@ mod caption;
 mod tests;
 
 use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::{Command, Direction, MessageKind, MessageView, View};
+use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, MessageView, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
-use crate::free_play::advice::Situation;
+use crate::free_play::advice::{Situation, Step};
 use crate::free_play::board::Board;
 use crate::free_play::{self, given};
 use crate::run::{AFTER_ACTION, Table};
@@ -27,11 +27,6 @@ const MESSAGES_LIMIT: usize = 32;
 #[must_use]
 pub fn has_room(view: &View) -> bool {
     view.servers.len() <= SERVERS_LIMIT && view.ledger.rows.len() <= FILES_LIMIT && view.services.is_empty()
-}
-
-/// Whether a story can be shown in the table. Only the lab puts an author's names on its servers.
-pub(crate) fn suits_story(session: &Session, view: &View) -> bool {
-    has_room(view) && session.names().is_empty()
 }
 
 /// Whether this is the front page's scenario, perhaps with other settings.
@@ -57,12 +52,21 @@ impl Overview {
         if !is_as_on_front_page(session) {
             let board = board::of(session, &view);
             let advice = caption::advice(session, &view, &board);
-            return Self { caption: caption::of(session, &view, &board), table: Table { board, advice, messages } };
+            return Self {
+                caption: caption::of(session, &view, &board),
+                table: Table::new(session, board, advice, messages),
+            };
         }
         let board = Board::of(session, &view);
         let is_at_rest = is_at_rest(session, &view);
-        let advice = Situation { session, view: &view, board: &board, is_at_rest, loss: None, rescue: None }.advice();
-        Self { caption: free_play::caption::caption(session, &view, &board), table: Table { board, advice, messages } }
+        let mut advice =
+            Situation { session, view: &view, board: &board, is_at_rest, loss: None, rescue: None }.advice(|| None);
+        advice.offer.take_if(|offer| !matches!(offer.step, Step::Give(_)));
+        advice.meant = None;
+        Self {
+            caption: free_play::caption::caption(session, &view, &board),
+            table: Table::new(session, board, advice, messages),
+        }
     }
 
     /// Whether it is up to date with these messages in flight.
@@ -99,6 +103,8 @@ fn is_as_on_front_page(session: &Session) -> bool {
         | Command::Promote { .. }
         | Command::AddServer { .. }
         | Command::RemoveServer { .. }
+        | Command::Backup { action: BackupAction::Snapshot, .. }
+        | Command::Restore { .. }
         | Command::HealAll => true,
         _ => false,
     };

@@ -14,6 +14,8 @@ use crate::demo::draft::{Draft, StepProblem, escaped};
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::omission::Omission;
+use crate::free_play::backup;
+use crate::table::Overview;
 
 const KILL: Command = Command::Kill { server: ServerId(1) };
 
@@ -232,4 +234,39 @@ fn stored_captions_of_version_1_still_belong_to_their_run() {
     assert_eq!(captions(&demo), ["Only S1 has draft.txt.", "S1 dies."]);
     assert_eq!(draft.to_json(), stored.trim_end());
     assert_eq!(Draft::from_json(&stored.replace("\"version\":1", "\"version\":2")), None);
+}
+
+#[test]
+fn an_export_keeps_the_description_and_what_its_variations_do() {
+    let mut session = open(
+        r#"version = 2
+        teaches = "One copy is too few."
+        files = [{ name = "a", text = "A", copies = "one server S1" }]
+        at = [{ time = "1 s", name = "the kill", kill = "S1" }]
+        try = [{ title = "No kill", note = "Watch a.", answer = "It stays.", without = ["the kill"], expect = [{ file = "a", copies = 1, because = "S1 runs." }] }]"#,
+    );
+    session.apply(write("b", b"B")).unwrap();
+    wait(&mut session, 2_000);
+    let exported = round_trip(&session);
+    let scenario = exported.session.scenario();
+    assert_eq!(scenario.teaches, "One copy is too few.");
+    assert_eq!(scenario.tries[0].title, "No kill");
+    let commands = |scenario: &Scenario| scenario.plan.iter().map(|timed| timed.command.clone()).collect::<Vec<_>>();
+    assert_eq!(commands(scenario), [write("b", b"B"), KILL]);
+    assert_eq!(commands(&scenario.varied(Some(1)).unwrap()), [write("b", b"B")]);
+}
+
+#[test]
+fn a_demo_shows_the_backup_only_once_its_author_has_made_it() {
+    let mut session = free_play();
+    wait(&mut session, 1_000);
+    let mut session = backup::prepared(&session).unwrap();
+    session.apply(backup::snapshot(&session)).unwrap();
+    wait(&mut session, 100);
+    let mut demo = open(&round_trip(&session).session.scenario().source);
+    let has_backup = |demo: &Session| Overview::of(demo).table.backup_age.is_some();
+    wait(&mut demo, 900);
+    assert!(!has_backup(&demo));
+    wait(&mut demo, 200);
+    assert!(has_backup(&demo));
 }

@@ -6,11 +6,15 @@ use crate::story::{Caption, Tone};
 
 /// The parts of a caption.
 pub fn parts(caption: &Caption) -> Html {
+    parts_with(caption, |text| Html::from(text.to_owned()))
+}
+
+pub(super) fn parts_with(caption: &Caption, draw: impl Fn(&str) -> Html) -> Html {
     let part = |(tone, text): &(Tone, String)| match tone {
-        Tone::Plain => Html::from(text.clone()),
-        Tone::Strong => html! { <b>{ text.clone() }</b> },
-        Tone::Good => html! { <b class="good">{ text.clone() }</b> },
-        Tone::Bad => html! { <b class="bad">{ text.clone() }</b> },
+        Tone::Plain => draw(text),
+        Tone::Strong => html! { <b>{ draw(text) }</b> },
+        Tone::Good => html! { <b class="good">{ draw(text) }</b> },
+        Tone::Bad => html! { <b class="bad">{ draw(text) }</b> },
     };
     caption.parts.iter().map(part).collect()
 }

@@ -5,12 +5,13 @@ use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{DataType, Property};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom, ServerStatus, View};
+use replicarium_engine::world::{Command, FILE_NAME_LIMIT, FileRequest, Placement, ReadFrom, ServerStatus, View};
 use replicarium_session::Session;
 use replicarium_stage::export::download;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::pictures::SCALED_SUFFIX;
 use super::shared_run::SharedRun;
 use crate::action::{Action, new_file};
 use crate::free_play::board::Board;
@@ -37,6 +38,8 @@ fn of_run(run: &Run, copy: Option<(ServerId, FileId)>, act: Callback<Action>) ->
         None if run.scene().protocol.has(Property::AnyMemberServes) => Opened::next_write(session, view),
         None => Opened::new_file(session, view),
     };
+    let new_file = Action::WriteFile(String::new(), Content::new(&[])).command(session, view);
+    let opened = Opened { no_room: run.table().and_then(|table| table.board.limit(&new_file)), ..opened };
     html! { <FileForm {opened} {act} /> }
 }
 
@@ -67,6 +70,8 @@ pub struct Opened {
     /// The site that takes the requests, and the file's data type there.
     site: Option<(ServerId, Option<DataType>)>,
     can_delete: bool,
+    /// Why no further file can be created.
+    no_room: Option<String>,
     /// The command that takes this copy away.
     removal: Option<Command>,
 }
@@ -89,6 +94,20 @@ impl Opened {
     #[must_use]
     pub fn copy(session: &Session, view: &View, server: ServerId, file: FileId) -> Self {
         Self::of(session, view, Some(&Board::of(session, view)), server, file)
+    }
+
+    /// Why a new file can't have this name. The form says so before it closes, which would lose the text.
+    fn refusal(&self, name: &str, exists: bool) -> Option<String> {
+        let length = name.chars().count();
+        if exists || self.state.is_some() {
+            None
+        } else if length > FILE_NAME_LIMIT {
+            Some(format!("The name has {length} characters. Shorten it to {FILE_NAME_LIMIT}."))
+        } else if name.contains(char::is_control) {
+            Some("A name can't have tabs or other control characters.".to_owned())
+        } else {
+            self.no_room.clone()
+        }
     }
 
     fn next_write(session: &Session, view: &View) -> Self {
@@ -126,15 +145,18 @@ impl Opened {
         let protocol = session.description();
         let site = protocol.has(Property::AnswersLocally).then_some((server, protocol.data_type()));
         let reason = if site.is_some() { "Your change goes to this site first." } else { reason };
+        let is_scaled = session.file_name(file).ends_with(SCALED_SUFFIX);
+        let scaled = if is_scaled { " This picture was scaled down, so it is not your original." } else { "" };
         let content = if is_shard { None } else { copy.map(|copy| copy.content.clone()) };
         Self {
             name: session.file_name(file).to_owned(),
             text: content.as_ref().map_or_else(|| board.is_some().then(String::new), editable_text),
             content,
             existing: Vec::new(),
-            state: Some(session.named(format!("{state} {reason}"))),
+            state: Some(session.named(format!("{state} {reason}{scaled}"))),
             site,
-            can_delete: board.is_some(),
+            no_room: None,
+            can_delete: board.is_some() || session.describe(file).is_some_and(|file| file.wanted.is_some()),
             removal: board.and_then(|board| board.row(session.file_name(file))?.drop_from(server)),
         }
     }
@@ -164,6 +186,10 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
     let known = opened.text.clone();
     let typed_name = use_state(|| opened.name.clone());
     let exists = existing.iter().any(|name| name == typed_name.trim());
+    let refusal = opened.refusal(typed_name.trim(), exists);
+    let remark = refusal
+        .clone()
+        .or(exists.then(|| "A file with this name exists. Your text becomes its new version.".to_owned()));
     let fields = fields.as_ref().map(|fields| fields.emit(typed_name.trim().to_owned()));
     let oninput = move |event: InputEvent| typed_name.set(event.target_unchecked_into::<HtmlInputElement>().value());
     let rows = known.as_ref().map_or(0, |text| text.lines().count().max(text.len() / 60)).clamp(3, 10);
@@ -228,12 +254,12 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
             if let Some(edits) = edits { { edits } } else if known.is_some() {
                 <form method="dialog" class="file-form" {onsubmit}>
                     if is_new {
-                        <label>{ "Name" }<input ref={name} required=true maxlength="80" autocomplete="off" spellcheck="false" pattern=".*\\S.*" dir="auto" data-testid="file-name" {oninput} /></label>
-                        <small role="status" class="name-taken" data-testid="file-exists">{ exists.then_some("A file with this name exists. Your text becomes its new version.") }</small>
+                        <label>{ "Name" }<input ref={name} required=true autocomplete="off" spellcheck="false" pattern=".*\\S.*" dir="auto" data-testid="file-name" {oninput} /></label>
+                        <small role="status" class="name-taken" data-testid="file-exists">{ remark }</small>
                     }
                     <label>{ "Text" }<textarea ref={text} rows={rows.to_string()} autofocus=true dir="auto" data-testid="file-text" {onkeydown} /></label>
                     { fields }
-                    <button ref={submit} class="next" data-testid="file-write">{ if is_new && !exists { "Write" } else { "Write a new version" } }</button>
+                    <button ref={submit} disabled={refusal.is_some()} class="next" data-testid="file-write">{ if is_new && !exists { "Write" } else { "Write a new version" } }</button>
                     <small>{ "Enter writes it. Shift+Enter starts a new line." }</small>
                 </form>
             } else if let Some(text) = opened.content.as_ref().and_then(preview) {

@@ -62,6 +62,8 @@ pub(crate) enum Sheet {
     About(Arc<Scenario>),
     Share(Page, Option<RunSnapshot>),
     Warning(String),
+    /// The address of the run that this tab has in the lab.
+    LabRun(String),
 }
 
 pub(crate) struct Front {
@@ -165,6 +167,7 @@ impl Component for Front {
             Message::Advance(to) => {
                 self.run.change(|run| {
                     run.seek(to);
+                    run.mark_captioned();
                     // After a reload, the next action must still come after the caption.
                     if run.table().is_some() {
                         saved_run::save(run.session());
@@ -183,6 +186,7 @@ impl Component for Front {
         let open = |sheet: Sheet| ctx.link().callback(move |_| Message::Open(Some(sheet.clone())));
         let share = |page: Page| ctx.link().callback(move |_| Message::Share(page));
         let warn = ctx.link().callback(|text| Message::Open(Some(Sheet::Warning(text))));
+        let ask = ctx.link().callback(|address| Message::Open(Some(Sheet::LabRun(address))));
         // Without the keys, Yew recreates the player when a dialog opens, and the run is lost.
         html! {
             <div class="front" ref={self.root.clone()}>
@@ -198,7 +202,7 @@ impl Component for Front {
                         }
                         <button type="button" class="share" data-testid="share" onclick={share(Page::Share)}>{ "Share" }</button>
                     }
-                    <LabLink run={self.run.clone()} site={None::<String>} {warn}>{ "Open the lab" }</LabLink>
+                    <LabLink run={self.run.clone()} site={None::<String>} {warn} {ask}>{ "Open the lab" }</LabLink>
                 </section>
                 <main key="main">
                     <div key="run" class="run" hidden={self.examples.is_some()}>{ for self.has_content.then(|| self.content(ctx)) }</div>
@@ -303,7 +307,8 @@ impl Front {
             Notice::Error(error) => Some(Message::Failed(error)),
             _ => None,
         });
-        html! { <Player key={self.visits} {options} run={self.run.clone()} is_front=true is_covered={self.sheet.is_some() || self.examples.is_some()} {notify} /> }
+        let make_demo = ctx.link().callback(|()| Message::Share(Page::Caption));
+        html! { <Player {make_demo} key={self.visits} {options} run={self.run.clone()} is_front=true is_covered={self.sheet.is_some() || self.examples.is_some()} {notify} /> }
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {
@@ -316,9 +321,23 @@ impl Front {
             }
             Sheet::Share(page, run) => (page.title().to_owned(), self.sharing(ctx, *page, run.clone())),
             Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
+            Sheet::LabRun(address) => ("Open the lab".to_owned(), self.choice_of_run(ctx, address)),
         };
         let class = classes!(matches!(sheet, Sheet::Share(..)).then_some("share-dialog"));
         html! { <Dialog key="dialog" {title} {class} {closed}>{ content }</Dialog> }
+    }
+
+    fn choice_of_run(&self, ctx: &Context<Self>, address: &str) -> Html {
+        let warn = ctx.link().callback(|text| Message::Open(Some(Sheet::Warning(text))));
+        html! {
+            <>
+                <p>{ "You have already worked on a run in the lab. It stays under “Your runs” in either case." }</p>
+                <div class="actions">
+                    <a class="button next" href={address.to_owned()} data-testid="continue-lab">{ "Continue that run" }</a>
+                    <LabLink run={self.run.clone()} site={None::<String>} {warn}>{ "Open this page's cluster" }</LabLink>
+                </div>
+            </>
+        }
     }
 
     fn sharing(&self, ctx: &Context<Self>, page: Page, run: Option<RunSnapshot>) -> Html {

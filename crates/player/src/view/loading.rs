@@ -10,6 +10,11 @@ pub(super) fn wait_for<T: Copy>(part: &'static Part<T>, done: Callback<()>) -> H
     html! { <Loading {start} {done} /> }
 }
 
+/// A new deployment removes the parts of the old program. Free play keeps its run through a reload.
+fn reload() -> Option<()> {
+    web_sys::window()?.location().reload().ok()
+}
+
 #[derive(PartialEq, Properties)]
 struct Props {
     start: Callback<(), Download<()>>,
@@ -53,6 +58,7 @@ impl Component for Loading {
                 if self.has_failed {
                     <p role="alert">{ NOT_LOADED }</p>
                     <button type="button" onclick={ctx.link().callback(|_| Message::Start)}>{ "Try again" }</button>
+                    <button type="button" data-testid="reload" onclick={|_| reload().unwrap_or_default()}>{ "Reload the page" }</button>
                 } else {
                     <p role="status">{ "Loading…" }</p>
                     <progress aria-label="Loading" />

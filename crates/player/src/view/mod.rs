@@ -24,5 +24,6 @@ pub mod share;
 pub(crate) mod shared_run;
 pub mod style;
 pub mod table;
+mod terms;
 mod time_slice;
 mod why;

@@ -9,9 +9,10 @@ use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenC
 
 use crate::story::short_name;
 
-/// A bigger picture is scaled down, and any other file of this size is refused.
+/// A bigger picture is scaled down, so that the browser has room to keep the run.
 const BYTES_LIMIT: f64 = 1024.0 * 1024.0;
 const PICTURE_BYTES_LIMIT: f64 = 50.0 * BYTES_LIMIT;
+pub(super) const SCALED_SUFFIX: &str = "-scaled.jpg";
 const SCALED_SIDE: f64 = 1_024.0;
 
 /// A file that is ready to be written, and what the visitor should know about it.
@@ -42,22 +43,21 @@ pub(super) async fn read_exact(file: File) -> Result<Upload, String> {
 pub(super) async fn read(file: File) -> Result<Upload, String> {
     let name = file.name();
     let shown = short_name(&name);
-    if file.size() <= BYTES_LIMIT {
+    if file.size() <= BYTES_LIMIT || !file.type_().starts_with("image/") {
         return read_exact(file).await;
     }
-    let too_big = || format!("{shown} is too big. Choose a picture of up to 50 MB, or any other file of up to 1 MB.");
     if file.size() > PICTURE_BYTES_LIMIT {
-        return Err(too_big());
+        return Err(format!("{shown} is too big. Choose a picture of up to 50 MB."));
     }
     let content = scaled(&file).await.map_err(|_| {
-        if file.type_().starts_with("image/") {
-            format!("{shown} is damaged, or in a format that this browser can't read. Try a JPEG or PNG picture.")
-        } else {
-            too_big()
-        }
+        format!("{shown} is damaged, or in a format that this browser can't read. Try a JPEG or PNG picture.")
     })?;
     let stem = name.rsplit_once('.').map_or(name.as_str(), |(stem, _)| stem);
-    Ok(Upload { name: format!("{stem}.jpg"), content, notice: Some(format!("{shown} was scaled down to fit.")) })
+    Ok(Upload {
+        name: format!("{stem}{SCALED_SUFFIX}"),
+        content,
+        notice: Some(format!("{shown} was scaled down to fit.")),
+    })
 }
 
 async fn content(blob: &web_sys::Blob) -> Result<Content, JsValue> {

@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use super::board;
 pub use super::board::{DRAGGED_COPY, Request};
+use super::caption::parts;
 use crate::free_play::advice::Step;
 use crate::table::Overview;
 
@@ -12,16 +13,20 @@ use crate::table::Overview;
 pub fn draw(overview: &Overview, root: &NodeRef, request: &Callback<Request>) -> Html {
     let follow = request.filter_reform(|step| match step {
         Step::Give(command) => Some(Request::Give(command)),
-        Step::Rescue(_) => None,
+        _ => None,
     });
     let follow = Callback::from(move |step| follow.emit(step).unwrap_or_default());
+    let advice = &overview.table.advice;
     html! {
         <>
             <div class="table-caption">
-                // The lab announces the events itself.
-                { board::caption(&overview.caption, &overview.table.advice, false, &follow) }
+                <p class="caption free-play">
+                    <span data-testid="caption">{ parts(&overview.caption) }</span>
+                    <strong data-testid="suggestion">{ advice.text.clone() }</strong>
+                    { " " }{ board::offer(advice, &follow) }
+                </p>
             </div>
-            { board::draw(&overview.table, root, request) }
+            { board::draw(&overview.table, root, request, None) }
         </>
     }
 }

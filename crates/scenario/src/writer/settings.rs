@@ -90,6 +90,32 @@ impl Scenario {
         keys + &tables
     }
 
+    /// Its variations as TOML, for a scenario with another plan. `without` has the names that each omits from that plan.
+    /// Their steps are only kept `with_steps`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn variations_text(&self, without: &[Vec<String>], with_steps: bool) -> String {
+        let file = self.file_name();
+        let mut text = String::new();
+        let Ok(document) = Document::parse(&file, &self.source, &[], &[]) else { return text };
+        let tables = |key: &str| {
+            let array = document.root().get(key).and_then(|value| value.get_ref().as_array());
+            array.into_iter().flatten().filter_map(|entry| entry.get_ref().as_table())
+        };
+        for (table, names) in tables("try").zip(without) {
+            let mut table = table.clone();
+            table.remove("without");
+            text.push_str(&section("[[try]]", &table));
+            if !names.is_empty() {
+                let names: Vec<String> = names.iter().map(|name| toml_string(name)).collect();
+                text.extend(["without = [", &names.join(", "), "]\n"]);
+            }
+        }
+        let steps = tables("step").filter(|step| with_steps && step.contains_key("variation"));
+        text.extend(steps.map(|step| section("[[step]]", step)));
+        text
+    }
+
     /// The overrides, with `variation` expanded to that variation's settings.
     pub(crate) fn overrides_in_effect(&self) -> Vec<Override> {
         let varied = || self.tried().map_or_else(Vec::new, |tried| tried.settings.clone());

@@ -1,5 +1,6 @@
 //! Free play as a visitor meets it.
 
+mod guide;
 mod random;
 
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 use super::advice::{Advice, Step};
+use super::backup::RESTORE;
 use super::board::{Board, FILES_LIMIT};
 use super::row::{CellState, Flaw, Row, Status};
 use crate::action::{Action, new_file};
@@ -86,11 +88,23 @@ impl Visitor {
     fn accept(&mut self, label: &str) {
         let offer = self.advice().offer.clone().unwrap_or_else(|| panic!("no offer: {}", self.advice().text));
         assert_eq!(offer.label, label, "{}", self.advice().text);
-        match offer.step {
-            Step::Give(command) => self.give(command),
-            Step::Rescue(rescue) => self.0.begin_rescue(rescue),
-        }
+        self.follow(offer.step).unwrap();
         self.wait();
+    }
+
+    fn follow(&mut self, step: Step) -> Result<(), String> {
+        let result = match step {
+            Step::Give(command) => self.0.take_over(Action::Give(command)),
+            Step::Restore => self.0.take_over(Action::Give(RESTORE)),
+            Step::WriteTwice(file) => self.0.write_twice(&file),
+            Step::BackUp | Step::ReplaceBackup => return self.0.back_up(),
+            Step::Rescue(rescue) => {
+                self.0.begin_rescue(rescue);
+                Ok(())
+            }
+            Step::BackToNow | Step::TryPairs => return Err(format!("{step:?} is no action")),
+        };
+        result.map_err(|error| error.to_string())
     }
 }
 

@@ -11,20 +11,21 @@ use replicarium_session::Session;
 use super::{FRAME_MS, Visitor};
 use crate::action::Action;
 use crate::free_play::advice::Step;
+use crate::free_play::backup::RESTORE;
 use crate::free_play::given;
 use crate::run::Run;
 use crate::settings;
 
 const ACTIONS: usize = 30;
-const KINDS: usize = 17;
+pub(super) const KINDS: usize = 17;
 const REMEDIES_LIMIT: usize = 20;
 
-fn below(random: &mut Pcg64, count: usize) -> usize {
+pub(super) fn below(random: &mut Pcg64, count: usize) -> usize {
     random.next_u32() as usize % count
 }
 
 /// Does one kind of thing. Returns whether that was possible.
-fn act(visitor: &mut Visitor, kind: usize, random: &mut Pcg64) -> Option<()> {
+pub(super) fn act(visitor: &mut Visitor, kind: usize, random: &mut Pcg64) -> Option<()> {
     let board = visitor.board().clone();
     let server = board.columns[below(random, board.columns.len())].id;
     let row = &board.rows[below(random, board.rows.len())];
@@ -93,7 +94,7 @@ fn false_sentence(session: &Session, caption: &str) -> Option<String> {
         let says = |parts: &[&str]| parts.iter().any(|part| sentence.contains(part));
         if says(&[" is on ", " is only on ", " survives on ", " survive on "]) {
             files.all(|file| !file.usable.is_empty() && servers.iter().all(|server| file.usable.contains(server)))
-        } else if says(&[" is lost", " are lost"]) && !says(&["The last write"]) {
+        } else if says(&[" is lost", " are lost"]) {
             files.all(|file| file.anywhere.is_empty())
         } else if says(&[" is copying "]) {
             files.all(|file| file.anywhere.contains(&servers[0]))
@@ -113,7 +114,7 @@ fn false_sentence(session: &Session, caption: &str) -> Option<String> {
     caption.split(". ").find(|sentence| !is_true(sentence)).map(str::to_owned)
 }
 
-fn check_page(visitor: &Visitor) -> Result<(), String> {
+pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
     let session = visitor.0.session();
     let caption = visitor.caption();
     if let Some(sentence) = false_sentence(session, &caption) {
@@ -123,8 +124,9 @@ fn check_page(visitor: &Visitor) -> Result<(), String> {
         return Err(format!("nothing moves, but it says: {caption}"));
     }
     let warnings = visitor.board().warnings();
-    let is_deleted =
-        |name: &str| given(session).any(|command| matches!(command, Command::Delete { file } if file == name));
+    let is_deleted = |name: &str| {
+        given(session).any(|command| *command == RESTORE || matches!(command, Command::Delete { file } if file == name))
+    };
     for row in session.view().ledger.rows.iter().filter(|row| row.acknowledged.is_some() && !is_deleted(&row.name)) {
         if copies(session, &row.name).usable.len() < 2 && !warnings.contains(&row.name) {
             return Err(format!("{} is not named in: {warnings}", row.name));

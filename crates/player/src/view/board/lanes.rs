@@ -32,12 +32,12 @@ fn number(count: usize) -> f64 {
 /// The middle of a server's column. A client has none.
 fn middle(board: &Board, node: NodeId) -> Option<f64> {
     let index = board.columns.iter().position(|column| node == column.id.into())?;
-    Some((number(index) + 0.5) * 100.0 / number(board.columns.len()))
+    Some((number(index) + 0.5) * 100.0 / number(board.width()))
 }
 
 impl Lane {
     fn between(board: &Board, from: NodeId, to: NodeId) -> Self {
-        let width = 100.0 / number(board.columns.len());
+        let width = 100.0 / number(board.width());
         let from_client = |middle: f64| {
             let x = middle - 0.15 * width;
             [CLIENT, Point { x: 0.6 * x, y: CLIENT.y }, Point { x, y: CLIENT.y }, Point { x, y: 100.0 }]

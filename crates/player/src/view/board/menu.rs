@@ -22,7 +22,7 @@ pub(crate) fn draw(column: &Column, request: &Callback<Request>) -> Html {
             { item("Cut off", "It keeps running, but no message gets in or out.", column.is_running(), cut_off) }
             { item("Reconnect", "Every server that is cut off can be reached again.", column.state == ServerState::CutOff, Command::HealAll) }
             { item("Promote", "It becomes the primary of its files. Writes that it lacks are lost.", column.is_running(), Command::Promote { server }) }
-            { item("Remove", "Its copies move, and it leaves once all other servers are in sync.", !column.is_leaving, Command::RemoveServer { server }) }
+            { item("Remove", "Its copies move, and it leaves once the other servers of its files are in sync.", !column.is_leaving, Command::RemoveServer { server }) }
         </div>
     }
 }

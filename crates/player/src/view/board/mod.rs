@@ -10,16 +10,18 @@ use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use self::row::FileRow;
-use super::caption::parts;
 use crate::free_play::advice::{Advice, Offer, Step};
 use crate::free_play::board::Board;
 use crate::free_play::column::{Column, ServerState};
 use crate::run::Table;
-use crate::story::Caption;
 
 /// With more servers or files than this, everything is drawn smaller.
 const FEW_SERVERS: usize = 4;
 const FEW_FILES: usize = 3;
+/// With more columns than this, a narrow table has no room for the contents of copies.
+const READABLE_COLUMNS: usize = 6;
+/// The class of the control that the advice means.
+const MEANT: &str = "is-meant";
 /// The type of the data in a drag of a copy.
 pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 
@@ -36,31 +38,56 @@ pub enum Request {
     OpenMenu(ServerId),
 }
 
-pub(super) fn draw(table: &Table, root: &NodeRef, request: &Callback<Request>) -> Html {
+/// What a visitor asks of the backup's column.
+#[derive(Clone, Copy)]
+pub(super) enum BackupRequest {
+    Snapshot,
+    Restore,
+}
+
+/// Without `backup`, the backup's column has no buttons.
+pub(super) fn draw(
+    table: &Table,
+    root: &NodeRef,
+    request: &Callback<Request>,
+    backup: Option<&Callback<BackupRequest>>,
+) -> Html {
     let board = &table.board;
     let has_count = board.is_adjustable();
     let class = classes!(
         "board",
         (board.columns.len() > FEW_SERVERS).then_some("many-servers"),
         (board.files().count() > FEW_FILES).then_some("many-files"),
+        (board.width() > READABLE_COLUMNS).then_some("crowded"),
+        (board.width() > FEW_SERVERS).then_some("narrow-columns"),
         (!has_count).then_some("fixed-copies"),
     );
     let frames =
         board.columns.iter().map(|column| html! { <div key={column.id.0} class={column_class(board, column)} /> });
     let primary_mark = board.has_several_primaries().then_some(board.roles.leader);
-    let rows =
-        board.files().map(|row| html! { <FileRow key={row.file.0} row={row.clone()} {primary_mark} {has_count} names={board.names.clone()} {request} /> });
+    let frames = frames.chain(table.backup_age.map(|_| html! { <div key="backup" class="is-backup" /> }));
+    let meant = table.advice.meant.as_ref();
+    let heads = board.columns.iter().map(|column| server(board, column, meant, request));
+    let heads = heads.chain(table.backup_age.map(|age| backup_head(age, backup)));
+    let rows = board.shown_rows().map(|row| {
+        let watched_at = (table.watched == Some(row.file)).then_some(table.actions);
+        html! {
+            <FileRow key={row.file.0} row={row.clone()} {primary_mark} {has_count} names={board.names.clone()} {request}
+                backup={backup.cloned()} meant={meant.cloned()} {watched_at} />
+        }
+    });
+    let add_class = classes!("board-add", matches!(meant, Some(Command::AddServer { .. })).then_some(MEANT));
     let add = request.reform(|_| Request::Give(Command::AddServer { zone: None }));
     html! {
         <>
-            <div {class} style={format!("--servers: {}", board.columns.len())} data-testid="stage">
+            <div {class} style={format!("--servers: {}", board.width())} data-testid="stage">
                 <div class="board-sheet" ref={root}>
                     <div class="board-frames board-columns">{ for frames }</div>
                     <div class="board-top">
                         { lanes::draw(table) }
                         if has_count { <span class="board-wanted">{ "copies wanted" }</span> }
-                        <div class="board-columns">{ for board.columns.iter().map(|column| server(board, column, request)) }</div>
-                        <button type="button" class="board-add" data-testid="add" onclick={add}>{ "Add a server" }</button>
+                        <div class="board-columns">{ for heads }</div>
+                        <button type="button" class={add_class} data-testid="add" onclick={add}>{ "Add a server" }</button>
                     </div>
                     <div class="board-rows">{ for rows }</div>
                 </div>
@@ -70,19 +97,22 @@ pub(super) fn draw(table: &Table, root: &NodeRef, request: &Callback<Request>) -
     }
 }
 
-/// The caption above the table. A screen reader announces its changes if it `is_live`.
-pub(super) fn caption(caption: &Caption, advice: &Advice, is_live: bool, follow: &Callback<Step>) -> Html {
-    let offer = advice.offer.clone().map(|Offer { label, step }| {
-        let onclick = follow.reform(move |_| step.clone());
-        html! { <button type="button" class="next" data-testid="offer" {onclick}>{ label }</button> }
-    });
-    let live = is_live.then_some("polite");
+/// The button that follows the advice.
+pub(super) fn offer(advice: &Advice, follow: &Callback<Step>) -> Option<Html> {
+    let Offer { label, step } = advice.offer.clone()?;
+    let onclick = follow.reform(move |_| step.clone());
+    Some(html! { <button type="button" class="next" data-testid="offer" {onclick}>{ label }</button> })
+}
+
+fn backup_head(age: u64, backup: Option<&Callback<BackupRequest>>) -> Html {
     html! {
-        <p class="caption free-play">
-            <span aria-live={live} aria-atomic="true" data-testid="caption">{ parts(caption) }</span>
-            <strong aria-live={live} aria-atomic="true" data-testid="suggestion">{ advice.text.clone() }</strong>
-            { " " }{ offer }
-        </p>
+        <div key="backup" class="board-server is-backup" role="group" aria-label="Backup" data-testid="backup-column">
+            <b>{ "Backup" }</b>
+            <small>{ format!("{age} s old") }</small>
+            if let Some(backup) = backup {
+                <button type="button" class="board-kill" data-testid="back-up-again" onclick={backup.reform(|_| BackupRequest::Snapshot)}>{ "Back up" }</button>
+            }
+        </div>
     }
 }
 
@@ -94,14 +124,16 @@ fn column_class(board: &Board, column: &Column) -> Option<&'static str> {
     }
 }
 
-fn server(board: &Board, column: &Column, request: &Callback<Request>) -> Html {
+fn server(board: &Board, column: &Column, meant: Option<&Command>, request: &Callback<Request>) -> Html {
     let server = column.id;
+    let name = board.names.label(server);
     let role = board.role(column);
     let status = if matches!(column.state, ServerState::Running | ServerState::CutOff) { "up" } else { role };
     let button = |label: &'static str, command: Command| {
+        let class = classes!("board-kill", (meant == Some(&command)).then_some(MEANT));
         let onclick = request.reform(move |_| Request::Give(command.clone()));
         html! {
-            <button type="button" class="board-kill" aria-label={format!("{label} {server}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
+            <button type="button" {class} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
         }
     };
     let main = match column.state {
@@ -110,13 +142,13 @@ fn server(board: &Board, column: &Column, request: &Callback<Request>) -> Html {
         ServerState::Running | ServerState::CutOff => button("Kill", Command::Kill { server }),
     };
     html! {
-        <div key={server.0} class={classes!("board-server", column_class(board, column))} role="group" aria-label={format!("Server {server} {role}")}
+        <div key={server.0} class={classes!("board-server", column_class(board, column))} role="group" aria-label={format!("Server {name} {role}")}
             data-testid={format!("server-{server}")} data-status={status} data-role={role}>
-            <b>{ server.to_string() }</b>
+            <b>{ name.clone() }</b>
             <small>{ role }</small>
             if let Some(zone) = column.zone { <small class="board-zone">{ zone.to_string() }</small> }
             { main }
-            <button type="button" class="board-more" aria-label={format!("More for {server}")} aria-haspopup="dialog"
+            <button type="button" class="board-more" aria-label={format!("More for {name}")} aria-haspopup="dialog"
                 data-target={format!("server-{server}")} data-server={server.0.to_string()}
                 data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))} />
         </div>

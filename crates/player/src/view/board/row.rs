@@ -13,7 +13,7 @@ use replicarium_stage::view::Thumbnail;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{DRAGGED_COPY, Request};
+use super::{BackupRequest, DRAGGED_COPY, MEANT, Request};
 use crate::free_play::row::{Cell, CellState, Flaw, Row, Status};
 
 #[derive(PartialEq, Properties)]
@@ -25,6 +25,11 @@ pub(super) struct Props {
     pub(super) has_count: bool,
     pub(super) names: Names,
     pub(super) request: Callback<Request>,
+    pub(super) backup: Option<Callback<BackupRequest>>,
+    /// The command that the advice means.
+    pub(super) meant: Option<Command>,
+    /// The row scrolls into sight whenever this changes to a number.
+    pub(super) watched_at: Option<usize>,
 }
 
 #[function_component]
@@ -32,12 +37,10 @@ pub(super) fn FileRow(props: &Props) -> Html {
     let Props { row, request, .. } = props;
     let is_dragging = use_state_eq(|| false);
     let element = use_node_ref();
-    let is_new = row.status == Status::BeingWritten;
-    use_effect_with(element.clone(), move |element| {
-        if is_new && let Some(element) = element.cast::<Element>() {
-            element.scroll_into_view_with_bool(false);
-        }
+    use_effect_with((element.clone(), props.watched_at), |(element, watched_at)| {
+        watched_at.and_then(|_| reveal(&element.cast()?));
     });
+    let is_deletion_meant = matches!(&props.meant, Some(Command::Delete { file }) if *file == row.name);
     let name = visible(&row.name).to_string();
     let ask = |one: Request| request.reform(move |_| one.clone());
     let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
@@ -69,12 +72,12 @@ pub(super) fn FileRow(props: &Props) -> Html {
             is_dragging.set(true);
         }
     };
-    let cells: Html = row.cells.iter().map(|one| cell(props, one, *is_dragging)).collect();
+    let cells: Html = row.cells.iter().map(|one| cell(props, one, *is_dragging)).chain(backup_cell(props)).collect();
     let class = classes!("board-row", format!("hue-{}", hue_index(row.file)), is_dragging.then_some("is-dragging"));
     html! {
         <div {class} ref={element} role="group" aria-label={name.clone()} {ondragstart} ondragend={move |_| is_dragging.set(false)}>
             <div class="board-file">
-                <button type="button" class="board-name" title={name.clone()} aria-haspopup="dialog" data-testid={format!("file-{name}")} onclick={open}>
+                <button type="button" class={classes!("board-name", is_deletion_meant.then_some(MEANT))} title={name.clone()} aria-haspopup="dialog" data-testid={format!("file-{name}")} onclick={open}>
                     <b dir="auto">{ name.clone() }</b>
                     <small class={tone} data-testid={format!("tally-{name}")}>{ row.verdict() }</small>
                 </button>
@@ -91,7 +94,27 @@ pub(super) fn FileRow(props: &Props) -> Html {
     }
 }
 
-fn cell(Props { row, primary_mark, names, request, .. }: &Props, cell: &Cell, is_dragging: bool) -> Html {
+/// Scrolls only the table, since a figure must not move the page around it.
+fn reveal(row: &Element) -> Option<()> {
+    let board = row.closest(".board").ok()??;
+    let top = board.query_selector(".board-top").ok()??.get_bounding_client_rect().bottom();
+    let place = row.get_bounding_client_rect();
+    let below = (place.bottom() - board.get_bounding_client_rect().bottom()).max(0.0).ceil();
+    board.scroll_by_with_x_and_y(0.0, below.min(place.top() - top));
+    Some(())
+}
+
+fn backup_cell(Props { row, backup, meant, .. }: &Props) -> Option<Html> {
+    let content = html! { <><span class="unseen">{ "In the backup: " }</span>{ preview(row.backup.as_ref()?) }</> };
+    let is_meant = !row.exists() && matches!(meant, Some(Command::Restore { .. }));
+    let class = classes!("board-cell", "is-fresh", "is-kept", is_meant.then_some(MEANT));
+    let onclick = backup.as_ref().map(|backup| backup.reform(|_| BackupRequest::Restore));
+    Some(html! {
+        <button key="backup" type="button" {class} disabled={backup.is_none()} data-testid={format!("backup-{}", visible(&row.name))} {onclick}>{ content }</button>
+    })
+}
+
+fn cell(Props { meant, row, primary_mark, names, request, .. }: &Props, cell: &Cell, is_dragging: bool) -> Html {
     let Cell { server, state, .. } = cell;
     let place = names.label(*server);
     let preview = |content| cell.label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
@@ -111,6 +134,7 @@ fn cell(Props { row, primary_mark, names, request, .. }: &Props, cell: &Cell, is
     match state {
         CellState::Empty => html! { <div key={server.0} /> },
         CellState::Coming => button("is-coming", html! { <small>{ "on its way…" }</small> }),
+        CellState::Deleted => button("is-gone", html! { <small>{ "deleted" }</small> }),
         CellState::Missing => button("is-gone", html! { <small>{ "missing" }</small> }),
         CellState::Gone if row.status == Status::Lost => button("is-lost", html! { <b>{ "lost" }</b> }),
         CellState::Gone => button("is-gone", html! { <small>{ "gone" }</small> }),
@@ -123,9 +147,10 @@ fn cell(Props { row, primary_mark, names, request, .. }: &Props, cell: &Cell, is
         }
         CellState::Free => {
             let command = row.copy_to(*server);
+            let class = classes!("board-cell", "is-free", (meant.as_ref() == Some(&command)).then_some(MEANT));
             let copy = request.reform(move |()| Request::Give(command.clone()));
             html! {
-                <button key={server.0} type="button" class="board-cell is-free" aria-label={format!("Copy {name} to {place}")} data-testid={id}
+                <button key={server.0} type="button" {class} aria-label={format!("Copy {name} to {place}")} data-testid={id}
                     onclick={copy.reform(drop)} ondrop={is_dragging.then(|| copy.reform(drop))} />
             }
         }

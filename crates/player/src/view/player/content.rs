@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 use super::controls::Controls;
 use super::step_controls::{self, StepControls};
-use super::{FileDialog, Message, Player, free_play};
+use super::{FileDialog, Message, Player, guide};
 use crate::action::{Action, Button};
 use crate::options::{Captions, STORIES};
 use crate::parts::part;
@@ -97,6 +97,8 @@ impl Player {
                     send,
                     next,
                     is_playing,
+                    is_table: self.table(run).is_some(),
+                    shows_all: self.shows_all_controls,
                     speed: self.speed,
                     timeline: &self.timeline,
                     story,
@@ -108,36 +110,41 @@ impl Player {
             Some(story) if props.options.captions == Captions::Narrated => {
                 step_controls::caption(story, self.is_announced)
             }
-            _ => run
-                .table()
-                .map_or_else(|| self.caption(ctx, run, suggestion), |table| free_play::caption(ctx, run, table)),
+            _ => run.table().map_or_else(
+                || self.caption(ctx, run, suggestion),
+                |table| guide::prompt(ctx, run, table, &self.offer_place),
+            ),
         };
-        // A step can replay the story with other settings, and the picture alone wouldn't show that.
-        let scenario = run.session().scenario();
-        let variation = if story.is_some_and(Walkthrough::has_several_runs) && self.notice.is_none() {
-            scenario.variation
-        } else {
-            None
-        };
-        let rerun = variation.and_then(|number| scenario.tries.get(number.checked_sub(1)?)).map(|one| &one.title);
         html! {
             <>
                 { above }
                 { self.draw_table(ctx, run).unwrap_or_else(|| self.stage.draw(run.scene(), &controls)) }
                 { history::HISTORY.get().map(|history| (history.draw)(run, Some(&ctx.link().callback(Message::SeekTime)))) }
-                <div class={classes!("notices", story.filter(|story| story.has_several_runs()).map(|_| "reruns"))} role="status">
-                    if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
-                    if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
-                </div>
+                { self.notices(run) }
                 if self.table(run).is_none() && controls.diagrams.is_none() && diagrams::are_needed(run.scene()) {
                     <div class="awaited">{ loading::wait_for(&DIAGRAMS, ctx.link().callback(|()| Message::Loaded)) }</div>
                 }
                 { below }
                 { self.file_dialog(ctx, run) }
                 { self.server_menu(ctx, run) }
+                { self.guide_dialog(ctx, run) }
                 { self.why_dialog(ctx) }
                 { self.search_dialog(ctx) }
             </>
+        }
+    }
+
+    fn notices(&self, run: &Run) -> Html {
+        // A step can replay the story with other settings, and the picture alone wouldn't show that.
+        let has_reruns = self.story().is_some_and(Walkthrough::has_several_runs);
+        let scenario = run.session().scenario();
+        let variation = scenario.variation.filter(|_| has_reruns && self.notice.is_none());
+        let rerun = variation.and_then(|number| scenario.tries.get(number.checked_sub(1)?)).map(|one| &one.title);
+        html! {
+            <div class={classes!("notices", has_reruns.then_some("reruns"))} role="status">
+                if let Some(title) = rerun { <p class="rerun" data-testid="rerun">{ format!("Another run: {title}") }</p> }
+                if let Some((text, _)) = &self.notice { <p data-testid="notice">{ text.clone() }</p> }
+            </div>
         }
     }
 

@@ -9,6 +9,7 @@ use yew::prelude::*;
 
 use super::{FileDialog, Message, Move, Props};
 use crate::action::{Action, Button, SERVERS_LIMIT, is_service, new_file};
+use crate::free_play::advice::Step;
 use crate::run::Run;
 use crate::settings::Selector;
 use crate::suggestion::NextPress;
@@ -29,6 +30,9 @@ pub(super) struct Controls<'a> {
     pub(super) send: Callback<Message>,
     pub(super) next: Option<&'a NextPress>,
     pub(super) is_playing: bool,
+    pub(super) is_table: bool,
+    /// Whether a narrow page shows its rare controls too.
+    pub(super) shows_all: bool,
     pub(super) speed: usize,
     pub(super) timeline: &'a NodeRef,
     /// The label of the button that leads to the story, if there is one.
@@ -48,6 +52,12 @@ impl Controls<'_> {
             self.button(action.name(), label, is_next, message)
         };
         let is_playing = self.is_playing;
+        let is_free_play = self.run.table().is_some();
+        let play = match is_playing {
+            true => "Pause",
+            false if self.run.is_over() => "Replay",
+            false => "Play",
+        };
         let is_next = |button| self.next == Some(&NextPress::Press(button));
         let site = if has(Button::Open) { self.props.options.site.clone() } else { None };
         let (write, read) = match self.run.scene().topology {
@@ -60,7 +70,7 @@ impl Controls<'_> {
         let write =
             merge.map(|merge| ("Merge", merge)).or_else(|| has(Button::Write).then_some((write, Action::Write)));
         html! {
-            <div class="controls">
+            <div class={classes!("controls", self.shows_all.then_some("shows-all"))}>
                 <div class="actions">
                     if has(Button::Steps) && let Some(label) = self.story {
                         { self.button("to-story", label, false, || Message::Story(Move::Return)) }
@@ -68,7 +78,7 @@ impl Controls<'_> {
                     if has(Button::Settings) { { self.settings() } }
                     if let Some((label, action)) = write { { act(label, action) } }
                     if has(Button::Read) && !is_service(view) { { act(read, Action::Read) } }
-                    if has(Button::Add) && self.run.table().is_none() && self.run.scene().topology != Topology::Pair {
+                    if has(Button::Add) && !self.is_table && self.run.scene().topology != Topology::Pair {
                         if view.servers.len() < SERVERS_LIMIT { { act("Add a server", Action::AddServer) } } else { { self.button("add", "Add a server", false, no_room) } }
                     }
                     if has(Button::Restore) { { act("Restore", Action::Restore) } }
@@ -77,14 +87,15 @@ impl Controls<'_> {
                     }
                     if has(Button::Drop) { { self.button("drop", "Drop a message", false, || Message::Drop(None)) } }
                     if has(Button::Picture) && !is_service(view) { { self.picture(is_next(Button::Picture)) } }
+                    if is_free_play { { self.button("back-up", "Back up", false, || Message::Follow(Step::BackUp)) } }
                     if has(Button::Search) { { self.button("search", "Try to break it", false, || Message::Search(true)) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                     if self.next == Some(&NextPress::WriteTwice) { { self.write_twice() } }
                 </div>
-                if self.props.is_front && self.run.table().is_none() && !self.run.scene().protocol.has(Property::AnyMemberServes) { { tallies(&self.run.shown().tallies) } }
+                if self.props.is_front && !self.is_table && !self.run.scene().protocol.has(Property::AnyMemberServes) { { tallies(&self.run.shown().tallies) } }
                 <div class="transport">
                     if has(Button::Play) {
-                        { self.button("play", if is_playing { "Pause" } else { "Play" }, false, move || Message::Play(!is_playing)) }
+                        { self.button("play", play, false, move || Message::Play(!is_playing)) }
                     }
                     if has(Button::Timeline) { { self.timeline() } }
                     if has(Button::Speed) { { self.speed() } }
@@ -92,6 +103,10 @@ impl Controls<'_> {
                         <button type="button" class="undo" data-testid="undo" disabled={!self.run.can_undo()} onclick={self.send.reform(|_| Message::Undo)}>{ "Undo" }</button>
                     }
                     if has(Button::Replay) { { self.button("replay", "Start over", is_next(Button::Replay), || Message::Replay) } }
+                    if is_free_play {
+                        <button type="button" class="all-controls" aria-label="More controls" aria-expanded={self.shows_all.to_string()}
+                            data-testid="all-controls" onclick={self.send.reform(|_| Message::ToggleControls)} />
+                    }
                     if has(Button::Save) { <Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} /> }
                     if site.is_some() {
                         <LabLink run={self.props.run.clone()} {site} warn={self.send.reform(Message::Notice)}>
@@ -133,10 +148,10 @@ impl Controls<'_> {
             message
         });
         let is_exact = self.run.scene().topology == Topology::Row;
-        let (label, accept) = if is_exact { ("Use my own file", None) } else { ("Add a picture", Some("image/*")) };
+        let label = if is_exact { "Use my own file" } else { "Add a file" };
         html! {
             <label class={classes!("button", "picture", is_next.then_some("next"))}>
-                { label }<input class="unseen" type="file" {accept} data-testid="picture" {onchange} />
+                { label }<input class="unseen" type="file" data-testid="picture" {onchange} />
             </label>
         }
     }

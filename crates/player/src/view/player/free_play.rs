@@ -2,16 +2,20 @@
 
 use std::sync::Arc;
 
+use gloo::events::EventListener;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
+use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
+use super::sheets::Sheet;
 use super::{FileDialog, Message, Player};
 use crate::action::Action;
 use crate::free_play::advice::Step;
+use crate::free_play::guide::Guide;
 use crate::options::Source;
-use crate::run::{Run, Table};
-use crate::view::board::{self, Request};
+use crate::run::Run;
+use crate::view::board::{self, BackupRequest, Request};
 use crate::view::dialog::Dialog;
 use crate::view::saved_run;
 
@@ -26,6 +30,15 @@ impl From<Request> for Message {
     }
 }
 
+impl From<BackupRequest> for Message {
+    fn from(request: BackupRequest) -> Self {
+        match request {
+            BackupRequest::Snapshot => Self::Follow(Step::BackUp),
+            BackupRequest::Restore => Self::Sheet(Some(Sheet::Restore)),
+        }
+    }
+}
+
 pub(super) fn is_free_play(ctx: &Context<Player>) -> bool {
     ctx.props().run.read(|run| run.table().is_some()) == Some(true)
 }
@@ -35,20 +48,16 @@ pub(super) fn limit(run: &Run, action: &Action) -> Option<String> {
     run.table()?.board.limit(&action.clone().command(run.session(), run.view()))
 }
 
-pub(super) fn caption(ctx: &Context<Player>, run: &Run, table: &Table) -> Html {
-    let follow = ctx.link().callback(|step| match step {
-        Step::Give(command) => Message::Act(Action::Give(command)),
-        Step::Rescue(rescue) => Message::Rescue(rescue),
-    });
-    board::caption(run.caption(), &table.advice, true, &follow)
-}
-
 impl Player {
     /// Shows a session as a table. If the visitor had a run before, *Undo* returns to it.
     pub(super) fn show_free_play(&mut self, ctx: &Context<Self>, session: Session) {
         let current = ctx.props().run.replace(None).filter(|run| run.table().is_some());
         let Some(mut run) = current.or(self.suspended.take()) else {
-            ctx.props().run.replace(Some(Run::new(session).into_free_play()));
+            let is_first_visit = matches!(self.source, Source::Scenario(..));
+            self.saved_guide = saved_run::load_guide().or(is_first_visit.then_some(Guide::START)).unwrap_or_default();
+            let mut run = Run::new(session).into_free_play();
+            run.set_guide(self.saved_guide);
+            ctx.props().run.replace(Some(run));
             return;
         };
         run.switch_to(session);
@@ -75,11 +84,32 @@ impl Player {
         ctx.props().run.replace(Some(run));
     }
 
+    /// Lets the browser's Back return from the story of a failure, instead of leaving the site.
+    pub(super) fn add_history_entry(&mut self, ctx: &Context<Self>) {
+        if ctx.props().is_front
+            && self.back.is_none()
+            && let Some(window) = web_sys::window()
+            && window.history().is_ok_and(|history| history.push_state(&JsValue::NULL, "").is_ok())
+        {
+            let link = ctx.link().clone();
+            self.back = Some(EventListener::new(&window, "popstate", move |_| link.send_message(Message::Back)));
+        }
+    }
+
+    pub(super) fn on_back(&mut self, ctx: &Context<Self>) {
+        self.back = None;
+        if self.shows_failure(ctx) {
+            self.is_searching = false;
+            self.leave_failure(ctx);
+        }
+    }
+
     /// Keeps the run for a reload, and says once if that fails.
     pub(super) fn save(&mut self, ctx: &Context<Self>) {
         if !is_free_play(ctx) {
             return;
         }
+        ctx.props().run.read(|run| saved_run::save_guide(run.guide()));
         let is_saved = ctx.props().run.read(|run| saved_run::save(run.session())) == Some(true);
         if std::mem::replace(&mut self.is_saved, is_saved) && !is_saved {
             self.show_notice(
@@ -93,7 +123,7 @@ impl Player {
         let board = &self.table(run)?.board;
         let column = board.column(self.menu?)?;
         Some(html! {
-            <Dialog title={format!("{} ({})", column.id, board.role(column))} closed={ctx.link().callback(|()| Message::Menu(None))}>
+            <Dialog title={format!("{} ({})", board.names.label(column.id), board.role(column))} closed={ctx.link().callback(|()| Message::Menu(None))}>
                 { board::menu::draw(column, &self.request) }
             </Dialog>
         })

@@ -3,9 +3,11 @@
 mod content;
 mod controls;
 mod free_play;
+mod guide;
 mod opening;
 mod picture;
 mod search;
+mod sheets;
 mod step_controls;
 mod story;
 mod story_table;
@@ -26,19 +28,22 @@ use web_sys::{File, FileList, HtmlInputElement};
 use yew::prelude::*;
 
 use self::controls::{SPEEDS, TIMELINE_STEPS};
+use self::sheets::Sheet;
 pub(crate) use self::story::Move;
-use super::board::Request;
+use super::board::{BackupRequest, Request};
 use super::pictures::{self, Upload};
 use super::search::Searched;
 use super::shared_run::SharedRun;
 use super::time_slice::NextSlice;
 use crate::action::{Action, Button};
-use crate::free_play::advice::Rescue;
+use crate::free_play::advice::{Rescue, Step};
+use crate::free_play::guide::Guide;
 use crate::options::{Options, Source, varied};
 use crate::run::{Run, Shown, Table};
 use crate::settings::{self, Selector};
 use crate::story::Caption;
 use crate::suggestion::{Suggestion, suggest};
+use crate::view::saved_run;
 use crate::walkthrough::Walkthrough;
 
 /// A frame never counts for more than this, so that a tab that slept doesn't leap.
@@ -71,6 +76,8 @@ pub(crate) struct Props {
     /// Whether a dialog covers it; the run waits meanwhile.
     pub(crate) is_covered: bool,
     pub(crate) notify: Callback<Notice>,
+    #[prop_or_default]
+    pub(crate) make_demo: Callback<()>,
 }
 
 /// The form for a server's copy, or else for a new file.
@@ -120,7 +127,15 @@ pub(crate) enum Message {
     NoticeRead,
     /// Opens or closes the menu of a server.
     Menu(Option<ServerId>),
-    Rescue(Rescue),
+    /// Follows the advice.
+    Follow(Step),
+    Sheet(Option<Sheet>),
+    ConfirmUndo(Option<Rescue>),
+    SkipGuide,
+    MakeDemo,
+    ToggleControls,
+    /// The browser has gone back.
+    Back,
 }
 
 impl Message {
@@ -141,6 +156,7 @@ struct Drawn {
     step: Option<usize>,
     suggestion: Option<Suggestion>,
     is_over: bool,
+    guide: Guide,
 }
 
 #[allow(clippy::struct_excessive_bools, reason = "they are independent")]
@@ -171,7 +187,17 @@ pub(crate) struct Player {
     story_table: Option<Table>,
     /// Created once, so that the properties of unchanged rows compare equal.
     request: Callback<Request>,
+    backup_request: Callback<BackupRequest>,
     menu: Option<ServerId>,
+    sheet: Option<Sheet>,
+    offer_place: NodeRef,
+    /// What the visitor has asked for, until the part of the program for it has arrived.
+    awaited_step: Option<Step>,
+    saved_guide: Guide,
+    /// Whether a narrow page shows its rare controls too.
+    shows_all_controls: bool,
+    /// While this listens, the browser's history has an entry for the story of a failure.
+    back: Option<EventListener>,
     /// The run of free play, while the story of a failure is shown.
     suspended: Option<Run>,
     is_saved: bool,
@@ -222,14 +248,21 @@ impl Component for Player {
             board: NodeRef::default(),
             story_table: None,
             request: ctx.link().callback(Message::from),
+            backup_request: ctx.link().callback(Message::from),
             menu: None,
+            sheet: None,
+            offer_place: NodeRef::default(),
+            awaited_step: None,
+            saved_guide: Guide::default(),
+            shows_all_controls: false,
+            back: None,
             suspended: None,
             is_saved: true,
             timeline: NodeRef::default(),
             is_playing: options.autoplay && !prefers_reduced_motion(),
             is_visible: options.is_in_page(),
             is_announced: options.is_in_page(),
-            speed: 1,
+            speed: saved_run::load_speed().filter(|index| ctx.props().is_front && *index < SPEEDS.len()).unwrap_or(1),
             frame: None,
             last_frame_ms: None,
             notice: None,
@@ -238,6 +271,7 @@ impl Component for Player {
         ctx.props().run.replace(None);
         picture::offer(ctx);
         player.open(ctx);
+        player.continue_guide(ctx);
         player.refresh(ctx);
         player
     }
@@ -245,6 +279,7 @@ impl Component for Player {
     fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         let is_frame = matches!(message, Message::Frame(_));
         self.handle(ctx, message);
+        self.continue_guide(ctx);
         let has_changed = self.refresh(ctx);
         if is_frame && !has_changed {
             ctx.props().run.read(|run| {
@@ -358,7 +393,7 @@ impl Player {
                 self.is_playing = false;
                 run.change(|run| run.seek(run.session().start() + Span::from_micros(micros)));
             }
-            Message::Speed(index) => self.speed = index.min(SPEEDS.len() - 1),
+            Message::Speed(index) => self.set_speed(ctx, index),
             Message::Act(action) => {
                 self.notice = None;
                 self.act(ctx, action);
@@ -373,16 +408,15 @@ impl Player {
                 });
                 action.flatten().into_iter().for_each(|action| self.act(ctx, action));
             }
-            Message::Undo => {
-                run.change(Run::undo);
-                self.save(ctx);
-                ctx.props().notify.emit(Notice::Action("undo", None));
-            }
+            Message::Undo => self.ask_to_undo(ctx, None),
+            Message::ConfirmUndo(rescue) => self.undo(ctx, rescue),
             Message::Menu(server) => self.menu = server,
-            Message::Rescue(rescue) => {
-                run.change(|run| run.begin_rescue(rescue));
-                self.save(ctx);
-            }
+            Message::Follow(step) => self.follow(ctx, step),
+            Message::Sheet(sheet) => self.sheet = sheet,
+            Message::SkipGuide => drop(run.change(|run| run.set_guide(Guide::default()))),
+            Message::MakeDemo => ctx.props().make_demo.emit(()),
+            Message::ToggleControls => self.shows_all_controls = !self.shows_all_controls,
+            Message::Back => self.on_back(ctx),
             Message::Replay if free_play::is_free_play(ctx) => self.start_over(ctx),
             Message::Replay if self.story().is_some() => {
                 self.move_story(ctx, Move::To(0));
@@ -420,6 +454,7 @@ impl Player {
             Message::Search(is_open) => self.show_search(ctx, is_open),
             Message::LeaveFailure => self.leave_failure(ctx),
             Message::Watch(scenario) => {
+                self.add_history_entry(ctx);
                 self.play_story(ctx, Source::Scenario(Arc::clone(&scenario), scenario.seed), Some(0));
             }
             Message::Files(files) => self.upload(ctx, files),
@@ -439,7 +474,11 @@ impl Player {
     }
 
     fn has_dialog(&self) -> bool {
-        self.question.is_some() || self.is_searching || self.file.is_some() || self.menu.is_some()
+        self.question.is_some()
+            || self.is_searching
+            || self.file.is_some()
+            || self.menu.is_some()
+            || self.sheet.is_some()
     }
 
     fn upload(&mut self, ctx: &Context<Self>, files: Vec<File>) {
@@ -465,6 +504,9 @@ impl Player {
 
     fn act(&mut self, ctx: &Context<Self>, action: Action) {
         self.menu = None;
+        if action == Action::Restore && ctx.props().run.read(|run| self.has_backup_controls(run)) == Some(true) {
+            return self.follow(ctx, Step::Restore);
+        }
         if let Some(limit) = ctx.props().run.read(|run| free_play::limit(run, &action)).flatten() {
             return self.show_notice(ctx, limit);
         }
@@ -483,6 +525,13 @@ impl Player {
             }
             Some(Err(error)) => self.show_notice(ctx, format!("That isn't possible: {error}.")),
             None => {}
+        }
+    }
+
+    fn set_speed(&mut self, ctx: &Context<Self>, index: usize) {
+        self.speed = index.min(SPEEDS.len() - 1);
+        if ctx.props().is_front {
+            saved_run::save_speed(self.speed);
         }
     }
 
@@ -517,7 +566,10 @@ impl Player {
         let is_same_caption = before.is_some_and(|before| before.caption == caption);
         let is_same_step = before.and_then(|before| before.step) == step;
         let is_same = |before: &Drawn| {
-            before.shown == *run.shown() && before.suggestion == suggestion && before.is_over == is_over
+            before.shown == *run.shown()
+                && before.suggestion == suggestion
+                && before.is_over == is_over
+                && before.guide == run.guide()
         };
         if is_same_caption && is_same_step && before.is_some_and(is_same) {
             return has_new_table;
@@ -536,7 +588,7 @@ impl Player {
             notices.extend(caption.clone().map(Notice::Caption));
         }
         notices.extend((is_over && before.is_some_and(|before| !before.is_over)).then_some(Notice::Ended));
-        self.drawn = Some(Drawn { shown: run.shown().clone(), caption, step, suggestion, is_over });
+        self.drawn = Some(Drawn { shown: run.shown().clone(), caption, step, suggestion, is_over, guide: run.guide() });
         drop(guard);
         for notice in notices {
             notify.emit(notice);

@@ -1,8 +1,9 @@
-//! Shows the steps of a story in the table, as their author saw them.
+//! Shows a story in the table if its cluster began there, also after a reader has taken over.
 
 use yew::prelude::*;
 
 use super::{Message, Player};
+use crate::free_play::has_visitors_backup;
 use crate::parts::part;
 use crate::run::{Run, Table};
 use crate::table::{self, Overview};
@@ -18,7 +19,7 @@ fn make(run: &Run) -> Table {
 
 impl Player {
     fn wants_story_table(&self, ctx: &Context<Self>, run: &Run) -> bool {
-        ctx.props().options.table && self.story().is_some() && table::suits_story(run.session(), run.view())
+        (ctx.props().options.table || self.suspended.is_some()) && run.table().is_none() && table::has_room(run.view())
     }
 
     /// Returns whether the table has changed.
@@ -34,10 +35,19 @@ impl Player {
         run.table().map(|table| &**table).or(self.story_table.as_ref())
     }
 
+    pub(super) fn has_backup_controls(&self, run: &Run) -> bool {
+        run.table().is_some() || (self.story_table.is_some() && has_visitors_backup(run.session()))
+    }
+
     pub(super) fn draw_table(&self, ctx: &Context<Self>, run: &Run) -> Option<Html> {
         let wait = || loading::wait_for(&TABLES, ctx.link().callback(|()| Message::Loaded));
         match self.table(run) {
-            Some(table) => Some(board::draw(table, &self.board, &self.request)),
+            Some(table) => Some(board::draw(
+                table,
+                &self.board,
+                &self.request,
+                self.has_backup_controls(run).then_some(&self.backup_request),
+            )),
             None => self.wants_story_table(ctx, run).then(wait),
         }
     }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::{Span, Time};
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{BackupAction, Command};
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 use replicarium_session::analysis::{Counterexample, Progress, RemedySearch, Search, SearchRemedy, SearchResult};
 use replicarium_session::{Opening, Session};
@@ -12,6 +12,7 @@ use super::cost::Cost;
 use super::form::{Change, Form};
 use super::{given, rerun, verdict};
 use crate::settings;
+use crate::table::is_free_play;
 
 /// The time that each of the visitor's commands gets to take effect.
 const COMMAND_TIME: Span = Span::from_millis(500);
@@ -27,12 +28,18 @@ fn healthy(session: &Session) -> Session {
                 | Command::SetCopies { .. }
                 | Command::AddServer { .. }
                 | Command::RemoveServer { .. }
+                | Command::Backup { action: BackupAction::Snapshot, .. }
+                | Command::Restore { .. }
         )
     };
     let kept: Vec<Command> = given(session).map(|timed| timed.command).filter(is_kept).collect();
     let starts_broken = session.scenario().plan.iter().any(|timed| timed.at == Time::ZERO && timed.command.is_fault());
     if kept.is_empty() || starts_broken {
         return healthy;
+    }
+    // The opening's writes belong to the visitor's files.
+    if is_free_play(session.scenario()) {
+        healthy.advance(healthy.start() + session.scenario().until);
     }
     for command in [Command::EndPlan].into_iter().chain(kept) {
         // A command may name a server that only the script had added, or that only a fault had left without a copy.
@@ -88,7 +95,7 @@ pub(super) struct Game {
     /// Whether the remedy is applied as soon as it is found.
     pub(super) wants_fix: bool,
     /// Outside the lab, a remedy leaves the picture as it is, and may change the visitor's commands.
-    is_simple_view: bool,
+    pub(super) is_simple_view: bool,
     /// The failure that the last fix was for.
     fixed: Option<Counterexample>,
     /// The story in which the design with the fixes survives that failure.

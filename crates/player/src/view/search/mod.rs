@@ -204,6 +204,9 @@ impl Component for SearchPanel {
         html! {
             <div class="search-panel" data-testid="search-panel" data-state={state} data-round={game.rounds.len().to_string()}>
                 <p class="search-sentence" role="status" data-testid="search-sentence">{ sentence.unwrap_or_default() }</p>
+                if game.is_simple_view {
+                    <p data-testid="search-start">{ "Each test run first repeats your changes to files and servers. It leaves out your own faults, so the servers that you stopped are running." }</p>
+                }
                 <div class="search-result">{ result }</div>
                 <div class="search-progress">
                     <button type="button" data-testid="search-toggle" onclick={send.reform(|_| Input::Toggle)}>

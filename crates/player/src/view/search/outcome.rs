@@ -5,6 +5,7 @@ use std::sync::Arc;
 use gloo::file::Blob;
 use replicarium_scenario::Scenario;
 use replicarium_session::analysis::SearchResult;
+use replicarium_session::command_label;
 use replicarium_stage::export::download;
 use yew::prelude::*;
 
@@ -31,13 +32,16 @@ pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -
         });
         return html! { <><div class="search-actions">{ game.rerun.as_ref().map(watch) }{ level }</div>{ rounds(game, send) }</> };
     };
+    let faults = found.scenario.plan.iter().filter(|timed| timed.command.is_fault());
+    let faults: Vec<String> = faults.map(|timed| game.session.named(command_label(&timed.command))).collect();
     let advice = game.remedy.as_ref().map(|RemedyResult { sentence, remedy }| match remedy {
         Some(remedy) => html! { <><b>{ "How to prevent it: " }</b>{ remedy.advice.clone() }</> },
         None => Html::from(sentence.clone()),
     });
     html! {
         <>
-            <p data-testid="search-why">{ in_plain_words(&found.why, &game.session.view()) }</p>
+            if !faults.is_empty() { <p data-testid="search-fault-list"><b>{ "The faults: " }</b>{ faults.join("; then ") }{ "." }</p> }
+            <p data-testid="search-why"><b>{ "In that test run: " }</b>{ in_plain_words(&found.why, &game.session.view()) }</p>
             <p role="status" data-testid="search-remedy">{ advice }</p>
             <div class="search-actions">
                 { button("search-watch", "Watch it".to_owned(), true, Input::Watch, send) }
@@ -59,7 +63,7 @@ pub(super) fn details(game: &Game) -> Html {
             if let Some(found) = found {
                 <ol data-testid="search-steps">{ for found.steps.iter().map(|step| html! { <li>{ in_plain_words(&step.text, &view) }</li> }) }</ol>
             }
-            if result.sentence != verdict::sentence(result) { <p>{ result.sentence.clone() }</p> }
+            if found.is_none() && result.sentence != verdict::sentence(result) { <p>{ result.sentence.clone() }</p> }
             <p data-testid="search-coverage">{ result.coverage.sentences().join(" ") }</p>
             if let Some(RemedyResult { sentence, remedy: Some(_) }) = &game.remedy { <p data-testid="search-confirmation">{ sentence.clone() }</p> }
             if let Some(found) = found {

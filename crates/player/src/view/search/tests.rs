@@ -57,7 +57,7 @@ fn a_fix_survives_its_fault_and_the_verdict_leads_to_the_level_at_which_it_fails
     let mut game = Game::new(run.session(), true);
     // The fix is asked for before its remedy is known.
     let failure = next_failure(&mut game);
-    assert_eq!(headline(&game), "With 1 fault, an acknowledged write to draft.txt is lost.");
+    assert_eq!(headline(&game), "With 1 fault, an acknowledged write to draft.txt would be lost.");
     assert!(captions(&failure).last().unwrap().contains("only S1 had it on disk"));
     game.form.apply(Change::Schedules(300));
     game.apply_fix();

@@ -17,7 +17,11 @@ fn lost_disks(coverage: &Coverage) -> usize {
 pub(super) fn sentence(result: &SearchResult) -> String {
     let SearchResult { counterexample, coverage, .. } = result;
     if let Some(found) = counterexample {
-        return found.sentence.clone();
+        // Nothing has happened to the user's own run.
+        return found
+            .sentence
+            .strip_suffix(" is lost.")
+            .map_or_else(|| found.sentence.clone(), |start| format!("{start} would be lost."));
     }
     let runs = counted(coverage.schedules, "run");
     if !result.is_complete {

@@ -4,12 +4,13 @@ use std::cell::Cell;
 
 use replicarium_engine::notation::shown;
 use replicarium_engine::sim::Span;
+use replicarium_engine::text::counted;
 use replicarium_scenario::{STEPS_LIMIT, TITLE_LIMIT_CHARACTERS};
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::props::{Host, Page, Props};
-use super::storage::{self, Loaded};
+use super::storage::{self, Loaded, Stored};
 use crate::demo::draft::{Draft, DraftStep, StepProblem, escaped};
 use crate::demo::fingerprint::Fingerprints;
 
@@ -28,11 +29,15 @@ pub(super) enum Message {
     MoveToNow(usize),
     Remove(usize),
     Reset,
+    /// Edits the demo with this index among the others.
+    Switch(usize),
     Undo,
 }
 
 pub(super) struct Editor {
     draft: Draft,
+    slot: usize,
+    others: Vec<Stored>,
     warning: Option<&'static str>,
     run: Fingerprints,
     /// The caption of the new step, until it is added.
@@ -52,9 +57,11 @@ impl Component for Editor {
 
     fn create(ctx: &Context<Self>) -> Self {
         let Props { page, run, .. } = ctx.props();
-        let Loaded { draft, warning } = storage::load(run.session.scenario());
+        let Loaded { own: Stored { slot, draft }, others, warning } = storage::load(&run.session);
         Self {
             draft,
+            slot,
+            others,
             warning,
             run: Fingerprints::of(&run.session),
             new_text: (*page == Page::Caption).then(|| UNFINISHED.take().unwrap_or_else(|| escaped(&run.narration))),
@@ -111,12 +118,18 @@ impl Component for Editor {
                 self.before_removal = Some(std::mem::replace(&mut self.draft, Draft::of(session.scenario())));
                 self.status.push_str("Discarded your captions.");
             }
+            Message::Switch(index) => {
+                let Some(other) = self.others.get_mut(index) else { return true };
+                std::mem::swap(&mut self.draft, &mut other.draft);
+                std::mem::swap(&mut self.slot, &mut other.slot);
+                self.others.retain(|other| !other.draft.steps.is_empty());
+            }
             Message::Undo => {
                 let Some(draft) = before_removal else { return true };
                 self.draft = draft;
             }
         }
-        self.warning = storage::save(session.scenario(), &self.draft);
+        self.warning = storage::save(session.scenario(), self.slot, &self.draft);
         true
     }
 
@@ -150,6 +163,7 @@ impl Component for Editor {
                 if let Some(text) = &self.new_text { { self.form(ctx, text) } }
                 if let Some(warning) = self.warning { <p class="share-warning" role="alert">{ warning }</p> }
                 if !self.draft.steps.is_empty() { { self.list(ctx) } }
+                if !self.others.is_empty() { { self.other_demos(ctx) } }
                 <div class="share-row demo-footer">
                     <p role="status" data-testid="demo-status">{ self.status.clone() }</p>
                     if self.before_removal.is_some() {
@@ -168,6 +182,10 @@ impl Component for Editor {
 
 fn typed(event: &InputEvent) -> String {
     event.target_unchecked_into::<HtmlTextAreaElement>().value()
+}
+
+fn address(host: Host, link: &str) -> String {
+    if host == Host::Front { format!("#/view/{link}") } else { format!("#{link}") }
 }
 
 fn rounded(at: Span) -> String {
@@ -237,11 +255,29 @@ impl Editor {
         }
     }
 
+    fn other_demos(&self, ctx: &Context<Self>) -> Html {
+        let item = |(index, Stored { draft, .. }): (usize, &Stored)| {
+            let href = draft.link.as_ref().map(|link| address(ctx.props().host, link));
+            html! {
+                <li class="share-row">
+                    <a {href} target="_blank" dir="auto">{ format!("{} ({})", draft.title, counted(draft.steps.len() as u64, "step")) }</a>
+                    <button type="button" class="demo-action" onclick={ctx.link().callback(move |_| Message::Switch(index))}>{ "Edit it in this run" }</button>
+                </li>
+            }
+        };
+        html! {
+            <details data-testid="demo-others">
+                <summary>{ "Your demos of other runs" }</summary>
+                <ul>{ for self.others.iter().enumerate().map(item) }</ul>
+            </details>
+        }
+    }
+
     /// Offers to return to the captioned run, if this one differs from it.
     fn earlier_run(&self, props: &Props) -> Option<Html> {
         let link = self.draft.link.as_ref()?;
         let has_changed = self.draft.steps.iter().any(|step| step.problem(&self.run) == Some(StepProblem::RunChanged));
-        let href = if props.host == Host::Front { format!("#/view/{link}") } else { format!("#{link}") };
+        let href = address(props.host, link);
         has_changed.then(|| html! {
             <p class="share-note"><a {href} target="_blank" data-testid="demo-earlier-run">{ "Open the run that you captioned last, in a new tab" }</a></p>
         })

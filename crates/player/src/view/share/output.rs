@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::links;
 use super::props::{Host, Page, Props};
-use super::storage::{self, Loaded};
+use super::storage::{self, Loaded, Stored};
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::omission::Omission;
@@ -54,7 +54,7 @@ impl Component for Output {
 
     fn create(ctx: &Context<Self>) -> Self {
         let session = &ctx.props().run.session;
-        let Loaded { draft, warning } = storage::load(session.scenario());
+        let Loaded { own: Stored { draft, .. }, warning, .. } = storage::load(session);
         let run = Fingerprints::of(session);
         Self {
             exporter: Exporter::new(session, &draft),
@@ -64,8 +64,7 @@ impl Component for Output {
             steps: draft.steps.len(),
             left_out: draft.steps.iter().filter(|step| step.problem(&run).is_some()).count(),
             wants_steps: true,
-            is_table: table::suits_story(session, &session.view())
-                .then_some(draft.is_table.unwrap_or(ctx.props().run.is_table)),
+            is_table: table::has_room(&session.view()).then_some(draft.is_table.unwrap_or(ctx.props().run.is_table)),
             status: String::new(),
         }
     }
@@ -81,9 +80,9 @@ impl Component for Output {
             Message::ToggleTable => {
                 self.is_table = self.is_table.map(|is_table| !is_table);
                 let scenario = ctx.props().run.session.scenario();
-                let mut draft = storage::load(scenario).draft;
+                let Stored { slot, mut draft } = storage::load(&ctx.props().run.session).own;
                 draft.is_table = self.is_table;
-                self.warning = storage::save(scenario, &draft);
+                self.warning = storage::save(scenario, slot, &draft);
             }
             Message::Save => {
                 let Some(Ok(export)) = &self.result else { return false };

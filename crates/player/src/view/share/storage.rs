@@ -1,4 +1,4 @@
-//! Keeps a draft for each scenario in the browser, where the front page and the lab both find it.
+//! Keeps a draft for each demo in the browser, where the front page and the lab both find it.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -20,8 +20,17 @@ thread_local! {
     static UNSAVED: RefCell<BTreeMap<String, Draft>> = RefCell::default();
 }
 
-pub(super) struct Loaded {
+/// A draft, and its place among those of its scenario.
+#[derive(Clone)]
+pub(super) struct Stored {
+    pub(super) slot: usize,
     pub(super) draft: Draft,
+}
+
+pub(super) struct Loaded {
+    pub(super) own: Stored,
+    /// The demos of the scenario's other runs.
+    pub(super) others: Vec<Stored>,
     pub(super) warning: Option<&'static str>,
 }
 
@@ -29,36 +38,57 @@ fn storage() -> Option<Storage> {
     web_sys::window()?.local_storage().ok().flatten()
 }
 
-fn key(scenario: &Scenario) -> String {
-    format!("replicarium-demo-{:08x}", checksum(&scenario.source))
+fn key(scenario: &Scenario, slot: usize) -> String {
+    let first = format!("replicarium-demo-{:08x}", checksum(&scenario.source));
+    if slot == 0 { first } else { format!("{first}-{slot}") }
+}
+
+/// Each slot's draft, or none if it can't be read.
+fn slots(scenario: &Scenario) -> Vec<Option<Draft>> {
+    let read = |slot| {
+        let key = key(scenario, slot);
+        if let Some(draft) = UNSAVED.with_borrow(|unsaved| unsaved.get(&key).cloned()) {
+            return Some(Some(draft));
+        }
+        Some(Draft::from_json(&storage()?.get_item(&key).ok()??))
+    };
+    (0..).map_while(read).collect()
+}
+
+fn slot_of(run: &Fingerprints, slots: &[Option<Draft>]) -> Option<usize> {
+    let rank =
+        |slot: &usize| slots[*slot].as_ref().and_then(|draft| Some((draft.shared_steps(run)?, draft.steps.len())));
+    (0..slots.len()).filter(|slot| rank(slot).is_some()).max_by_key(rank)
 }
 
 /// The steps of a run after the edits that the browser has stored; none if there are no edits.
 #[must_use]
 pub fn edited_steps(session: &Session) -> Option<Vec<StoryStep>> {
-    let draft = Draft::from_json(&storage()?.get_item(&key(session.scenario())).ok()??)?;
-    Some(draft.story_steps(&Fingerprints::of(session)))
+    let run = Fingerprints::of(session);
+    let slots = slots(session.scenario());
+    Some(slots[slot_of(&run, &slots)?].as_ref()?.story_steps(&run))
 }
 
-pub(super) fn load(scenario: &Scenario) -> Loaded {
-    let key = key(scenario);
-    if let Some(draft) = UNSAVED.with_borrow(|unsaved| unsaved.get(&key).cloned()) {
-        return Loaded { draft, warning: Some(UNSAVED_WARNING) };
+pub(super) fn load(session: &Session) -> Loaded {
+    let scenario = session.scenario();
+    let mut slots = slots(scenario);
+    let found = slot_of(&Fingerprints::of(session), &slots);
+    let slot = found.unwrap_or(slots.len());
+    let is_unsaved = UNSAVED.with_borrow(|unsaved| unsaved.contains_key(&key(scenario, slot)));
+    let is_unreadable = found.is_none() && slots.contains(&None);
+    let warning = is_unsaved.then_some(UNSAVED_WARNING).or(is_unreadable.then_some(UNREADABLE_WARNING));
+    let draft = slots.get_mut(slot).and_then(Option::take).unwrap_or_else(|| Draft::of(scenario));
+    let others = slots.into_iter().enumerate().filter_map(|(slot, draft)| Some(Stored { slot, draft: draft? }));
+    Loaded {
+        own: Stored { slot, draft },
+        others: others.filter(|other| !other.draft.steps.is_empty()).collect(),
+        warning,
     }
-    let Some(text) = storage().and_then(|storage| storage.get_item(&key).ok()?) else {
-        return Loaded { draft: Draft::of(scenario), warning: None };
-    };
-    if let Some(draft) = Draft::from_json(&text) {
-        return Loaded { draft, warning: None };
-    }
-    // The next edit overwrites it.
-    storage().and_then(|storage| storage.set_item(&format!("{key}-unreadable"), &text).ok());
-    Loaded { draft: Draft::of(scenario), warning: Some(UNREADABLE_WARNING) }
 }
 
 /// Returns a warning if the draft will not survive a reload.
-pub(super) fn save(scenario: &Scenario, draft: &Draft) -> Option<&'static str> {
-    let key = key(scenario);
+pub(super) fn save(scenario: &Scenario, slot: usize, draft: &Draft) -> Option<&'static str> {
+    let key = key(scenario, slot);
     if storage().is_some_and(|storage| storage.set_item(&key, &draft.to_json()).is_ok()) {
         UNSAVED.with_borrow_mut(|unsaved| unsaved.remove(&key));
         return None;

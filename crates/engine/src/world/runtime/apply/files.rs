@@ -1,6 +1,6 @@
 //! Clients write, read and delete files, and call services.
 
-use super::{ADJUSTABLE_FILES_LIMIT, CommandError, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, NAME_LIMIT};
+use super::{ADJUSTABLE_FILES_LIMIT, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT};
 use crate::client::{Outcome, ReadTarget, Refusal, Target};
 use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::{Change, Copy, CopyCount, Edit, OperationOptions, Property, Request};
@@ -68,7 +68,7 @@ impl World {
         placement: Placement,
     ) -> Result<OperationId, CommandError> {
         let length = name.chars().count();
-        if length == 0 || length > NAME_LIMIT || name.trim().is_empty() || name.chars().any(char::is_control) {
+        if length == 0 || length > FILE_NAME_LIMIT || name.trim().is_empty() || name.chars().any(char::is_control) {
             return Err(CommandError::BadName);
         }
         let size_bytes = content.size_bytes();

@@ -27,7 +27,7 @@ const ADJUSTABLE_FILES_LIMIT: usize = 1_000;
 /// The maximum file size, in bytes: 4 MiB.
 pub const FILE_SIZE_LIMIT_BYTES: u64 = crate::client::CONTENT_LIMIT_BYTES;
 /// The longest file name, in characters.
-const NAME_LIMIT: usize = 60;
+pub const FILE_NAME_LIMIT: usize = 60;
 /// The maximum slowdown of a disk or a link.
 pub const SLOW_FACTOR_LIMIT: u16 = 1_000;
 /// The maximum clock offset, in microseconds: an hour.
@@ -92,7 +92,7 @@ pub enum CommandError {
     Down(ServerId),
     #[error("there is no file named {0}")]
     NoSuchFile(String),
-    #[error("a file name must have 1 to {NAME_LIMIT} characters and no control characters")]
+    #[error("a file name must have 1 to {FILE_NAME_LIMIT} characters and no control characters")]
     BadName,
     #[error("the file has {size_bytes} bytes; at most {FILE_SIZE_LIMIT_BYTES} are allowed")]
     TooBig { size_bytes: u64 },

@@ -1,0 +1,107 @@
+//! The visitor's backup: making it, and what a restore would change.
+
+use std::sync::Arc;
+
+use replicarium_engine::world::{BackupAction, BackupStatus, Command, OperationKind, View};
+use replicarium_scenario::Override;
+use replicarium_session::{Opening, Session};
+
+use super::BACKUP_NAME;
+use super::board::Board;
+use super::row::{Row, Status};
+use crate::settings;
+use crate::story::short_name;
+
+pub(crate) const RESTORE: Command = Command::Restore { backup: None, to: None };
+
+/// Free play gets its backup when the visitor first asks for it. Until then, nothing may claim that a file has one.
+pub(crate) fn setting() -> Override {
+    Override { key: "backups".to_owned(), value: format!("[{{ name = \"{BACKUP_NAME}\", keep = 1 }}]") }
+}
+
+pub(crate) fn snapshot(session: &Session) -> Command {
+    let backup =
+        session.backups().into_iter().next().map_or_else(|| BACKUP_NAME.to_owned(), |backup| backup.settings.name);
+    Command::Backup { backup, action: BackupAction::Snapshot }
+}
+
+/// The same run, with a backup that can take a snapshot now. The error is a sentence for the visitor.
+pub(crate) fn prepared(session: &Session) -> Result<Session, String> {
+    let refusal = |reason: &dyn std::fmt::Display| format!("That isn't possible: {reason}.");
+    let mut prepared = session.clone();
+    if session.backups().is_empty() {
+        let scenario = settings::with(session.scenario(), &[setting()]).map_err(|error| refusal(&error))?;
+        let clock = session.now().since(session.start());
+        let mut opening =
+            Opening::like_until(&Arc::new(scenario), session.seed(), session.commands_since_entry(), clock);
+        prepared = loop {
+            if let Some(opened) = opening.go_on(|| true).map_err(|error| refusal(&error))? {
+                break opened.session;
+            }
+        };
+    }
+    let mut trial = prepared.copy_of_world();
+    trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
+    if trial.backups().first().is_some_and(|backup| backup.status == BackupStatus::Ready) {
+        return Ok(prepared);
+    }
+    Err(match unreadable(&Board::of(session, &session.view())) {
+        Some(row) => {
+            format!("A backup has to read every file. First bring {} back, or delete it.", short_name(&row.name))
+        }
+        None => "A backup has to reach the servers of every file. First bring them back.".to_owned(),
+    })
+}
+
+/// A file that makes a snapshot fail.
+pub(super) fn unreadable(board: &Board) -> Option<&Row> {
+    let is_acknowledged = |row: &Row| matches!(row.status, Status::Lost | Status::WriteLost | Status::Unavailable);
+    board.files().map(AsRef::as_ref).find(|row| is_acknowledged(row) && row.holders.is_empty())
+}
+
+/// The names of the files that a restore would change. It takes every file back to the backup.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct RestorePreview {
+    /// These are deleted or lost.
+    pub(crate) recovered: Vec<String>,
+    /// These have been written since the backup.
+    pub(crate) reverted: Vec<String>,
+    /// These are not in the backup.
+    pub(crate) removed: Vec<String>,
+}
+
+impl RestorePreview {
+    pub(crate) fn of(view: &View, board: &Board) -> Self {
+        let mut preview = Self::default();
+        for row in &board.rows {
+            let name = short_name(&row.name);
+            let is_being_written = view
+                .operations
+                .iter()
+                .any(|one| one.file == row.file && one.kind == OperationKind::Write && one.ended.is_none());
+            match &row.backup {
+                Some(_) if !row.exists() => {
+                    preview.reverted.extend(row.is_written_since_backup.then(|| name.clone()));
+                    preview.recovered.push(name);
+                }
+                Some(kept) if is_being_written || row.contents().any(|content| content != kept) => {
+                    preview.reverted.push(name);
+                }
+                None if row.exists() => preview.removed.push(name),
+                _ => {}
+            }
+        }
+        preview
+    }
+
+    pub(crate) fn undoes_writes(&self) -> bool {
+        !self.reverted.is_empty() || !self.removed.is_empty()
+    }
+
+    pub(crate) fn label(&self) -> String {
+        match &self.recovered[..] {
+            [only] if !self.undoes_writes() => format!("Restore {only}"),
+            _ => "Restore all files".to_owned(),
+        }
+    }
+}

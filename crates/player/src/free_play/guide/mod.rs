@@ -1,0 +1,169 @@
+//! The six steps of a first visit. The guide only knows its step: each prompt follows from the present state, so it stays
+//! true and possible whatever the visitor does in between.
+
+pub(crate) mod later;
+pub(crate) mod pairs;
+
+use replicarium_engine::world::{Command, EventKind};
+use replicarium_scenario::TimedCommand;
+
+use super::advice::{Advice, Situation};
+use super::caption::receivers;
+use super::row::{Row, Status};
+use crate::story::short_name;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Topic {
+    FirstLoss,
+    Failover,
+    Repair,
+    Acks,
+    Backups,
+    Challenge,
+    /// Until the visitor's next action, the page says where to continue.
+    Finished,
+    Off,
+}
+
+impl Topic {
+    pub(crate) const STEPS: [Self; 6] =
+        [Self::FirstLoss, Self::Failover, Self::Repair, Self::Acks, Self::Backups, Self::Challenge];
+
+    /// Its number, from 1. None if the guide is over.
+    pub(crate) fn number(self) -> Option<usize> {
+        Self::STEPS.iter().position(|step| *step == self).map(|index| index + 1)
+    }
+
+    pub(crate) fn title(self) -> &'static str {
+        match self {
+            Self::FirstLoss => "One copy",
+            Self::Failover => "Failover",
+            Self::Repair => "Repair",
+            Self::Acks => "Acks",
+            Self::Backups => "Backups",
+            Self::Challenge => "Your turn",
+            Self::Finished | Self::Off => "",
+        }
+    }
+
+    fn next(self) -> Self {
+        self.number().map_or(Self::Off, |number| Self::STEPS.get(number).copied().unwrap_or(Self::Finished))
+    }
+}
+
+/// The steps that are downloaded on demand.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LaterSteps {
+    prompt: fn(&Guide, &Situation<'_>) -> Advice,
+    is_done: fn(&Guide, &Situation<'_>) -> bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Guide {
+    pub(crate) topic: Topic,
+    /// How many commands came before this step.
+    pub(crate) since: usize,
+    has_seen_queue: bool,
+}
+
+impl Default for Guide {
+    fn default() -> Self {
+        Self::at(Topic::Off, 0)
+    }
+}
+
+impl Guide {
+    pub(crate) const START: Self = Self::at(Topic::FirstLoss, 0);
+
+    pub(crate) const fn at(topic: Topic, since: usize) -> Self {
+        Self { topic, since, has_seen_queue: false }
+    }
+
+    pub(crate) fn needs_later_steps(self) -> bool {
+        (Topic::Repair..Topic::Off).contains(&self.topic)
+    }
+
+    /// Moves on if the run shows the step's result.
+    pub(crate) fn observe(&mut self, now: &Situation<'_>, later: Option<LaterSteps>) {
+        if now.is_replay() {
+            return;
+        }
+        self.since = self.since.min(now.session.given());
+        self.has_seen_queue |= now.board.columns.iter().any(|column| column.queue.is_some());
+        let is_done = match self.topic {
+            Topic::FirstLoss => now.board.files().any(|row| row.status == Status::Lost),
+            Topic::Failover => self.has_failed_over(now),
+            Topic::Off => false,
+            _ => later.is_some_and(|later| (later.is_done)(self, now)),
+        };
+        if is_done {
+            *self = Self::at(self.topic.next(), now.session.given());
+        }
+    }
+
+    /// The visitor's commands in this step.
+    fn commands<'a>(&self, now: &Situation<'a>) -> &'a [TimedCommand] {
+        &now.session.commands()[self.since..]
+    }
+
+    fn has_failed_over(&self, now: &Situation<'_>) -> bool {
+        let Some(kill) = self.commands(now).iter().rfind(|timed| matches!(timed.command, Command::Kill { .. })) else {
+            return false;
+        };
+        let mut since = now.session.events().incidents().iter().rev().take_while(|event| event.at >= kill.at);
+        now.loss.is_none()
+            && stored(now).next().is_some()
+            && stored(now).all(|row| row.primary.is_some())
+            && since
+                .any(|event| matches!(event.kind, EventKind::Promoted { .. }) && !now.session.concerns_nobody(event))
+    }
+
+    /// None if the guide has nothing to say, so that the usual advice applies.
+    pub(crate) fn prompt(&self, now: &Situation<'_>, later: Option<LaterSteps>) -> Option<Advice> {
+        if self.topic == Topic::Off || !now.board.columns.iter().any(|column| column.is_running() && !column.is_leaving)
+        {
+            return None;
+        }
+        let can_restore = self.topic == Topic::Backups && now.board.rows.iter().any(|row| row.backup.is_some());
+        if stored(now).next().is_none() && !can_restore {
+            return Some(Advice::hint("Write a file to continue."));
+        }
+        match self.topic {
+            Topic::FirstLoss => lose_a_file(now),
+            Topic::Failover => now.continue_rescue().or_else(|| survive_a_kill(now)),
+            _ => Some(later.map(|later| (later.prompt)(self, now)).unwrap_or_default()),
+        }
+    }
+}
+
+/// The files that some server has.
+fn stored<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Row> {
+    now.board.rows.iter().map(AsRef::as_ref).filter(|row| row.exists() && row.contents().next().is_some())
+}
+
+fn least_copied<'a>(now: &Situation<'a>) -> Option<&'a Row> {
+    stored(now).rev().min_by_key(|row| row.contents().count())
+}
+
+fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
+    let row = least_copied(now)?;
+    let mut holders = row.cells.iter().map(|cell| cell.server).filter(|server| row.has_copy_on(*server));
+    let server = holders.next()?;
+    let text = match holders.next() {
+        None => format!("Kill {server}: which files survive?"),
+        Some(_) => format!("Kill {server} and the other servers of {}: when is it lost?", short_name(&row.name)),
+    };
+    Some(Advice::hint(text).pointing_at(Command::Kill { server }))
+}
+
+fn survive_a_kill(now: &Situation<'_>) -> Option<Advice> {
+    let row = least_copied(now)?;
+    let Some(server) = row.primary.filter(|_| receivers(row, now.board).is_empty()) else {
+        return Some(Advice::default());
+    };
+    if !row.has_replica() {
+        return Some(now.second_copy(row));
+    }
+    let text = format!("Does {} survive the loss of its primary?", short_name(&row.name));
+    Some(Advice::offer(text, format!("Kill {server}"), Command::Kill { server }))
+}

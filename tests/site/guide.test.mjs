@@ -1,0 +1,118 @@
+// The six steps of a first visit, in the windows of real browsers. The truth of the prompts is tested in crates/player.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { dist, folder, serve, visit } from "./browser.mjs";
+import { assertAccessible, misplaced, says, tabTo } from "./simple.mjs";
+
+const site = await serve({ "/": folder(dist) });
+const LAPTOP = { width: 1280, height: 600 };
+const FRAME = { width: 700, height: 450 };
+const PHONE = { width: 390, height: 664 };
+
+const click = (page, id) => page.getByTestId(id).click();
+const tap = (page, id) => page.getByTestId(id).tap();
+const type = (page, id) => tabTo(page, id).then(() => page.keyboard.press("Enter"));
+
+async function speedUp(page) {
+  // A narrow window hides the list of speeds.
+  await page.getByTestId("speed").evaluate((speed) => Object.assign(speed, { selectedIndex: 2 }).dispatchEvent(new Event("change", { bubbles: true })));
+  await page.locator("#placeholder").waitFor({ state: "detached" });
+}
+
+async function open(size) {
+  const page = await visit(site.origin, { ...size, hasTouch: size === PHONE });
+  await speedUp(page);
+  return page;
+}
+
+async function close(page) {
+  assert.deepEqual(page.complaints, []);
+  await page.context().close();
+}
+
+for (const [device, size, press] of [["mouse", LAPTOP, click], ["touch", PHONE, tap], ["keyboard", FRAME, type]]) {
+  test(`the six steps are taken by ${device}`, async () => {
+    const page = await open(size);
+    const reach = (step) => says(page.getByTestId("guide-step"), new RegExp(`^${step} of 6`));
+    const accept = async (label) => {
+      await says(page.getByTestId("offer"), label);
+      await press(page, "offer");
+    };
+    await reach(1);
+    await press(page, "button-S1");
+    await reach(2);
+    await accept(/^Undo, and save it/);
+    await accept(/^Copy it to S2/);
+    await accept(/^Kill S1 again/);
+    await reach(3);
+    await accept(/^Add a server/);
+    await reach(4);
+    assert.match(await page.getByTestId("tally-draft.txt").textContent(), /2 copies/);
+    await page.reload();
+    await page.locator("#placeholder").waitFor({ state: "detached" });
+    await reach(4);
+    await accept(/^Write twice/);
+    await reach(5);
+    await accept(/^Back up/);
+    await accept(/^Delete notes.txt/);
+    await says(page.getByTestId("suggestion"), /^Replicas copy mistakes too/);
+    assert.deepEqual(await misplaced(page.locator("#front")), []);
+    await assertAccessible(page);
+    await accept(/^Restore notes.txt/);
+    await reach(6);
+    await accept(/^Try every pair/);
+    await says(page.getByTestId("pairs-verdict"), /^Killing S2 and S\d would lose draft.txt/);
+    await press(page, "close");
+    await press(page, "more-draft.txt");
+    await says(page.getByTestId("tally-draft.txt"), /^\W*3 copies/);
+    await accept(/^Try every pair/);
+    await says(page.getByTestId("pairs-verdict"), /^Every file survives/);
+    await press(page, "guide-demo");
+    await page.getByTestId("caption-text").waitFor();
+    await close(page);
+  });
+}
+
+async function write(page, name) {
+  await page.getByTestId("write").click();
+  await page.getByTestId("file-name").fill(name);
+  await page.getByTestId("file-write").click();
+  await says(page.getByTestId(`tally-${name}`), /3 copies/);
+}
+
+test("five files fit into a laptop's window, and three into a phone's", async () => {
+  for (const [size, files] of [[LAPTOP, 5], [PHONE, 3]]) {
+    const page = await open(size);
+    for (let file = 3; file <= files; file++) {
+      await write(page, `file-${file}`);
+    }
+    const hidden = await page.locator("#front .board").evaluate((board) => board.scrollHeight - board.clientHeight);
+    assert.equal(hidden, 0, `${files} files at ${size.width}×${size.height}`);
+    await close(page);
+  }
+});
+
+test("a second backup and a restore first name what they would lose", async () => {
+  const page = await open(LAPTOP);
+  await page.getByTestId("guide-skip").click();
+  await says(page.getByTestId("caption"), /notes.txt is on S1, S2 and S3/);
+  await page.getByTestId("back-up").click();
+  await says(page.getByTestId("backup-draft.txt"), /Dear Ann/);
+  await write(page, "notes.txt");
+  await says(page.getByTestId("caption"), /^The write is acknowledged/);
+  await write(page, "later.txt");
+  await page.getByTestId("file-notes.txt").click();
+  await page.getByTestId("file-delete").click();
+  await says(page.getByTestId("offer"), /^Restore all files/);
+  await page.getByTestId("back-up").click();
+  await says(page.getByRole("dialog"), /Only the old one has notes.txt/);
+  await page.getByTestId("close").click();
+  await page.getByTestId("backup-draft.txt").click();
+  await says(page.getByRole("dialog"), /undoes your newer writes of notes.txt.*It deletes what the backup lacks: later.txt/);
+  await page.getByTestId("restore-confirm").click();
+  await page.getByTestId("tally-later.txt").waitFor({ state: "detached" });
+  await says(page.getByTestId("tally-notes.txt"), /3 copies/);
+  await close(page);
+});
