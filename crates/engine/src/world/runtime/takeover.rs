@@ -35,7 +35,7 @@ impl World {
     pub(super) fn successor(&mut self, group: GroupId) -> Option<ServerId> {
         let assigned = self.replace_all_killed(group).unwrap_or_default();
         if self.elects_leader(group) && self.catalogue.is_adjustable(group) {
-            self.settle_members(group);
+            self.update_members(group);
         }
         let may_lead = |server: &ServerId| !self.elects_leader(group) || self.catalogue.members(group).contains(server);
         let rank = |server: &ServerId| {

@@ -20,15 +20,19 @@ impl World {
                 continue;
             }
             if self.catalogue.is_adjustable(group) {
-                let before = self.catalogue.members(group).to_vec();
-                self.settle_members(group);
-                if self.catalogue.members(group) != before {
-                    self.announce_members(group);
-                }
+                self.update_members(group);
                 self.repair_before_move(group);
                 self.redirect_stranded_clients(server, group);
             }
             self.drop_former_voters(server, group);
+        }
+    }
+
+    pub(super) fn update_members(&mut self, group: GroupId) {
+        let before = self.catalogue.members(group).to_vec();
+        self.settle_members(group);
+        if self.catalogue.members(group) != before {
+            self.announce_members(group);
         }
     }
 
