@@ -58,7 +58,7 @@
     if (stageBox.width > roomBox.width + 1) problems.push('the stage is wider than its room: ' + stageBox.width + ' of ' + roomBox.width);
     if (stageBox.height > roomBox.height + 1 && getComputedStyle(room).overflowY === 'hidden') problems.push('the stage is cut off below');
     // On a large screen, the stage's room is not behind the tools or the footer.
-    const tools = room.matches('main:not(.worlds) .stage-room') && document.querySelector('.tools')?.getBoundingClientRect();
+    const tools = room.matches('main:not(.worlds) .stage-room') && document.querySelector('.tools-row')?.getBoundingClientRect();
     if (tools && seen(tools) && roomBox.bottom > tools.top + 1) problems.push('the stage is behind the tools');
   }
 
@@ -75,6 +75,8 @@
     for (const control of area.querySelectorAll('button, input:not(.hidden), select, textarea, a.button')) {
       const box = control.getBoundingClientRect();
       if (!seen(box) || !control.checkVisibility({ opacityProperty: true, visibilityProperty: true }) || control.closest('details:not([open]) > :not(summary)')) continue;
+      // A phone's bar of tools scrolls sideways.
+      if (area.matches('.tools') && getComputedStyle(area).overflowX === 'auto') continue;
       if (box.right > areaBox.right + 1 || box.left < areaBox.left - 1) problems.push('outside of its area: ' + name({ text: control.dataset.testid || control.textContent, where: area.className || area.tagName }));
     }
     const walker = document.createTreeWalker(area, NodeFilter.SHOW_TEXT);

@@ -5,7 +5,7 @@ use crate::browser::{PHONE, with_default_lab};
 #[test]
 fn a_second_copy_saves_a_file_and_the_phone_layout_holds_still() {
     with_default_lab(PHONE, async |page| {
-        let places = "return ['.center .stage-box', '.tools']
+        let places = "return ['.center .stage-box', '.tools-row']
             .map(css => Math.round(document.querySelector(css).getBoundingClientRect().top + scrollY));";
         page.find("ripple").await;
         let before = page.measure(places, Vec::new()).await;

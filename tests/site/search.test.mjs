@@ -68,7 +68,7 @@ test("the game starts healthy, shows the loss, and searches again with the fix",
   await says(page.getByTestId("tally-draft.txt"), /lost/);
   await page.getByTestId("fix").click();
   await page.locator('[data-testid="search-panel"][data-round="2"]').waitFor(SLOW);
-  await says(page.getByTestId("search-rounds"), /draft\.txt is lost\.\s*1–3\s*\d+–\d+ ms[^]*3 copies/);
+  await says(page.getByTestId("search-rounds"), /draft\.txt would be lost\.\s*1–3\s*\d+–\d+ ms[^]*3 copies/);
   await page.getByTestId("search-toggle").click();
   await page.getByTestId("search-rerun").click(SLOW);
   await page.locator('[data-step="1"]').waitFor();

@@ -240,6 +240,7 @@ fn stored_captions_of_version_1_still_belong_to_their_run() {
 fn an_export_keeps_the_description_and_what_its_variations_do() {
     let mut session = open(
         r#"version = 2
+        until = "2 s"
         teaches = "One copy is too few."
         files = [{ name = "a", text = "A", copies = "one server S1" }]
         at = [{ time = "1 s", name = "the kill", kill = "S1" }]

@@ -134,7 +134,7 @@ fn the_game_keeps_the_visitors_copies_and_deletions_and_a_fix_changes_them() {
         let mut session = Session::new(&Arc::new(Scenario::free_play()), 61);
         give(&mut session, [Command::Delete { file: "draft.txt".to_owned() }, command.clone()]);
         let mut game = short_game(&session);
-        assert_eq!(headline(&game), format!("With 1 fault, an acknowledged write to {file} is lost."));
+        assert_eq!(headline(&game), format!("With 1 fault, an acknowledged write to {file} would be lost."));
         game.apply_fix();
         finish(&mut game);
         assert!(headline(&game).contains("no acknowledged write was lost"), "{}", headline(&game));
