@@ -140,7 +140,7 @@ fn each_fault_is_the_command_that_the_lab_gives() -> Outcome {
         ("heal all", Cluster::heal_all),
         ("slow disk S1 20x", |cluster| cluster.slow_disk("S1", 20)),
         ("stall disk S1", |cluster| cluster.stall_disk("S1")),
-        ("fill disk S1", |cluster| cluster.fill_disk("S1")),
+        ("fill disk S2", |cluster| cluster.fill_disk("S2")),
         ("mend disk S1", |cluster| cluster.repair_disk("S1")),
         ("clock = { server = 'S1', offset = '-2 s' }", |cluster| cluster.skew_clock("S1", -2_000)),
         ("power cut B", |cluster| cluster.zone_outage("Dublin")),
@@ -205,4 +205,17 @@ fn the_readme_and_the_manual_show_code_from_the_example_project() {
             assert!(example.contains(&lines(block)), "{block}");
         }
     }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn disk_faults_add_up_until_the_repair() -> Outcome {
+    for fault in [Cluster::fill_disk, Cluster::stall_disk] {
+        let mut cluster = Cluster::new(1)?;
+        fault(&mut cluster, "S1")?;
+        cluster.slow_disk("S1", 5)?;
+        assert!(cluster.write("a", "one").is_err());
+        cluster.repair_disk("S1")?;
+        cluster.write("b", "two")?;
+    }
+    Ok(())
 }

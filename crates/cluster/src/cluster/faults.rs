@@ -104,22 +104,22 @@ impl Cluster {
 
     /// Multiplies the time that a server's syncs take.
     pub fn slow_disk(&mut self, server: &str, factor: u16) -> Result<(), Error> {
-        self.set_disk(server, &format!("slow_factor = {factor}"))
+        self.add_disk_fault(server, &format!("slow_factor = {factor}"))
     }
 
     /// Makes a server's disk refuse writes.
     pub fn fill_disk(&mut self, server: &str) -> Result<(), Error> {
-        self.set_disk(server, "full = true")
+        self.add_disk_fault(server, "full = true")
     }
 
     /// Keeps a server's disk from syncing.
     pub fn stall_disk(&mut self, server: &str) -> Result<(), Error> {
-        self.set_disk(server, "stalled = true")
+        self.add_disk_fault(server, "stalled = true")
     }
 
     /// Returns a full, slow or stalled disk to normal.
     pub fn repair_disk(&mut self, server: &str) -> Result<(), Error> {
-        self.set_disk(server, "full = false")
+        self.execute_entry(&disk_entry(server, "full = false"))
     }
 
     /// Sets a server's clock ahead by so many milliseconds, or behind if they are negative.
@@ -131,11 +131,25 @@ impl Cluster {
         self.execute_entry(&format!("{verb} = {}", toml_string(target)))
     }
 
-    fn set_disk(&mut self, server: &str, condition: &str) -> Result<(), Error> {
-        self.execute_entry(&format!("disk = {{ server = {}, {condition} }}", toml_string(server)))
+    /// The engine's command replaces a disk's condition, so it has to repeat the other faults.
+    fn add_disk_fault(&mut self, server: &str, fault: &str) -> Result<(), Error> {
+        let mut commands = self.parse_entry(&disk_entry(server, fault))?;
+        if let [Command::SetDisk { server, condition }] = &mut commands[..]
+            && let Some(before) = self.session.view().servers.iter().find(|view| view.id == *server)
+        {
+            if condition.full || before.disk.is_stalled() {
+                condition.slow_factor = before.disk.slow_factor;
+            }
+            condition.full |= before.disk.full;
+        }
+        self.execute(commands).map(drop)
     }
 
     fn set_link(&mut self, from: &str, to: &str, quality: &str) -> Result<(), Error> {
         self.execute_entry(&format!("link = {{ from = {}, to = {}, {quality} }}", toml_string(from), toml_string(to)))
     }
+}
+
+fn disk_entry(server: &str, condition: &str) -> String {
+    format!("disk = {{ server = {}, {condition} }}", toml_string(server))
 }
