@@ -180,3 +180,10 @@ fn the_schema_describes_scenarios() {
     assert_eq!(schema["title"], "Scenario");
     assert!(schema["properties"]["version"].is_object());
 }
+
+#[test]
+fn an_audit_fails_a_build_only_on_request() {
+    assert_eq!(replicarium(&["audit", "ack-none"]).code, Some(0));
+    assert_eq!(replicarium(&["audit", "ack-none", "--fail-on-loss"]).code, Some(1));
+    assert_eq!(replicarium(&["audit", "ack-one", "--fail-on-loss"]).code, Some(0));
+}

@@ -4,7 +4,7 @@ use anyhow::{Result, bail};
 use clap::Args;
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::counted;
-use replicarium_report::{AuditReport, FaultReport, NameReport};
+use replicarium_report::{AuditReport, FaultReport, HarmLabel, NameReport};
 use replicarium_session::analysis::{Audit, AuditSettings, Progress};
 use serde::Serialize;
 
@@ -30,6 +30,9 @@ pub struct Arguments {
     /// Also try pairs of faults, after the single faults.
     #[arg(long)]
     pairs: bool,
+    /// Exit with 1 if data is lost, and with 3 if a case had not settled.
+    #[arg(long)]
+    fail_on_loss: bool,
     /// Print the report as JSON.
     #[arg(long)]
     json: bool,
@@ -90,10 +93,28 @@ pub fn audit(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     } else {
         target.lines(&audited.lines(input.scenario.title()))?;
     }
-    Ok(if audited.interrupted { ExitStatus::Interrupted } else { ExitStatus::Success })
+    Ok(if audited.interrupted {
+        ExitStatus::Interrupted
+    } else if arguments.fail_on_loss {
+        audited.verdict()
+    } else {
+        ExitStatus::Success
+    })
 }
 
 impl Audited {
+    fn verdict(&self) -> ExitStatus {
+        let report = &self.report;
+        let mut harms = report.findings.iter().flat_map(|finding| &finding.harms).chain(&report.already);
+        if harms.any(|found| found.harm == HarmLabel::LosesData) {
+            ExitStatus::Failure
+        } else if report.unsettled.is_empty() {
+            ExitStatus::Success
+        } else {
+            ExitStatus::Undecided
+        }
+    }
+
     fn lines(&self, title: &str) -> Lines {
         let report = &self.report;
         let mut lines = Lines::default();
