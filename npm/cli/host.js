@@ -50,7 +50,7 @@ function write(path, bytes) {
     fs.writeFileSync(path, bytes);
     return;
   }
-  const part = `${path}.part`;
+  const part = `${path}.replicarium-part`;
   // A leftover may be a link, which must not be written through.
   fs.rmSync(part, { force: true });
   try {

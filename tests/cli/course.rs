@@ -55,6 +55,7 @@ fn without_a_roster_files_are_joined_by_folder_or_typed_name() {
     let joined = |files: &Files<'_>| marks("joined", files, &[]);
     assert_eq!(joined(&[("keep-the-dose-7.toml", DOSE), ("lose-an-ok-61 (1).toml", &good)]), [",8,3,11"]);
     assert_eq!(joined(&[("a.toml", &named), ("b.toml", &good), ("c.toml", PASS)]), [",8,3,11", ",,3,3"]);
+    assert_eq!(joined(&[("1001/a.toml", &named), ("1002/c.toml", PASS)]), [",8,,8", ",,3,3"]);
     assert_eq!(joined(&[("a.toml", DOSE), ("b.toml", &good)]), [",8,,8", ",,3,3"]);
 }
 
@@ -111,8 +112,8 @@ fn every_file_is_graded_or_listed_and_no_format_shows_an_incomplete_total() {
         (&["table"][..], ["missing     9\n", "missing     not graded\n"]),
         (&["excel"], ["A,a1,,1,8,,9,12,graded", "B,b2,,,8,,not graded,12,ungradable"]),
         (&["moodle", "--points", "100"], ["A,,a1,,75,100,", "B,,b2,,,100,"]),
-        (&["moodle"], ["Feedback comments,the-flood,keep-the-dose,lose-an-ok\n", ",1,8,\n"]),
-        (&["canvas"], ["A,,a1,,,1,8,,9\n", "B,,b2,,,,8,,\n"]),
+        (&["moodle"], ["Feedback comments,the-flood,keep-the-dose,lose-an-ok\n", ",1,8,0\n"]),
+        (&["canvas"], ["A,,a1,,,1,8,0,9\n", "B,,b2,,,,8,,\n"]),
         (&["canvas", "--assignment", "Week 1"], ["A,,a1,,,9\n", "B,,b2,,,\n"]),
         (&["html"], ["<h1>Clinic &lt;IT&gt;</h1>", ">not graded</td>"]),
         (&["junit"], ["name=\"Keep the dose\"/>", "<error "]),
@@ -138,4 +139,44 @@ fn the_lint_knows_the_files_beside_an_exercise_and_its_format_version() {
         let ended = replicarium(&["lint", &file(&format!("lint-version/{name}"), text.as_bytes())]);
         assert!(ended.out.contains("write version = 1"), "{}", ended.out);
     }
+}
+
+#[test]
+fn canvas_gets_scores_out_of_the_maximum_that_it_already_has() {
+    let gradebook = b"Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (7)\nPoints Possible,,,,,100\nA,5,11,a,S,\n";
+    let roster = file("existing-maximum.csv", gradebook);
+    let options = ["--roster", &roster, "--format", "canvas", "--assignment", "Week 1", "--points", "10"];
+    let ended = grade("existing-maximum", &[("a_5_1_answer.toml", PASS)], &options);
+    assert!(ended.out.ends_with("Points Possible,,,,,100\nA,5,11,a,S,25\n"), "{}{}", ended.out, ended.err);
+    assert!(ended.err.contains("despite --points"), "{}", ended.err);
+}
+
+#[test]
+fn ignored_files_dont_count_towards_the_limits_of_an_archive() {
+    let names: Vec<String> = (0..250).map(|number| format!(".git/{number}")).collect();
+    let files: Vec<_> = names.iter().map(|name| (name.as_str(), PDF)).chain([("a.toml", PASS)]).collect();
+    let archive = std::fs::read(zip("repository-inner.zip", &files)).unwrap();
+    assert_eq!(marks("repository", &[("a.zip", &archive)], &[]), [",,3,3"]);
+}
+
+#[test]
+fn across_revisions_the_best_share_counts_and_partial_work_is_never_full() {
+    let current = include_str!("../course/three-files.toml");
+    let earlier = current.replace("revision = 2", "revision = 1").replacen("points = 1", "points = 4", 2);
+    let index = b"version = 1\ntitle = 'Revised'\nexercises = ['three']\n";
+    let files: &Files<'_> =
+        &[("course.toml", index), ("three.toml", current.as_bytes()), ("revisions/1/three.toml", earlier.as_bytes())];
+    let answer = |revision: u8, killed: &str| {
+        format!("submission = 1\nexercise = 'three'\nrevision = {revision}\nengine = '1'\nseed = 61\nname = 'A'\nat = [{{ time = '1 s', kill = {killed} }}]\n").into_bytes()
+    };
+    let answers: &Files<'_> = &[
+        ("1/4-of-9.toml", &answer(1, "'S1'")),
+        ("1/2-of-3.toml", &answer(2, "['S1', 'S2']")),
+        ("2/8-of-9.toml", &answer(1, "['S1', 'S2']")),
+    ];
+    let course = folder("revised", files);
+    let class = folder("revised-answers", answers);
+    let best = replicarium(&["grade", &format!("{course}/three.toml"), &class, "--format", "json"]).json();
+    assert_eq!([&best[0]["grade"]["score"], &best[1]["grade"]["score"]], [2, 8]);
+    assert_eq!(replicarium(&["grade", &course, &class, "--format", "json"]).json()[1]["total"], 2);
 }

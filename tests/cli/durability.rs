@@ -68,7 +68,10 @@ fn the_chart_and_a_playable_loss_are_saved() {
     assert!(fs::read_to_string(chart).unwrap().contains("3 copies"));
     let run = replicarium(&["run", &loss]);
     assert!(run.code == Some(0) && run.out.contains("lost after it was acknowledged"), "{}", run.out);
-    assert!(replicarium(&["durability", &loss, "--save", &loss]).refusal().contains("the scenario itself"));
+    for flag in ["--save", "--svg", "--csv"] {
+        let ended = replicarium(&["durability", &loss, flag, &loss]);
+        assert!(ended.code == Some(2) && ended.err.contains("would overwrite the input"), "{flag}: {}", ended.err);
+    }
 }
 
 #[test]

@@ -30,12 +30,7 @@ fn a_run_is_saved_as_json_lines_and_its_figures_as_csv() {
 }
 
 #[test]
-fn the_csv_cannot_overwrite_the_scenario_or_go_to_stdout() {
-    let path = scratch("mine.toml");
-    fs::write(&path, include_str!("../../scenarios/three-copies.toml")).expect("a file");
-    let path = path.to_str().expect("a path");
-    let ended = replicarium(&["run", path, "--csv", path]);
-    assert!(ended.refusal().contains("would overwrite the scenario"), "{}", ended.err);
+fn the_csv_cannot_go_to_stdout() {
     assert!(replicarium(&["run", "three-copies", "--csv", "-"]).refusal().contains("needs a file name"));
 }
 

@@ -2,7 +2,7 @@
 
 use std::process::Stdio;
 
-use crate::{Ended, ended, program, replicarium, scratch};
+use crate::{Ended, ended, program, replicarium};
 
 const TASKS: [&[&str]; 9] = [
     &["run", "three-copies", "--until", "1 s"],
@@ -68,15 +68,4 @@ fn a_closed_pipe_is_not_an_error_and_hides_no_failure() {
         let ended = ended(child.wait_with_output().unwrap());
         assert_eq!((ended.code, ended.err.as_str()), (Some(code), ""), "{task:?}");
     }
-}
-
-#[test]
-fn a_trace_does_not_replace_the_scenario() {
-    let path = scratch("replaced.toml");
-    std::fs::write(&path, crate::input::KILLED).unwrap();
-    let path = path.to_str().unwrap();
-    let indirect = path.replace("/replaced.toml", "/./replaced.toml");
-    let ended = replicarium(&["run", path, "--trace", &indirect]);
-    assert_eq!(ended.refusal(), format!("the trace \"{indirect}\" would overwrite the scenario"));
-    assert_eq!(std::fs::read_to_string(path).unwrap(), crate::input::KILLED);
 }

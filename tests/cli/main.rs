@@ -28,6 +28,7 @@ mod metrics;
 mod names;
 #[cfg(unix)]
 mod outside;
+mod overwriting;
 mod package;
 #[path = "../support/parallel.rs"]
 mod parallel;

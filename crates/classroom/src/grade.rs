@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Args, ValueEnum};
-use replicarium_course::{COURSE_FILE, SUBMISSION_SIZE_LIMIT_BYTES, Secret};
+use replicarium_course::{SUBMISSION_SIZE_LIMIT_BYTES, Secret};
 
 use self::output::{Exporter, Results};
 use crate::course::CourseFolder;
@@ -109,22 +109,13 @@ enum Format {
 
 impl Arguments {
     /// Refuses options that would have no effect.
-    fn check(&self, exercises: &[String]) -> Result<()> {
+    fn check(&self) -> Result<()> {
         let format = self.format;
         let is_gradebook = matches!(format, Format::Moodle | Format::Canvas);
         ensure!(self.points.is_none() || is_gradebook, "--points needs --format moodle or --format canvas");
         ensure!(self.assignment.is_none() || format == Format::Canvas, "--assignment needs --format canvas");
         ensure!(self.site.is_none() || format == Format::Html, "--site needs --format html");
         ensure!(self.assignment_key.as_ref().is_none_or(|key| !key.trim().is_empty()), "--assignment-key is empty");
-        if let Some(to) = &self.to {
-            let named = PathBuf::from(&self.exercise);
-            let own: Vec<PathBuf> =
-                exercises.iter().map(PathBuf::from).chain([named.join(COURSE_FILE), named]).collect();
-            let mut inputs = self.submissions.iter().chain(&self.roster).chain(&self.secret).chain(&own);
-            let plain = |path: &PathBuf| path.strip_prefix(".").unwrap_or(path).to_owned();
-            let is_input = inputs.any(|input| plain(input) == plain(to));
-            ensure!(!is_input, "--to would overwrite the input {}; choose another name", quoted_path(to));
-        }
         Ok(())
     }
 
@@ -137,7 +128,7 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     let catalog = Catalog::new(host)?;
     let course = CourseFolder::open(host, &catalog, &arguments.exercise)?;
     let names = course.as_ref().map_or(std::slice::from_ref(&arguments.exercise), |course| &course.names);
-    arguments.check(names)?;
+    arguments.check()?;
     let graders = graders(host, arguments, &catalog, names)?;
     let fields = Fields::read(&arguments.field)?;
     let roster = match &arguments.roster {

@@ -16,6 +16,8 @@ pub trait Host {
     fn list(&self, folder: &Path) -> Result<Vec<OsString>>;
     /// The beginning of a file, up to `limit` bytes.
     fn read(&self, path: &Path, limit: usize) -> Result<Vec<u8>>;
+    /// Says that the file which was just read only lay in a folder, and holds no answer. It may be an earlier report.
+    fn mark_unused(&self, _path: &Path) {}
     /// Writes a file completely or not at all.
     fn write(&self, path: &Path, bytes: &[u8]) -> Result<()>;
     /// Writes to the standard output.

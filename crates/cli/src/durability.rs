@@ -103,15 +103,11 @@ struct Question {
 
 impl Question {
     fn new(host: &dyn Host, arguments: &Arguments) -> Result<Self> {
-        let Arguments { scenario, set, variation, goal, availability_goal, trials, seed, outputs, .. } = arguments;
+        let Arguments { scenario, set, variation, goal, availability_goal, trials, seed, .. } = arguments;
         let mut inputs = Inputs::default();
         if let Some(scenario) = scenario {
             let choice = Choice { scenario: scenario.clone(), set: set.clone(), variation: variation.clone() };
             inputs = choice.load(host)?.scenario.durability()?;
-            for path in outputs.paths() {
-                let is_source = choice.is_file(host, path);
-                ensure!(!is_source, "{} is the scenario itself; write to another file", path.display());
-            }
         }
         arguments.inputs.apply(&mut inputs)?;
         let inputs = inputs.changed().into_iter().map(|(name, text)| (name.to_owned(), text)).collect();

@@ -46,7 +46,12 @@ impl dyn Host + '_ {
     }
 
     pub(crate) fn save(&self, path: &Path, text: &str) -> Result<()> {
-        let written = self.create(path).and_then(|mut file| file.write_all(text.as_bytes()));
+        // `write` would replace a link, such as /dev/stdout, instead of following it.
+        let written = if self.metadata(path).is_ok_and(|metadata| metadata.is_link) {
+            self.create(path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(Into::into)
+        } else {
+            self.write(path, text.as_bytes())
+        };
         written.with_context(|| format!("{} can't be written", path.display()))
     }
 }

@@ -13,6 +13,7 @@ mod database;
 mod durability;
 mod host;
 mod input;
+mod input_guard;
 mod interval;
 mod length;
 mod lines;
@@ -45,6 +46,7 @@ use replicarium_classroom::Outcome;
 use replicarium_scenario::embedding::SCHEMA;
 
 pub use crate::host::Host;
+use crate::input_guard::InputGuard;
 pub use crate::output::{print, reason};
 
 /// A terrarium for replicas: runs a replicated cluster in virtual time, breaks it, and reports what survived.
@@ -145,7 +147,7 @@ const REFUSED: u8 = 2;
 /// Runs the command that the words after the program's name give, reports any error, and returns the exit code.
 pub fn run(host: &dyn Host, arguments: &[OsString]) -> u8 {
     let code = match CommandLine::try_parse_from(arguments) {
-        Ok(command_line) => run_task(host, command_line.task).map(|status| status.exit_code(host)),
+        Ok(command_line) => run_task(&InputGuard::new(host), command_line.task).map(|status| status.exit_code(host)),
         Err(answer) => usage::print(host, arguments, &answer),
     };
     code.unwrap_or_else(|error| {

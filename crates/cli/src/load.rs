@@ -71,15 +71,6 @@ impl Choice {
         self.set.iter().map(|setting| parse_override(setting)).collect()
     }
 
-    /// Whether the scenario comes from this file.
-    pub fn is_file(&self, host: &dyn Host, path: &Path) -> bool {
-        if self.is_standard_input() || Scenario::by_slug(&self.scenario).is_some() {
-            return false;
-        }
-        let own = host.canonical_path(Path::new(&self.scenario));
-        own.is_some() && own == host.canonical_path(path)
-    }
-
     fn is_standard_input(&self) -> bool {
         self.scenario == "-"
     }

@@ -193,14 +193,9 @@ pub fn run(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     let takes_output = arguments.trace.as_deref().is_some_and(trace::is_standard_output);
     let target = if takes_output { host.error_output() } else { host.output() };
     let input = arguments.choice.load(host)?;
-    let trace = arguments.trace.as_deref().map(|path| Trace::open(host, path, &arguments.choice)).transpose()?;
-    let figures =
-        arguments.csv.as_deref().map(|path| OutputFile::open(host, path, CSV, &arguments.choice)).transpose()?;
-    let history = arguments
-        .history
-        .as_deref()
-        .map(|path| OutputFile::open(host, path, HISTORY, &arguments.choice))
-        .transpose()?;
+    let trace = arguments.trace.as_deref().map(|path| Trace::open(host, path)).transpose()?;
+    let figures = arguments.csv.as_deref().map(|path| OutputFile::open(host, path, CSV)).transpose()?;
+    let history = arguments.history.as_deref().map(|path| OutputFile::open(host, path, HISTORY)).transpose()?;
     host.watch_signals()?;
     let length = arguments.length.of(&input);
     let seed = arguments.seed.unwrap_or(input.seed());

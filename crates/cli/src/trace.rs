@@ -9,7 +9,6 @@ use replicarium_report::write_json_lines;
 use replicarium_session::Session;
 
 use crate::host::Host;
-use crate::load::Choice;
 use crate::output::ignore_broken_pipe;
 
 /// Where a trace goes.
@@ -25,13 +24,10 @@ pub fn is_standard_output(path: &Path) -> bool {
 
 impl Trace {
     /// Opens the file before the run, so that a bad path fails early.
-    pub fn open(host: &dyn Host, path: &Path, choice: &Choice) -> Result<Self> {
+    pub fn open(host: &dyn Host, path: &Path) -> Result<Self> {
         let out = if is_standard_output(path) {
             host.standard_output()
         } else {
-            if choice.is_file(host, path) {
-                bail!("the trace {} would overwrite the scenario", quoted_path(path));
-            }
             host.create(path).with_context(|| failed(path))?
         };
         Ok(Self { path: path.to_owned(), out: BufWriter::with_capacity(1 << 16, out) })
@@ -60,12 +56,9 @@ pub struct OutputFile {
 
 impl OutputFile {
     /// Opens the file before the run begins.
-    pub fn open(host: &dyn Host, path: &Path, (flag, what): Kind, choice: &Choice) -> Result<Self> {
+    pub fn open(host: &dyn Host, path: &Path, (flag, what): Kind) -> Result<Self> {
         if is_standard_output(path) {
             bail!("{flag} needs a file name because the report goes to standard output");
-        }
-        if choice.is_file(host, path) {
-            bail!("{what} {} would overwrite the scenario", quoted_path(path));
         }
         let failure = format!("{what} {} can't be written", quoted_path(path));
         Ok(Self { file: host.create(path).context(failure.clone())?, failure })

@@ -53,7 +53,7 @@ impl Host for NativeHost {
             return fs::write(path, bytes).map_err(reason);
         }
         let mut part = path.as_os_str().to_owned();
-        part.push(".part");
+        part.push(".replicarium-part");
         // A leftover may be a link, which must not be written through.
         let _ = fs::remove_file(&part);
         let written = File::create_new(&part).and_then(|mut file| file.write_all(bytes));

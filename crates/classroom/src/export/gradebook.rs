@@ -56,11 +56,16 @@ pub struct Assignment<'a> {
     pub heading: String,
     pub points: Points,
     pub rows: &'a [Row],
+    /// The course's totals, if this is an exercise that counts towards them.
+    pub totals: Option<&'a [Row]>,
 }
 
 impl Assignment<'_> {
     fn cell(&self, student: usize) -> String {
-        self.points.share(&self.rows[student])
+        let row = &self.rows[student];
+        let has_total = self.totals.is_some_and(|totals| totals[student].grade.is_some());
+        // The platforms leave an empty cell out of the percentage, so skipping an exercise would pay.
+        if row.status == Status::Missing && has_total { "0".to_owned() } else { self.points.share(row) }
     }
 }
 

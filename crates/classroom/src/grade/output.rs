@@ -115,6 +115,7 @@ impl Exporter<'_> {
             heading: column.grader.id().to_owned(),
             points: Points::whole(column.maximum()),
             rows: &column.rows,
+            totals: (column.weight > 0).then_some(rows),
         });
         let points = self.scale(results, self.roster.maximum.as_deref())?;
         gradebook::moodle(rows, points, &exercises.collect::<Vec<_>>())
@@ -136,8 +137,17 @@ impl Exporter<'_> {
             self.host.note(&format!("the roster has no assignment {}; use --assignment to name one", quoted(name)));
         }
         let (heading, listed) = column.unzip();
-        let points = self.scale(results, listed)?;
-        gradebook::canvas(rows, &[Assignment { heading: heading.unwrap_or(name).to_owned(), points, rows }])
+        let points = match listed.and_then(|text| text.parse().ok()) {
+            Some(existing) => existing,
+            None => self.scale(results, listed)?,
+        };
+        if self.arguments.points.is_some_and(|asked| asked != points) {
+            self.host.note(&format!("scores are out of {points} despite --points, because Canvas keeps an assignment's maximum; change it there first"));
+        }
+        gradebook::canvas(
+            rows,
+            &[Assignment { heading: heading.unwrap_or(name).to_owned(), points, rows, totals: None }],
+        )
     }
 
     fn canvas_by_exercise(&self, book: &Gradebook<'_>) -> Result<String> {
@@ -150,12 +160,17 @@ impl Exporter<'_> {
             let (heading, listed) = gradebook::canvas_column(&self.roster, name)?.unzip();
             let points = match listed {
                 Some(text) if column.weight > 0 => listed_points(text)?,
-                _ => Points::whole(column.maximum()),
+                _ => listed.and_then(|text| text.parse().ok()).unwrap_or(Points::whole(column.maximum())),
             };
-            assignments.push(Assignment { heading: heading.unwrap_or(name).to_owned(), points, rows: &column.rows });
+            assignments.push(Assignment {
+                heading: heading.unwrap_or(name).to_owned(),
+                points,
+                rows: &column.rows,
+                totals: (column.weight > 0).then_some(&book.totals),
+            });
         }
         let points = Points::whole(book.maximum());
-        assignments.push(Assignment { heading: CANVAS_TOTAL.to_owned(), points, rows: &book.totals });
+        assignments.push(Assignment { heading: CANVAS_TOTAL.to_owned(), points, rows: &book.totals, totals: None });
         gradebook::canvas(&book.totals, &assignments)
     }
 

@@ -194,7 +194,12 @@ impl Collector<'_> {
             }
             match self.host.metadata(&path).and_then(|metadata| self.check(metadata)) {
                 Ok(metadata) if metadata.kind == FileKind::Folder => self.folder(intake, &path, &place)?,
-                Ok(metadata) => self.file(intake, place, metadata.size, &mut |limit| self.host.read(&path, limit))?,
+                Ok(metadata) => {
+                    self.file(intake, place, metadata.size, &mut |limit| self.host.read(&path, limit))?;
+                    if intake.uploads.last().is_some_and(|upload| matches!(upload.content, Content::Other(_))) {
+                        self.host.mark_unused(&path);
+                    }
+                }
                 Err(error) => intake.unreadable(place, &error),
             }
         }
@@ -268,11 +273,14 @@ impl Collector<'_> {
     }
 
     fn entries(&self, intake: &mut Intake, place: &Place, bytes: &[u8], limits: Limits) -> Result<()> {
-        let mut archive = Archive::open(bytes, limits.entries)?;
+        let mut archive = Archive::open(bytes, CLASS.entries)?;
         let entries = archive.entries()?;
-        intake.count(entries.len(), 0, limits)?;
+        let used = || entries.iter().filter(|entry| !entry.parts.iter().any(|part| is_system_file(part)));
+        let count = used().count();
+        ensure!(count <= limits.entries, "it has {count} entries, and the limit is {}", limits.entries);
+        intake.count(count, 0, limits)?;
         // Check the declared sizes first, so that an oversized archive is rejected before anything is unpacked.
-        limits.check_read(entries.iter().map(|entry| entry.size.min(bytes_to_read(entry.size) as u64)).sum())?;
+        limits.check_read(used().map(|entry| entry.size.min(bytes_to_read(entry.size) as u64)).sum())?;
         for entry in entries {
             let parts = &entry.parts;
             if let Some(depth) = parts.iter().position(|part| is_system_file(part)) {

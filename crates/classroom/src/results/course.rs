@@ -51,11 +51,13 @@ impl Column<'_> {
         self.weight * self.grader.current().maximum()
     }
 
-    /// A student's weighted points. The score of an earlier revision with another maximum is scaled, and rounded up.
+    /// A student's weighted points. The score of an earlier revision with another maximum is scaled, and rounded up,
+    /// but never to full marks.
     pub fn points(&self, student: usize) -> Option<u32> {
         let grade = self.rows[student].grade.as_ref()?;
         let scaled = (u64::from(grade.score) * u64::from(self.maximum())).div_ceil(grade.maximum.max(1).into());
-        scaled.try_into().ok()
+        let most = self.maximum().saturating_sub((grade.score < grade.maximum).into());
+        Some(most.min(scaled.try_into().ok()?))
     }
 
     /// A student's result, as one criterion of the whole course.

@@ -99,7 +99,7 @@ impl Grader {
                 row.has_passed(),
                 // A file that ran out of time may be better than any other without full marks.
                 row.status == Status::OutOfTime,
-                row.grade.as_ref().map(|grade| (grade.score, grade.refusal.is_none())),
+                row.grade.as_ref().map(|grade| (share(grade), grade.refusal.is_none())),
                 self.accepts(upload),
                 !matches!(upload.content, Content::Other(_)),
                 has_extension(upload.place.name(), "toml"),
@@ -243,4 +243,9 @@ impl Grader {
         }
         Ok((grade, review))
     }
+}
+
+/// In billionths. Revisions of an exercise may have different maximums, so their scores can't be compared.
+fn share(grade: &GradeReport) -> u64 {
+    u64::from(grade.score) * 1_000_000_000 / u64::from(grade.maximum.max(1))
 }

@@ -10,7 +10,11 @@ use crate::intake::Upload;
 enum Clue<'a> {
     Folder(&'a str),
     TypedId(String),
-    TypedName(String),
+    /// Two students may have the same name, so it doesn't join folders whose own names differ.
+    TypedName {
+        name: String,
+        folder: Option<&'a str>,
+    },
 }
 
 pub fn join_exercises<'a>(class: Vec<Work<'a>>) -> Vec<Work<'a>> {
@@ -25,7 +29,13 @@ pub fn join_exercises<'a>(class: Vec<Work<'a>>) -> Vec<Work<'a>> {
     let id = |work: &Work<'a>| work.uploads.iter().find_map(|upload| upload.typed_id()).map(names::key);
     let class = join_by(class, |work| id(work).map(Clue::TypedId), answer_different_exercises);
     let name = |work: &Work<'a>| work.uploads.iter().find_map(|upload| upload.typed_name()).map(names::key);
-    join_by(class, |work| name(work).map(Clue::TypedName), answer_different_exercises)
+    let folder =
+        |work: &Work<'a>| work.uploads.iter().all(|upload| upload.place.name() != work.label).then_some(work.label);
+    join_by(
+        class,
+        |work| name(work).map(|name| Clue::TypedName { name, folder: folder(work) }),
+        answer_different_exercises,
+    )
 }
 
 /// Two answers to one exercise may come from two students with the same name, or from a copied file.

@@ -1,0 +1,163 @@
+//! Keeps every command from replacing a file that it has read.
+
+use std::ffi::OsString;
+use std::io::{self, Read, Write};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use anyhow::Result;
+use replicarium_classroom::{FileKind, Metadata, quoted_path};
+
+use crate::host::Host;
+
+/// Two reports of one format begin with at least so many equal bytes.
+const REPORT_START_BYTES: usize = 7;
+
+struct Input {
+    path: PathBuf,
+    /// Whether it only lay in a folder of inputs, as an earlier report may.
+    is_unused: bool,
+}
+
+/// A host that records what is read, and checks each output against that.
+pub struct InputGuard<'a> {
+    host: &'a dyn Host,
+    inputs: Mutex<Vec<Input>>,
+}
+
+impl<'a> InputGuard<'a> {
+    pub fn new(host: &'a dyn Host) -> Self {
+        Self { host, inputs: Mutex::default() }
+    }
+
+    fn inputs(&self) -> MutexGuard<'_, Vec<Input>> {
+        self.inputs.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn record(&self, path: &Path) {
+        self.inputs().push(Input { path: path.to_owned(), is_unused: false });
+    }
+
+    /// `content` is empty if it is not known yet.
+    fn check(&self, output: &Path, content: &[u8]) -> io::Result<()> {
+        let is_file = self.host.metadata(output).is_ok_and(|metadata| metadata.kind == FileKind::File);
+        let Some(target) = self.host.canonical_path(output).filter(|_| is_file) else { return Ok(()) };
+        let is_earlier_report =
+            || self.host.read(output, REPORT_START_BYTES).is_ok_and(|start| content.starts_with(&start));
+        let inputs = self.inputs();
+        let mut replaced =
+            inputs.iter().filter(|input| self.host.canonical_path(&input.path).as_ref() == Some(&target));
+        let Some(input) = replaced.find(|input| !(input.is_unused && is_earlier_report())) else { return Ok(()) };
+        Err(io::Error::other(format!(
+            "that would overwrite the input {}; choose another name",
+            quoted_path(&input.path)
+        )))
+    }
+}
+
+impl replicarium_classroom::Host for InputGuard<'_> {
+    fn read(&self, path: &Path, limit: usize) -> Result<Vec<u8>> {
+        self.record(path);
+        self.host.read(path, limit)
+    }
+
+    fn mark_unused(&self, path: &Path) {
+        if let Some(input) = self.inputs().last_mut().filter(|input| input.path == path) {
+            input.is_unused = true;
+        }
+    }
+
+    fn write(&self, path: &Path, bytes: &[u8]) -> Result<()> {
+        self.check(path, bytes)?;
+        self.host.write(path, bytes)
+    }
+
+    fn metadata(&self, path: &Path) -> Result<Metadata> {
+        self.host.metadata(path)
+    }
+
+    fn list(&self, folder: &Path) -> Result<Vec<OsString>> {
+        self.host.list(folder)
+    }
+
+    fn print(&self, text: &str) -> Result<()> {
+        self.host.print(text)
+    }
+
+    fn log(&self, line: &str) {
+        self.host.log(line);
+    }
+
+    fn built_in_exercises(&self) -> Result<Vec<(String, String)>> {
+        self.host.built_in_exercises()
+    }
+
+    fn bundled_site(&self) -> Option<PathBuf> {
+        self.host.bundled_site()
+    }
+
+    fn run_jobs(&self, count: usize, unit: &str, threads: Option<u16>, job: &(dyn Fn(usize) + Sync)) -> Result<()> {
+        self.host.run_jobs(count, unit, threads, job)
+    }
+
+    fn run_jobs_apart(
+        &self,
+        count: usize,
+        threads: Option<u16>,
+        job: &dyn Fn(usize) -> String,
+    ) -> Result<Option<Vec<String>>> {
+        self.host.run_jobs_apart(count, threads, job)
+    }
+
+    fn is_interrupted(&self) -> bool {
+        self.host.is_interrupted()
+    }
+}
+
+impl Host for InputGuard<'_> {
+    fn open(&self, path: &Path) -> io::Result<Box<dyn Read>> {
+        self.record(path);
+        self.host.open(path)
+    }
+
+    fn create(&self, path: &Path) -> io::Result<Box<dyn Write>> {
+        self.check(path, &[])?;
+        self.host.create(path)
+    }
+
+    fn create_folder(&self, path: &Path) -> io::Result<()> {
+        self.host.create_folder(path)
+    }
+
+    fn canonical_path(&self, path: &Path) -> Option<PathBuf> {
+        self.host.canonical_path(path)
+    }
+
+    fn standard_input(&self) -> Box<dyn Read> {
+        self.host.standard_input()
+    }
+
+    fn standard_output(&self) -> Box<dyn Write> {
+        self.host.standard_output()
+    }
+
+    fn standard_error(&self) -> Box<dyn Write> {
+        self.host.standard_error()
+    }
+
+    fn watch_signals(&self) -> Result<()> {
+        self.host.watch_signals()
+    }
+
+    fn signal(&self) -> Option<u8> {
+        self.host.signal()
+    }
+
+    fn show_progress(&self, done: usize, total: usize, unit: &str) {
+        self.host.show_progress(done, total, unit);
+    }
+
+    fn clear_progress(&self) {
+        self.host.clear_progress();
+    }
+}
