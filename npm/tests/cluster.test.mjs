@@ -123,10 +123,3 @@ test("a freed session or cluster says so", () => {
   assert.throws(() => cluster.read("a"), { message: "this cluster was freed" });
   assert.equal(shared.ledger().rows[0].verdict, "safe");
 });
-
-test("a fault refuses a second target instead of ignoring it", () => {
-  const cluster = withFile(3);
-  assert.throws(() => cluster.kill("S1", "S2"), /kill got the extra argument "S2"/);
-  ["S2", "S3"].forEach(cluster.kill, cluster);
-  assert.deepEqual(cluster.copies("a"), ["S1"]);
-});

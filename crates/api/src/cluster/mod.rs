@@ -56,15 +56,14 @@ impl Cluster {
     }
 }
 
-/// Exports the methods whose arguments are all strings. With `; extra`, a further name is an error.
+/// Exports the methods whose arguments are all strings.
 macro_rules! forward {
-    ($($js_name:ident = $name:ident($($argument:ident),* $(; $extra:ident)?) -> $result:ty;)*) => {
+    ($($js_name:ident = $name:ident($($argument:ident),*) -> $result:ty;)*) => {
         #[wasm_bindgen]
         impl Cluster {
             $(
                 #[wasm_bindgen(js_name = $js_name)]
-                pub fn $name(&self, $($argument: &JsValue,)* $($extra: &JsValue)?) -> Result<$result, Failure> {
-                    $(refuse_name($extra, stringify!($js_name))?;)?
+                pub fn $name(&self, $($argument: &JsValue),*) -> Result<$result, Failure> {
                     $(let $argument = text($argument, concat!("the argument `", stringify!($argument), "`"))?;)*
                     self.call(|cluster| Ok(cluster.$name($(&$argument),*)?))
                 }
@@ -77,32 +76,32 @@ forward! {
     read = read(file) -> String;
     readBytes = read_bytes(file) -> Vec<u8>;
     readFrom = read_from(server, file) -> String;
-    delete = delete(file; extra) -> ();
-    removeServer = remove_server(server; extra) -> ();
-    promote = promote(server; extra) -> ();
+    delete = delete(file) -> ();
+    removeServer = remove_server(server) -> ();
+    promote = promote(server) -> ();
     settle = settle() -> ();
     copies = copies(file) -> Vec<String>;
     primary = primary(file) -> Option<String>;
     link = link() -> String;
-    kill = kill(server; extra) -> ();
-    crash = crash(node; extra) -> ();
-    crashProcess = crash_process(server; extra) -> ();
-    restart = restart(node; extra) -> ();
-    pause = pause(server; extra) -> ();
-    resume = resume(server; extra) -> ();
-    wipe = wipe(server; extra) -> ();
-    forceTimeout = force_timeout(server; extra) -> ();
-    zoneOutage = zone_outage(zone; extra) -> ();
-    zoneReturn = zone_return(zone; extra) -> ();
-    cut = cut(first, second; extra) -> ();
-    cutOneWay = cut_one_way(from, to; extra) -> ();
-    heal = heal(first, second; extra) -> ();
+    kill = kill(server) -> ();
+    crash = crash(node) -> ();
+    crashProcess = crash_process(server) -> ();
+    restart = restart(node) -> ();
+    pause = pause(server) -> ();
+    resume = resume(server) -> ();
+    wipe = wipe(server) -> ();
+    forceTimeout = force_timeout(server) -> ();
+    zoneOutage = zone_outage(zone) -> ();
+    zoneReturn = zone_return(zone) -> ();
+    cut = cut(first, second) -> ();
+    cutOneWay = cut_one_way(from, to) -> ();
+    heal = heal(first, second) -> ();
     healAll = heal_all() -> ();
-    dropMessage = drop_message(from, to; extra) -> ();
-    rot = rot(server, file; extra) -> ();
-    fillDisk = fill_disk(server; extra) -> ();
-    stallDisk = stall_disk(server; extra) -> ();
-    repairDisk = repair_disk(server; extra) -> ();
+    dropMessage = drop_message(from, to) -> ();
+    rot = rot(server, file) -> ();
+    fillDisk = fill_disk(server) -> ();
+    stallDisk = stall_disk(server) -> ();
+    repairDisk = repair_disk(server) -> ();
 }
 
 #[wasm_bindgen]
@@ -239,14 +238,6 @@ impl Cluster {
         // A function or a promise would be truthy, and pass unchecked.
         let condition = condition.as_bool().ok_or_else(|| error("the condition must be true or false"))?;
         self.call(|cluster| Ok(cluster.ensure(condition, &text(message, "the message")?)?))
-    }
-}
-
-/// Other values are ignored, since `forEach` passes an index.
-fn refuse_name(extra: &JsValue, method: &str) -> Result<(), Error> {
-    match extra.as_string() {
-        Some(name) => Err(error(format!("{method} got the extra argument {name:?}; call it once for each target"))),
-        None => Ok(()),
     }
 }
 
