@@ -1,7 +1,6 @@
 //! Reading and writing files. The fixture is frozen: every later version must read it the same way.
 #![cfg(not(target_arch = "wasm32"))]
 
-#[path = "formats/jepsen.rs"]
 mod jepsen;
 
 use replicarium_consistency::formats::{
@@ -10,7 +9,7 @@ use replicarium_consistency::formats::{
 use replicarium_consistency::json::ConsistencyReport;
 use replicarium_consistency::{Answer, Level, Outcome, check};
 
-const FIXTURE: &str = include_str!("fixtures/version-1.jsonl");
+const FIXTURE: &str = include_str!("../fixtures/version-1.jsonl");
 
 const LOG: &str = "INFO  jepsen.core - Worker 0 starting
 INFO  jepsen.util - 0\t:invoke\t:write\t1
@@ -182,7 +181,7 @@ fn a_file_cut_anywhere_is_read_or_refused_with_a_line() {
 
 #[test]
 fn version_2_has_edits_and_is_written_again_as_it_was_read() {
-    let history = read(include_bytes!("fixtures/version-2.jsonl")).expect("it is valid").history;
+    let history = read(include_bytes!("../fixtures/version-2.jsonl")).expect("it is valid").history;
     let report = check(&history);
     assert_eq!((report.keys.len(), report.holds(Level::Linearizable)), (3, Answer::Yes));
     let written = write_json_lines(&history);
