@@ -1,4 +1,4 @@
-// `cargo xtask check` installs these packages, sets NODE_PATH, and chooses the files: see xtask/src/javascript/.
+// `cargo xtask check` installs these packages, sets NODE_PATH, and chooses the files: see xtask/src/check/javascript/.
 const js = require("@eslint/js");
 const globals = require("globals");
 

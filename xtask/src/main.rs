@@ -7,59 +7,17 @@
 #![cfg_attr(target_arch = "wasm32", no_main)]
 #![cfg(not(target_arch = "wasm32"))]
 
-mod animation;
-mod apt;
 mod bench;
-mod bench_page;
-mod browser;
 mod build;
 mod check;
-mod checkout;
-mod content_type;
-mod corpus;
-mod cross_browser;
-mod databases;
-mod files;
 mod fuzz;
-mod headings;
-mod http;
-mod install;
-mod javascript;
-mod manual;
-mod native;
-mod node;
-mod notices;
-mod npm;
-mod offline;
-mod open;
-mod process;
-mod programs;
-mod progress;
+mod pictures;
 mod project;
-mod request_path;
-mod root;
-mod rustc_wrapper;
-mod scorm;
-mod selection;
 mod serve;
 mod setup;
-mod shell;
-mod shots;
-mod site;
-mod site_tests;
-mod sizes;
-mod slurm;
-mod student_copies;
-mod suite;
-mod summary;
+mod system;
 mod tally;
 mod test;
-mod test_files;
-mod transcript;
-mod trunk;
-mod wasm_tests;
-mod webdriver;
-mod workshop;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -68,11 +26,14 @@ use std::process::ExitCode;
 use anyhow::Result;
 use clap::{Parser, Subcommand};
 
-use crate::build::Mode;
+use crate::bench::bench_page;
+use crate::build::{Mode, manual, notices, npm, scorm, sizes, trunk};
+use crate::pictures::{animation, shots};
 use crate::project::Project;
-use crate::selection::Selection;
 use crate::setup::Need;
-use crate::suite::{Level, Suite};
+use crate::test::selection::Selection;
+use crate::test::suite::{Level, Suite};
+use crate::test::{cross_browser, package_tests, rustc_wrapper, selection, transcript, wasm_tests};
 
 /// The playground's set-up, builds and tests.
 #[derive(Parser)]
@@ -260,7 +221,7 @@ fn run(task: Task) -> Result<ExitCode> {
             let package = npm::build(&project, ready.toolchain, npm::Purpose::Release)?;
             sizes::print(&package)?;
             let cli = Selection::Except(selection::NATIVE_CLI.to_vec());
-            !test || npm::test::test(&project, &package, &Selection::ALL, Some(&cli))?.failed == 0
+            !test || package_tests::test(&project, &package, &Selection::ALL, Some(&cli))?.failed == 0
         }
         Task::Scorm { exercises } => {
             let ready = Mode::Small.set_up(&project, &[])?;

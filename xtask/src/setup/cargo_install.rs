@@ -4,11 +4,11 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::time::Duration;
 
-use crate::process::{command, find, quietly};
 use crate::project;
 use crate::setup::conda;
 use crate::setup::release::Release;
 use crate::setup::step::Installer;
+use crate::system::process::{command, find, quietly};
 
 /// The time limit for downloading a prebuilt program.
 const BINSTALL_LIMIT: Duration = Duration::from_secs(180);

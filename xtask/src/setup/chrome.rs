@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 
-use crate::process::{command, quietly};
+use crate::setup::browser;
 use crate::setup::step::{Installer, Step};
-use crate::{apt, browser, node};
+use crate::system::process::{command, quietly};
+use crate::system::{apt, node};
 
 const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
 

@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 
-use crate::process::{command, find, quietly};
 use crate::project;
 use crate::setup::step::Installer;
+use crate::system::process::{command, find, quietly};
 
 /// How long the download may take.
 const LIMIT: Duration = Duration::from_secs(180);

@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, quietly};
 use crate::project;
 use crate::setup::Library;
 use crate::setup::step::{Installer, Step};
+use crate::system::process::{command, quietly};
 
 /// Exact versions, so that a new release can't fail an unchanged checkout. All of them run on Node 18.
 const PACKAGES: [&str; 5] =

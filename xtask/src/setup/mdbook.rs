@@ -2,10 +2,10 @@
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::process::{command, output};
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Checksum, Release};
 use crate::setup::step::{Installer, Step};
+use crate::system::process::{command, output};
 
 const VERSION: &str = "0.5.2";
 

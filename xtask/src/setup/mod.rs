@@ -1,5 +1,6 @@
 //! Finds or installs the tools that the builds and tests need, step by step.
 
+pub mod browser;
 mod cargo_install;
 mod chrome;
 mod conda;
@@ -25,9 +26,8 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::browser::{self, Browser};
-use crate::process::Beside;
 use crate::project::Project;
+use crate::setup::browser::Browser;
 pub use crate::setup::conda::install as conda_install;
 pub use crate::setup::libraries::Library;
 use crate::setup::node_step::Node;
@@ -36,6 +36,7 @@ pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
 pub use crate::setup::wasm_bindgen::{TEST_RUNNER, WITHOUT_NAMES, bindgen};
+use crate::system::process::Beside;
 
 /// Whether a usable wasm-opt is installed. The page also builds without one.
 pub fn has_wasm_opt() -> bool {

@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::node;
 use crate::setup::conda;
 use crate::setup::step::{Installer, Step};
+use crate::system::node;
 
 /// Node and npm.
 pub struct Node {

@@ -2,8 +2,8 @@
 
 use anyhow::{Context as _, Result};
 
-use crate::node;
 use crate::setup::step::{Installer, Step};
+use crate::system::node;
 
 /// Packages that are needed together.
 pub struct NpmPackages {

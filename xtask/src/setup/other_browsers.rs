@@ -5,9 +5,9 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result};
 
-use crate::process::find;
 use crate::setup::step::{Installer, Step};
-use crate::{apt, node};
+use crate::system::process::find;
+use crate::system::{apt, node};
 
 const PACKAGES: [(&str, &str); 2] = [("puppeteer-core", "24"), ("pngjs", "7")];
 

@@ -9,8 +9,8 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use sha2::{Digest as _, Sha256};
 
-use crate::process::{command, output, quietly};
 use crate::project;
+use crate::system::process::{command, output, quietly};
 
 /// The seconds that a server may take to connect, or may stall. It is short, so that an offline machine fails quickly.
 const SILENCE_SECONDS_LIMIT: u32 = 4;
@@ -168,7 +168,7 @@ mod tests {
     use std::thread;
 
     use super::*;
-    use crate::http::{Response, Server};
+    use crate::serve::http::{Response, Server};
 
     const PROGRAMS: &[&str] = &["some-tool"];
 

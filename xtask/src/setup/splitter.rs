@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result};
 
-use crate::process::find;
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::step::{Installer, Step};
+use crate::system::process::find;
 
 pub const SPLITTER: &str = "wasm-split-cli";
 

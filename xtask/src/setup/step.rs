@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use anyhow::{Result, bail};
 
-use crate::headings::{flush, human};
+use crate::system::headings::{flush, human};
 
 /// Something the builds or tests need on this machine.
 pub trait Step {

@@ -7,8 +7,8 @@ use std::process::{self, Command};
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::process::{command, find, output};
 use crate::project::Project;
+use crate::system::process::{command, find, output};
 
 /// The target the page is built for.
 pub const TARGET: &str = "wasm32-unknown-unknown";

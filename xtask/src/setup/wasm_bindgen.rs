@@ -5,12 +5,12 @@ use std::process::Command;
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::process::{command, find, output};
 use crate::project::Project;
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::release::{self, Release};
 use crate::setup::step::{Installer, Step};
 use crate::setup::wasm_bindgen_source;
+use crate::system::process::{command, find, output};
 
 const RELEASES: &str = "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
 

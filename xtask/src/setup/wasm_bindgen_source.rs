@@ -9,9 +9,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 
-use crate::process::quietly;
+use crate::project;
 use crate::setup::{cargo_install, release};
-use crate::{files, project};
+use crate::system::files;
+use crate::system::process::quietly;
 
 const STAND_IN_MANIFEST: &str = r#"
 package = { name = "replicarium-bindgen", edition = "2024" }

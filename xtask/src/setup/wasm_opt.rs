@@ -2,10 +2,10 @@
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::node;
-use crate::process::{command, find, output};
 use crate::setup::conda;
 use crate::setup::step::{Installer, Step};
+use crate::system::node;
+use crate::system::process::{command, find, output};
 
 /// Older versions reject the output of a current rustc.
 const OLDEST: u32 = 116;

@@ -2,9 +2,9 @@
 
 use anyhow::{Context as _, Result};
 
-use crate::process::{command, output};
 use crate::setup::cargo_install::{self, Tool};
 use crate::setup::step::{Installer, Step};
+use crate::system::process::{command, output};
 
 const VERSION: &str = "0.14.0";
 

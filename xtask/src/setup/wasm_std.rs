@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, bail};
 
-use crate::process::{command, find, output, quietly};
+use crate::project;
 use crate::setup::toolchain::{LINKED, TARGET};
-use crate::{apt, files, project};
+use crate::system::process::{command, find, output, quietly};
+use crate::system::{apt, files};
 
 /// The compiler that the system's packages install.
 const RUSTC: &str = "/usr/bin/rustc";

@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use anyhow::{Result, bail};
 
-use crate::process::{command, find, quietly};
 use crate::setup::step::{Installer, Step};
 use crate::setup::toolchain::{TARGET, Toolchain};
 use crate::setup::wasm_std;
+use crate::system::process::{command, find, quietly};
 
 /// The time limit for rustup, which takes seconds if it can reach its server.
 const RUSTUP_LIMIT: Duration = Duration::from_secs(120);

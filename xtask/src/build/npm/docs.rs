@@ -1,0 +1,52 @@
+//! The package's copy of the docs.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+
+use crate::build::manual::links;
+
+/// The folders of the checkout that the package has too, as links from `docs/teaching/`.
+const MOVED: [(&str, &str); 2] =
+    [("](../../npm/autograders", "](../../autograders"), ("](../../exercises", "](../../site/exercises")];
+
+/// Copies the pages, once the rest of the package is in place.
+pub fn copy(from: &Path, to: &Path) -> Result<()> {
+    fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
+    for entry in fs::read_dir(from).with_context(|| format!("{} can't be read", from.display()))? {
+        let entry = entry?;
+        let source = entry.path();
+        let copied = to.join(entry.file_name());
+        if source.is_dir() {
+            copy(&source, &copied)?;
+        } else if source.extension().is_some_and(|extension| extension == "md") {
+            let page = fs::read_to_string(&source).with_context(|| format!("{} can't be read", source.display()))?;
+            let is_left_out = |target: &str| {
+                let is_page = Path::new(target).extension().is_some_and(|extension| extension == "md");
+                !is_page && from.join(target).exists() && !to.join(target).exists()
+            };
+            fs::write(&copied, relink(&page, is_left_out))
+                .with_context(|| format!("{} can't be written", copied.display()))?;
+        }
+    }
+    Ok(())
+}
+
+/// The page with its links adapted to the package. A link to a file that is left out becomes plain text.
+fn relink(page: &str, is_left_out: impl Fn(&str) -> bool) -> String {
+    let page = MOVED.iter().fold(page.to_owned(), |page, (old, new)| page.replace(old, new));
+    links::retarget(&page, |target| (!is_left_out(target)).then(|| target.to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_lead_into_the_package_or_become_text() {
+        let page = "`[[at]]`, [a](../../exercises/a.toml), [`b`](../b.rs) and [c](c.md#d).";
+        let expected = "`[[at]]`, [a](../../site/exercises/a.toml), `b` and [c](c.md#d).";
+        assert_eq!(relink(page, |target| target == "../b.rs"), expected);
+    }
+}

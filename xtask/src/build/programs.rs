@@ -1,0 +1,145 @@
+//! The site's three Wasm programs, and the steps from what cargo builds to what a browser loads.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result, ensure};
+
+use crate::project::Project;
+use crate::setup;
+use crate::system::files;
+use crate::system::process::{command, quietly, run};
+
+/// A Wasm program with its scripts.
+pub struct Program {
+    pub title: &'static str,
+    /// Its folder in `static/` and in the site.
+    pub folder: &'static str,
+    /// The start of the names of its files.
+    pub stem: &'static str,
+    /// The files in `static/` that name the program's files, or belong to those that do.
+    pub scripts: &'static [&'static str],
+    /// The cargo arguments that select it.
+    pub target: [&'static str; 2],
+    /// The package and features for building it alone.
+    pub alone: &'static [&'static str],
+    /// The file that cargo builds.
+    pub built: &'static str,
+    /// Whether its source marks parts that are downloaded on demand.
+    pub has_parts: bool,
+}
+
+/// The program that the front page and figures share.
+pub const SIMPLE_VIEW: Program = Program {
+    title: "the front page",
+    folder: "figure",
+    stem: "program",
+    scripts: &["figure.js", "frame.css", "frame.js", "index.html"],
+    target: ["--example", "figure"],
+    // It doesn't use `formats`, but with that feature it shares more libraries with the lab.
+    alone: &["--package", "replicarium-player", "--features", "program,replicarium-consistency/formats"],
+    built: "examples/figure.wasm",
+    has_parts: true,
+};
+
+pub const LAB: Program = Program {
+    title: "the lab",
+    folder: "",
+    stem: "playground",
+    scripts: &[],
+    target: ["--bin", "playground"],
+    alone: &["--package", "replicarium", "--no-default-features", "--features", "playground"],
+    built: "playground.wasm",
+    has_parts: false,
+};
+
+pub const NINES: Program = Program {
+    title: "the durability calculator",
+    folder: "nines",
+    stem: "program",
+    scripts: &["nines.js", "page.css", "page.js", "worker.js", "index.html"],
+    target: ["--example", "nines"],
+    alone: &["--package", "replicarium-nines"],
+    built: "examples/nines.wasm",
+    has_parts: false,
+};
+
+/// Sorting by name puts the instances of a generic function side by side, where gzip finds what they have in common.
+/// Inlining them into their only callers would scatter them again.
+/// The lowest kilobyte of memory is the far end of the stack, so offsets may be folded into loads and stores.
+/// The skipped passes remove repetitions that gzip encodes in fewer bytes.
+const OPTIMIZATIONS: [&str; 6] = [
+    "--one-caller-inline-max-function-size=20",
+    "--always-inline-max-function-size=6",
+    "--low-memory-unused",
+    "--skip-pass=merge-similar-functions",
+    "--skip-pass=local-cse",
+    "-Oz",
+];
+const LAST_PASSES: [&str; 4] =
+    ["--reorder-functions-by-name", "--strip-debug", "--strip-producers", "--strip-target-features"];
+
+/// The splitter's loader of parts.
+const PARTS_LOADER: &str = "__wasm_split.js";
+
+/// The folder with a program's files, under names without a checksum.
+pub fn folder(project: &Project, program: &Program) -> PathBuf {
+    project.programs().join(program.target[1])
+}
+
+/// Makes the program's files from the Wasm that cargo has `built`, unless they were made from that same file.
+pub fn bind(project: &Project, program: &Program, built: &Path, is_split: bool, is_optimized: bool) -> Result<()> {
+    let folder = folder(project, program);
+    let modified = fs::metadata(built).and_then(|file| file.modified());
+    let modified = modified.with_context(|| format!("{} can't be read", built.display()))?;
+    let stamp = folder.with_extension("source");
+    let source = format!("{} {modified:?} {is_optimized}", built.display());
+    if folder.is_dir() && fs::read_to_string(&stamp).is_ok_and(|known| known == source) {
+        return Ok(());
+    }
+    files::write(&stamp, "")?;
+    files::empty(&folder)?;
+    let main = if is_split { split(program, built, &folder)? } else { built.to_owned() };
+    let mut bindgen = setup::bindgen(project)?;
+    bindgen.arg(&main).args(["--target", "web", "--no-typescript", "--omit-default-module-path"]);
+    // The functions' names would be a third of the download. A panic still names its line, and wasm-opt sorts by them.
+    if !is_optimized {
+        bindgen.args(setup::WITHOUT_NAMES);
+    }
+    // The parts import what only the linker's exports keep alive.
+    bindgen.args(is_split.then_some("--keep-lld-exports")).args(["--out-name", program.stem, "--out-dir"]).arg(&folder);
+    run(&mut bindgen).with_context(|| format!("the bindings of {} can't be made", program.title))?;
+    if is_split {
+        fs::remove_file(&main).with_context(|| format!("{} can't be removed", main.display()))?;
+    }
+    for name in files::below(&folder)?.iter().filter(|name| is_optimized && files::has_extension(name, "wasm")) {
+        let wasm = folder.join(name);
+        quietly(command("wasm-opt").args(OPTIMIZATIONS).args(LAST_PASSES).arg(&wasm).arg("-o").arg(&wasm), None)
+            .with_context(|| format!("{} can't be optimized", program.title))?;
+    }
+    files::write(&stamp, source)
+}
+
+/// Writes the parts and their loader into `folder`, and returns the path of the main part.
+fn split(program: &Program, built: &Path, folder: &Path) -> Result<PathBuf> {
+    const STREAMING: &str = "WebAssembly.instantiateStreaming(src, imports)";
+    // Like the main part, the others must load from a host that doesn't know Wasm's media type.
+    const ANY_TYPE: &str = "WebAssembly.instantiate(await (await src).arrayBuffer(), imports)";
+    const FETCH: &str = "fetch(new URL(";
+    // Vite inlines the smallest parts as `data:` addresses, which a content security policy forbids fetching.
+    const FETCH_PART: &str = r#"
+async function fetchPart(url) {
+    if (url.protocol !== "data:") return fetch(url);
+    return new Response(Uint8Array.from(atob(url.pathname.split(",")[1]), (letter) => letter.charCodeAt(0)));
+}
+"#;
+    run(command(setup::SPLITTER).arg(built).arg(folder).args(["--out-name", program.stem]))
+        .with_context(|| format!("{} can't be split", program.title))?;
+    let loader = files::read_text(&folder.join(PARTS_LOADER))?;
+    for call in [STREAMING, FETCH] {
+        ensure!(loader.contains(call), "the splitter's loader has no `{call}`");
+    }
+    let loader = loader.replace(FETCH, "fetchPart(new URL(") + FETCH_PART;
+    files::write(&folder.join(PARTS_LOADER), loader.replace(STREAMING, ANY_TYPE))?;
+    Ok(folder.join(format!("{}.wasm", program.stem)))
+}

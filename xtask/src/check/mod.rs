@@ -1,0 +1,124 @@
+//! Format, lints, types, docs and licences.
+
+pub mod javascript;
+pub mod shell;
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, bail};
+
+use crate::build::notices;
+use crate::project::Project;
+use crate::setup;
+use crate::system::headings::under;
+use crate::system::process::{command, find, quietly, run};
+
+/// Fetches the advisory database.
+const DATABASE: [&str; 3] = ["deny", "fetch", "db"];
+
+/// The time limit for that.
+const DATABASE_LIMIT: Duration = Duration::from_secs(60);
+
+/// Runs every check, or only those of JavaScript, and continues when one fails. Returns whether all passed.
+pub fn check(project: &Project, only_javascript: bool) -> bool {
+    let mut failed = Vec::new();
+    if !only_javascript {
+        check_rust(project, &mut failed);
+    }
+    // These come last: on a fresh machine the tests, which CI runs at the same time, have installed Node by now.
+    check_javascript(project, &mut failed);
+    if !only_javascript {
+        note("ShellCheck", under("ShellCheck", || shell::lint(project)).0, &mut failed);
+    }
+    println!();
+    if failed.is_empty() {
+        println!("all checks passed");
+    } else {
+        println!("failed: {}", failed.join(", "));
+    }
+    failed.is_empty()
+}
+
+fn check_javascript(project: &Project, failed: &mut Vec<&str>) {
+    match under("JavaScript tools", setup::javascript_tools).0 {
+        Ok(modules) => {
+            note("ESLint", under("ESLint", || javascript::lint(project, &modules)).0, failed);
+            note("tsc", under("tsc", || javascript::check_types(project, &modules)).0, failed);
+        }
+        Err(error) => note("JavaScript tools", Err(error), failed),
+    }
+}
+
+fn check_rust(project: &Project, failed: &mut Vec<&str>) {
+    let checks: [(&str, &[&str]); 4] = [
+        ("format", &["fmt", "--all", "--check"]),
+        (
+            "lints, everything",
+            &[
+                "clippy",
+                "--workspace",
+                "--all-targets",
+                "--test=lab",
+                "--test=tikv",
+                "--all-features",
+                "--",
+                "-D",
+                "warnings",
+            ],
+        ),
+        (
+            "lints, engine only",
+            &["clippy", "--package", "replicarium", "--lib", "--no-default-features", "--", "-D", "warnings"],
+        ),
+        // With the examples, the dependencies have the features that the lints have just compiled them with.
+        ("docs", &["doc", "--no-deps", "--workspace", "--all-features", "--lib", "--examples"]),
+    ];
+    for (name, arguments) in checks {
+        note(name, under(name, || cargo(project, arguments)).0, failed);
+    }
+    note("Wasm tests", under("Wasm tests", || check_wasm_tests(project)).0, failed);
+    note("licence notices", under("licence notices", || notices::check(project)).0, failed);
+    if find("cargo-deny").is_some() {
+        let deny = &["deny", "--workspace", "check", "licenses", "bans", "sources"];
+        note("licences", under("licences", || cargo(project, deny)).0, failed);
+        // The advisory database needs the network, and an offline machine must not fail the check.
+        let fetch = || quietly(command("cargo").current_dir(project.root()).args(DATABASE), Some(DATABASE_LIMIT));
+        if under("advisory database", fetch).0.is_err() {
+            println!("advisories are not checked: their database can't be fetched");
+        } else {
+            let deny = &["deny", "--workspace", "check", "--disable-fetch", "advisories"];
+            note("advisories", under("advisories", || cargo(project, deny)).0, failed);
+        }
+    } else {
+        println!("\nlicences and advisories are not checked: cargo-deny is not installed");
+    }
+}
+
+/// Checks that everything compiles that `wasm-pack test` builds.
+fn check_wasm_tests(project: &Project) -> Result<()> {
+    let mut cargo = command("cargo");
+    cargo.current_dir(project.root()).args(["check", "--tests", "--examples", "--bins", "--target", setup::TARGET]);
+    setup::wasm_toolchain()?.choose_for(&mut cargo, project);
+    run(&mut cargo).context("`wasm-pack test` would not compile")
+}
+
+fn note<'a>(name: &'a str, result: Result<()>, failed: &mut Vec<&'a str>) {
+    if let Err(error) = result {
+        println!("error: {error:#}");
+        failed.push(name);
+    }
+}
+
+fn cargo(project: &Project, arguments: &[&str]) -> Result<()> {
+    let component = arguments.first().copied().unwrap_or_default();
+    if let Some((program, part)) = match component {
+        "fmt" => Some(("cargo-fmt", "rustfmt")),
+        "clippy" => Some(("cargo-clippy", "clippy")),
+        _ => None,
+    } && find(program).is_none()
+    {
+        bail!("{program} is not installed: run `rustup component add {part}`");
+    }
+    run(command("cargo").current_dir(project.root()).args(arguments).env("RUSTDOCFLAGS", "-D warnings"))
+        .with_context(|| format!("`cargo {component}` does not pass"))
+}

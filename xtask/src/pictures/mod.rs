@@ -1,0 +1,4 @@
+//! Pictures of the built site.
+
+pub mod animation;
+pub mod shots;

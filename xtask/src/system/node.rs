@@ -1,0 +1,54 @@
+//! Node, npm, and the npm packages kept in the project's cache.
+
+use std::fs;
+use std::path::PathBuf;
+
+use anyhow::{Context as _, Result, bail};
+
+use crate::project;
+use crate::system::apt;
+use crate::system::process::{command, find, output, quietly};
+
+/// The folder whose `node_modules` has the cached npm packages.
+pub fn folder() -> PathBuf {
+    project::npm_prefix()
+}
+
+/// The folder of a cached npm package, if it is completely installed.
+pub fn package(name: &str) -> Option<PathBuf> {
+    let modules = folder().join("node_modules");
+    // npm writes this list last, so a partial install is never mistaken for a complete one.
+    let list = crate::system::files::read_json(&modules.join(".package-lock.json")).ok()?;
+    let folder = modules.join(name);
+    let is_listed = list["packages"].get(format!("node_modules/{name}")).is_some();
+    (is_listed && folder.is_dir()).then_some(folder)
+}
+
+/// The version of Node on this machine.
+pub fn version() -> Option<String> {
+    find("npm")?;
+    output(command("node").arg("--version"))
+}
+
+/// Installs Node and npm from the system's packages, if they are missing.
+pub fn install_node() -> Result<()> {
+    if version().is_none() {
+        apt::install(&["nodejs", "npm"])?;
+    }
+    if version().is_none() {
+        bail!("node and npm are still not found");
+    }
+    Ok(())
+}
+
+/// Installs an npm package into the project's cache, and Node first if it is missing.
+pub fn install(name: &str, version: &str) -> Result<()> {
+    install_node()?;
+    let folder = folder();
+    fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
+    let package = format!("{name}@{version}");
+    quietly(
+        command("npm").current_dir(&folder).args(["install", "--no-audit", "--no-fund", "--prefix", "."]).arg(package),
+        None,
+    )
+}

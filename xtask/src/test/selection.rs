@@ -1,0 +1,181 @@
+//! Which tests run at which level. `docs/testing.md` describes the levels.
+
+use anyhow::{Result, ensure};
+
+/// The tests in one file whose names contain a text.
+#[derive(Clone, Copy)]
+pub struct Test {
+    /// The file's name without its endings.
+    pub file: &'static str,
+    pub name: &'static str,
+}
+
+const fn test(file: &'static str, name: &'static str) -> Test {
+    Test { file, name }
+}
+
+/// A part of a suite.
+pub enum Selection<'a> {
+    Only(&'a [Test]),
+    Except(Vec<Test>),
+    /// The tests with this in their names.
+    Matching(&'a str),
+}
+
+impl Selection<'_> {
+    pub const ALL: Self = Self::Except(Vec::new());
+
+    /// The arguments for Rust's test runner.
+    pub fn rust_arguments(&self) -> Vec<String> {
+        let path = |test: &Test| format!("{}::{}", test.file, test.name);
+        match self {
+            Self::Only(tests) => tests.iter().map(path).collect(),
+            Self::Except(tests) => tests.iter().map(|test| format!("--skip={}", path(test))).collect(),
+            Self::Matching(filter) => vec![(*filter).to_owned()],
+        }
+    }
+
+    /// The regular expression for Node's test runner.
+    pub fn node_pattern(&self) -> Option<String> {
+        let any = |tests: &[Test]| tests.iter().map(|test| test.name).collect::<Vec<_>>().join("|");
+        match self {
+            Self::Only(tests) => Some(any(tests)),
+            Self::Except(tests) if tests.is_empty() => None,
+            // A test also runs if its parent matches, and in Node 22 that may be the root.
+            Self::Except(tests) => Some(format!("^(?!<root>$|$|.*(?:{}))", any(tests))),
+            Self::Matching(filter) => Some((*filter).to_owned()),
+        }
+    }
+
+    /// Whether Node has to start this file.
+    pub fn needs_file(&self, path: &str) -> bool {
+        match self {
+            Self::Only(tests) => tests.iter().any(|test| path.split('.').next() == Some(test.file)),
+            Self::Except(_) | Self::Matching(_) => true,
+        }
+    }
+}
+
+/// The tests in `tests/site/` that `cargo xtask test` runs.
+pub const JOURNEYS: &[Test] = &[
+    FRONT_PAGE,
+    OWN_FILE,
+    SEARCH,
+    SHARED_LINK,
+    test("demo", "captions survive a reload"),
+    test("exercises", "a challenge is solved by changing the design"),
+    test("exercises", "a newcomer takes the first lesson by mouse"),
+    test("figure", "one script and one element make a figure"),
+    test("free-play", "copies are dragged"),
+    test("lab", "a dropped file is downloaded byte for byte"),
+    test("lab", "a lost file is explained and a remedy is found"),
+    test("lab", "a newcomer kills the primary"),
+    test("lab", "branches can be undone and survive a reload"),
+    test("site", "every page has the header and a link preview"),
+];
+
+/// All journeys, or those that match a filter.
+pub fn journeys(filter: Option<&str>) -> Result<Vec<Test>> {
+    let filter = filter.unwrap_or_default();
+    let mut journeys = JOURNEYS.to_vec();
+    // The list may have only the start of a name.
+    journeys.retain(|journey| journey.name.contains(filter) || filter.contains(journey.name));
+    let names: Vec<&str> = JOURNEYS.iter().map(|journey| journey.name).collect();
+    ensure!(!journeys.is_empty(), "no journey matches `{filter}`. The journeys are:\n  {}", names.join("\n  "));
+    Ok(journeys)
+}
+
+/// The layout matrices in `tests/lab/`, which CI leaves to `--full`.
+pub const LAB_LAYOUTS: &[Test] = &[
+    test("boxes", "nothing_overlaps"),
+    test("challenge", "every_challenge_has_few_controls"),
+    test("lesson", "every_lesson_shows_its_verdicts_without_scrolling"),
+    test("lesson", "every_prediction_is_visible"),
+];
+
+/// The same in `tests/site/`.
+pub const SITE_LAYOUTS: &[Test] = &[
+    test("figure", "the whole cluster is in sight at every size"),
+    test("figure-looks", "Raft fits a phone"),
+    test("front", "three to eight servers fit every screen"),
+    test("legibility", "every step of every story"),
+    test("placeholder", "on every screen the picture has"),
+];
+
+/// The ignored native tests that only `--deep` runs. The suite `native` runs the others, which are merely slow.
+pub const DEEP_NATIVE: [&str; 5] = [
+    "durability::the_engine_agrees_with_the_model_over_a_thousand_years",
+    "exercised::each_rule_is_needed_in_some_run",
+    "full::so_is_a_run_at_the_limit_on_events",
+    "mutations::every_mutation_is_detected",
+    "new_seeds_until_the_time_is_up",
+];
+
+const DATABASE_PAGE: Test = test("database", "a loss is shown, and its remedy is tried");
+const FRONT_PAGE: Test = test("front", "following the caption by mouse");
+const OWN_FILE: Test = test("own-file", "a typed file reaches each copy");
+const RELOAD: Test = test("free-play", "a reload keeps the run");
+const SAVED_PICTURE: Test = test("front", "Share saves the picture");
+const SEARCH: Test = test("search", "the game starts healthy");
+const SHARED_LINK: Test = test("front", "a shared link replays the run");
+const STORY: Test = test("steps", "an example is told in steps");
+
+/// The tests in `tests/site/` that CI runs on the optimized front page. Together they use each of its parts.
+pub const SMOKE: &[Test] = &[
+    DATABASE_PAGE,
+    FRONT_PAGE,
+    OWN_FILE,
+    RELOAD,
+    SAVED_PICTURE,
+    SEARCH,
+    SHARED_LINK,
+    STORY,
+    test("figure", "a figure with a history draws the operations"),
+    test("guide", "the six steps are taken"),
+    test("parts", "the main part has only"),
+    test("parts", "the front page plays without any part"),
+    test("parts", "a figure with a scenario of its own gets the reader"),
+    test("parts", "a figure with a scenario of its own gets the other protocols"),
+    test("parts", "a figure whose story can't be downloaded"),
+];
+
+/// The tests in `npm/tests/` that CI leaves to `--full`, because they grade many solutions of the workshop.
+pub const SLOW_NPM: &[Test] = &[
+    test("marks", "every check passes"),
+    test("marks", "the check “"),
+    test("marks", "the checks fail every mutant"),
+    test("workshop", "two solutions pass; the starter gets nothing"),
+];
+
+/// The tests in `tests/cli/` that CI also runs on the npm command.
+pub const CLI_SAMPLE: &[Test] = &[test("check", ""), test("lost", ""), test("programs", ""), test("sweep", "")];
+
+/// The tests in `tests/cli/` that can't run on the npm command. They wait until the process handles signals, as Node
+/// always does, so `npm/tests/cli.test.mjs` interrupts that command.
+pub const NATIVE_CLI: &[Test] = &[test("interrupted", "")];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::project::Project;
+    use crate::system::files;
+    use crate::test::test_files;
+
+    #[test]
+    fn each_listed_test_is_in_its_file() {
+        let project = Project::find().unwrap();
+        let read = |path: String| files::read_text(&project.root().join(path)).unwrap();
+        for Test { file, name } in LAB_LAYOUTS {
+            assert!(read(format!("tests/lab/{file}.rs")).contains(&format!("fn {name}")), "{file}: {name}");
+        }
+        let in_browser = [JOURNEYS, SITE_LAYOUTS, SMOKE].concat();
+        for (folder, tests) in [(test_files::SITE, &in_browser[..]), (test_files::NPM, SLOW_NPM)] {
+            for Test { file, name } in tests {
+                assert!(!name.contains(|letter| r"\^$.|?*+()[]{}".contains(letter)), "{name} is no plain pattern");
+                let text = read(format!("{folder}/{file}.test.mjs"));
+                let declares = |line: &str| line.trim_start().starts_with("test(") && line.contains(name);
+                assert!(text.lines().any(declares), "{file}: {name}");
+            }
+        }
+    }
+}
