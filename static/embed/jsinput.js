@@ -36,6 +36,7 @@
     record = next;
     isRestoring = false;
     page = show(record, {
+      student: record.anonymousId,
       onChange() {
         saving = saving.then(async () => {
           const text = await next.text(STATE_LIMIT);

@@ -52,10 +52,46 @@ export function merged(newer, older) {
   return [beginning.trimEnd(), ...Array.from(blocks.values(), (block) => `\n${block.trimEnd()}`), ""].join("\n");
 }
 
+/** @type {(block: string, name: string) => number} */
+const numberOf = (block, name) => Number(new RegExp(`^${name} = (\\d+)$`, "m").exec(block)?.[1] ?? 0);
+
 /**
- * Shorter and shorter texts, for a place that is too small for all of it: first without what was done to the clusters of
- * solved exercises, then to those of the others, then without the answers, and last without the streaks of solved exercises.
- * What is solved stays solved.
+ * The streak decides which variant counts next, so the revealed seeds aren't needed beside it. Earlier releases stored no
+ * streak, and get one that starts after the current variant.
+ * @param {string} block
+ */
+function withoutRevealed(block) {
+  const needsStreak = !STREAK.test(block) && !isDone(block) && triesOf(block) > 0 && /^(revealed = |answers = \{ ")/m.test(block);
+  const rest = block.replace(/^revealed = .*\n/m, "");
+  return needsStreak ? rest.replace(/^seed = (\d+)\n/m, "$&streak = { first_seed = $1, start = 1, answers = [], varied = true }\n") : rest;
+}
+
+/**
+ * Empties a streak but keeps its position, so that the answered variants never count again.
+ * @param {string} block
+ */
+function withEmptyStreak(block) {
+  return block.replace(/^(streak = .*?start = )(\d+), answers = \[(.+)\](.*)$/m, (_, head, start, answers, tail) => {
+    const count = answers.replace(/"(\\.|[^"\\])*"/g, "").split("{").length - 1;
+    return `${head}${Number(start) + count}, answers = []${tail.replace(/, right = \w+/, "")}`;
+  });
+}
+
+/** The ways to shorten an exercise's progress, with the smallest loss first. @type {((block: string) => string)[]} */
+const REDUCTIONS = [
+  withoutRevealed,
+  (block) => block.replace(/^(attempt|picked) = .*\n/gm, ""),
+  (block) => block.replace(/^best = .*\n/m, ""),
+  // Until a lesson's first try is complete, only its locked answers keep the student from answering again.
+  (block) => (triesOf(block) > 0 ? block.replace(/^answers = .*$/m, "answers = {  }").replace(/^(graded|hints) = .*\n/gm, "") : block),
+  (block) => (isDone(block) && numberOf(block, "right") === numberOf(block, "asked") ? block.replace(STREAK, "") : block),
+  (block) => (/right = false \}$/m.test(block) ? withEmptyStreak(block) : block),
+  withEmptyStreak,
+];
+
+/**
+ * Shorter and shorter texts, for a place that is too small for all of it. What is solved stays solved, and no variant whose
+ * answers were shown counts again.
  */
 export function* shortened(text) {
   yield text;
@@ -63,9 +99,9 @@ export function* shortened(text) {
   const joined = () => [beginning, ...exercises.map(({ block }) => block)].join("\n");
   const isLast = ({ id }) => beginning.includes(`last = ${JSON.stringify(id)}`);
   const inOrder = [...exercises].sort((one, other) => isDone(other.block) - isDone(one.block) || isLast(one) - isLast(other));
-  for (const [part, instead] of [[/^(attempt|best) = .*\n/gm, ""], [/^answers = .*$/m, "answers = {  }"], [STREAK, ""]]) {
-    for (const exercise of inOrder.filter(({ block }) => part !== STREAK || isDone(block))) {
-      const shorter = exercise.block.replace(part, instead);
+  for (const reduce of REDUCTIONS) {
+    for (const exercise of inOrder) {
+      const shorter = reduce(exercise.block);
       if (shorter !== exercise.block) {
         exercise.block = shorter;
         yield joined();

@@ -60,6 +60,8 @@ export class Record {
   #submissions;
   /** How much each exercise counts, by its short name. */
   #weights;
+  /** Stands in for the student's ID on a platform that gives none. It is saved with the submissions. */
+  anonymousId = crypto.getRandomValues(new Uint32Array(2)).join("-");
 
   /** An empty record of the site's assignment. */
   static async of(site, options = {}) {
@@ -82,7 +84,8 @@ export class Record {
       if (!text.startsWith(MARK)) {
         return false;
       }
-      const { best, progress, submissions = {} } = await unpacked(text);
+      const { best, progress, submissions = {}, anonymousId = this.anonymousId } = await unpacked(text);
+      this.anonymousId = anonymousId;
       this.#progress = merged(this.#progress, progress);
       for (const [exercise, share] of Object.entries(best)) {
         this.#improve(exercise, share);
@@ -189,7 +192,7 @@ export class Record {
     for (const progress of shortened(this.#progress)) {
       const text = await packed({ best: this.#best, progress });
       if (text.length <= limit) {
-        return this.#submissions ? packed({ best: this.#best, progress, submissions: this.#submissions }) : text;
+        return this.#submissions ? packed({ best: this.#best, progress, submissions: this.#submissions, anonymousId: this.anonymousId }) : text;
       }
     }
     return null;

@@ -10,6 +10,8 @@ const FIRST_RETRY_MS = 1_000;
 const LONGEST_RETRY_MS = 30_000;
 /** How long the server may take to show that it is reachable, in milliseconds. */
 const PATIENCE_MS = 20_000;
+/** The most that a platform is offered beyond its standard. Moodle takes 64,000 characters, but a beacon only 64 KiB in all. */
+const EXTENDED_LIMIT = 50_000;
 /** What stands in for a value that no commit has confirmed yet. None of these claims any progress. */
 const BLANK = {
   "cmi.suspend_data": "",
@@ -44,6 +46,7 @@ const VERSIONS = [
     api: "API_1484_11",
     prefix: "",
     stateLimit: 64_000,
+    student: "cmi.learner_id",
     before: (get) => ({
       score: Number(get("cmi.score.scaled")) || 0,
       isComplete: get("cmi.completion_status") === "completed",
@@ -69,6 +72,7 @@ const VERSIONS = [
     api: "API",
     prefix: "LMS",
     stateLimit: 4_096,
+    student: "cmi.core.student_id",
     before: (get) => ({
       score: Number(get("cmi.core.score.raw")) / 100 || 0,
       isComplete: ["passed", "completed"].includes(get("cmi.core.lesson_status")),
@@ -123,6 +127,8 @@ class Platform {
   #confirmed = {};
   /** Whether a commit since the last confirmed one may have been lost. */
   #isInDoubt = false;
+  /** The length of the shortest extended text that the platform has refused. */
+  #refusedLength = Infinity;
 
   constructor(api, version) {
     this.#api = api;
@@ -153,8 +159,25 @@ class Platform {
     return answer;
   }
 
-  get stateLimit() {
-    return this.#version.stateLimit;
+  /** @returns {string} */
+  get student() {
+    return this.call("get", this.#version.student);
+  }
+
+  /**
+   * The text to save. If the standard's limit shortens the record, a fuller one follows after a space. A platform that
+   * silently truncates the text then still has the first.
+   * @param {Record} record
+   * @returns {Promise<string | null>}
+   */
+  async textOf(record) {
+    const { stateLimit } = this.#version;
+    const full = await record.text(Math.max(stateLimit, EXTENDED_LIMIT));
+    if (full === null || full.length <= stateLimit) {
+      return full;
+    }
+    const short = await record.text(stateLimit);
+    return short && `${short} ${full}`;
   }
 
   /** What it has on record. */
@@ -178,14 +201,10 @@ class Platform {
    * at once, and the promise rejects if it may not have arrived.
    */
   async report(record, ms, text) {
-    const values = { ...(text && { "cmi.suspend_data": text }), ...this.#version.values(record, ms) };
+    const [standard, extension] = text?.split(" ") ?? [];
+    const values = { ...(standard && { "cmi.suspend_data": standard }), ...this.#version.values(record, ms) };
     const wasInDoubt = this.#isInDoubt;
-    if (wasInDoubt) {
-      this.#rollBack(values);
-    }
-    this.#isInDoubt = true;
-    const { accepted, refusal } = this.#set(values);
-    this.call("commit", "");
+    const { accepted, refusal } = (extension && this.#commitExtended(values, text)) || this.#commit(values);
     this.#isInDoubt = wasInDoubt;
     // If its request fails, and in a hidden tab, Moodle sends a beacon and reports success whether or not it arrives.
     const wasHidden = document.hidden;
@@ -200,6 +219,40 @@ class Platform {
     this.#isInDoubt = false;
     if (refusal) {
       throw refusal;
+    }
+  }
+
+  /**
+   * @param {{ [name: string]: string }} values
+   * @param {string} [extended] replaces the saved text among the values, if the platform accepts it
+   */
+  #commit(values, extended) {
+    if (this.#isInDoubt) {
+      this.#rollBack(values);
+    }
+    this.#isInDoubt = true;
+    const outcome = this.#set(values);
+    if (extended && extended.length < this.#refusedLength) {
+      const { accepted, refusal } = this.#set({ "cmi.suspend_data": extended });
+      Object.assign(outcome.accepted, accepted);
+      if (refusal) {
+        this.#refusedLength = extended.length;
+      }
+    }
+    this.call("commit", "");
+    return outcome;
+  }
+
+  /**
+   * Returns nothing if the commit fails, as it does where only the server checks the length.
+   * @param {{ [name: string]: string }} values
+   * @param {string} extended
+   */
+  #commitExtended(values, extended) {
+    try {
+      return this.#commit(values, extended);
+    } catch {
+      return undefined;
     }
   }
 
@@ -246,7 +299,8 @@ async function launch() {
   record.startFrom(platform.before);
   const saved = platform.call("get", "cmi.suspend_data");
   platform.startFrom(record, saved);
-  if (!(await record.resume(saved))) {
+  const [standard, extension] = String(saved ?? "").split(" ");
+  if (!(extension && (await record.resume(extension))) && !(await record.resume(standard))) {
     notice("Your saved progress can't be read, so you are starting over. You keep your score until you improve on it.", "resume");
   }
 
@@ -298,7 +352,7 @@ async function launch() {
   let saving = Promise.resolve();
   const save = () => {
     saving = saving.then(async () => {
-      const latest = await record.text(platform.stateLimit);
+      const latest = await platform.textOf(record);
       if (isOver) {
         return;
       }
@@ -308,7 +362,7 @@ async function launch() {
     });
   };
   report();
-  show(record, { onChange: save });
+  show(record, { student: platform.student, onChange: save });
   addEventListener("online", reportAgain);
   document.addEventListener("visibilitychange", reportAgain);
   addEventListener("pagehide", () => {

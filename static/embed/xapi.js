@@ -193,6 +193,7 @@ async function launch() {
     }
   }
   show(record, {
+    student: actor.account ? `${actor.account.homePage} ${actor.account.name}` : actor.mbox ?? actor.mbox_sha1sum ?? actor.openid,
     onChange() {
       save();
       complete(false);

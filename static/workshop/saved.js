@@ -1,5 +1,7 @@
 // What the browser keeps for each exercise. Format version 1.
 
+import { platformFrame, student } from "./student.js";
+
 /**
  * @typedef {object} Saved
  * @property {string} [source]
@@ -7,11 +9,16 @@
  * @property {{ title: string, link: string }[]} tests the search's finds
  */
 
-/** For a browser that refuses to store. @type {Map<string, string>} */
-const unsaved = new Map();
+/** An unknown student's code is not stored, because the next student would get it. */
+const canStore = !platformFrame || Boolean(student);
+
+/** The course's frame outlives the page of one task. @type {Window & { replicariumUnsaved?: Map<string, string> }} */
+const owner = platformFrame ?? window;
+/** What the browser has not stored. */
+const unsaved = (owner.replicariumUnsaved ??= new Map());
 
 /** @type {(id: string) => string} */
-export const keyOf = (id) => `replicarium.workshop.1.${id}`;
+export const keyOf = (id) => `replicarium.workshop.1.${id}${student ? `:${student}` : ""}`;
 
 /**
  * @param {string} id
@@ -19,7 +26,8 @@ export const keyOf = (id) => `replicarium.workshop.1.${id}`;
  */
 export function read(id) {
   try {
-    return { earlier: [], tests: [], ...JSON.parse(unsaved.get(id) ?? localStorage.getItem(keyOf(id)) ?? "{}") };
+    const text = unsaved.get(id) ?? (canStore ? localStorage.getItem(keyOf(id)) : null);
+    return { earlier: [], tests: [], ...JSON.parse(text ?? "{}") };
   } catch {
     return { earlier: [], tests: [] };
   }
@@ -32,6 +40,10 @@ export function read(id) {
  */
 export function write(id, changes) {
   const text = JSON.stringify({ ...read(id), ...changes });
+  if (!canStore) {
+    unsaved.set(id, text);
+    return false;
+  }
   try {
     localStorage.setItem(keyOf(id), text);
     unsaved.delete(id);

@@ -151,7 +151,7 @@ test("a course's package reports the weighted score, with a workshop task of the
   const school = await serve({
     "/again/": folder(join(packages, "node_modules/scorm-again/dist")),
     "/package/": (path) => files[path] ?? null,
-    "/school": () => `<!doctype html><script src="/again/scorm12.min.js"></script><script>API = new Scorm12API({ logLevel: 4 });</script>
+    "/school": () => `<!doctype html><script src="/again/scorm12.min.js"></script><script>API = new Scorm12API({ logLevel: 4 }); API.cmi.core.student_id = "1001";</script>
       <iframe src="/package/embed/scorm.html?scorm=1.2" style="width: 100%; height: 760px"></iframe>`,
   }, { hasIndex: false });
   const page = await visit(`${school.origin}/school`);
