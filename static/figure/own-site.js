@@ -13,15 +13,41 @@ const LONGEST_WAIT_MS = 3000;
 export async function findOwnSite(script) {
   const [, folder] = /^(https?:.*\/)figure\/figure\.js(\?.*)?$/.exec(script) ?? [];
   const site = folder && `${folder}index.html`;
-  // Another origin has to share only `figure/`, so its page may not be readable.
-  if (!site || new URL(site).origin !== location.origin) {
-    return site;
+  if (!site) {
+    return undefined;
   }
+  // A slow connection is no evidence that the lab is missing.
+  const timeout = new Promise((resolve) => setTimeout(resolve, LONGEST_WAIT_MS, true));
+  return (await Promise.race([hasLab(site).catch(() => true), timeout])) ? site : undefined;
+}
+
+/**
+ * @param {string} site
+ * @returns {Promise<boolean>}
+ */
+async function hasLab(site) {
   try {
-    const response = await fetch(site, { signal: AbortSignal.timeout(LONGEST_WAIT_MS) });
-    return LAB_TAG.test(await response.text()) ? site : undefined;
+    const response = await fetch(site);
+    // Some CDNs serve pages as plain text.
+    return LAB_TAG.test(await response.text()) && !response.headers.get("Content-Type")?.startsWith("text/plain");
   } catch {
-    // A slow connection is no evidence that the lab is missing.
-    return site;
+    return new URL(site).origin === location.origin || hasMarker(site);
   }
+}
+
+/**
+ * Another origin has to share only `figure/`, so its page may not be readable. A classic script loads without CORS.
+ *
+ * @param {string} site
+ * @returns {Promise<boolean>}
+ */
+async function hasMarker(site) {
+  const script = document.createElement("script");
+  script.src = new URL("embed/marker.js", site).href;
+  await new Promise((resolve) => {
+    script.onload = script.onerror = resolve;
+    document.head.append(script);
+  });
+  script.remove();
+  return script.hasAttribute("data-loaded");
 }

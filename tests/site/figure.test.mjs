@@ -272,7 +272,7 @@ test("the figures of every protocol share one download, and play as they were to
   assert.deepEqual(requested, [...new Set(requested)]);
   // The optimized site has the stories in a part of their own.
   const fetched = requested.filter((path) => !/wasm_split|split_stories|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
-  assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm"]);
+  assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm", "index.html"]);
   assert.deepEqual(await events(page, "error"), []);
   await close(page);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { article, close, figure } from "./article.mjs";
+import { article, close, documentedPolicy, figure } from "./article.mjs";
 import { dist, folder, serve, visit } from "./browser.mjs";
 import { says } from "./simple.mjs";
 
@@ -23,6 +23,29 @@ for (const { host, rest, hasLab } of [
     await page.getByTestId("server-S1").nth(1).waitFor();
     const addresses = await page.getByTestId("open-lab").evaluateAll((links) => links.map((link) => link.href));
     assert.deepEqual(addresses, [...(hasLab ? [`${origin}/index.html?lab`] : []), `${LAB}?lab`]);
+    await close(page);
+  });
+}
+
+const withoutCors = (files) => (request, response) => {
+  const content = files(request.url);
+  response.writeHead(content ? 200 : 404, { "Content-Type": request.url.endsWith(".js") ? "text/javascript" : "text/html" }).end(content);
+};
+
+for (const { host, rest, hasLab } of [
+  { host: "only the folder figure", rest: () => null, hasLab: false },
+  { host: "only the folder figure, and errors without CORS", rest: withoutCors(() => null), hasLab: false },
+  { host: "the whole site", rest: folder(dist), hasLab: true },
+  { host: "the whole site, and CORS only for figure", rest: withoutCors(folder(dist)), hasLab: true },
+]) {
+  test(`from a CDN with ${host}, Open leads to a lab or is left out`, async () => {
+    const cdn = await serve({ "/figure/": folder(join(dist, "figure")), "/": rest });
+    const policy = `<meta http-equiv="Content-Security-Policy" content="${documentedPolicy(cdn.origin)}">`;
+    const blog = await serve({ "/": () => POST.replace("<script", `${policy}$&`).replace("/figure/", `${cdn.origin}$&`) });
+    const page = await visit(blog.origin, { allowed: /status of 404|CORS policy|ERR_FAILED/ });
+    await page.getByTestId("server-S1").nth(1).waitFor();
+    const addresses = await page.getByTestId("open-lab").evaluateAll((links) => links.map((link) => link.href));
+    assert.deepEqual(addresses, [...(hasLab ? [`${cdn.origin}/index.html?lab`] : []), `${LAB}?lab`]);
     await close(page);
   });
 }
