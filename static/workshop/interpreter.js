@@ -291,7 +291,10 @@ function success(call, output) {
 export async function createInterpreter(wasmBinary, { milliseconds = MILLISECONDS_LIMIT, cacheCharacters = CACHE_CHARACTERS } = {}) {
   const wasmMemory = new FixedMemory();
   const quickjs = await newQuickJSWASMModuleFromVariant(newVariant(release, { wasmBinary, wasmMemory }));
-  const sandbox = new Sandbox(quickjs.newContext(), wasmMemory, milliseconds);
+  /** @type {Sandbox | undefined} */
+  let started;
+  // Most commands run no code, and need not wait for the set-up.
+  const sandbox = () => (started ??= new Sandbox(quickjs.newContext(), wasmMemory, milliseconds));
   const cache = new ResultCache(cacheCharacters);
   /** A list, because comparing a source is faster than hashing it. @type {Program[]} */
   let programs = [];
@@ -301,7 +304,7 @@ export async function createInterpreter(wasmBinary, { milliseconds = MILLISECOND
     /** @type {Program} */
     const program = { source, id: (programs[0]?.id ?? 0) + 1, code: "" };
     try {
-      program.code = sandbox.check(source);
+      program.code = sandbox().check(source);
     } catch (error) {
       if (!(error instanceof CodeError)) {
         throw error;
@@ -315,7 +318,7 @@ export async function createInterpreter(wasmBinary, { milliseconds = MILLISECOND
   /** @type {(program: Program, call: string) => import("./cache.js").Result} */
   const run = (program, call) => {
     try {
-      return success(call, sandbox.run(program.code, call));
+      return success(call, sandbox().run(program.code, call));
     } catch (error) {
       const text = failure(error instanceof CodeError ? error : new CodeError(hostMessage(error)), program.source, call);
       if (error instanceof TimeoutError) {
