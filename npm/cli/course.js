@@ -14,13 +14,14 @@ const OFFLINE_LIST = "offline.json";
 /**
  * @param {string} site the folder of the bundled site
  * @param {Course} course
+ * @param {(path: string) => void} [onInput] is called with each file that is read
  * @returns {Promise<Map<string, Buffer> | undefined>} none after an error, which has been reported and has set the exit code
  */
-export async function courseSite(site, { folder, lint }) {
+export async function courseSite(site, { folder, lint }, onInput) {
   const scratch = mkdtempSync(join(tmpdir(), "replicarium-"));
   try {
     const report = join(scratch, "changes.json");
-    process.exitCode = await runInWasm(["site-changes", "--to", report, ...(lint ? [] : ["--no-lint"]), "--", folder], site);
+    process.exitCode = await runInWasm(["site-changes", "--to", report, ...(lint ? [] : ["--no-lint"]), "--", folder], site, onInput);
     if (process.exitCode !== 0) {
       return undefined;
     }

@@ -2,6 +2,8 @@
 import * as fs from "node:fs";
 import { join } from "node:path";
 import { getSystemErrorMap } from "node:util";
+import { parentPort } from "node:worker_threads";
+import { replaceFile, writeAtomically } from "./files.js";
 import { canonical } from "./paths.js";
 import { receivedSignal, watchSignals } from "./signals.js";
 import { clearProgress, close, readBytes, showProgress, writeBytes } from "./streams.js";
@@ -40,28 +42,6 @@ function metadata(path) {
 }
 
 /**
- * Writes a file completely or not at all.
- * @param {string} path
- * @param {Uint8Array} bytes
- */
-function write(path, bytes) {
-  // Renaming would replace a device such as /dev/null.
-  if (fs.existsSync(path) && metadata(path)[0] === "other") {
-    fs.writeFileSync(path, bytes);
-    return;
-  }
-  const part = `${path}.replicarium-part`;
-  // A leftover may be a link, which must not be written through.
-  fs.rmSync(part, { force: true });
-  try {
-    fs.writeFileSync(part, bytes, { flag: "wx" });
-    fs.renameSync(part, path);
-  } finally {
-    fs.rmSync(part, { force: true });
-  }
-}
-
-/**
  * The exercises of the bundled site, so that the Wasm needs no copy of them.
  * @param {string} site
  * @returns {[id: string, text: string][]}
@@ -81,14 +61,21 @@ const INPUT = {
   metadata,
   list: fs.readdirSync,
   canonicalPath: canonical,
-  open: (path) => fs.openSync(path, "r"),
+  open(path) {
+    const descriptor = fs.openSync(path, "r");
+    parentPort?.postMessage({ input: path });
+    return descriptor;
+  },
   readBytes,
 };
 
 /** @type {Record<string, Method>} */
 const OUTPUT = {
-  write,
+  write: writeAtomically,
   create: (path) => fs.openSync(path, "w"),
+  createNew: (path) => fs.openSync(path, "wx"),
+  replace: replaceFile,
+  remove: fs.unlinkSync,
   createFolder: (path) => fs.mkdirSync(path, { recursive: true }),
   writeBytes,
   close,

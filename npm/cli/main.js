@@ -7,6 +7,7 @@ import { parse } from "./arguments.js";
 import { runInWasm } from "./command.js";
 import { courseSite } from "./course.js";
 import { UserError, errorCode } from "./errors.js";
+import { listFiles } from "./files.js";
 import { HELP } from "./help.js";
 import { openInBrowser } from "./open.js";
 import { DEFAULT_PORT, HOST, serve } from "./serve.js";
@@ -47,11 +48,13 @@ async function runSite(directory, course) {
   if (course) {
     checkOutside(course.folder, directory);
   }
-  const files = course ? await courseSite(bundledSite(), course) : readSite(bundledSite());
+  const site = bundledSite();
+  const inputs = listFiles(site).map((file) => join(site, file));
+  const files = course ? await courseSite(site, course, (path) => inputs.push(path)) : readSite(site);
   if (!files) {
     return;
   }
-  const { written, removed, kept } = writeSite(files, directory);
+  const { written, removed, kept } = writeSite(files, directory, inputs);
   console.log(`Wrote the site to ${directory} (${written} files).`);
   if (removed.length > 0) {
     console.log(`Removed from the earlier site: ${removed.join(", ")}`);

@@ -1,19 +1,8 @@
 // Writes the static site into a folder that may also hold the user's own files.
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  rmdirSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readFileSync, readdirSync, rmSync, rmdirSync, statSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { UserError, errorCode } from "./errors.js";
-import { listFiles } from "./files.js";
+import { listFiles, partOf, writeAtomically } from "./files.js";
 import { MANIFEST, checksum, manifestText, readManifest } from "./manifest.js";
 import { canonical, isInside } from "./paths.js";
 
@@ -45,11 +34,12 @@ export function checkOutside(course, directory) {
  * way, nothing is written.
  * @param {Map<string, Buffer>} files
  * @param {string} directory
+ * @param {string[]} inputs the files that the site was made from, which are never replaced or removed
  * @returns {{ written: number, removed: string[], kept: string[] }}
  */
-export function writeSite(files, directory) {
+export function writeSite(files, directory, inputs) {
   try {
-    return update(directory, files);
+    return update(directory, files, inputs);
   } catch (error) {
     if (error instanceof Error && errorCode(error)) {
       throw new UserError(
@@ -63,8 +53,9 @@ export function writeSite(files, directory) {
 /**
  * @param {string} directory
  * @param {Map<string, Buffer>} files
+ * @param {string[]} inputs
  */
-function update(directory, files) {
+function update(directory, files, inputs) {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() === false) {
     throw new UserError(`${directory} is a file. Name a folder; it is created if it doesn't exist.`);
   }
@@ -80,15 +71,29 @@ function update(directory, files) {
         "Nothing was written. Move them away, or choose another folder.",
     );
   }
+  const obsolete = [...previous.keys()].filter((file) => !next.has(file));
+  const kept = obsolete.filter((file) => conflict(directory, file, [previous.get(file)]) !== undefined);
+  const changed = [...next.keys(), MANIFEST, ...obsolete.filter((file) => !kept.includes(file))];
+  checkInputs(inputs, changed.map((file) => join(directory, file)));
   // The page comes last, so it never refers to a file that is not there yet.
   for (const [file, bytes] of [...files].sort(([a], [b]) => Number(a === "index.html") - Number(b === "index.html"))) {
     replace(join(directory, file), bytes);
   }
-  const obsolete = [...previous.keys()].filter((file) => !next.has(file));
-  const kept = obsolete.filter((file) => conflict(directory, file, [previous.get(file)]) !== undefined);
   const removed = obsolete.filter((file) => !kept.includes(file) && remove(directory, file));
   replace(join(directory, MANIFEST), manifestText(next));
   return { written: files.size, removed, kept };
+}
+
+/**
+ * @param {string[]} inputs
+ * @param {string[]} outputs
+ */
+function checkInputs(inputs, outputs) {
+  const targets = new Set([...outputs, ...outputs.map(partOf)].filter(existsSync).map(canonical));
+  const input = inputs.filter(existsSync).find((path) => targets.has(canonical(path)));
+  if (input) {
+    throw new UserError(`the site would overwrite or remove its input ${input}.\nNothing was written. Choose another folder.`);
+  }
 }
 
 /**
@@ -114,19 +119,12 @@ function conflict(directory, file, replaceable) {
 }
 
 /**
- * Writes a file atomically.
  * @param {string} path
  * @param {Buffer | string} content
  */
 function replace(path, content) {
   mkdirSync(dirname(path), { recursive: true });
-  const temporary = `${path}.replicarium-${process.pid}`;
-  try {
-    writeFileSync(temporary, content);
-    renameSync(temporary, path);
-  } finally {
-    rmSync(temporary, { force: true });
-  }
+  writeAtomically(path, content);
 }
 
 /**

@@ -1,6 +1,6 @@
 // `replicarium site`, installed.
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { assertRefused, packageWithSite, readTree, run, temporaryFolder, writeTree } from "./cli.mjs";
@@ -73,6 +73,16 @@ test("a changed file of the earlier site is not overwritten", (t) => {
   assert.deepEqual(readTree(directory), before);
 });
 
+test("an update keeps a file's permissions", (t) => {
+  const directory = temporaryFolder(t);
+  const page = join(directory, "index.html");
+  write(directory, packageWithSite(t, OLD));
+  chmodSync(page, 0o640);
+  const { mode } = statSync(page);
+  write(directory, packageWithSite(t, NEW));
+  assert.equal(statSync(page).mode, mode);
+});
+
 test("an interrupted update can be repeated", (t) => {
   const directory = temporaryFolder(t);
   write(directory, packageWithSite(t, OLD));
@@ -86,6 +96,27 @@ test("nothing is written through a symbolic link", (t) => {
   symlinkSync(elsewhere, join(directory, "embed"), "junction");
   assertRefused(run(["site", directory], packageWithSite(t, NEW)), /created or changed: embed\./);
   assert.deepEqual(readdirSync(elsewhere), []);
+});
+
+test("the bundled site is not written over itself", (t) => {
+  const root = packageWithSite(t, NEW);
+  symlinkSync(join(root, "site"), join(root, "link"), "junction");
+  for (const directory of ["site", "link"]) {
+    assertRefused(run(["site", join(root, directory)], root), /would overwrite or remove its input/);
+  }
+  assert.deepEqual(readTree(join(root, "site")), NEW);
+});
+
+test("an exercise that a course links to is neither replaced nor removed", (t) => {
+  const directory = temporaryFolder(t);
+  write(directory);
+  const before = readTree(join(directory, "exercises"));
+  for (const id of ["mine", "one-copy"]) {
+    const course = temporaryFolder(t, { "course.toml": `version = 1\ntitle = "Own"\nexercises = ["${id}"]\n` });
+    symlinkSync(join(directory, "exercises/one-copy.toml"), join(course, `${id}.toml`));
+    assertRefused(run(["site", directory, "--course", course, "--no-lint"]), new RegExp(`its input .*${id}.toml`));
+  }
+  assert.deepEqual(readTree(join(directory, "exercises")), before);
 });
 
 test("a damaged manifest is an error", (t) => {
