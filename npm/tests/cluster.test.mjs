@@ -123,3 +123,26 @@ test("a freed session or cluster says so", () => {
   assert.throws(() => cluster.read("a"), { message: "this cluster was freed" });
   assert.equal(shared.ledger().rows[0].verdict, "safe");
 });
+
+test("every method of a cluster refuses an extra argument", () => {
+  const cluster = withFile(3);
+  assert.throws(() => cluster.kill("S1", "S2"), { message: "kill takes 1 argument, but got 2" });
+  assert.throws(() => cluster.kill("S1", "S2", "S3"), /but got 3/);
+  assert.throws(() => new Cluster(3, { protocol: "raft" }), /new Cluster takes 1 argument/);
+  for (const name of Object.getOwnPropertyNames(Cluster.prototype).filter((name) => !/^(__|constructor)/.test(name))) {
+    for (const extra of ["S2", ["S2"], 500, { after: 500 }]) {
+      assert.throws(() => cluster[name](...Array(cluster[name].length).fill("S1"), extra), new RegExp(`${name} takes`));
+    }
+  }
+  assert.deepEqual(cluster.copies("a"), ["S1", "S2", "S3"]);
+});
+
+test("a cluster's methods work as callbacks, and with a trailing undefined", () => {
+  const cluster = withFile(5);
+  assert.deepEqual(Array.from(["a", "a", "a"], cluster.read, cluster), ["one", "one", "one"]);
+  cluster.settle(new Event("click"));
+  ["S2", "S3"].forEach(cluster.kill, cluster);
+  new Set(["S4"]).forEach(cluster.kill, cluster);
+  cluster.kill("S5", undefined);
+  assert.deepEqual(cluster.copies("a"), ["S1"]);
+});

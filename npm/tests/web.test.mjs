@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import load, { Session } from "replicarium/web";
+import load, { Cluster, Session } from "replicarium/web";
 
 test("the same file of Wasm runs behind the browser's way in", async () => {
   const [run] = JSON.parse(readFileSync(process.env.REPLICARIUM_NATIVE, "utf8"));
@@ -11,4 +11,5 @@ test("the same file of Wasm runs behind the browser's way in", async () => {
   const session = new Session(run.scenario, run.seed);
   session.advanceTo(run.nowMs);
   assert.equal(session.traceHash(), run.traceHash);
+  assert.throws(() => new Cluster(3).kill("S1", "S2"), /kill takes 1 argument/);
 });

@@ -27,8 +27,10 @@ pub const PLATFORMS: NpmPackages = NpmPackages {
     ],
 };
 
-pub const PACKAGE_TESTS: NpmPackages =
-    NpmPackages { title: "TypeScript and fast-check", packages: &[("typescript", "5"), ("fast-check", "4")] };
+pub const PACKAGE_TESTS: NpmPackages = NpmPackages {
+    title: "TypeScript, fast-check and Jest",
+    packages: &[("typescript", "5"), ("fast-check", "4"), ("jest", "30"), ("jest-environment-jsdom", "30")],
+};
 
 impl Step for NpmPackages {
     fn name(&self) -> String {

@@ -1,6 +1,7 @@
 //! The npm package: one Wasm file, entry points for Node and browsers, the types, and the built site with its commands.
 
 mod docs;
+mod glue;
 mod pack;
 
 use std::path::{Path, PathBuf};

@@ -4,23 +4,26 @@ use std::path::Path;
 
 use anyhow::{Result, bail};
 
+use super::glue;
 use crate::build::notices;
 use crate::project::Project;
 use crate::system::files::{copy, copy_folder, read_text as read, write};
 
 /// The files that are copied unchanged, each with its name in the package.
-const COPIES: [(&str, &str); 7] = [
+const COPIES: [(&str, &str); 12] = [
     ("npm/figure.d.ts", "figure.d.ts"),
     ("npm/node.js", "node.js"),
     ("npm/browser.js", "browser.js"),
     ("npm/interpreter-node.js", "interpreter-node.js"),
     ("npm/interpreter-browser.js", "interpreter-browser.js"),
+    ("npm/interpreter-node.cjs", "interpreter-node.cjs"),
+    ("npm/interpreter-load.js", "interpreter-load.js"),
+    ("npm/interpreter-thread.js", "interpreter-thread.js"),
+    ("npm/interpreter.d.ts", "interpreter.d.ts"),
+    ("npm/interpreter.d.ts", "interpreter.d.cts"),
     ("npm/README.md", "README.md"),
     ("npm/package.json", "package.json"),
 ];
-
-/// wasm-bindgen's glue code, each file with its name in the package.
-const GLUE: [(&str, &str); 2] = [("nodejs/replicarium.js", "node.cjs"), ("web/replicarium.js", "web.js")];
 
 /// wasm-bindgen's type declarations, each with its name in the package.
 const TYPES: [(&str, &str); 3] = [
@@ -45,27 +48,13 @@ pub fn assemble(project: &Project, work: &Path, package: &Path) -> Result<()> {
     }
     copy_folder(&project.dist(), &package.join("site"))?;
     super::docs::copy(&project.root().join("docs"), &package.join("docs"))?;
-    for (from, to) in GLUE {
-        write(&package.join(to), with_freed_check(read(&work.join(from))?)?)?;
-    }
+    let check = read(&project.root().join("npm/check-arguments.js"))?;
+    write(&package.join("node.cjs"), glue::for_node(&read(&work.join("nodejs/replicarium.js"))?, &check)?)?;
+    write(&package.join("web.js"), glue::with_checks(&read(&work.join("web/replicarium.js"))?, &check)?)?;
     for (from, to) in TYPES {
         write(&package.join(to), LIBRARY.to_owned() + &read(&work.join(from))?)?;
     }
     notices::copy_into(project, package)
-}
-
-/// Makes a freed object say so. wasm-bindgen rejects it before any of our Rust runs, with "null pointer passed to rust".
-fn with_freed_check(mut glue: String) -> Result<String> {
-    for class in ["Session", "Cluster"] {
-        let unregister = format!("{class}Finalization.unregister(this);");
-        if glue.matches(&unregister).count() != 1 {
-            bail!("wasm-bindgen no longer frees a {class} with `{unregister}`");
-        }
-        let getter = format!("get() {{ throw new Error(\"this {} was freed\"); }}", class.to_lowercase());
-        let check = format!("Object.defineProperty(this, \"__wbg_ptr\", {{ enumerable: false, {getter} }});");
-        glue = glue.replace(&unregister, &format!("{unregister}\n        {check}"));
-    }
-    Ok(glue)
 }
 
 #[cfg(test)]

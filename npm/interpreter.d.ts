@@ -1,0 +1,2 @@
+// Importing this module lets the engine run protocols that are written in JavaScript. It exports nothing.
+export {};
