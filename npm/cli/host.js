@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import { parentPort } from "node:worker_threads";
-import { replaceFile, writeAtomically } from "./files.js";
+import { replaceFile } from "./files.js";
 import { canonical } from "./paths.js";
 import { receivedSignal, watchSignals } from "./signals.js";
 import { clearProgress, close, readBytes, showProgress, writeBytes } from "./streams.js";
@@ -71,7 +71,6 @@ const INPUT = {
 
 /** @type {Record<string, Method>} */
 const OUTPUT = {
-  write: writeAtomically,
   create: (path) => fs.openSync(path, "w"),
   createNew: (path) => fs.openSync(path, "wx"),
   replace: replaceFile,

@@ -9,7 +9,7 @@ use zip::ZipArchive;
 use crate::{replicarium, scratch};
 
 /// A stand-in for the built site, with the real `course.toml`.
-fn site(name: &str) -> PathBuf {
+pub fn site(name: &str) -> PathBuf {
     let folder = scratch(name);
     fs::create_dir_all(folder.join("embed")).expect("a folder can be made");
     fs::create_dir_all(folder.join("exercises")).expect("a folder can be made");

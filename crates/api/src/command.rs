@@ -43,6 +43,7 @@ impl NodeHost {
             let field = |name: &str| Reflect::get(&thrown, &name.into()).ok()?.as_string();
             let kind = match field("code").as_deref() {
                 Some("ENOENT") => ErrorKind::NotFound,
+                Some("EACCES") => ErrorKind::PermissionDenied,
                 Some("EPIPE") => ErrorKind::BrokenPipe,
                 _ => ErrorKind::Other,
             };
@@ -78,8 +79,7 @@ impl Host for NodeHost {
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> Result<()> {
-        self.call("write", &[path_to_js(path), Uint8Array::from(bytes).into()])?;
-        Ok(())
+        Ok(replicarium_cli::write_file(self, path, |file| file.write_all(bytes))?)
     }
 
     fn print(&self, text: &str) -> Result<()> {
@@ -138,6 +138,18 @@ impl replicarium_cli::Host for NodeHost {
 
     fn create(&self, path: &Path) -> io::Result<Box<dyn Write>> {
         Ok(Box::new(self.stream(self.call("create", &[path_to_js(path)])?)))
+    }
+
+    fn create_new(&self, path: &Path) -> io::Result<Box<dyn Write>> {
+        Ok(Box::new(self.stream(self.call("createNew", &[path_to_js(path)])?)))
+    }
+
+    fn replace(&self, new: &Path, path: &Path) -> io::Result<()> {
+        self.call("replace", &[path_to_js(new), path_to_js(path)]).map(drop)
+    }
+
+    fn remove(&self, path: &Path) {
+        let _ = self.call("remove", &[path_to_js(path)]);
     }
 
     fn create_folder(&self, path: &Path) -> io::Result<()> {

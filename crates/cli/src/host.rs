@@ -5,7 +5,7 @@
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 
 /// Adds streams, signals and progress to the host of the commands for teachers.
 pub trait Host: replicarium_classroom::Host + Sync {
@@ -13,6 +13,20 @@ pub trait Host: replicarium_classroom::Host + Sync {
     fn open(&self, path: &Path) -> io::Result<Box<dyn Read>>;
     /// Creates or empties a file, and opens it for writing.
     fn create(&self, path: &Path) -> io::Result<Box<dyn Write>>;
+    /// Creates a file that doesn't exist yet. Without it, files are written in place.
+    fn create_new(&self, _path: &Path) -> io::Result<Box<dyn Write>> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+    /// Renames a new file to `path`, and gives it the permissions of the file that was there.
+    fn replace(&self, _new: &Path, _path: &Path) -> io::Result<()> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
+    /// Removes a file if it can.
+    fn remove(&self, _path: &Path) {}
+    /// Fails if the command must not write this file.
+    fn claim_output(&self, _path: &Path) -> io::Result<()> {
+        Ok(())
+    }
     /// Creates a folder and its parents, unless they exist.
     fn create_folder(&self, path: &Path) -> io::Result<()>;
     /// The absolute path of an existing file, without symbolic links.
@@ -43,15 +57,5 @@ impl dyn Host + '_ {
     /// Opens a file, or the standard input for `-`.
     pub(crate) fn open_input(&self, path: &Path) -> io::Result<Box<dyn Read>> {
         if path.as_os_str() == "-" { Ok(self.standard_input()) } else { self.open(path) }
-    }
-
-    pub(crate) fn save(&self, path: &Path, text: &str) -> Result<()> {
-        // `write` would replace a link, such as /dev/stdout, instead of following it.
-        let written = if self.metadata(path).is_ok_and(|metadata| metadata.is_link) {
-            self.create(path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(Into::into)
-        } else {
-            self.write(path, text.as_bytes())
-        };
-        written.with_context(|| format!("{} can't be written", path.display()))
     }
 }

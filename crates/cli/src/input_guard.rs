@@ -1,5 +1,6 @@
-//! Keeps every command from replacing a file that it has read.
+//! Keeps every command from replacing a file that it has read or written.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::{self, Read, Write};
 use std::path::{Path, PathBuf};
@@ -23,11 +24,12 @@ struct Input {
 pub struct InputGuard<'a> {
     host: &'a dyn Host,
     inputs: Mutex<Vec<Input>>,
+    outputs: Mutex<BTreeSet<PathBuf>>,
 }
 
 impl<'a> InputGuard<'a> {
     pub fn new(host: &'a dyn Host) -> Self {
-        Self { host, inputs: Mutex::default() }
+        Self { host, inputs: Mutex::default(), outputs: Mutex::default() }
     }
 
     fn inputs(&self) -> MutexGuard<'_, Vec<Input>> {
@@ -125,6 +127,29 @@ impl Host for InputGuard<'_> {
         self.host.create(path)
     }
 
+    fn create_new(&self, path: &Path) -> io::Result<Box<dyn Write>> {
+        self.host.create_new(path)
+    }
+
+    fn replace(&self, new: &Path, path: &Path) -> io::Result<()> {
+        self.host.replace(new, path)
+    }
+
+    fn remove(&self, path: &Path) {
+        self.host.remove(path);
+    }
+
+    fn claim_output(&self, path: &Path) -> io::Result<()> {
+        self.check(path, &[])?;
+        // The file may not exist yet, but its folder must.
+        let folder = self.host.canonical_path(&path.with_file_name(".")).unwrap_or_default();
+        let target = folder.join(path.file_name().unwrap_or_default());
+        if self.outputs.lock().unwrap_or_else(PoisonError::into_inner).insert(target) {
+            return Ok(());
+        }
+        Err(io::Error::other("another flag writes to the same file; choose another name"))
+    }
+
     fn create_folder(&self, path: &Path) -> io::Result<()> {
         self.host.create_folder(path)
     }
@@ -134,6 +159,8 @@ impl Host for InputGuard<'_> {
     }
 
     fn standard_input(&self) -> Box<dyn Read> {
+        // The shell may have redirected it from a file.
+        self.record(Path::new("/dev/stdin"));
         self.host.standard_input()
     }
 

@@ -22,6 +22,7 @@ mod load;
 mod merge;
 mod orders;
 mod output;
+mod output_file;
 mod part;
 #[cfg(test)]
 mod reference;
@@ -33,7 +34,6 @@ mod sweep;
 mod table;
 mod text_file;
 mod title_aliases;
-mod trace;
 mod usage;
 mod value;
 mod why;
@@ -48,6 +48,7 @@ use replicarium_scenario::embedding::SCHEMA;
 pub use crate::host::Host;
 use crate::input_guard::InputGuard;
 pub use crate::output::{print, reason};
+pub use crate::output_file::write_file;
 
 /// A terrarium for replicas: runs a replicated cluster in virtual time, breaks it, and reports what survived.
 ///

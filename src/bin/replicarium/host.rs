@@ -48,19 +48,7 @@ impl Host for NativeHost {
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> Result<()> {
-        // Renaming would replace a device such as /dev/null.
-        if self.metadata(path).is_ok_and(|metadata| metadata.kind == FileKind::Other) {
-            return fs::write(path, bytes).map_err(reason);
-        }
-        let mut part = path.as_os_str().to_owned();
-        part.push(".replicarium-part");
-        // A leftover may be a link, which must not be written through.
-        let _ = fs::remove_file(&part);
-        let written = File::create_new(&part).and_then(|mut file| file.write_all(bytes));
-        written.and_then(|()| fs::rename(&part, path)).map_err(|error| {
-            let _ = fs::remove_file(&part);
-            reason(error)
-        })
+        replicarium_cli::write_file(self, path, |file| file.write_all(bytes)).map_err(reason)
     }
 
     fn print(&self, text: &str) -> Result<()> {
@@ -106,6 +94,22 @@ impl replicarium_cli::Host for NativeHost {
 
     fn create(&self, path: &Path) -> io::Result<Box<dyn Write>> {
         Ok(Box::new(File::create(path)?))
+    }
+
+    fn create_new(&self, path: &Path) -> io::Result<Box<dyn Write>> {
+        Ok(Box::new(File::create_new(path)?))
+    }
+
+    fn replace(&self, new: &Path, path: &Path) -> io::Result<()> {
+        if let Ok(old) = fs::metadata(path) {
+            // Some file systems have no permissions.
+            let _ = fs::set_permissions(new, old.permissions());
+        }
+        fs::rename(new, path)
+    }
+
+    fn remove(&self, path: &Path) {
+        let _ = fs::remove_file(path);
     }
 
     fn create_folder(&self, path: &Path) -> io::Result<()> {

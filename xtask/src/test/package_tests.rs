@@ -33,6 +33,7 @@ pub fn test(project: &Project, package: &Path, selection: &Selection, cli: Optio
     copy_example(project, &folder.join("example"))?;
     let mut node = test_files::node(&folder, selection)?;
     node.env("REPLICARIUM_NATIVE", &native)
+        .env("NPM_PACKAGES", crate::system::node::folder())
         .env("REPLICARIUM_PROGRAM", &program)
         .env("REPLICARIUM_SITE", project.dist());
     let mut tally = Tally::of_part(&mut node, selection)?;

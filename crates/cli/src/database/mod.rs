@@ -85,10 +85,8 @@ pub fn database(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     let report = DatabaseReport::new(answer.clone(), Some(&reading));
     if let Some(folder) = &arguments.save {
         host.create_folder(folder).with_context(|| format!("{} can't be created", folder.display()))?;
-        for row in &report.rows {
-            let path = folder.join(format!("{}.toml", row.failure));
-            host.save(&path, &row.scenario)?;
-        }
+        let files = report.rows.iter().map(|row| (folder.join(format!("{}.toml", row.failure)), &row.scenario));
+        host.save(&files.collect::<Vec<_>>())?;
     }
     if arguments.json {
         host.output().json(&report)?;

@@ -209,22 +209,20 @@ fn print(
     if !report.any_loss.is_converged {
         host.note("the chance of losing any file has not converged; raise --trials");
     }
+    let mut files = Vec::new();
     if let Some(path) = &outputs.csv {
-        save(host, path, &text::csv(&report)?)?;
+        files.push((path, text::csv(&report)?));
     }
     if let Some(path) = &outputs.svg {
         let goal = report.goal.as_ref().map(|goal| goal.target.nines).filter(|nines| *nines > 0.0);
-        save(host, path, &chart::Chart::new(&report.designs).with_goal(goal).svg(760, 440))?;
+        files.push((path, chart::Chart::new(&report.designs).with_goal(goal).svg(760, 440)));
     }
     if let Some(path) = &outputs.save {
-        save(host, path, &model.sample_loss(seed).to_scenario().map_err(|error| flag_error(&error))?)?;
+        files.push((path, model.sample_loss(seed).to_scenario().map_err(|error| flag_error(&error))?));
     }
+    for (_, text) in files.extract_if(.., |(path, _)| *path == Path::new(STANDARD_OUTPUT)) {
+        host.output().write(&text)?;
+    }
+    host.save(&files)?;
     Ok(if report.goal.is_some_and(|goal| goal.cheapest.is_none()) { ExitStatus::Failure } else { ExitStatus::Success })
-}
-
-fn save(host: &dyn Host, path: &Path, text: &str) -> Result<()> {
-    if path == Path::new(STANDARD_OUTPUT) {
-        return host.output().write(text);
-    }
-    host.save(path, text)
 }

@@ -1,5 +1,6 @@
 //! `replicarium run`: one run with a full report.
 
+mod files;
 mod requests;
 mod text;
 
@@ -16,13 +17,13 @@ use replicarium_report::{
 use replicarium_session::Session;
 use serde::Serialize;
 
+use self::files::Trace;
 use crate::advance::RunEnd;
 use crate::host::Host;
 use crate::input::Ran;
 use crate::length::Length;
 use crate::load::Choice;
 use crate::orders::{self, Order};
-use crate::trace::{self, CSV, HISTORY, OutputFile, Trace};
 use crate::{ExitStatus, value};
 
 #[derive(Args)]
@@ -190,12 +191,12 @@ impl RunReport {
 
 /// Runs a scenario and prints its report.
 pub fn run(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
-    let takes_output = arguments.trace.as_deref().is_some_and(trace::is_standard_output);
+    let takes_output = arguments.trace.as_deref().is_some_and(files::is_standard_output);
     let target = if takes_output { host.error_output() } else { host.output() };
     let input = arguments.choice.load(host)?;
-    let trace = arguments.trace.as_deref().map(|path| Trace::open(host, path)).transpose()?;
-    let figures = arguments.csv.as_deref().map(|path| OutputFile::open(host, path, CSV)).transpose()?;
-    let history = arguments.history.as_deref().map(|path| OutputFile::open(host, path, HISTORY)).transpose()?;
+    let trace = arguments.trace.as_deref().map(|path| Trace::reserve(host, path)).transpose()?;
+    let figures = files::reserve(host, arguments.csv.as_deref(), "--csv", "the CSV file")?;
+    let history = files::reserve(host, arguments.history.as_deref(), "--history", "the history")?;
     host.watch_signals()?;
     let length = arguments.length.of(&input);
     let seed = arguments.seed.unwrap_or(input.seed());
