@@ -31,13 +31,13 @@ fn without_comments(toml: &str) -> String {
     tokens.filter_map(|token| source.get(token)).map(|raw| raw.as_str()).collect()
 }
 
-/// Removes the comments inside each `scenario.text`, which is a TOML document in a string.
+/// Removes the comments inside each `scenario.text` and `task.scenario`, which is a TOML document in a string.
 struct ScenarioCommentRemover;
 
 impl VisitMut for ScenarioCommentRemover {
     fn visit_table_like_kv_mut(&mut self, key: KeyMut<'_>, item: &mut Item) {
         if key.get() == "scenario"
-            && let Some(text) = item.as_table_like_mut().and_then(|scenario| scenario.get_mut("text"))
+            && let Some(text) = scenario_text(item)
             && let Item::Value(Value::String(string)) = text
             && let Some(cleaned) = without_inner_comments(string)
         {
@@ -45,6 +45,10 @@ impl VisitMut for ScenarioCommentRemover {
         }
         visit_mut::visit_table_like_kv_mut(self, key, item);
     }
+}
+
+fn scenario_text(scenario: &mut Item) -> Option<&mut Item> {
+    if scenario.is_str() { Some(scenario) } else { scenario.as_table_like_mut()?.get_mut("text") }
 }
 
 /// `None` if the string needs no change.

@@ -39,7 +39,7 @@ mod tests {
         for text in [
             r##"scenario.text = "title = \"#1\" # secret\n""##,
             r##"scenario = { text = """title = \"#1\" # secret""" }"##,
-            "[task.scenario]\r\ntext = '''\r\n# secret\r\ntitle = \"#1\"'''",
+            "[task]\r\nscenario = '''\r\n# secret\r\ntitle = \"#1\"'''",
         ] {
             let copy = redact(text).unwrap();
             assert!(!copy.contains("secret") && copy.contains("title = \"#1\""), "{copy}");

@@ -3,11 +3,13 @@
 //! It may lack fields that an [`Exercise`](crate::Exercise) needs, and it preserves those that the editor has no
 //! control for. Field paths are the same as in error messages, and count from 1: `criterion[1].title`.
 
+mod comments;
 mod write;
 
 use replicarium_scenario::embedding::Document;
 use toml::de::{DeTable, DeValue};
 
+use self::comments::Comments;
 use crate::error::ExerciseError;
 use crate::limits::EXERCISE_SIZE_LIMIT_BYTES;
 
@@ -28,6 +30,7 @@ pub enum Field {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Manuscript {
     root: Field,
+    comments: Comments,
 }
 
 /// One segment of a field path: a key, or a zero-based list index.
@@ -130,7 +133,7 @@ impl Manuscript {
     /// A draft with these fields.
     #[must_use]
     pub fn new<const N: usize>(fields: [(&str, Field); N]) -> Self {
-        Self { root: Field::table(fields) }
+        Self { root: Field::table(fields), comments: Comments::default() }
     }
 
     /// Parses a file, even if it is incomplete.
@@ -144,7 +147,7 @@ impl Manuscript {
             return Err(ExerciseError::TooBig { file: file.to_owned(), size, limit });
         }
         let document = Document::parse(file, source, &[], &[])?;
-        Ok(Self { root: Field::of_table(document.root()) })
+        Ok(Self { root: Field::of_table(document.root()), comments: Comments::read(source, document.root()) })
     }
 
     /// The field at a path.
@@ -201,8 +204,9 @@ impl Manuscript {
                 let number: usize = last.trim_end_matches(']').parse().unwrap_or_default();
                 if (1..=entries.len()).contains(&number) {
                     entries.remove(number - 1);
+                    self.comments.remove_entry(outer, number);
                 }
-                if entries.is_empty() {
+                if self.entries(outer).is_empty() {
                     self.remove(outer);
                 }
             }
@@ -213,7 +217,7 @@ impl Manuscript {
     /// The text of its file.
     #[must_use]
     pub fn text(&self) -> String {
-        write::file(&self.root)
+        write::file(&self.root, self.comments.clone())
     }
 }
 
@@ -248,6 +252,20 @@ impl Field {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn comments_stay_with_their_fields() {
+        let source = "# top\nhints = [\n  # first\n  '#1',\n]\ntitle = 'A' # short\n\
+                      # about one\n[[criterion]]\nid = 'one'\n# about two\n[[criterion]]\nid = 'two' # keep\n# end";
+        let expected = "# short\ntitle = \"A\"\n# top\n# first\nhints = [\"#1\"]\n\n\
+                        # about two\n[[criterion]]\n# keep\nid = \"two\"\n# end\n";
+        for source in [source.to_owned(), format!("\u{feff}{}", source.replace('\n', "\r\n"))] {
+            let mut manuscript = Manuscript::read("a.toml", &source).unwrap();
+            manuscript.remove("criterion[1]");
+            assert_eq!(manuscript.text(), expected);
+        }
+        assert_eq!(Manuscript::read("a.toml", expected).unwrap().text(), expected);
+    }
 
     #[test]
     fn field_paths_match_those_in_error_messages() {

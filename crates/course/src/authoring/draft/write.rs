@@ -6,6 +6,7 @@ use replicarium_scenario::toml_string;
 use toml_writer::{ToTomlKey as _, ToTomlValue as _, TomlStringBuilder};
 
 use super::Field;
+use super::comments::{Comments, child_path};
 
 /// The line length above which a list is split over several lines.
 const LINE_CHARACTERS: usize = 110;
@@ -79,18 +80,20 @@ const ORDER: [&str; 43] = [
     "zones",
 ];
 
-pub(super) fn file(root: &Field) -> String {
+pub(super) fn file(root: &Field, mut comments: Comments) -> String {
     let mut text = String::new();
-    section("", root, &mut text);
-    text
+    section("", "", root, &mut comments, &mut text);
+    text + &comments.into_rest()
 }
 
-fn section(name: &str, field: &Field, text: &mut String) {
+/// `name` is the section's header, and `path` also has the numbers of list entries.
+fn section(name: &str, path: &str, field: &Field, comments: &mut Comments, text: &mut String) {
     let Field::Table(fields) = field else { return };
     let (mut parts, mut own): (Vec<_>, Vec<_>) = fields.iter().partition(|(key, child)| is_section(name, key, child));
     own.sort_by_key(|(key, _)| rank(&ORDER, key));
     parts.sort_by_key(|(key, _)| rank(&SECTIONS, key));
     for (key, child) in own {
+        text.push_str(&comments.take_nested(&child_path(path, key)));
         // Writing to a `String` can't fail.
         let _ = writeln!(text, "{} = {}", key.to_toml_key(), value(child));
     }
@@ -102,12 +105,16 @@ fn section(name: &str, field: &Field, text: &mut String) {
                 (format!("[{inner}]\n"), core::slice::from_ref(child))
             }
         };
-        for entry in entries {
+        let path = child_path(path, key);
+        for (number, entry) in (1..).zip(entries) {
             if !text.is_empty() {
                 text.push('\n');
             }
+            let entry_path = if matches!(child, Field::List(_)) { format!("{path}[{number}]") } else { path.clone() };
+            text.push_str(&comments.take(&entry_path));
+            text.push_str(&comments.take(&path));
             text.push_str(&head);
-            section(&inner, entry, text);
+            section(&inner, &entry_path, entry, comments, text);
         }
     }
 }
