@@ -113,7 +113,7 @@ fn every_file_is_graded_or_listed_and_no_format_shows_an_incomplete_total() {
         (&["excel"], ["A,a1,,1,8,,9,12,graded", "B,b2,,,8,,not graded,12,ungradable"]),
         (&["moodle", "--points", "100"], ["A,,a1,,75,100,", "B,,b2,,,100,"]),
         (&["moodle"], ["Feedback comments,the-flood,keep-the-dose,lose-an-ok\n", ",1,8,0\n"]),
-        (&["canvas"], ["A,,a1,,,1,8,0,9\n", "B,,b2,,,,8,,\n"]),
+        (&["canvas"], ["A,,a1,,,1,8,0,9\n", "B,,b2,,,,,,\n"]),
         (&["canvas", "--assignment", "Week 1"], ["A,,a1,,,9\n", "B,,b2,,,\n"]),
         (&["html"], ["<h1>Clinic &lt;IT&gt;</h1>", ">not graded</td>"]),
         (&["junit"], ["name=\"Keep the dose\"/>", "<error "]),
@@ -178,5 +178,5 @@ fn across_revisions_the_best_share_counts_and_partial_work_is_never_full() {
     let class = folder("revised-answers", answers);
     let best = replicarium(&["grade", &format!("{course}/three.toml"), &class, "--format", "json"]).json();
     assert_eq!([&best[0]["grade"]["score"], &best[1]["grade"]["score"]], [2, 8]);
-    assert_eq!(replicarium(&["grade", &course, &class, "--format", "json"]).json()[1]["total"], 2);
+    assert_eq!(replicarium(&["grade", &course, &class, "--format", "json"]).json()[1]["total"], 2.67);
 }

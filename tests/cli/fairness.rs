@@ -146,7 +146,7 @@ fn an_assignment_key_ties_each_variant_to_a_student() {
     );
     let roster = file("assigned.csv", b"id\ns1\ns2\ns3\n");
     let checked = rows(&[id, &class, "--assignment-key", "week-3", "--roster", &roster]);
-    assert_eq!(checked[0]["grade"]["passed"], true);
+    assert_eq!(checked[0]["grade"]["criteria"][0]["passed"], true);
     assert!(!checked[0]["notes"].to_string().contains("variant"), "{}", checked[0]);
     assert!(
         checked[1]["error"].as_str().unwrap().contains("the variant of the ID \"s1\", but this student's ID is \"s2\"")
@@ -199,4 +199,18 @@ fn a_design_that_passes_only_its_earlier_revision_gets_a_note() {
         "{crowded}"
     );
     assert!(!notes("spread", "['A', 'A', 'B', 'B', 'C']").contains("passes only"));
+}
+
+#[test]
+fn an_assessment_says_what_happened_and_not_what_should_have() {
+    let empty = submission("three-files", 61, "").replace("revision = 1", "revision = 2");
+    let empty = file("assessed/empty.toml", empty.as_bytes());
+    let feedback = |options: &[&str]| {
+        let rows = rows(&[&["tests/course/three-files.toml", &empty], options].concat());
+        rows[0]["grade"]["criteria"][0]["feedback"].as_str().unwrap().to_owned()
+    };
+    let practice = feedback(&[]);
+    assert!(practice.contains("Kill its server") && practice.contains("should"), "{practice}");
+    let assessed = feedback(&["--assessment"]);
+    assert!(assessed.starts_with("a.txt is at risk.") && !assessed.contains("should"), "{assessed}");
 }

@@ -203,3 +203,21 @@ fn a_moodle_draft_counts_only_on_request() {
     assert_eq!(row["notes"][0], "Uploaded as a draft, and never submitted.");
     assert!(with_column("draft", "Status", "No submission", "moodle").err.contains("but there is a file"));
 }
+
+#[test]
+fn a_worksheet_in_another_language_has_its_drafts_late_work_and_groups() {
+    let header = "ID,Vollständiger Name,Status,Gruppe,Bewertung,Bestwertung,Zuletzt geändert (Bewertung)";
+    let worksheet = format!(
+        "{header}\nTeilnehmer/in11,Student A,Zur Bewertung abgegeben - 2 Tage zu spät,Rot,,\"6,00\",-\n\
+         Teilnehmer/in12,Student B,Entwurf (nicht abgegeben),Blau,,\"6,00\",-\n"
+    );
+    let roster = file("german.csv", worksheet.as_bytes());
+    let files = ["Rot_12_assignsubmission_file/a.toml", "Blau_11_assignsubmission_file/a.toml"];
+    let download = zip("german.zip", &files.map(|path| (path, PASS)));
+    let ended = grade(&download, &["--roster", &roster, "--format", "moodle"]);
+    assert!(ended.out.contains("Teilnehmer/in11,Student A,,,,6,6,"), "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("Teilnehmer/in12,Student B,,,,,6,"), "{}", ended.out);
+    assert!(ended.err.contains("Student A: Submitted late."), "{}", ended.err);
+    let ended = grade(&download, &["--roster", &roster, "--format", "moodle", "--points", "10"]);
+    assert!(ended.err.contains("the worksheet's assignment is out of 6"), "{}", ended.err);
+}

@@ -66,6 +66,22 @@ fn a_lucky_third_guess_earns_nothing_and_is_no_first_try() {
 }
 
 #[test]
+fn deleting_lines_never_raises_a_mark() {
+    let without = |text: &str, keys: &[&str]| {
+        text.lines().filter(|line| !keys.iter().any(|key| line.starts_with(key))).collect::<Vec<_>>().join("\n")
+    };
+    let incomplete = after(5, [true]);
+    let after_a_miss = after(5, [false].into_iter().chain(whole_streak()));
+    for keys in [&["tries"][..], &["streak"], &["tries", "streak"], &["tries", "streak", "engine"]] {
+        for (text, options) in [(&incomplete, &[][..]), (&after_a_miss, &["--first-try"])] {
+            let graded = row("deleted", &without(text, keys), options);
+            assert!(graded["status"] == "ungradable" || graded["grade"]["score"] == 0, "{keys:?}: {graded}");
+        }
+    }
+    assert_mentions(&row("deleted", &without(&incomplete, &["tries", "streak"]), &[])["notes"], "save it again");
+}
+
+#[test]
 fn a_streak_without_a_miss_is_a_first_try() {
     let graded = row("first", &after(5, whole_streak()), &["--first-try", "--require-tries"]);
     assert!(graded["grade"]["passed"] == true && graded["notes"] == Value::Array(Vec::new()), "{graded}");

@@ -7,6 +7,8 @@ mod class;
 mod compare;
 mod course;
 mod database;
+#[path = "../support/depth.rs"]
+mod depth;
 mod designs;
 mod durability;
 mod explain;
@@ -24,6 +26,7 @@ mod links;
 #[cfg(unix)]
 mod lost;
 mod manual;
+mod marks;
 mod metrics;
 mod names;
 #[cfg(unix)]
@@ -109,7 +112,9 @@ fn ended(output: Output) -> Ended {
     Ended { code: output.status.code(), out: text(output.stdout), err: text(output.stderr) }
 }
 
-/// A path for a file of one test.
+/// A path for a file of one test. The two programs may be tested at the same time.
 fn scratch(name: &str) -> PathBuf {
-    PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(name)
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join(if is_npm() { "npm" } else { "" });
+    std::fs::create_dir_all(&folder).expect("the folder can be made");
+    folder.join(name)
 }

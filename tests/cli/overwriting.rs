@@ -81,7 +81,7 @@ fn a_saved_row_replaces_no_configuration_through_a_link() {
 fn two_flags_cant_name_one_file() {
     let folder = folder("one-output", &[("other", b"")]);
     let first = format!("{folder}/out");
-    let second = format!("{folder}/./out");
+    let second = format!("{folder}/../one-output/out");
     for arguments in [&["run", "ack-none", "--trace"][..], &["durability", "--svg"], &["durability", "--save"]] {
         let ended = replicarium(&[arguments, &[&first, "--csv", &second]].concat());
         assert!(ended.err.contains("another flag writes to the same file"), "{}", ended.err);

@@ -8,21 +8,21 @@ use replicarium_report::{CriterionReport, GradeReport};
 use serde_json::{Value, json};
 
 use super::ungradable;
-use crate::results::Row;
+use crate::results::{Points, Row};
 
 /// Gradescope's `results.json`.
 pub fn gradescope(row: &Row) -> Value {
-    let test = |criterion: &CriterionReport| {
+    let test = |(criterion, points): (&CriterionReport, Points)| {
         json!({
             "name": criterion.title,
-            "score": criterion.score,
+            "score": points,
             "max_score": criterion.maximum,
             "status": if criterion.passed { "passed" } else { "failed" },
             "output": criterion.feedback,
         })
     };
     json!({
-        "score": row.grade.as_ref().map_or(0, |grade| grade.score),
+        "score": row.score().unwrap_or_default(),
         "output": row.grade.as_ref().map_or_else(|| ungradable(row), summary),
         // The output may quote the student's text, and Gradescope would render it as HTML.
         "output_format": "text",
@@ -30,7 +30,7 @@ pub fn gradescope(row: &Row) -> Value {
         "test_name_format": "text",
         "visibility": "visible",
         "stdout_visibility": "hidden",
-        "tests": row.grade.iter().flat_map(|grade| &grade.criteria).map(test).collect::<Vec<_>>(),
+        "tests": row.criteria().map(test).collect::<Vec<_>>(),
     })
 }
 
@@ -41,10 +41,10 @@ pub fn prairielearn(row: &Row) -> Value {
     if let Some(refusal) = &grade.refusal {
         return not_gradable(refusal);
     }
-    let test = |criterion: &CriterionReport| {
+    let test = |(criterion, points): (&CriterionReport, Points)| {
         json!({
             "name": criterion.title,
-            "points": criterion.score,
+            "points": points,
             "max_points": criterion.maximum,
             "message": criterion.feedback,
             "output": "",
@@ -53,9 +53,9 @@ pub fn prairielearn(row: &Row) -> Value {
     json!({
         "gradable": true,
         "format_errors": [],
-        "score": f64::from(grade.score) / f64::from(grade.maximum.max(1)),
+        "score": row.score().unwrap_or_default().as_f64() / f64::from(grade.maximum.max(1)),
         "output": summary(grade),
-        "tests": grade.criteria.iter().map(test).collect::<Vec<_>>(),
+        "tests": row.criteria().map(test).collect::<Vec<_>>(),
     })
 }
 
@@ -86,7 +86,7 @@ impl Fields {
     }
 }
 
-/// Classroom 50's `result.json`.
+/// Classroom 50's `result.json`, which has whole points.
 pub fn classroom50(row: &Row, id: &str, maximum: u32, fields: &Fields) -> Value {
     let test = |name: &str, passed: bool, score: u32, maximum: u32| json!({ "test-name": name, "passed": passed, "score": score, "max-score": maximum });
     let tests = match &row.grade {
@@ -110,7 +110,7 @@ pub fn classroom50(row: &Row, id: &str, maximum: u32, fields: &Fields) -> Value 
         "review": "unknown",
         "datetime": null,
         "score": row.grade.as_ref().map_or(0, |grade| grade.score),
-        "max-score": maximum,
+        "max-score": row.grade.as_ref().filter(|grade| grade.refusal.is_none()).map_or(maximum, |grade| grade.maximum),
         "tests": tests,
     });
     for (key, value) in &fields.0 {

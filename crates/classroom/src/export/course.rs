@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::html::{document, escape, results};
 use super::{Class, summary};
-use crate::results::{Column, Gradebook, Row, Status, Unused};
+use crate::results::{Column, Gradebook, Points, Row, Status, Unused};
 use crate::students::Student;
 use crate::text::{Lines, count};
 
@@ -16,7 +16,7 @@ use crate::text::{Lines, count};
 struct StudentReport<'a> {
     student: &'a Student,
     status: Status,
-    total: Option<u32>,
+    total: Option<Points>,
     maximum: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<&'a str>,
@@ -30,7 +30,7 @@ struct StudentReport<'a> {
 struct ExerciseReport<'a> {
     exercise: &'a str,
     weight: u32,
-    points: Option<u32>,
+    points: Option<Points>,
     #[serde(flatten)]
     row: &'a Row,
 }
@@ -47,7 +47,7 @@ pub fn json(book: &Gradebook<'_>) -> Result<String> {
         students.push(StudentReport {
             student: &total.student,
             status: total.status,
-            total: total.grade.as_ref().map(|grade| grade.score),
+            total: total.score(),
             maximum: book.maximum(),
             error: total.error.as_deref(),
             late: total.late,
@@ -141,14 +141,14 @@ pub fn html(book: &Gradebook<'_>, site: &str) -> Result<String> {
 
 /// A student's points in each exercise, and the total.
 fn cells(book: &Gradebook<'_>, student: usize, missing: &str) -> Vec<String> {
-    let cell = |row: &Row, points: Option<u32>| match points {
+    let cell = |row: &Row, points: Option<Points>| match points {
         Some(points) => points.to_string(),
         None if row.is_ungraded() => "not graded".to_owned(),
         None => missing.to_owned(),
     };
     let total = &book.totals[student];
     let exercises = book.columns.iter().map(|column| cell(&column.rows[student], column.points(student)));
-    exercises.chain([cell(total, total.grade.as_ref().map(|grade| grade.score))]).collect()
+    exercises.chain([cell(total, total.score())]).collect()
 }
 
 /// Everything that the teacher should know about a student's files, as sentences.

@@ -1,54 +1,17 @@
 //! CSV files that Moodle and Canvas import.
 
-use std::fmt;
-use std::str::FromStr;
-
 use anyhow::{Result, bail, ensure};
 use replicarium_engine::text::quoted;
 
 use super::csv::{BYTE_ORDER_MARK, write};
 use super::ungradable;
-use crate::results::{Row, Status};
-use crate::students::{Roster, Student};
-use crate::text::{is_number, list, quoted_path};
+use crate::results::{Points, Row, Status};
+use crate::students::{Roster, Student, Wording};
+use crate::text::{list, quoted_path};
 
-/// A number of points, in hundredths.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Points(u64);
-
-impl Points {
-    pub fn whole(points: u32) -> Self {
-        Self(u64::from(points) * 100)
-    }
-
-    /// The row's score on this scale, rounded to two decimals. A row without a grade stays empty.
-    fn share(self, row: &Row) -> String {
-        let Some(grade) = &row.grade else { return String::new() };
-        let score = u64::from(grade.score);
-        let maximum = u64::from(grade.maximum.max(1));
-        Self((self.0 * score + maximum / 2) / maximum).to_string()
-    }
-}
-
-impl FromStr for Points {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Self, String> {
-        let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
-        let is_valid = is_number(whole) && is_number(fraction) && fraction.len() <= 2;
-        let hundredths = format!("{whole}{fraction:0<2}").parse().ok();
-        hundredths
-            .filter(|hundredths| is_valid && (1..=1_000_000).contains(hundredths))
-            .map(Self)
-            .ok_or_else(|| format!("{} is not a number of points from 0.01 to 10000, such as 10 or 2.5", quoted(text)))
-    }
-}
-
-impl fmt::Display for Points {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = format!("{}.{:02}", self.0 / 100, self.0 % 100);
-        formatter.write_str(text.trim_end_matches('0').trim_end_matches('.'))
-    }
+/// The row's score out of this maximum. A row without a grade stays empty.
+fn share(row: &Row, maximum: Points) -> String {
+    row.score_out_of(maximum).map(|points| points.to_string()).unwrap_or_default()
 }
 
 /// A column of grades.
@@ -63,9 +26,12 @@ pub struct Assignment<'a> {
 impl Assignment<'_> {
     fn cell(&self, student: usize) -> String {
         let row = &self.rows[student];
-        let has_total = self.totals.is_some_and(|totals| totals[student].grade.is_some());
-        // The platforms leave an empty cell out of the percentage, so skipping an exercise would pay.
-        if row.status == Status::Missing && has_total { "0".to_owned() } else { self.points.share(row) }
+        // The platforms leave an empty cell out of the percentage, so a student gets either all cells or none.
+        match self.totals {
+            Some(totals) if totals[student].grade.is_none() => String::new(),
+            Some(_) if row.status == Status::Missing => "0".to_owned(),
+            _ => share(row, self.points),
+        }
     }
 }
 
@@ -83,7 +49,7 @@ pub fn canvas_column<'a>(roster: &'a Roster, assignment: &str) -> Result<Option<
 
 /// A grading worksheet. Moodle's gradebook import reads it too, by the email address, and can map the
 /// further columns to other grade items.
-pub fn moodle(rows: &[Row], points: Points, further: &[Assignment<'_>]) -> Result<String> {
+pub fn moodle(rows: &[Row], points: Points, further: &[Assignment<'_>], wording: &Wording) -> Result<String> {
     let header = [
         "Identifier",
         "Full name",
@@ -95,14 +61,14 @@ pub fn moodle(rows: &[Row], points: Points, further: &[Assignment<'_>]) -> Resul
         "Last modified (grade)",
         "Feedback comments",
     ];
-    let mut records = vec![header.map(str::to_owned).to_vec()];
+    let mut records = vec![header.map(|english| wording.heading(english).to_owned()).to_vec()];
     records[0].extend(further.iter().map(|assignment| assignment.heading.clone()));
     for (index, row) in rows.iter().enumerate() {
         let Student { name, id, email, login, moodle_id, .. } = row.student.clone();
-        let identifier = if moodle_id.is_empty() { moodle_id } else { format!("Participant {moodle_id}") };
+        let identifier = if moodle_id.is_empty() { moodle_id } else { format!("{}{moodle_id}", wording.participant) };
         // Moodle shows feedback as HTML.
         let feedback = html_escape::encode_text(&feedback(row)).into_owned();
-        let grade = points.share(row);
+        let grade = share(row, points);
         let maximum = points.to_string();
         let mut record = vec![identifier, name, email, id, login, grade, maximum, String::new(), feedback];
         record.extend(further.iter().map(|assignment| assignment.cell(index)));
@@ -172,23 +138,8 @@ fn feedback(row: &Row) -> String {
         return if row.status == Status::Missing { "Nothing was submitted.".to_owned() } else { ungradable(row) };
     };
     let missed = row.missed().map(|one| format!("Missed: {}. {}", one.title.trim_end_matches('.'), one.feedback));
-    let score = format!("{} of {} points.", grade.score, grade.maximum);
+    let score = format!("{} of {} points.", row.score().unwrap_or_default(), grade.maximum);
     let tries = row.tries.filter(|tries| *tries > 1).map(|tries| format!("Tries: {tries}."));
     let remarks = grade.refusal.iter().chain(&grade.notes).chain(&tries).cloned();
     [score].into_iter().chain(missed).chain(remarks).collect::<Vec<_>>().join(" ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn points_have_two_decimals_after_a_point_or_a_comma() {
-        for (text, shown) in [("100.00", "100"), ("2,5", "2.5"), ("0.05", "0.05"), ("10", "10")] {
-            assert_eq!(text.parse::<Points>().unwrap().to_string(), shown);
-        }
-        for text in ["", "0", "-1", "1,000", "1e3", "10001", "(read only)"] {
-            assert!(text.parse::<Points>().is_err(), "{text}");
-        }
-    }
 }

@@ -8,7 +8,7 @@ use anyhow::Result;
 use replicarium_engine::text::{quoted, visible};
 
 use super::{Class, points, summary};
-use crate::results::{Row, Status};
+use crate::results::{Points, Row, Status};
 use crate::text::count;
 
 const STYLE: &str = include_str!("report.css");
@@ -43,7 +43,9 @@ pub(super) fn document(title: &str, body: &str) -> String {
 /// The charts and the students of one exercise.
 pub(super) fn results(class: &Class<'_>, site: &str, ignored: usize) -> Result<String> {
     let mut page = String::new();
-    let mut scores: Vec<u32> = class.rows.iter().filter_map(|row| Some(row.grade.as_ref()?.score)).collect();
+    let maximum = Points::whole(class.exercise.maximum());
+    let mut scores: Vec<u32> =
+        class.rows.iter().filter_map(|row| Some(row.score_out_of(maximum)?.rounded_down())).collect();
     scores.sort_unstable();
     write!(page, "<p>{}", summary(class.rows, "passed"))?;
     if let (Some(low), Some(high)) = (scores.get(scores.len().saturating_sub(1) / 2), scores.get(scores.len() / 2)) {

@@ -12,11 +12,10 @@ use self::output::{Exporter, Results};
 use crate::course::CourseFolder;
 use crate::exercises::{Catalog, read_bytes, read_text};
 use crate::export::autograder::Fields;
-use crate::export::gradebook::Points;
 use crate::export::{Class, html};
 use crate::host::{Host, Outcome};
 use crate::intake::{Collector, Intake};
-use crate::results::{Gradebook, Grader, Row, Rules, grade_exercise};
+use crate::results::{Gradebook, Grader, Points, Row, Rules, grade_exercise};
 use crate::students::{self, ROSTER_SIZE_LIMIT_BYTES, Roster, Work};
 use crate::text::{has_extension, quoted_path};
 

@@ -5,10 +5,10 @@ use replicarium_engine::text::quoted;
 
 use super::{Arguments, Format, LOCAL_SITE};
 use crate::export::autograder::{self, Fields};
-use crate::export::gradebook::{self, Assignment, Points};
+use crate::export::gradebook::{self, Assignment};
 use crate::export::{Class, course, csv, html, junit, labels, table};
 use crate::host::Host;
-use crate::results::{Column, Gradebook, Row, Status};
+use crate::results::{Column, Gradebook, Points, Row, Status};
 use crate::students::Roster;
 use crate::text::{count, json, list};
 
@@ -118,7 +118,15 @@ impl Exporter<'_> {
             totals: (column.weight > 0).then_some(rows),
         });
         let points = self.scale(results, self.roster.maximum.as_deref())?;
-        gradebook::moodle(rows, points, &exercises.collect::<Vec<_>>())
+        if let Some(listed) = self.roster.maximum.as_deref().and_then(|text| text.parse::<Points>().ok())
+            && listed != points
+        {
+            self.host.note(&format!(
+                "scores are out of {points}, but the worksheet's assignment is out of {listed}, so it would show wrong \
+                 marks; leave out --points, or change the maximum grade in Moodle before you upload"
+            ));
+        }
+        gradebook::moodle(rows, points, &exercises.collect::<Vec<_>>(), &self.roster.wording)
     }
 
     fn canvas(&self, results: &Results<'_>) -> Result<String> {
@@ -162,6 +170,14 @@ impl Exporter<'_> {
                 Some(text) if column.weight > 0 => listed_points(text)?,
                 _ => listed.and_then(|text| text.parse().ok()).unwrap_or(Points::whole(column.maximum())),
             };
+            if points != Points::whole(column.maximum()) {
+                self.host.note(&format!(
+                    "{} is out of {points} in Canvas and out of {} in the course, so Canvas will compute another \
+                     total; change its points there, or import only the total with --assignment",
+                    quoted(name),
+                    column.maximum()
+                ));
+            }
             assignments.push(Assignment {
                 heading: heading.unwrap_or(name).to_owned(),
                 points,
@@ -198,7 +214,7 @@ impl Exporter<'_> {
         // A faulty file costs only the points of its own exercise.
         let row = match results {
             Results::Exercise(_) => row,
-            Results::Course(book) => &Row::graded(row.file.clone(), book.sum(0)),
+            Results::Course(book) => &book.sum(0, row.file.clone()),
         };
         if self.arguments.format == Format::Gradescope {
             return json(&autograder::gradescope(row));

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use super::grader::Grader;
 use super::jobs::{self, Job};
-use super::{Row, Status, distinguish_namesakes, note_identical};
+use super::{Points, Row, Status, distinguish_namesakes, note_identical};
 use crate::host::Host;
 use crate::intake::{Content, Upload};
 use crate::students::Work;
@@ -51,13 +51,9 @@ impl Column<'_> {
         self.weight * self.grader.current().maximum()
     }
 
-    /// A student's weighted points. The score of an earlier revision with another maximum is scaled, and rounded up,
-    /// but never to full marks.
-    pub fn points(&self, student: usize) -> Option<u32> {
-        let grade = self.rows[student].grade.as_ref()?;
-        let scaled = (u64::from(grade.score) * u64::from(self.maximum())).div_ceil(grade.maximum.max(1).into());
-        let most = self.maximum().saturating_sub((grade.score < grade.maximum).into());
-        Some(most.min(scaled.try_into().ok()?))
+    /// A student's weighted points. The score of an earlier revision with another maximum is scaled.
+    pub fn points(&self, student: usize) -> Option<Points> {
+        self.rows[student].score_out_of(Points::whole(self.maximum()))
     }
 
     /// A student's result, as one criterion of the whole course.
@@ -77,7 +73,7 @@ impl Column<'_> {
         CriterionReport {
             id: self.grader.id().to_owned(),
             title: self.grader.current().title.clone(),
-            score,
+            score: score.rounded_down(),
             maximum: self.maximum(),
             passed: row.has_passed(),
             feedback: sentences.join(" "),
@@ -134,9 +130,9 @@ impl<'a> Gradebook<'a> {
     }
 
     /// The sum of a student's graded exercises, with a criterion for each exercise that counts.
-    pub fn sum(&self, student: usize) -> GradeReport {
+    pub fn sum(&self, student: usize, file: String) -> Row {
         let criteria: Vec<CriterionReport> = self.counted().map(|column| column.criterion(student)).collect();
-        GradeReport {
+        let grade = GradeReport {
             exercise: self.id(),
             title: self.title.to_owned(),
             seed: String::new(),
@@ -147,7 +143,9 @@ impl<'a> Gradebook<'a> {
             refusal: None,
             criteria,
             notes: self.unused[student].iter().map(Unused::sentence).collect(),
-        }
+        };
+        let exact_points = self.counted().map(|column| column.points(student).unwrap_or_default()).collect();
+        Row { exact_points, ..Row::graded(file, grade) }
     }
 
     fn counted(&self) -> impl Iterator<Item = &Column<'a>> {
@@ -158,7 +156,6 @@ impl<'a> Gradebook<'a> {
         if work.uploads.is_empty() && !work.is_ambiguous {
             return Row::missing();
         }
-        let sum = self.sum(student);
         let has = |status: Status| self.counted().any(|column| column.rows[student].status == status);
         let is_empty = self.columns.iter().all(|column| column.rows[student].status == Status::Missing);
         let ungraded = self.counted().filter(|column| column.rows[student].is_ungraded());
@@ -171,7 +168,7 @@ impl<'a> Gradebook<'a> {
         let mut paths = work.uploads.iter().map(|upload| upload.place.path.clone());
         let file = paths.next().unwrap_or_default();
         let mut row = if reasons.is_empty() {
-            Row::graded(file, sum)
+            self.sum(student, file)
         } else {
             let status = if has(Status::OutOfTime) { Status::OutOfTime } else { Status::Ungradable };
             Row { status, ..Row::ungradable(file, reasons.join("; ")) }

@@ -1,9 +1,7 @@
 //! Grades one student's files for one exercise.
 
 use anyhow::{Result, bail, ensure};
-use replicarium_course::{
-    Attempt, CriterionGrade, Exercise, ExerciseError, Grading, Provenance, Secret, Submission, grade_with,
-};
+use replicarium_course::{Attempt, Exercise, ExerciseError, Grading, Provenance, Secret, Submission, grade_with};
 use replicarium_engine::text::quoted;
 use replicarium_report::GradeReport;
 
@@ -217,15 +215,11 @@ impl Grader {
         submission: &Submission,
         provenance: &Provenance,
     ) -> Result<(GradeReport, Review)> {
-        let mut grading = Grading::new(exercise, submission, &self.secret)?;
+        let mut grading = Grading::new(exercise, submission, &self.secret)?.assessing(self.rules.is_assessment);
         while grading.step()?.is_some() {}
         let counterexamples = grading.take_counterexamples();
         let mut grade = grading.finish();
         grade.check_streak(exercise, submission, provenance)?;
-        let is_missed = |one: &&mut CriterionGrade| !one.passed && exercise.criteria.iter().any(|of| of.id == one.id);
-        for criterion in grade.criteria.iter_mut().filter(|one| self.rules.is_assessment && is_missed(one)) {
-            criterion.feedback.clear();
-        }
         let grade = GradeReport::from(&grade);
         let mut review = Review::default();
         if self.with_review && grade.refusal.is_none() {

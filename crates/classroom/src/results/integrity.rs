@@ -11,6 +11,8 @@ use crate::text::list_of;
 
 const UNKNOWN_TRIES: &str = "The number of tries is unknown, as in a submission from an earlier release, so this may \
                              not be a first try; --require-tries refuses it.";
+const DELETED_TRIES: &str = "The file has no tries, although its release records them. If the student didn't edit it, \
+                             ask them to open the exercise and save it again.";
 
 /// The teacher's requirements for a submission, in addition to the exercise's criteria.
 #[derive(Default)]
@@ -52,18 +54,26 @@ impl Rules {
             );
             notes.push("Not a first try: the page had already shown this variant's answers.".to_owned());
         }
-        notes.extend(self.check_tries(exercise, provenance)?);
+        notes.extend(self.check_tries(exercise, submission, provenance)?);
         if let Some(key) = &self.assignment_key {
             notes.extend(check_variant(key, submission, provenance, authors)?);
         }
         Ok(notes)
     }
 
-    fn check_tries(&self, exercise: &Exercise, provenance: &Provenance) -> Result<Option<String>> {
+    fn check_tries(
+        &self,
+        exercise: &Exercise,
+        submission: &Submission,
+        provenance: &Provenance,
+    ) -> Result<Option<String>> {
         let Some(tries) = provenance.tries else {
-            ensure!(!self.requires_tries, "it doesn't record its tries; solve the exercise again on the current page");
+            let is_old = submission.predates_tries();
+            let needs_tries = self.requires_tries || (self.is_first_try_only && !is_old);
+            ensure!(!needs_tries, "it doesn't record its tries; solve the exercise again on the current page");
             let matters = self.is_first_try_only || exercise.streak().is_some();
-            return Ok(matters.then(|| UNKNOWN_TRIES.to_owned()));
+            let note = if is_old { UNKNOWN_TRIES } else { DELETED_TRIES };
+            return Ok(matters.then(|| note.to_owned()));
         };
         if provenance.is_first_try() == Some(true) {
             return Ok(None);

@@ -5,6 +5,7 @@ mod course;
 mod grader;
 mod integrity;
 mod jobs;
+mod points;
 mod transfer;
 
 use std::collections::BTreeMap;
@@ -16,6 +17,7 @@ pub use self::course::{Column, Gradebook, Unused};
 pub use self::grader::Grader;
 pub use self::integrity::Rules;
 pub use self::jobs::grade_exercise;
+pub use self::points::Points;
 use crate::students::{Student, Work};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -60,6 +62,9 @@ pub struct Row {
     pub notes: Vec<String>,
     #[serde(skip)]
     pub review: Review,
+    /// In a course's total, the points of each criterion. Unlike the grade, they keep the fractions of a scaled mark.
+    #[serde(skip)]
+    exact_points: Vec<Points>,
     #[serde(skip)]
     fingerprint: Option<String>,
     /// The name with an ID or the file, if another row has the same name.
@@ -90,6 +95,7 @@ impl Row {
             other_files: Vec::new(),
             notes: Vec::new(),
             review: Review::default(),
+            exact_points: Vec::new(),
             fingerprint: None,
             unique_name: None,
         }
@@ -117,6 +123,21 @@ impl Row {
     /// Whether something was submitted, but has no grade.
     pub fn is_ungraded(&self) -> bool {
         matches!(self.status, Status::Ungradable | Status::OutOfTime)
+    }
+
+    /// Each criterion with the points that it earned.
+    pub fn criteria(&self) -> impl Iterator<Item = (&CriterionReport, Points)> {
+        self.grade.iter().flat_map(|grade| &grade.criteria).enumerate().map(|(index, criterion)| {
+            (criterion, self.exact_points.get(index).copied().unwrap_or(Points::whole(criterion.score)))
+        })
+    }
+
+    pub fn score(&self) -> Option<Points> {
+        self.grade.as_ref().map(|_| self.criteria().map(|(_, points)| points).sum())
+    }
+
+    pub fn score_out_of(&self, maximum: Points) -> Option<Points> {
+        Some(self.score()?.rescaled(Points::whole(self.grade.as_ref()?.maximum), maximum))
     }
 
     pub fn has_passed(&self) -> bool {

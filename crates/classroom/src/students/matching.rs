@@ -229,7 +229,8 @@ impl<'a> Index<'a> {
             return Match::Nobody;
         };
         // With anonymous submissions, Moodle calls everyone "Participant".
-        if is_named || found.is_empty() || name.is_empty() || (is_moodle && found == "Participant") {
+        let is_anonymous = is_moodle && names::key(&found) == names::key(&self.roster.wording.participant);
+        if is_named || found.is_empty() || name.is_empty() || is_anonymous {
             return Match::Student(line);
         }
         if is_moodle && self.is_from("Moodle") {

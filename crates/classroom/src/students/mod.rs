@@ -7,6 +7,7 @@ mod matching;
 mod names;
 mod platform;
 mod roster;
+mod worksheet;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,6 +17,7 @@ use serde::Serialize;
 pub use self::joining::join_exercises;
 pub use self::platform::is_student_file;
 pub use self::roster::{ROSTER_SIZE_LIMIT_BYTES, Roster};
+pub use self::worksheet::Wording;
 use crate::intake::Upload;
 
 /// What the platform and the roster say about a student. Unknown fields are empty.

@@ -7,6 +7,7 @@ use replicarium_engine::text::quoted;
 use replicarium_scenario::Decoded;
 use unicode_normalization::UnicodeNormalization as _;
 
+use super::worksheet::{self, Wording};
 use super::{Student, names};
 use crate::text::is_number;
 
@@ -56,6 +57,7 @@ pub struct Roster {
     pub scale: Option<String>,
     /// The headings of a Canvas gradebook, each with its `Points Possible`.
     pub assignments: Vec<(String, String)>,
+    pub wording: Wording,
     /// What the teacher should check in the file.
     pub notes: Vec<String>,
 }
@@ -88,6 +90,7 @@ struct Header<'a> {
     cells: &'a [String],
     keys: Vec<String>,
     columns: Vec<Option<Column>>,
+    wording: Wording,
 }
 
 impl Roster {
@@ -96,10 +99,14 @@ impl Roster {
             Decoded::from_bytes(bytes).with_context(|| format!("{file} is not text; save the roster as CSV"))?;
         let text = decoded.text.replace("\r\n", "\n").replace('\r', "\n");
         let (delimiter, at) = find_header(&text).with_context(|| {
-            format!("{file} has no header row; begin the roster with the names of its columns, such as name,id,email")
+            format!(
+                "{file} has no header row; begin the roster with the names of its columns, such as name,id,email, \
+                 or download Moodle's worksheet in English"
+            )
         })?;
         let records = records(&text, delimiter, at + STUDENTS_LIMIT + HEADER_ROWS);
-        let header = Header::new(&records[at].cells);
+        let first_row = records.get(at + 1).map(|record| record.cells.as_slice()).unwrap_or_default();
+        let header = Header::new(&records[at].cells, first_row);
         header.check().with_context(|| format!("{file}, line {}", records[at].line))?;
         let mut roster = Self::default();
         let mut seen: BTreeMap<(&str, String), usize> = BTreeMap::new();
@@ -153,7 +160,7 @@ impl Roster {
             !is_cut_off && roster.students.len() <= STUDENTS_LIMIT,
             "{file} lists more than {STUDENTS_LIMIT} students, the limit"
         );
-        Ok(roster)
+        Ok(Self { wording: header.wording, ..roster })
     }
 }
 
@@ -181,7 +188,7 @@ fn find_header(text: &str) -> Option<(u8, usize)> {
     let mut best = (0, None);
     for delimiter in *b",;\t|" {
         for (index, record) in records(text, delimiter, HEADER_ROWS).iter().enumerate() {
-            let known = Header::new(&record.cells).columns.iter().flatten().count();
+            let known = Header::new(&record.cells, &record.cells).columns.iter().flatten().count();
             if known > best.0 {
                 best = (known, Some((delimiter, index)));
             }
@@ -213,12 +220,13 @@ fn clean(cell: &str) -> String {
 }
 
 impl<'a> Header<'a> {
-    fn new(cells: &'a [String]) -> Self {
-        let keys: Vec<String> = cells.iter().map(|cell| names::key(cell)).collect();
+    fn new(cells: &'a [String], first_row: &[String]) -> Self {
+        let wording = Wording::of(cells, first_row);
+        let keys: Vec<String> = cells.iter().map(|cell| names::key(wording.in_english(cell))).collect();
         let column = |key: &String| {
             HEADINGS.iter().find(|(_, headings)| headings.split(' ').any(|known| known == key)).map(|known| known.0)
         };
-        Self { cells, columns: keys.iter().map(column).collect(), keys }
+        Self { cells, columns: keys.iter().map(column).collect(), keys, wording }
     }
 
     fn check(&self) -> Result<()> {
@@ -244,15 +252,13 @@ impl<'a> Header<'a> {
     }
 
     fn enrollment(&self, cells: &[String], student: &Student) -> Enrollment {
-        // Moodle joins several facts, as in "Submitted for grading - 2 days late - Graded".
         let status = if student.moodle_id.is_empty() { "" } else { self.extra(cells, &["status"]) };
-        let status = names::words(status);
         Enrollment {
             group: self.extra(cells, &["groupname", "group"]).to_owned(),
             group_id: self.extra(cells, &["canvasgroupid"]).to_owned(),
-            is_late: status.iter().any(|word| word == "late"),
-            is_draft: status.first().is_some_and(|word| word == "draft" || word == "reopened"),
-            has_no_submission: status.concat().starts_with("nosubmission"),
+            is_late: worksheet::is_late(status),
+            is_draft: worksheet::is_draft(status),
+            has_no_submission: worksheet::has_no_submission(status),
         }
     }
 
@@ -302,7 +308,7 @@ impl<'a> Header<'a> {
         };
         let id = cell(Column::Id);
         let identifier = cell(Column::Identifier);
-        match identifier.strip_prefix("Participant").map(str::trim) {
+        match identifier.strip_prefix(self.wording.participant.trim_end()).map(str::trim) {
             Some(number) if is_number(number) => number.clone_into(&mut student.moodle_id),
             _ => student.id = either(student.id, identifier),
         }

@@ -28,6 +28,7 @@ pub(crate) struct CriterionCheck {
     tolerance: Option<Tolerance>,
     /// Whether the cause is named for a success too.
     is_break: bool,
+    hides_goal: bool,
     /// The search, until it has ended. It comes first, because its failing run is the shortest.
     search: Option<FaultSearch>,
     /// What the search tried, if it found no failure.
@@ -60,6 +61,7 @@ impl CriterionCheck {
         exercise: &Exercise,
         (overrides, commands): (&[Override], &[TimedCommand]),
         secret: &[u64],
+        hides_goal: bool,
     ) -> Result<Self, ExerciseError> {
         let overrides = [overrides, &criterion.overrides].concat();
         let scenario = exercise.varied(&overrides)?;
@@ -88,6 +90,7 @@ impl CriterionCheck {
             commands: commands.to_vec(),
             tolerance: rules.tolerance.clone(),
             is_break: exercise.kind == Kind::Break,
+            hides_goal,
             search,
             search_summary: None,
             seeds: criterion.seeds(seed, secret),
@@ -123,7 +126,7 @@ impl CriterionCheck {
                     (Vec::new(), Some(Stage::Running(running)))
                 } else {
                     let attempt = running.finish();
-                    let sentences = match criterion.judge(&attempt, self.is_break) {
+                    let sentences = match criterion.judge(&attempt, self.is_break, self.hides_goal) {
                         Ok(sentences) => sentences,
                         Err(missed) => return Some(self.name_case(missed, seed)),
                     };
@@ -233,7 +236,12 @@ pub fn is_measurement(condition: &Condition) -> bool {
 
 impl Criterion {
     /// Describes everything that holds in a run, or else the first thing that fails, with its cause.
-    fn judge(&self, attempt: &Attempt, explains_success: bool) -> Result<Vec<String>, CriterionResult> {
+    fn judge(
+        &self,
+        attempt: &Attempt,
+        explains_success: bool,
+        hides_goal: bool,
+    ) -> Result<Vec<String>, CriterionResult> {
         let session = &attempt.session;
         let run = || Some(Box::new(Counterexample { session: session.clone(), from: self.begins_at() }));
         if let Some(full) = attempt.full {
@@ -245,10 +253,8 @@ impl Criterion {
         let mut sentences: Vec<String> = Vec::new();
         for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
             if result.fulfilment != Fulfilment::Met {
-                return Err(narration::narrate(
-                    missed(session, expectation, result.sentence, run()),
-                    Some(expectation),
-                ));
+                let found = if hides_goal { session.observation(expectation, &result) } else { result.sentence };
+                return Err(narration::narrate(missed(session, expectation, found, run()), Some(expectation)));
             }
             sentences.push(result.sentence);
         }

@@ -98,6 +98,7 @@ pub struct Grading {
     refusal: Option<NotAllowed>,
     /// Whether the learner's own code serves no write. Every run would then wait a minute for its initial files.
     is_stuck: bool,
+    is_assessment: bool,
     notes: Vec<String>,
     graded: Vec<CriterionGrade>,
     check: Option<CriterionCheck>,
@@ -139,12 +140,19 @@ impl Grading {
             secret,
             refusal,
             is_stuck,
+            is_assessment: false,
             notes,
             graded: Vec::new(),
             check: None,
             counterexamples: Vec::new(),
             answer_key: Deciding::default(),
         })
+    }
+
+    /// In an assessment, a missed criterion says only what happened: it gives neither its goal nor advice.
+    #[must_use]
+    pub fn assessing(self, is_assessment: bool) -> Self {
+        Self { is_assessment, ..self }
     }
 
     /// Does one slice of grading and returns the progress, or `None` when finished.
@@ -191,6 +199,7 @@ impl Grading {
                     &self.exercise,
                     attempt,
                     &self.secret.seeds,
+                    self.is_assessment,
                 )?
             };
             let Some(result) = check.step() else {
@@ -205,7 +214,7 @@ impl Grading {
             CriterionResult::Missed(found, _) if self.refusal.is_some() || is_skipped => (false, "", found),
             CriterionResult::Missed(found, counterexample) => {
                 self.counterexamples.extend(counterexample.map(|run| (criterion.id.clone(), *run)));
-                (false, criterion.because.trim(), found)
+                (false, if self.is_assessment { "" } else { criterion.because.trim() }, found)
             }
         };
         let has_reruns = || self.exercise.criteria.iter().any(|other| other.changed_settings().is_some());

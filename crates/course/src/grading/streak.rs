@@ -68,8 +68,8 @@ impl Grade {
         self.notes.push(format!("{length} of {needed} variants right in a row. The points count once all are."));
     }
 
-    /// Checks the streak of the submission that got this grade, by grading its earlier variants too. A submission that
-    /// doesn't record its tries is from an earlier release, and keeps its grade.
+    /// Checks the streak of the submission that got this grade, by grading its earlier variants too. A submission from
+    /// a release that recorded no tries keeps its grade.
     ///
     /// # Errors
     /// If the streak doesn't lead to the submission.
@@ -87,11 +87,12 @@ impl Grade {
             }
             earlier = streak.submissions(exercise);
             earlier.pop();
-        } else if provenance.tries.is_none() {
+        } else if provenance.tries.is_none() && submission.predates_tries() {
             return Ok(());
         }
         let Some(needed) = exercise.streak() else { return Ok(()) };
-        let mut length = u32::from(self.passed && !provenance.is_revealed);
+        let counts = !provenance.is_revealed && (provenance.streak.is_some() || provenance.tries == Some(1));
+        let mut length = u32::from(self.passed && counts);
         while let Some(before) = earlier.pop()
             && (1..needed).contains(&length)
         {

@@ -26,6 +26,9 @@ pub const SUBMISSION_VERSION: u32 = 1;
 /// The maximum length of a name.
 pub(crate) const NAME_LIMIT_CHARACTERS: usize = 80;
 
+/// The engine of the last release that recorded no tries. Those before it had no digest in their version.
+const ENGINE_BEFORE_TRIES: &str = "0.1.0+cbb45abf";
+
 /// An attempt at an exercise: all that is needed to grade it again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Submission {
@@ -169,6 +172,20 @@ impl Submission {
                 shortened(&self.engine)
             )
         })
+    }
+
+    /// Whether it is from a release that recorded neither tries nor streaks.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn predates_tries(&self) -> bool {
+        self.engine == ENGINE_BEFORE_TRIES || !self.engine.contains('+')
+    }
+
+    /// Marks answers from stored progress as [given in such a release](Self::predates_tries).
+    #[doc(hidden)]
+    #[must_use]
+    pub fn dated_before_tries(self) -> Self {
+        Self { engine: ENGINE_BEFORE_TRIES.to_owned(), ..self }
     }
 
     /// Checks that it was made for this exercise.

@@ -147,7 +147,7 @@ impl CourseSubmission {
                 let answers = record.answers.clone();
                 let last =
                     Submission { revision: revision()?, seed: record.seed, answers, ..Submission::new(exercise) };
-                (last, Provenance::default())
+                (last.dated_before_tries(), Provenance::default())
             }
         };
         submission.name.clone_from(&self.name);

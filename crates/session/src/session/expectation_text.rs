@@ -58,7 +58,7 @@ fn is_range(condition: &Condition) -> bool {
 }
 
 /// What should hold, as a sentence that follows the fact.
-fn goal(condition: &Condition) -> String {
+pub(super) fn goal(condition: &Condition) -> String {
     match condition {
         Condition::Verdict { file, verdict } => {
             let (is_past, state) = state(*verdict);

@@ -73,18 +73,26 @@ impl Session {
                     loaded_judge()(past, expectation)
                 }
             };
-            let sentence = if self.settings().policy.role_words.is_some()
-                && matches!(expectation.condition, Condition::Primary(_) | Condition::Primaries(_))
-            {
-                self.reword(sentence)
-            } else {
-                sentence
-            };
-            let sentence = self.named(sentence);
+            let sentence = self.in_own_words(&expectation.condition, sentence);
             let because = expectation.because.clone();
             results.insert(index, ExpectationResult { at, fulfilment, sentence, because });
         }
         results.into_values().collect()
+    }
+
+    /// The sentence of an expectation's result without its goal, which an assessment must not give away.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn observation(&self, expectation: &Expectation, result: &ExpectationResult) -> String {
+        let goal = self.in_own_words(&expectation.condition, format!(" {}.", text::goal(&expectation.condition)));
+        result.sentence.strip_suffix(&goal).unwrap_or("The run doesn't meet this criterion.").to_owned()
+    }
+
+    /// A sentence about a condition, with the scenario's names for servers and roles.
+    fn in_own_words(&self, condition: &Condition, sentence: String) -> String {
+        let has_role = matches!(condition, Condition::Primary(_) | Condition::Primaries(_));
+        let is_reworded = has_role && self.settings().policy.role_words.is_some();
+        self.named(if is_reworded { self.reword(sentence) } else { sentence })
     }
 }
 
