@@ -8,6 +8,10 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 #[path = "../../../tests/support/depth.rs"]
 mod depth;
+// Only for `cargo fmt`, which skips the solution in the engine.
+#[cfg(any())]
+#[path = "../mod.rs"]
+mod protocol;
 
 /// A mistake must be detected within this many seeds, which is the number that students use.
 const SEEDS_OF_STUDENTS: u64 = 100;

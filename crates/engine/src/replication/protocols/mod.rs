@@ -11,6 +11,7 @@ pub mod script;
 pub mod service;
 /// A solution to the protocol exercise for students.
 #[cfg(feature = "solution")]
+#[rustfmt::skip] // Teachers delete the folder.
 #[path = "../../../../../examples/solution/mod.rs"]
 pub mod solution;
 /// The protocol that students write.
