@@ -8,6 +8,7 @@ import { dist, folder, serve, until, visit } from "./browser.mjs";
 import { assertAccessible, says } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
+const NO_INLINE_STYLE = `<meta http-equiv="Content-Security-Policy" content="style-src 'self'">`;
 const MARKUP = '</script><img src="x"> is text';
 
 async function caption(page, text) {
@@ -78,7 +79,7 @@ test("captions survive a reload, and become a story in the preview, the link and
 
   await page.getByTestId("demo-share").click();
   const [link, element, iframe] = await Promise.all(["link", "element", "iframe"].map((id) => page.getByTestId(`share-${id}`).inputValue()));
-  const blog = await serve({ "/element": () => `<!doctype html>${element}`, "/iframe": () => `<!doctype html>${iframe}` });
+  const blog = await serve({ "/element": () => `<!doctype html>${NO_INLINE_STYLE}${element}`, "/iframe": () => `<!doctype html>${iframe}` });
   for (const url of [link, `${blog.origin}/element`, `${blog.origin}/iframe`]) {
     const other = await visit(url, { context: page.context() });
     const figure = url.endsWith("iframe") ? other.frameLocator("iframe") : other;
@@ -86,6 +87,7 @@ test("captions survive a reload, and become a story in the preview, the link and
     assert.equal(await figure.getByTestId("caption").textContent(), MARKUP);
     await figure.getByTestId("button-S2").click();
     await says(figure.locator(".board").getByTestId("server-S2"), /killed/);
+    assert.notEqual(await figure.locator(".board").evaluate((board) => getComputedStyle(board).getPropertyValue("--servers")), "");
     assert.deepEqual(other.complaints, []);
     await other.close();
   }

@@ -7,6 +7,7 @@ use replicarium_stage::view::placed;
 use web_sys::Element;
 use yew::prelude::*;
 
+use super::styled::Styled;
 use crate::free_play::board::{Board, lane};
 use crate::free_play::column::Column;
 use crate::pace::milliseconds;
@@ -98,9 +99,9 @@ fn queue(board: &Board, column: &Column) -> Option<Html> {
     let x = middle(board, column.id.into())?;
     let text = if queue.updates == 1 { "1 update waits".to_owned() } else { format!("{} updates wait", queue.updates) };
     Some(html! {
-        <div key={column.id.0} class={format!("board-queue hue-{}", hue_index(queue.file))} style={format!("--x: {x:.1}%")} data-testid="queue">
+        <Styled key={column.id.0} class={classes!("board-queue", format!("hue-{}", hue_index(queue.file)))} property="--x" value={format!("{x:.1}%")} test_id="queue">
             <i />{ text }
-        </div>
+        </Styled>
     })
 }
 

@@ -4,12 +4,14 @@
 pub(super) mod lanes;
 pub(super) mod menu;
 mod row;
+mod styled;
 
 use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use self::row::FileRow;
+use self::styled::Styled;
 use crate::free_play::advice::{Advice, Offer, Step};
 use crate::free_play::board::Board;
 use crate::free_play::column::{Column, ServerState};
@@ -80,7 +82,7 @@ pub(super) fn draw(
     let add = request.reform(|_| Request::Give(Command::AddServer { zone: None }));
     html! {
         <>
-            <div {class} style={format!("--servers: {}", board.width())} data-testid="stage">
+            <Styled {class} property="--servers" value={board.width().to_string()} test_id="stage">
                 <div class="board-sheet" ref={root}>
                     <div class="board-frames board-columns">{ for frames }</div>
                     <div class="board-top">
@@ -91,7 +93,7 @@ pub(super) fn draw(
                     </div>
                     <div class="board-rows">{ for rows }</div>
                 </div>
-            </div>
+            </Styled>
             <p class="board-warnings" tabindex="0" data-testid="warnings">{ board.warnings() }</p>
         </>
     }
