@@ -227,3 +227,10 @@ test("the manual shows the real interface and the real search, whose find can be
     assertRefused(spawnSync(process.env.REPLICARIUM_PROGRAM, args, { cwd, encoding: "utf8" }), /needs the interpreter of the npm package/);
   }
 });
+
+test("a value may be stored as JSON text, but a read must return it decoded", () => {
+  const encoding = LADDER[0].solution.replace("request.key, request.value", "request.key, JSON.stringify(request.value)");
+  const decoding = encoding.replace("state.data = disk;", "state.data = {}; for (const key in disk) state.data[key] = JSON.parse(disk[key]);");
+  assert.equal(firstFailure("survive-a-restart", decoding), undefined);
+  assert.match(firstFailure("survive-a-restart", encoding).feedback, /no client has written/);
+});

@@ -9,7 +9,7 @@ interface ClientRequest {
   id: string; // the same at every server that gets this request
   type: "read" | "write";
   key: string; // a file's name
-  value?: string | null; // what a write stores; null deletes. Pass it on unchanged, never inside a longer string.
+  value?: string | null; // what a write stores; null deletes. Pass it on unchanged, alone or inside JSON.
 }
 
 interface Server {

@@ -84,7 +84,8 @@ impl Script {
     /// Answers a client, and returns that as a clause.
     fn answer(verb: &str, id: &Json, value: &Json, out: &mut Out<Self>) -> Result<String, String> {
         let request = id.references().find(|reference| matches!(reference, Reference::Request { .. }));
-        let Some(&Reference::Request { client, operation, file, ref write }) = request else {
+        let Some(&Reference::Request { client, operation, file, ref write }) = request.filter(|_| id.is_known_string())
+        else {
             return Err(format!("{} is not the id of a request that has reached this server", shortened(id.text())));
         };
         let (answer, clause) = match write {
@@ -95,7 +96,7 @@ impl Script {
             }
             None if value.text() == "null" => (Answer::Found(None), format!("tells {client} that there is no value")),
             None => {
-                let found = value.copies().find(|(of, _)| *of == file && value.text().starts_with('"'));
+                let found = value.copies().find(|(of, _)| *of == file && value.is_known_string());
                 let (_, copy) = found.ok_or_else(|| {
                     let value = shortened(value.text());
                     format!("no client has written {value} to this key; reply with a value exactly as it came, or null")

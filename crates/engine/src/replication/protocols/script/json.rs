@@ -44,6 +44,11 @@ impl Json {
         self.references.iter().map(|(_, reference)| reference)
     }
 
+    /// Whether the whole text is one known string, and doesn't merely contain one.
+    pub fn is_known_string(&self) -> bool {
+        self.references.iter().any(|(literal, _)| *literal == self.text)
+    }
+
     pub fn copies(&self) -> impl Iterator<Item = (FileId, &Copy)> {
         self.references()
             .filter_map(|one| if let Reference::Value(file, copy) = one { Some((*file, copy)) } else { None })
@@ -89,10 +94,27 @@ impl Known {
     }
 
     pub fn json(&self, text: &str) -> Json {
-        let known = literals(text).filter_map(|literal| Some((literal, self.0.get(literal)?)));
-        let references = known.flat_map(|(literal, all)| all.iter().map(move |one| (literal.into(), one.clone())));
-        Json { text: text.into(), references: references.collect() }
+        let mut references = Vec::new();
+        self.find_references(text, &mut references);
+        Json { text: text.into(), references: references.into() }
     }
+
+    /// Also looks inside strings that hold JSON, as `JSON.stringify` makes them.
+    fn find_references(&self, text: &str, found: &mut Vec<(Arc<str>, Reference)>) {
+        for literal in literals(text) {
+            if let Some(known) = self.0.get(literal) {
+                found.extend(known.iter().map(|reference| (literal.into(), reference.clone())));
+            } else if literal.contains("\\\"") {
+                self.find_references(&unquoted(literal), found);
+            }
+        }
+    }
+}
+
+/// A string literal's content, with its quotes and backslashes unescaped.
+fn unquoted(literal: &str) -> String {
+    let parts = literal[1..literal.len() - 1].split("\\\\");
+    parts.map(|part| part.replace("\\\"", "\"")).collect::<Vec<_>>().join("\\")
 }
 
 /// The string literals in JSON text, with their quotes.
