@@ -42,7 +42,7 @@ fn a_lost_file_can_be_written_again() -> Outcome {
 fn a_write_that_a_delayed_retry_has_undone_is_lost() -> Outcome {
     let mut losses = 0;
     for server in ["S1", "S2", "S3", "S4", "S5", "S6"] {
-        let mut cluster = with_file(&design("erasure"))?;
+        let mut cluster = with_file(&design("erasure").set("clients[1].idempotency_key", false))?;
         cluster.pause(server)?;
         cluster.write("a", "two")?;
         cluster.delete("a")?;
@@ -190,5 +190,12 @@ fn a_hundred_requests_can_be_open() -> Outcome {
     for read in &reads {
         assert_eq!(cluster.wait(read)?, "one");
     }
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn zero_copies_are_refused_with_the_real_limit() -> Outcome {
+    let error = failure(with_file(&Cluster::builder())?.set_copies("a", 0), ErrorKind::Invalid);
+    assert!(error.to_string().contains("1 to 255 copies"), "{error}");
     Ok(())
 }

@@ -80,7 +80,7 @@ pub enum CommandError {
     NoSuchService(String),
     #[error("{0} is a service, not a file")]
     IsAService(String),
-    #[error("a file must have 1 to {SERVERS_LIMIT} copies, not {0}")]
+    #[error("a file must have 1 to {limit} copies, not {0}", limit = u8::MAX)]
     BadFactor(u8),
     #[error("{0} is already leaving")]
     AlreadyLeaving(ServerId),
