@@ -50,6 +50,7 @@ fn a_run_is_judged_by_the_values_that_clients_saw() {
 fn no_concurrent_value_is_dropped_in_silence() {
     says("run backup-of-crdt-drops-an-edit", &["No acknowledged data lost", "lost no acknowledged writes"], &["\"7\""]);
     says("run edit-discards-a-sibling-it-read", &["No acknowledged data lost"], &[]);
+    says("run restore-drops-a-sibling", &["No acknowledged data lost", "2 concurrent writes"], &[]);
     says("run no-loss-above-a-lossy-restore", &["Acknowledged data was lost", "lost 1 acknowledged write"], &[]);
     says("why no-loss-above-a-lossy-restore room", &["A restore went back to a state without it", "from vault"], &[]);
 }

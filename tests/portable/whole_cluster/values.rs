@@ -84,3 +84,23 @@ fn a_deletion_that_a_concurrent_write_survives_is_reported() {
         assert_ledger(&session, verdict, "was acknowledged, but a concurrent write keeps the file");
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_restore_brings_back_every_sibling() {
+    let writes =
+        [1, 2, 3].map(|id| format!("write = {{ file = 'a', text = '{id}', client = 'C{id}', via = 'S{id}' }}"));
+    for protocol in ["quorum", "multi-primary"] {
+        let design =
+            format!("protocol.name = '{protocol}'\nclients = [{{}}, {{}}, {{}}]\nbackups = [{{ name = 'b' }}]");
+        let mut session = run(&design, "0", &format!("500; {}; 1000", writes.join("; ")));
+        assert_eq!(values(&mut session), ["1", "2", "3"], "{protocol}");
+        for accident in ["100", "delete a", "wipe S1; wipe S2; wipe S3"] {
+            assert_eq!(try_script(&mut session, &format!("snapshot b; 100; {accident}; 1000; restore; 3000")), Ok(()));
+            assert_eq!(values(&mut session), ["1", "2", "3"], "{protocol}: {accident}");
+            assert_ledger(&session, Verdict::Safe, "");
+        }
+        assert!(session.recoveries().iter().all(|recovery| recovery.finished.is_some() && recovery.lost_writes == 0));
+        assert_eq!(try_script(&mut session, "write a merged; 1000"), Ok(()));
+        assert_eq!(values(&mut session), ["merged"], "{protocol}");
+    }
+}

@@ -104,13 +104,7 @@ fn check_round_trip(healed: &Run, accident: Accident) -> Checked {
     };
     let Some(restored) = run.restored(Some(to)) else { return Ok(()) };
     let report = || format!("after {values:?} and {accident:?}: {}", restored.report);
-    let newest = &values[values.len() - 1..];
-    require(restored.probe.results().contains(newest), "restore-brings-back-the-value", report)?;
-    let has_siblings = values.len() > 1;
-    require((restored.lost_writes > 0) == has_siblings, "restore-counts-its-losses", report)?;
-    require(
-        restored.verdict.is_intact() != has_siblings || has_other_loss(&restored),
-        "restore-loses-only-siblings",
-        report,
-    )
+    require(restored.probe.results().contains(values), "restore-brings-back-the-values", report)?;
+    require(restored.lost_writes == 0, "restore-counts-its-losses", report)?;
+    require(restored.verdict.is_intact() || has_other_loss(&restored), "restore-loses-nothing", report)
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{Change, Copy, Epoch, Position, Revisions, Update, Version, WriteId};
-use crate::sim::{ClientId, FileId, OperationId};
+use crate::sim::{ClientId, FileId, NodeId, OperationId};
 
 /// For each client, the newest of its writes of one file that is known.
 ///
@@ -53,6 +53,11 @@ pub struct WriteContext {
 }
 
 impl WriteContext {
+    /// Whether a client passes on the value of another writer, which had seen none of the file's other values.
+    pub(crate) fn is_relayed_by(&self, client: NodeId) -> bool {
+        matches!(self.vector.entries(), [(writer, _)] if NodeId::Client(*writer) != client)
+    }
+
     /// The write as an update. Every attempt of an operation makes the same revision.
     #[must_use]
     pub fn update(&self, file: FileId, change: Change, operation: OperationId, replaces: Revisions) -> Update {

@@ -74,7 +74,8 @@ impl World {
         let &Operation { client, file, .. } = self.operations.get(operation)?;
         let value = if let Change::Put(content) = &change { Some(content.clone()) } else { None };
         let is_causal = self.write_order(file) != WriteOrder::OneLine;
-        let mut context = is_causal.then(|| self.contexts.next_write(client, file));
+        let writer = self.sibling_writer(operation, file).unwrap_or(client);
+        let mut context = is_causal.then(|| self.contexts.next_write(writer, file));
         if let Some((_, replaces)) = &mut context
             && self.write_order(file) == WriteOrder::Unknown
         {
@@ -93,7 +94,7 @@ impl World {
         }
         let revision = update.as_ref().map(Update::revision);
         if is_causal || is_commanded {
-            self.contexts.on_written(client, file, revision, value.clone());
+            self.contexts.on_written(writer, file, revision, value.clone());
         }
         let record = self.operations.get_mut(operation)?;
         record.content = value;
@@ -215,6 +216,12 @@ impl World {
     #[must_use]
     pub fn outcome_of(&self, operation: OperationId) -> Option<&Outcome> {
         self.operations.get(operation)?.ended.as_ref().map(|(_, outcome)| outcome)
+    }
+
+    /// Whether an operation has begun, and its client has no answer yet.
+    #[must_use]
+    pub fn is_pending(&self, operation: OperationId) -> bool {
+        self.operations.get(operation).is_some_and(|found| found.ended.is_none())
     }
 
     /// Where a client sends a request for a file.

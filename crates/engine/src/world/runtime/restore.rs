@@ -1,12 +1,15 @@
 //! Restores a backup. The first client writes each file back through its protocol, so no protocol knows of backups.
+//!
+//! A file with siblings takes one write for each. The first replaces all that the file has, and the others replace nothing.
 
 use core::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use super::apply::CommandError;
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
 use crate::replication::{Change, Instance, Update, WriteOrder};
-use crate::sim::{EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
+use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::engine::{CLIENT, World};
 use crate::world::state::backup::{Recovery, Restore, RestorePlan};
 use crate::world::state::due::Due;
@@ -31,6 +34,14 @@ impl World {
 
     pub(super) fn is_restore_write(&self, operation: OperationId) -> bool {
         self.backups.restore.as_ref().is_some_and(|restore| restore.in_flight.contains(&operation))
+    }
+
+    /// If an operation restores a further sibling, the unused client ID under which it writes. A version vector has one
+    /// entry for each client, so two writes under one ID can't be concurrent.
+    pub(super) fn sibling_writer(&self, operation: OperationId, file: FileId) -> Option<ClientId> {
+        let sibling = self.backups.restore.as_ref()?.sibling(file);
+        let writer = ClientId(u16::try_from(self.settings.clients.len() + sibling).ok()?);
+        (sibling > 0 && self.is_restore_write(operation)).then_some(writer)
     }
 
     pub(crate) fn plan_restore(&self, index: usize, to: Option<Time>) -> Result<RestorePlan, CommandError> {
@@ -81,6 +92,7 @@ impl World {
             event,
             queue: None,
             in_flight: Vec::new(),
+            siblings_written: BTreeMap::new(),
             progress_at: read_at,
             has_failed_write: false,
             intervened_at: None,
@@ -133,14 +145,17 @@ impl World {
                 return self.appoint_leader(group, attempt);
             }
             let Some(target) = self.restore_target(file, group) else { return };
-            let content =
-                self.backups.journal.value(file, restore.point.length).and_then(|entry| entry.content.clone());
+            let sibling = restore.sibling(file);
+            let value = self.backups.journal.restored_values(file, restore.point.length).nth(sibling);
+            let content = value.and_then(|entry| entry.content.clone());
             if let Some(Restore { queue: Some(queue), in_flight, intervened_at, .. }) = &mut self.backups.restore {
                 queue.pop_front();
                 in_flight.push(self.operations.peek_id());
                 *intervened_at = None;
             }
-            self.contexts.learn_all(CLIENT, file, self.history.revisions(file));
+            if sibling == 0 {
+                self.contexts.learn_all(CLIENT, file, self.history.revisions(file));
+            }
             self.start_change(CLIENT.into(), file, content.map_or(Change::Delete, Change::Put), target, true);
         }
     }
@@ -173,7 +188,9 @@ impl World {
 
     /// A site has accepted an update. If it is the restore's, it also replaces the writes that no site has any more.
     pub(super) fn record_restore_update(&mut self, update: &Update) {
-        if self.is_restore_write(update.write.operation) && self.keeps_unseen_updates(update.file) {
+        let operation = update.write.operation;
+        let is_first = self.is_restore_write(operation) && self.sibling_writer(operation, update.file).is_none();
+        if is_first && self.keeps_unseen_updates(update.file) {
             let earlier = self.history.frontier(update.file).iter().filter(|write| write.version < update.version);
             self.history.on_coordinated(&Update { replaces: earlier.copied().collect(), ..update.clone() });
         }
@@ -203,7 +220,13 @@ impl World {
         let Some(restore) = own else { return };
         restore.in_flight.retain(|other| *other != operation);
         let journal = &self.backups.journal;
+        // After a failure the file starts again, which replaces a sibling whose outcome is unknown.
+        let written = restore.siblings_written.remove(&file).unwrap_or(0) + 1;
         if journal.value(file, journal.len()).is_some_and(|entry| entry.operation == operation) {
+            if written < journal.restored_values(file, restore.point.length).count() {
+                restore.siblings_written.insert(file, written);
+                restore.queue.get_or_insert_default().push_front(file);
+            }
             restore.progress_at = self.now;
             self.queue.push(self.now, Due::Restore { event: restore.event, repeats: false });
         } else {
@@ -217,13 +240,17 @@ impl World {
         let restore = self.backups.restore.as_ref()?;
         let journal = &self.backups.journal;
         let point = restore.point;
-        self.history.on_restored(file, &journal.restored_operations(file, point.length));
+        let sibling = restore.sibling(file);
+        let mut remaining = journal.restored_values(file, point.length).skip(sibling);
+        let restored = remaining.next();
+        self.history.on_restored(file, &journal.restored_operations(file, point.length, sibling));
         // The last write stands for those that it has replaced.
         let last = journal.later_writes(file, point, restore.to).max_by_key(|entry| entry.revision.is_some());
-        for lost in last.into_iter().chain(journal.dropped_siblings(file, point.length)) {
+        // The other siblings are gone until they are written too, and the restore may fail before that.
+        for lost in last.into_iter().chain(remaining) {
             self.history.on_discarded(file, lost.version, lost.operation);
         }
-        journal.value(file, point.length)?.origin
+        restored?.origin
     }
 
     pub(super) fn end_restore(&mut self, failure: Option<RestoreFailure>) {

@@ -52,7 +52,11 @@ impl MultiPrimary {
         } else {
             (None, self.content_after(file, &change))
         };
-        let keeps = self.kept_siblings(file, heads, &change, &context.vector);
+        let keeps = if context.is_relayed_by(client) {
+            heads.iter().map(|head| head.dot).collect()
+        } else {
+            self.kept_siblings(file, heads, &change, &context.vector)
+        };
         // A write that a later one has overtaken gets a new label, because versions grow along a file's history.
         let version = heads.iter().map(|head| Version(head.version.0 + 1)).fold(context.version, Version::max);
         SiteUpdate { dot, past, keeps, timestamp: now, file, version, client, write: id, content, delta }

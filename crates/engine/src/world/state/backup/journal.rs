@@ -45,7 +45,7 @@ impl Entry {
 /// A file after one entry.
 #[derive(Clone, Debug)]
 struct FileValue {
-    /// The newest head, which a restore writes back. For a CRDT, its content is the merged value.
+    /// The newest head. For a CRDT, its content is the merged value.
     newest: Entry,
     other_heads: Vec<Entry>,
     is_merged: bool,
@@ -56,9 +56,9 @@ impl FileValue {
         self.other_heads.iter().chain([&self.newest])
     }
 
-    /// The heads that `newest` leaves out.
+    /// The values that `newest` leaves out. Only a deleted file has tombstones among its heads.
     fn siblings(&self) -> &[Entry] {
-        if self.is_merged { &[] } else { &self.other_heads }
+        if self.is_merged || self.newest.content.is_none() { &[] } else { &self.other_heads }
     }
 }
 
@@ -129,25 +129,24 @@ impl Journal {
         self.history(file, length).next().map(|(_, value)| value)
     }
 
-    /// What a restore of the first `length` entries writes to a file.
+    /// A file's newest value after the first `length` entries.
     pub fn value(&self, file: FileId, length: usize) -> Option<&Entry> {
         self.file_value(file, length).map(|value| &value.newest)
     }
 
-    /// The operations whose content a restore of the first `length` entries brings back.
-    pub fn restored_operations(&self, file: FileId, length: usize) -> Vec<OperationId> {
+    /// The values that a restore of the first `length` entries writes to a file, one for each sibling, oldest first.
+    pub fn restored_values(&self, file: FileId, length: usize) -> impl Iterator<Item = &Entry> {
+        self.file_value(file, length).into_iter().flat_map(|value| value.siblings().iter().chain([&value.newest]))
+    }
+
+    /// The operations whose content comes back with one of the [`Self::restored_values`].
+    pub fn restored_operations(&self, file: FileId, length: usize, sibling: usize) -> Vec<OperationId> {
         let origins: Vec<Option<OperationId>> = match self.file_value(file, length) {
-            Some(value) => value.heads().skip(value.siblings().len()).map(|head| head.origin).collect(),
-            None => vec![None],
+            Some(value) if value.is_merged => value.heads().map(|head| head.origin).collect(),
+            _ => vec![self.restored_values(file, length).nth(sibling).and_then(|entry| entry.origin)],
         };
         let entries = self.history(file, self.len()).map(|(index, _)| &self.entries[index]);
         entries.filter(|entry| origins.contains(&entry.origin)).map(|entry| entry.operation).collect()
-    }
-
-    /// The concurrent writes that a restore of the first `length` entries drops, because it writes only one value.
-    pub fn dropped_siblings(&self, file: FileId, length: usize) -> impl Iterator<Item = &Entry> {
-        let siblings = self.file_value(file, length).into_iter().flat_map(FileValue::siblings);
-        siblings.filter(|sibling| sibling.content.is_some())
     }
 
     /// The clients' writes of a file after a point and up to `to`, oldest first. A restore of that point loses them.

@@ -1,6 +1,6 @@
 //! A restore in progress, and its result.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use super::journal::{Journal, Point};
 use crate::event::RestoreFailure;
@@ -18,10 +18,19 @@ pub(crate) struct Restore {
     /// The files that are still to be written. None while the backup is being read.
     pub queue: Option<VecDeque<FileId>>,
     pub in_flight: Vec<OperationId>,
+    /// How many siblings are back, of each file that has more to come.
+    pub siblings_written: BTreeMap<FileId, usize>,
     pub progress_at: Time,
     pub has_failed_write: bool,
     /// When it last promoted a server or forced a configuration.
     pub intervened_at: Option<Time>,
+}
+
+impl Restore {
+    /// The index of the sibling that is being written, or is next.
+    pub fn sibling(&self, file: FileId) -> usize {
+        self.siblings_written.get(&file).copied().unwrap_or(0)
+    }
 }
 
 /// A restore, with the data that it lost and the time that it took. Times are measured from the start of the run.
@@ -78,7 +87,7 @@ impl Recovery {
         let Restore { point, to, .. } = *restore;
         self.lost_writes = 0;
         for file in journal.file_ids() {
-            for lost in journal.dropped_siblings(file, point.length).chain(journal.later_writes(file, point, to)) {
+            for lost in journal.later_writes(file, point, to) {
                 self.lost_writes += 1;
                 self.lost_span = self.lost_span.max(lost.at.max(point.at).since(point.at));
             }

@@ -84,5 +84,6 @@ impl Backup {
 }
 
 fn size_bytes(journal: &Journal, base: Point, end: Point) -> u64 {
-    journal.files(base.length).chain(journal.entries(base.length..end.length)).map(Entry::size_bytes).sum()
+    let values = journal.file_ids().flat_map(|file| journal.restored_values(file, base.length));
+    values.chain(journal.entries(base.length..end.length)).map(Entry::size_bytes).sum()
 }
