@@ -9,8 +9,8 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text;
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_report::{RemedyReport, StepReport, TroubleLabel, WhyReport};
-use replicarium_session::Session;
 use replicarium_session::analysis::{CauseSearch, Remedies, WhyError};
+use replicarium_session::{HEADLESS_TITLE, Session};
 use serde::Serialize;
 
 use crate::advance::RunEnd;
@@ -91,7 +91,7 @@ pub fn why(host: &dyn Host, arguments: &Arguments) -> Result<ExitStatus> {
     } else {
         target.lines(&explained.lines())?;
     }
-    if !input.commands().is_empty() {
+    if !input.commands().is_empty() && session.scenario().title != HEADLESS_TITLE {
         host.note(
             "the remedies were tried with the link's commands at their recorded times. A test that waits for an answer \
              may act at other times, so try the remedy in that test too",

@@ -10,6 +10,8 @@ pub mod analysis;
 mod session;
 
 #[doc(hidden)]
+pub use session::HEADLESS_TITLE;
+#[doc(hidden)]
 pub use session::InterpreterTimeouts;
 #[doc(hidden)]
 pub use session::load_reader_and_judge;

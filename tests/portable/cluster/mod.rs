@@ -4,6 +4,7 @@ mod calls;
 mod errors;
 mod idle_files;
 mod random;
+mod remedies;
 
 use replicarium::cluster::Builder;
 use replicarium::session::Session;

@@ -6,12 +6,11 @@ use std::time::Duration;
 
 use replicarium_engine::world::Placement;
 use replicarium_scenario::{Override, Scenario, toml_string};
-use replicarium_session::Session;
+use replicarium_session::{HEADLESS_TITLE, Session};
 
 use super::{Cluster, span, toml_list};
 use crate::error::{Error, ErrorKind};
 
-const EMPTY_SCENARIO: &str = "version = 2\ntitle = \"A headless test\"\n";
 /// This client outlasts a failover, as a database driver does. A preset has its own.
 const RETRYING_CLIENT: &str = "[[clients]]\ntime_out = \"5 s\"\nattempts = 40\n";
 /// A write of shards takes three round trips, and an earlier retry would compete with it.
@@ -136,7 +135,8 @@ impl Builder {
 }
 
 fn parse(sections: &str, overrides: &[Override]) -> Result<Scenario, Error> {
-    Scenario::parse_with("headless-test.toml", &format!("{EMPTY_SCENARIO}\n{sections}"), overrides).map_err(|error| {
+    let text = format!("version = 2\ntitle = \"{HEADLESS_TITLE}\"\n\n{sections}");
+    Scenario::parse_with("headless-test.toml", &text, overrides).map_err(|error| {
         let place = if error.field.is_empty() { error.place.to_string() } else { error.field };
         Error::new(ErrorKind::Invalid, format!("{place}: {}", error.message))
     })

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use replicarium_engine::notation::Names;
-use replicarium_engine::sim::{EventId, Span};
+use replicarium_engine::sim::{EventId, Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_scenario::{Override, Scenario, TimedCommand};
 
@@ -18,7 +18,8 @@ use crate::analysis::adjustable::holders_before;
 use crate::analysis::experiment::settling::settling_time;
 use crate::analysis::experiment::{self, LossSearch, Onsets};
 use crate::analysis::remedy::{Design, FileCopies, RemedyChange, Selection, Verdict, helpful};
-use crate::session::{Opening, Session};
+use crate::session::patience::client_timeout_limit;
+use crate::session::{Opening, Session, Waits};
 
 /// A change that would have saved the file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,6 +93,10 @@ pub struct Remedies {
     seed: u64,
     /// The user's commands so far. Times count from the start, since a changed run may need longer for its opening.
     commands: Vec<TimedCommand>,
+    /// The waits between `commands`.
+    waits: Waits,
+    /// The waits between the commands of `failure`, which include the planned ones.
+    failure_waits: Waits,
     until: Span,
     goal: Goal,
     failure: OriginalFailure,
@@ -126,12 +131,17 @@ impl Remedies {
             copies.now = u8::try_from(holders.len()).ok();
         }
         let since = explanation.steps.first().map_or(EventId(0), |step| step.event);
+        let failure = OriginalFailure::of(session, &explanation, copies.now);
+        let settling = settling_time(&session.world);
+        let patience = settling + client_timeout_limit(&session.world);
         Ok(Self {
+            waits: Waits::of(session, &commands, patience),
+            failure_waits: Waits::of(session, &failure.commands, patience),
             names: session.names(),
             seed: session.seed(),
             until: session.now().since(session.start()),
-            goal: Goal { file: file.to_owned(), symptom, settling: settling_time(&session.world) },
-            failure: OriginalFailure::of(session, &explanation, copies.now),
+            goal: Goal { file: file.to_owned(), symptom, settling },
+            failure,
             responses: Told::of(session, file),
             design: Design { scenario, file: file.to_owned() },
             commands,
@@ -310,10 +320,7 @@ impl Remedies {
             (&[][..], &self.design.scenario)
         };
         let plan = self.design.translate(changes, &self.failure.commands(layout, variation));
-        let opening = |plan, until| {
-            let scenario = Arc::new(Scenario { plan, chaos: None, ..Scenario::clone(scenario) });
-            Box::new(Opening::like_until(&scenario, variation.seed, Vec::new(), until).for_experiment())
-        };
+        let opening = |plan, until| Box::new(self.open_variation(scenario, variation.seed, plan, until));
         let work = if variations.is_empty() {
             let is_experiment_due = self.failure.is_loss_to_faults(&plan);
             let Some(Split { before, onset, faults }) = self.failure.split(plan) else {
@@ -330,6 +337,15 @@ impl Remedies {
             Work::Run(ChangedRun::Running(opening(plan, self.until + variation.delay)))
         };
         self.current = Some((candidate, work));
+    }
+
+    /// Opens a variation with these commands in place of the scenario's own.
+    fn open_variation(&self, scenario: &Scenario, seed: u64, mut commands: Vec<TimedCommand>, until: Span) -> Opening {
+        // A plan has fixed times, so it can't wait.
+        let plan = if self.failure_waits.is_empty() { std::mem::take(&mut commands) } else { Vec::new() };
+        commands.retain(|timed| timed.at <= Time::ZERO + until);
+        let scenario = Arc::new(Scenario { plan, chaos: None, ..scenario.clone() });
+        Opening::like_until(&scenario, seed, commands, until).with_waits(self.failure_waits.clone()).for_experiment()
     }
 
     /// `loses_in_flight` is whether the experiment has lost another write to the same faults.
@@ -388,7 +404,9 @@ impl Remedies {
     fn begin(&self, changes: Vec<RemedyChange>) -> (Box<Candidate>, Work) {
         let tried = Arc::new(self.design.changed(&changes));
         let commands = self.design.translate(&changes, &self.commands);
-        let opening = Opening::like_until(&tried, self.seed, commands, self.until).for_experiment();
+        let opening = Opening::like_until(&tried, self.seed, commands, self.until)
+            .with_waits(self.waits.clone())
+            .for_experiment();
         (Box::new(Candidate { changes, tried, confirming: None }), Work::Run(ChangedRun::Running(Box::new(opening))))
     }
 

@@ -68,7 +68,7 @@ pub(super) struct OriginalFailure {
     seed: u64,
     /// All commands, with times that count from the start. Chaos is replaced by its commands, because it would draw
     /// other faults for another seed or cluster.
-    commands: Vec<TimedCommand>,
+    pub(super) commands: Vec<TimedCommand>,
     /// The commands from this time on are delayed in some variations.
     delayed_from: Option<Time>,
     first_fault: Option<Time>,

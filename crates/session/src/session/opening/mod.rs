@@ -8,6 +8,7 @@ mod leg;
 mod replay;
 #[cfg(test)]
 mod tests;
+mod waits;
 
 use std::sync::Arc;
 
@@ -16,6 +17,8 @@ use replicarium_scenario::{Scenario, TimedCommand};
 
 use self::entry::Entry;
 use self::replay::{CommandSource, Replay, ReplayFailure, Script, Then};
+pub use self::waits::HEADLESS_TITLE;
+pub(crate) use self::waits::Waits;
 use super::link::{PackedCommand, UnpackedLink};
 use super::{LinkError, Run, Session, StoredError};
 
@@ -110,6 +113,7 @@ impl Opening {
             then: Then::Stay,
             engine,
             saves_worlds: true,
+            waits: Waits::default(),
         };
         Ok(Self { script, ..Self::new(&scenario, seed) })
     }
@@ -135,6 +139,13 @@ impl Opening {
     #[must_use]
     pub(crate) fn for_experiment(mut self) -> Self {
         self.script.saves_worlds = false;
+        self
+    }
+
+    /// Makes the commands wait for the answers that they followed in the original run.
+    #[must_use]
+    pub(crate) fn with_waits(mut self, waits: Waits) -> Self {
+        self.script.waits = waits;
         self
     }
 

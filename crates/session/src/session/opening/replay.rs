@@ -8,6 +8,7 @@ use replicarium_engine::world::CommandError;
 use replicarium_scenario::RUN_LIMIT;
 
 use super::leg::IncrementalAdvance;
+use super::waits::Waits;
 use super::{Opened, OpeningError};
 use crate::session::link::{PackedCommand, limit_exceeded, too_long};
 use crate::session::recording::{RecordedBy, Recording};
@@ -45,6 +46,7 @@ pub(super) struct Script {
     /// origin.
     pub engine: RecordedBy,
     pub saves_worlds: bool,
+    pub waits: Waits,
 }
 
 impl Script {
@@ -56,6 +58,7 @@ impl Script {
             then: Then::Stay,
             engine: RecordedBy::ThisEngine,
             saves_worlds: true,
+            waits: Waits::default(),
         }
     }
 }
@@ -184,6 +187,10 @@ impl Replay {
         if let Some(command) = self.due.take() {
             return self.give(command);
         }
+        let next = self.script.commands.as_slice().first().map(|command| command.at).or(self.script.until);
+        if next.is_some_and(|next| self.script.waits.step(&mut self.session, next)) {
+            return Ok(());
+        }
         if let Some(command) = self.script.commands.next() {
             self.taken += 1;
             // Another engine may have written the opening files sooner.
@@ -222,7 +229,7 @@ impl Replay {
     }
 
     fn absolute(&self, at: Time) -> Time {
-        if self.script.origin == CommandSource::Other { self.session.start + at.since(Time::ZERO) } else { at }
+        if self.script.origin == CommandSource::Other { self.session.start + self.script.waits.shifted(at) } else { at }
     }
 
     fn failure(&self, reason: String) -> ReplayFailure {
@@ -231,7 +238,12 @@ impl Replay {
 
     fn give(&mut self, command: PackedCommand) -> Result<(), ReplayFailure> {
         if self.script.origin == CommandSource::Other {
-            let carried_out = command.unpack().map(|command| self.session.apply(command));
+            let at = command.at;
+            let carried_out = command.unpack().map(|command| {
+                let result = self.session.apply(command.clone());
+                self.script.waits.on_command(at, &command, result.as_ref().ok().copied().flatten());
+                result
+            });
             let (given, needless, refused) = &mut self.tally;
             *match carried_out {
                 Ok(Ok(_)) => given,
