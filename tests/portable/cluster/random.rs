@@ -108,10 +108,6 @@ fn with_one_fault_at_a_time_every_call_succeeds_and_matches_the_model() -> Outco
                 run.expect_model()?;
                 (fault.end)(&mut run.cluster, &server)?;
                 run.cluster.settle()?;
-                // A resumed server repeats the request that it held, which could undo the next write.
-                if protocol == "erasure" {
-                    run.cluster.advance(Duration::from_secs(1))?;
-                }
                 if run.random.u8(..4) == 0 {
                     run.cluster.add_server()?;
                     run.cluster.remove_server(&server)?;

@@ -9,6 +9,7 @@ mod failover;
 mod line_ends;
 mod page_cache;
 mod power;
+mod retries;
 mod timers;
 mod values;
 

@@ -81,7 +81,7 @@ fn is_store(ask: &Ask) -> bool {
 }
 
 fn is_commit(ask: &Ask) -> bool {
-    matches!(ask, Ask::Commit { .. })
+    matches!(ask, Ask::Commit { .. } | Ask::CommitWrite(_))
 }
 
 fn committed(server: &Server) -> Option<u64> {
@@ -123,6 +123,8 @@ fn the_shard_of_a_later_round_ends_an_earlier_promise() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn a_rebuilt_shard_refuses_earlier_rounds_and_confirms_their_commits() {
+    let mut abandoned = group();
+    abandoned[S1].request(3, write(3));
     let mut group = group();
     write_on(&mut group, 1, &[S1, S2]);
     let late = group[S1].take(S3);
@@ -131,8 +133,10 @@ fn a_rebuilt_shard_refuses_earlier_rounds_and_confirms_their_commits() {
     begin_rebuild(&mut group, 2);
     group.exchange(&ALL);
     group[S3].receive_all(S1, &late);
-    let preempted = Reply::Preempted { round: 2 };
-    assert_eq!(replies(&mut group[S3], S1), [preempted.clone(), preempted, Reply::Committed]);
+    let found = replies(&mut group[S3], S1);
+    assert!(matches!(found[..], [Reply::Repeated(_), Reply::Preempted { round: 2 }, Reply::Committed]), "{found:?}");
+    group[S3].receive_all(S1, &abandoned[S1].take(S3));
+    assert_eq!(replies(&mut group[S3], S1), [Reply::Preempted { round: 2 }]);
     assert_eq!(group[S3].versions(), [2]);
 }
 
@@ -347,4 +351,15 @@ fn rot_does_not_reach_a_shard_on_its_way_to_the_disk() {
     group[S2].rot();
     group[S2].sync();
     assert_eq!(group[S2].state.files(), group[S2].disk.files());
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_late_attempt_gets_the_first_answer_and_undoes_no_later_write() {
+    let mut group = group();
+    write_on(&mut group, 1, &[S1, S2]);
+    write_on(&mut group, 2, &ALL);
+    group[S3].request(1, write(1));
+    group.exchange(&ALL);
+    assert_eq!(group[S3].answers(), [done(1)]);
+    assert_eq!(read_on(&mut group, &ALL).version, Version(2));
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::disk::Record;
-use super::shards::{Ballot, Shards};
+use super::shards::{Ballot, Receipt, Shards};
 use super::{Ask, Deferred, Erasure, Message, Reply};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Note, Out, RequestId};
@@ -24,13 +24,8 @@ impl Erasure {
             return;
         }
         let mut shards = self.store.get(file);
-        let preempted = Reply::Preempted { round: shards.latest_round() };
         let reply = match ask {
-            Ask::Prepare(ballot) if shards.promised == Some(ballot) || ballot.round > shards.latest_round() => {
-                let revisions = shards.iter().map(|(shard, _)| shard.revision()).collect();
-                self.promise(file, shards, ballot, out);
-                Reply::Promised(revisions)
-            }
+            Ask::Prepare(ballot) => self.on_prepare(file, shards, ballot, out),
             // A quorum has promised this round, so another ballot of the same round can't matter any more.
             Ask::Store { ballot, shard, stripe } if may_store(&shards, ballot.round) => {
                 let version = shard.version;
@@ -49,9 +44,13 @@ impl Erasure {
                 }
                 Reply::Stored(version)
             }
-            Ask::Prepare(_) | Ask::Store { .. } => preempted,
+            Ask::Store { .. } => Reply::Preempted { round: shards.latest_round() },
             Ask::Commit { round } if self.commit(file, round, out) => Reply::Committed,
-            Ask::Commit { .. } => return,
+            Ask::CommitWrite(receipt) if self.commit(file, receipt.round, out) => {
+                self.keep_receipt(file, receipt, out);
+                Reply::Committed
+            }
+            Ask::Commit { .. } | Ask::CommitWrite(_) => return,
             Ask::Fetch { is_repair } => {
                 self.check_for_rot(file, out);
                 Reply::Shards { shards, is_repair }
@@ -65,9 +64,26 @@ impl Erasure {
         }
     }
 
-    fn promise(&mut self, file: FileId, mut shards: Arc<Shards>, ballot: Ballot, out: &mut Out<Self>) {
-        if shards.promised != Some(ballot) {
+    fn on_prepare(&mut self, file: FileId, mut shards: Arc<Shards>, ballot: Ballot, out: &mut Out<Self>) -> Reply {
+        if let Some(receipt) = shards.receipt(ballot.write) {
+            return Reply::Repeated(receipt);
+        }
+        let has_promised = shards.promised == Some(ballot);
+        if !has_promised && ballot.round <= shards.latest_round() {
+            return Reply::Preempted { round: shards.latest_round() };
+        }
+        let revisions = shards.iter().map(|(shard, _)| shard.revision()).collect();
+        if !has_promised {
             Arc::make_mut(&mut shards).promised = Some(ballot);
+            self.save(file, shards, 0, out);
+        }
+        Reply::Promised(revisions)
+    }
+
+    fn keep_receipt(&mut self, file: FileId, receipt: Receipt, out: &mut Out<Self>) {
+        let mut shards = self.store.get(file);
+        if shards.receipt(receipt.write).is_none() {
+            Arc::make_mut(&mut shards).add_receipt(receipt);
             self.save(file, shards, 0, out);
         }
     }

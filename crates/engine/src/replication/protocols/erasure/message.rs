@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::shards::{Ballot, Shards, Stripe};
+use super::shards::{Ballot, Receipt, Shards, Stripe};
 use crate::replication::{Cargo, Copy, MessageKind, Payload, RequestId, Revision, Version};
 use crate::sim::FileId;
 
@@ -18,6 +18,8 @@ pub enum Ask {
     Commit { round: u64 },
     /// Send your shards, for a client or for a repair.
     Fetch { is_repair: bool },
+    /// Like `Commit`, and keep this receipt even if a later round has overtaken the write.
+    CommitWrite(Receipt),
 }
 
 /// What the server of a shard answers, once that is on its disk.
@@ -34,6 +36,8 @@ pub enum Reply {
     Preempted { round: u64 },
     /// These are its shards.
     Shards { shards: Arc<Shards>, is_repair: bool },
+    /// Another attempt of this write is already committed.
+    Repeated(Receipt),
 }
 
 /// A message between two servers. Replies count by the `index` of their shard, which may have moved to a spare server.
@@ -67,7 +71,7 @@ impl Payload for Message {
                 match ask {
                     Ask::Store { shard, .. } => (MessageKind::Update, Some(shard.version)),
                     Ask::Fetch { .. } => (MessageKind::Request, None),
-                    Ask::Prepare(_) | Ask::Commit { .. } => (MessageKind::Control, None),
+                    Ask::Prepare(_) | Ask::Commit { .. } | Ask::CommitWrite(_) => (MessageKind::Control, None),
                 },
             ),
             Self::Reply { file, reply, .. } => (
@@ -77,7 +81,9 @@ impl Payload for Message {
                     Reply::Shards { shards, .. } => {
                         (MessageKind::Answer, shards.committed().map(|(shard, _)| shard.version))
                     }
-                    Reply::Promised(_) | Reply::Committed | Reply::Preempted { .. } => (MessageKind::Control, None),
+                    Reply::Promised(_) | Reply::Committed | Reply::Preempted { .. } | Reply::Repeated(_) => {
+                        (MessageKind::Control, None)
+                    }
                 },
             ),
             Self::Digest(_) | Self::Manifest { .. } => return Cargo::plain(MessageKind::Heartbeat),
@@ -96,7 +102,7 @@ impl Payload for Message {
     fn label(&self) -> Option<&'static str> {
         match self {
             Self::Ask { ask: Ask::Prepare(_), .. } => Some("prepare"),
-            Self::Ask { ask: Ask::Commit { .. }, .. } => Some("commit"),
+            Self::Ask { ask: Ask::Commit { .. } | Ask::CommitWrite(_), .. } => Some("commit"),
             _ => None,
         }
     }

@@ -9,7 +9,7 @@
 //!
 //! **Promises**: a write quorum is a majority, so only one side of a partition can commit. It has at least k servers
 //! and leaves fewer than k, so the new version is whole before the old one goes, and the old one can't be read
-//! afterwards. **Does not promise** that a write which is retried through another server takes effect only once.
+//! afterwards. A commit leaves a receipt, so a write with an idempotency key is not stored again after its ack.
 
 mod code;
 mod contract;
@@ -33,7 +33,7 @@ pub use fact::Fact;
 pub use message::{Ask, Message, Reply};
 pub use remedy::Remedy;
 pub use settings::{SettingChange, Settings};
-pub use shards::{Ballot, Shards, Stripe};
+pub use shards::{Ballot, Receipt, Shards, Stripe};
 
 use self::code::Code;
 use self::read::{Read, Reader};

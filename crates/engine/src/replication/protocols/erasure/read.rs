@@ -24,6 +24,8 @@ pub(super) struct Decoded {
     pub stripe: Arc<Stripe>,
     /// The servers whose shards were used, by their indices.
     pub sources: BTreeMap<u8, ServerId>,
+    /// What all replying servers have. A rebuild copies their receipts.
+    pub replies: Vec<Arc<Shards>>,
 }
 
 /// A read in progress.
@@ -173,7 +175,8 @@ impl Erasure {
             None
         };
         let sources = used().map(|(index, server, _)| (index, server)).collect();
-        Some(Decoded { whole: Copy { content, ..shard.clone() }, stripe: Arc::clone(stripe), sources })
+        let replies = read.replies.values().map(|(_, shards)| Arc::clone(shards)).collect();
+        Some(Decoded { whole: Copy { content, ..shard.clone() }, stripe: Arc::clone(stripe), sources, replies })
     }
 
     fn finish_read(&mut self, read: &Read, decoded: Option<Decoded>, out: &mut Out<Self>) {

@@ -110,7 +110,7 @@ impl Erasure {
     fn store_rebuilt(
         &mut self,
         file: FileId,
-        Decoded { whole, stripe, sources }: Decoded,
+        Decoded { whole, stripe, sources, replies }: Decoded,
         out: &mut Out<Self>,
     ) -> Option<()> {
         let mut shards = self.store.get(file);
@@ -133,6 +133,9 @@ impl Erasure {
         let changed = Arc::make_mut(&mut shards);
         changed.insert(shard, stripe);
         changed.commit(round);
+        for other in &replies {
+            changed.copy_receipts(other);
+        }
         self.save(file, shards, shard_bytes, out);
         let sources: Vec<ServerId> = sources.into_values().collect();
         let note =

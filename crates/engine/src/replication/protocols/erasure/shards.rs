@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::replication::{Copy, Held, RequestId};
+use rpds::RedBlackTreeMapSync;
+
+use crate::replication::{Copy, Held, RequestId, Version, WriteId};
 use crate::sim::ServerId;
 
 /// One attempt to write a file. Later attempts have higher rounds, and no two get a quorum in the same round.
@@ -10,6 +12,15 @@ use crate::sim::ServerId;
 pub struct Ballot {
     pub(super) round: u64,
     pub(super) coordinator: (ServerId, RequestId),
+    pub(super) write: WriteId,
+}
+
+/// The record of a committed write. It outlives the write's shards, so that a late attempt can't undo a later write.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Receipt {
+    pub(super) write: WriteId,
+    pub(super) round: u64,
+    pub(super) version: Version,
 }
 
 /// What all shards of one version have in common.
@@ -35,6 +46,7 @@ pub struct Shards {
     stripes: Vec<Arc<Stripe>>,
     /// Whether the first is committed.
     is_committed: bool,
+    receipts: RedBlackTreeMapSync<WriteId, Receipt>,
 }
 
 impl Shards {
@@ -91,7 +103,24 @@ impl Shards {
         self.copies.drain(..place);
         self.stripes.drain(..place);
         self.is_committed = true;
+        self.add_receipt(Receipt { write: self.copies[0].write, round, version: self.copies[0].version });
         true
+    }
+
+    pub(super) fn receipt(&self, write: WriteId) -> Option<Receipt> {
+        self.receipts.get(&write).copied()
+    }
+
+    pub(super) fn add_receipt(&mut self, receipt: Receipt) {
+        if !self.receipts.contains_key(&receipt.write) {
+            self.receipts.insert_mut(receipt.write, receipt);
+        }
+    }
+
+    pub(super) fn copy_receipts(&mut self, other: &Self) {
+        for receipt in other.receipts.values() {
+            self.add_receipt(*receipt);
+        }
     }
 
     /// One bit of the committed shard flips. Returns whether there was a bit to flip.

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::shards::{Ballot, Stripe};
+use super::shards::{Ballot, Receipt, Stripe};
 use super::{Ask, Erasure, Fact, Reply, Timer};
 use crate::replication::{
-    Answer, Change, Copy, Epoch, Note, Out, Position, RequestId, Revision, Update, Version, Wait, WriteId,
+    Answer, Change, Copy, Epoch, Note, Out, Position, RequestId, Revision, Revisions, Update, Version, Wait, WriteId,
 };
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId};
 
@@ -24,6 +24,8 @@ enum Phase {
     },
     /// These servers have stored their shards.
     Committing(Vec<ServerId>),
+    /// Another attempt has begun its commit, and this one only completes that.
+    Repeating(Receipt),
 }
 
 /// A write in progress.
@@ -93,7 +95,7 @@ impl Erasure {
             return out.note(Note::Repeated { file, operation: id.operation });
         }
         let request = self.last_request.advance();
-        let ballot = Ballot { round: 0, coordinator: (self.server, request) };
+        let ballot = Ballot { round: 0, coordinator: (self.server, request), write: id };
         let phase = Phase::Queued;
         let replies = BTreeMap::new();
         self.writes.push(Write {
@@ -145,7 +147,7 @@ impl Erasure {
     pub(super) fn resend_write(&mut self, request: RequestId, out: &mut Out<Self>) {
         let Some(place) = self.place_of(request) else { return };
         for index in self.indices() {
-            let Write { file, ballot, phase, replies, .. } = &self.writes[place];
+            let Write { file, ballot, phase, replies, update, .. } = &self.writes[place];
             let ask = match phase {
                 Phase::Queued | Phase::BackingOff => return,
                 _ if replies.contains_key(&index) => continue,
@@ -155,7 +157,11 @@ impl Erasure {
                     shard: shards[usize::from(index)].clone(),
                     stripe: Arc::clone(stripe),
                 },
-                Phase::Committing(_) => Ask::Commit { round: ballot.round },
+                Phase::Committing(_) => {
+                    let Some(update) = update else { return };
+                    Ask::CommitWrite(Receipt { write: update.write, round: ballot.round, version: update.version })
+                }
+                Phase::Repeating(receipt) => Ask::CommitWrite(*receipt),
             };
             self.ask(request, *file, index, ask, out);
         }
@@ -179,8 +185,13 @@ impl Erasure {
             (Phase::Preparing(_) | Phase::Storing { .. }, Reply::Preempted { round }) => {
                 return self.back_off(place, round, out);
             }
+            (Phase::Preparing(_), Reply::Repeated(receipt)) => {
+                out.note(Note::Repeated { file: write.file, operation: write.operation() });
+                return self.enter(place, Phase::Repeating(receipt), out);
+            }
             (Phase::Preparing(seen), Reply::Promised(revisions)) => seen.extend(revisions),
-            (Phase::Storing { .. }, Reply::Stored(_)) | (Phase::Committing(_), Reply::Committed) => {}
+            (Phase::Storing { .. }, Reply::Stored(_))
+            | (Phase::Committing(_) | Phase::Repeating(_), Reply::Committed) => {}
             _ => return,
         }
         write.replies.insert(index, from);
@@ -196,6 +207,7 @@ impl Erasure {
             // Each further shard is one more loss that the file survives, so they are worth a short wait.
             Phase::Storing { .. } if !had_quorum => out.set_timer(settings.straggler_wait, Timer::Stragglers(request)),
             Phase::Committing(_) => self.finish_write(place, out),
+            &mut Phase::Repeating(receipt) => self.finish_repetition(place, receipt, out),
             Phase::Storing { .. } | Phase::Queued | Phase::BackingOff => {}
         }
     }
@@ -263,6 +275,23 @@ impl Erasure {
         out.answer(client, id.operation, Answer::Done { version });
     }
 
+    /// Acknowledges the version that the other attempt made.
+    fn finish_repetition(&mut self, place: usize, receipt: Receipt, out: &mut Out<Self>) {
+        let write = &mut self.writes[place];
+        let file = write.file;
+        write.update = Some(Update {
+            position: Position { epoch: Epoch(receipt.round), index: 0 },
+            file,
+            version: receipt.version,
+            change: write.change.clone(),
+            write: receipt.write,
+            replaces: Revisions::None,
+        });
+        write.phase = Phase::Committing(write.replies.values().copied().collect());
+        self.finish_write(place, out);
+        self.start_next(file, out);
+    }
+
     /// Nobody else commits this attempt, so it has had no effect and the write can start over.
     fn back_off(&mut self, place: usize, round: u64, out: &mut Out<Self>) {
         let request = self.last_request.advance();
@@ -290,7 +319,8 @@ impl Erasure {
         if !matches!(phase, Phase::Queued | Phase::BackingOff) && replies.len() < needed {
             out.fact(Fact::TooFewServers { file, replies: replies.len(), needed });
         }
-        let answer = if update.is_some() { Answer::NotConfirmed } else { Answer::TooFewInSync };
+        let may_have_effect = update.is_some() || matches!(phase, Phase::Repeating(_));
+        let answer = if may_have_effect { Answer::NotConfirmed } else { Answer::TooFewInSync };
         if let Some(update) = update {
             out.note(Note::NotConfirmed(update));
         }
