@@ -1,7 +1,7 @@
 //! The audit of several primaries, where each client has its own site and each file may have its own home.
 
 use replicarium::check::Verdict;
-use replicarium::session::{Harm, Session};
+use replicarium::session::{Fault, Harm, Session};
 use replicarium::sim::{ClientId, ServerId};
 
 use super::in_flight::{SINGLES, cluster, replayed};
@@ -83,7 +83,34 @@ fn the_audit_says_what_it_leaves_out() {
     );
     let notes = singles(&session).notes.join(" ");
     assert!(notes.contains("1 file without an acknowledged write, such as b."), "{notes}");
-    assert!(notes.contains("that the sites still get each other's updates") && !notes.contains("waiting"), "{notes}");
+    assert!(!notes.contains("waiting"), "{notes}");
     write(&mut session, "a", "2");
     assert!(singles(&session).notes.join(" ").contains("still waiting for an answer"));
+}
+
+#[test]
+fn a_cut_is_survived_only_if_updates_still_reach_every_site() {
+    for topology in ["all-to-all", "star", "ring"] {
+        let session = cluster(&format!(
+            "protocol = {{ name = 'multi-primary', resolution = 'counter', topology = '{topology}' }}
+            files = [{{ name = 'a', text = '1' }}]"
+        ));
+        let report = singles(&session);
+        for [first, second] in [[S1, S2], [S1, S3], [S2, S3]] {
+            let mut session = cluster(&format!(
+                "protocol = {{ name = 'multi-primary', resolution = 'counter', topology = '{topology}' }}
+                files = [{{ name = 'a', text = '1' }}]
+                at = [
+                    {{ time = '1 s', cut = ['{first}', '{second}'] }},
+                    {{ time = '1 s', edit = {{ file = 'a', increment = 1, via = '{first}' }} }},
+                    {{ time = '1 s', edit = {{ file = 'a', increment = 2, via = '{second}' }} }},
+                ]"
+            ));
+            run(&mut session, 8_000);
+            let has_converged = session.site_difference(session.ledger().rows[0].file).is_none();
+            let cut = Fault::LinkCut { first: first.into(), second: second.into() };
+            assert_eq!(report.survived.contains(&cut), has_converged, "{topology}: {cut:?}");
+            assert_ne!(report.notes.join(" ").contains(&cut.describe()), has_converged, "{topology}: {cut:?}");
+        }
+    }
 }

@@ -3,10 +3,17 @@
 use crate::check::Oracle as _;
 use crate::event::MAIN_GROUP;
 use crate::replication::GroupPlacement;
-use crate::sim::{FileId, GroupId};
+use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
 
 impl World {
+    /// The members of a group without a coordinator, in the order in which its protocol knows them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn placed_members(&self, group: GroupId) -> &[ServerId] {
+        self.catalogue.members(group)
+    }
+
     /// Whether a file's number of copies can change.
     #[must_use]
     pub fn is_adjustable(&self, file: FileId) -> bool {

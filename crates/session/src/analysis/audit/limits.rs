@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::replication::{Property, counted};
+use replicarium_engine::replication::counted;
 use replicarium_engine::sim::Span;
 use replicarium_engine::text::shortened;
 use replicarium_engine::world::ledger::LedgerRow;
@@ -13,7 +13,7 @@ use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::session::Session;
 use crate::session::patience::{client_timeout, client_timeout_limit};
 
-/// Notes on the files, writes and links that the audit does not check.
+/// Notes on the files and writes that the audit does not check.
 pub(super) fn unchecked(session: &Session, rows: &[LedgerRow]) -> Vec<String> {
     let mut notes = Vec::new();
     let acknowledged: BTreeSet<_> = rows.iter().filter(|row| row.acknowledged.is_some()).map(|row| row.file).collect();
@@ -27,9 +27,6 @@ pub(super) fn unchecked(session: &Session, rows: &[LedgerRow]) -> Vec<String> {
         |one: &OperationView| one.ended.is_none() && matches!(one.kind, OperationKind::Write | OperationKind::Delete);
     if session.view().operations.iter().any(is_writing) {
         notes.push("The audit does not check the writes whose clients are still waiting for an answer.".to_owned());
-    }
-    if session.settings().policy.description().has(Property::CanDiverge) {
-        notes.push("The audit does not check that the sites still get each other's updates.".to_owned());
     }
     notes
 }

@@ -25,6 +25,7 @@ mod limits;
 mod list;
 pub(super) mod probe;
 mod reason;
+mod replication;
 pub(super) mod report;
 mod retry;
 mod single;
@@ -121,6 +122,8 @@ pub struct Audit {
     rehearsal: Option<Rehearsal>,
     /// The cases that harm a write in flight.
     in_flight: Vec<(Case, WritesInFlight, Harms)>,
+    /// The single faults after which a running site gets no updates from another.
+    stop_replication: Vec<Fault>,
     notes: Vec<String>,
     names: Names,
 }
@@ -185,6 +188,7 @@ impl Audit {
             tried: BTreeMap::new(),
             rehearsal,
             in_flight: Vec::new(),
+            stop_replication: Vec::new(),
             notes,
             names: session.names(),
         }
@@ -326,6 +330,11 @@ impl Audit {
             let already: BTreeSet<Harmed> = already.keys().cloned().collect();
             harms.retain(|harmed, _| !harmed.is_known(&already));
             self.tried.insert(case, harms);
+            if let (index, None) = case
+                && replication::is_stopped_by(&self.world, &self.initial.topology, self.faults[index])
+            {
+                self.stop_replication.push(self.faults[index]);
+            }
         }
     }
 
@@ -345,8 +354,11 @@ impl Audit {
         let harmless = singles.iter().filter(|case| is_harmless(case));
         let harmless = harmless.map(|(first, _)| self.faults[*first]);
         // The longest delay that a link allows may end before the client retries, and then the case has shown nothing.
-        let harmless = harmless.filter(|fault| !matches!(fault, Fault::DelayedRequest { .. })).collect();
+        let harmless = harmless.filter(|fault| !matches!(fault, Fault::DelayedRequest { .. }));
+        let (splitting, harmless): (Vec<Fault>, Vec<Fault>) =
+            harmless.partition(|fault| self.stop_replication.contains(fault));
         let mut notes = self.notes.clone();
+        notes.extend(replication::note(&splitting));
         let (survived, unsettled) = if let Some(reason) = self.why_none_is_survived() {
             notes.push(reason.to_owned());
             (Vec::new(), Vec::new())

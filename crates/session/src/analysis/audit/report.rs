@@ -119,8 +119,8 @@ pub struct AuditFindings {
     pub findings: Vec<Finding>,
     /// The harms that exist without any further fault.
     pub already: Vec<HarmDone>,
-    /// The single faults that cause no harm. It is empty if acknowledged data is already lost, or if a
-    /// [`Fault::DelayedRequest`] loses a write.
+    /// The single faults that cause no harm, and leave replication between sites working. It is empty if acknowledged
+    /// data is already lost, or if a [`Fault::DelayedRequest`] loses a write.
     pub survived: Vec<Fault>,
     /// The single faults that had caused no harm when the settling time ran out, so their outcome is unknown. If there
     /// are any, `survived` is empty.
