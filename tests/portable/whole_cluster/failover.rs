@@ -2,6 +2,7 @@
 
 use replicarium::session::{Audit, AuditSettings};
 use replicarium::sim::Span;
+use replicarium::world::EventKind;
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::{FILE, assert_between, first, is_promotion, opened, played};
@@ -69,5 +70,24 @@ fn only_a_server_that_lost_its_copy_is_repaired() {
     for back_ms in [20, 500] {
         let total = |stop| ["S1", "S2", "S3"].into_iter().map(|server| repairs(stop, server, back_ms)).sum::<u64>();
         assert_eq!((total("crash"), total("kill")), (0, 2), "back after {back_ms} ms");
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn adjustable_files_are_repaired_a_few_at_a_time() {
+    let files = ["a", "b", "c", "d", "e", "f", "g", "h"]
+        .map(|name| format!("{{ name = '{name}', text = 'x', copies = 3, adjustable = true }}"));
+    for protocol in ["name = 'primary-replica'", "acks = 1", "name = 'chain'"] {
+        for limit in [1, 3] {
+            let session = played(&format!(
+                "until = '10 s'\nprotocol = {{ {protocol} }}\npolicy = {{ repairs_at_once = {limit}, repair_after = '1 s' }}
+                at = [{{ time = '0 s', add_server = 'A' }}, {{ time = '1 s', kill = 'S2' }}]\nfiles = [{}]",
+                files.join(", ")
+            ));
+            let starts: Vec<_> =
+                session.events().iter().filter(|event| matches!(event.kind, EventKind::RepairStarted { .. })).collect();
+            assert_eq!(starts.iter().filter(|start| start.at == starts[0].at).count(), limit, "{protocol}");
+            assert_eq!(session.metrics().repairs.time.count, 8, "{protocol}");
+        }
     }
 }

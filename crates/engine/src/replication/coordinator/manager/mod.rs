@@ -38,6 +38,8 @@ struct ManagedGroup {
     waits_for_operator: bool,
     /// The earliest time for the next step of a hand-over.
     hand_over_after: Time,
+    /// Until when the joining servers of an adjustable file count as repairs.
+    repairing_until: Time,
 }
 
 impl ManagedGroup {
@@ -48,6 +50,7 @@ impl ManagedGroup {
             election: None,
             waits_for_operator: false,
             hand_over_after: Time::ZERO,
+            repairing_until: Time::ZERO,
         }
     }
 
@@ -62,6 +65,16 @@ impl ManagedGroup {
         let has_copy =
             self.membership.absent.get(&server).is_some_and(|disk| cluster.incarnation(server).disk <= *disk);
         (cluster.is_on_ring(group) || cluster.is_adjustable(group)) && !has_copy
+    }
+
+    /// Whether a server that joins an adjustable file takes the place of a silent one.
+    fn is_replacement(&self, cluster: Cluster<'_>, group: GroupId, server: ServerId) -> bool {
+        let is_replaced = |former: &ServerId| {
+            cluster.has(*former) && !cluster.is_heard(*former) && !cluster.wanted(group).contains(former)
+        };
+        cluster.is_adjustable(group)
+            && self.needs_repair(cluster, group, server)
+            && self.membership.absent.keys().chain(&self.membership.in_sync).any(is_replaced)
     }
 
     /// If every in-sync disk is lost, the servers that may still have some of the group's data.

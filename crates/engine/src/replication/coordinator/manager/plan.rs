@@ -14,6 +14,8 @@ use crate::sim::{GroupId, ServerId};
 
 /// The pause, in units, between two attempts to make a leaving primary hand over.
 const HAND_OVER_PAUSE_UNITS: u64 = 20;
+/// How many units the repair of one adjustable file holds up others. It may be stuck behind a cut link or a full disk.
+const REPAIR_UNITS: u64 = 200;
 
 impl Manager {
     /// Whether the group is known to match its placement with all members in sync, so that there is nothing to plan.
@@ -70,10 +72,11 @@ impl Manager {
         self.membership(group).is_some_and(|membership| membership.primary.is_some())
     }
 
-    /// How many servers are catching up in ring groups. Groups without a primary don't count.
+    /// How many servers are catching up in ring groups, or as replacements. Groups without a primary don't count.
     fn repairs_under_way(&self, cluster: Cluster<'_>) -> usize {
         let is_repaired = |(group, state): &(&GroupId, &ManagedGroup)| {
-            cluster.is_on_ring(**group) && state.membership.in_sync.len() < cluster.in_sync_limit(**group)
+            let counts = cluster.is_on_ring(**group) || cluster.now < state.repairing_until;
+            counts && state.membership.in_sync.len() < cluster.in_sync_limit(**group)
         };
         let memberships = self.groups.iter().filter(is_repaired).map(|(_, state)| &state.membership);
         memberships.filter(|membership| membership.primary.is_some()).map(|membership| membership.joining.len()).sum()
@@ -88,7 +91,7 @@ impl Manager {
     ) {
         let Some(spec) = cluster.configuration.groups.get(&group) else { return };
         let is_ring = cluster.is_on_ring(group);
-        let is_repair = is_ring && self.has_primary(group);
+        let has_primary = self.has_primary(group);
         let mut changed = false;
         for server in cluster.wanted(group) {
             let available = cluster.is_heard(server);
@@ -100,6 +103,8 @@ impl Manager {
             if membership.has(server) || !available || (is_ring && broken(Mutation::LoseReplication)) {
                 continue;
             }
+            let is_repair = has_primary && (is_ring || state.is_replacement(cluster, group, server));
+            let membership = &mut state.membership;
             if !spec.keeps_files() {
                 membership.in_sync.insert(server);
             } else if is_repair && *repairs >= cluster.configuration.policy.control.repairs_at_once {
@@ -109,7 +114,10 @@ impl Manager {
             } else {
                 // Join even if there is no primary yet, since only members receive the group's decisions.
                 membership.joining.insert(server);
-                *repairs += usize::from(is_repair);
+                if is_repair {
+                    *repairs += 1;
+                    state.repairing_until = cluster.now + cluster.configuration.timing.units(REPAIR_UNITS);
+                }
                 if membership.primary.is_some() && state.needs_repair(cluster, group, server) {
                     out.note(Some(group), CoordinatorNote::RepairStarted { server });
                 }
