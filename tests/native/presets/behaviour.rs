@@ -159,3 +159,17 @@ fn a_restore_brings_back_what_the_backups_of_the_system_hold() {
         case(system, &plan("restore = { to = '9 s' }"), &format!("{{ file = 'a', server = 'S1', text = '{text}' }}"));
     }
 }
+
+#[test]
+fn synchronous_patroni_leaves_an_asynchronous_standby_to_the_operator() {
+    let synchronous = "name = 'patroni', synchronous_mode = true";
+    let plan = [
+        (1_000, WRITE),
+        (2_000, "kill = ['S1', 'S2']"),
+        (60_000, "restart = ['S1', 'S2']"),
+        (120_000, "promote = 'S3'"),
+    ];
+    case(synchronous, &plan[..3], "{ primaries = 0 }");
+    case(synchronous, &plan, KEPT);
+    case("name = 'patroni'", &plan[..3], KEPT);
+}

@@ -26,6 +26,7 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
 fn wait_for_chosen_standbys(configuration: &Configuration, preset: &mut Preset) -> Result<(), SettingError> {
     let standbys = configuration.count("standbys");
     preset.promotes_only_in_sync = true;
+    preset.policy.word("successor", "only in sync");
     preset.policy.set("sync_replicas", configuration.count("synchronous_node_count").min(standbys).max(1));
     let Some(stage) = postgresql::remote_stage(configuration) else { return Ok(()) };
     preset.protocol.word("acks", "all").word("ack_when", stage);

@@ -16,6 +16,8 @@ pub enum Successor {
     BestReachable,
     /// The first in-sync server, whatever its log. A server that has just restarted comes last.
     FirstInSync,
+    /// Like `BestInSync`, but once every in-sync disk is lost, only an operator can promote a server with older data.
+    OnlyInSync,
 }
 
 /// What happens to a primary that restarts before it is suspected.
@@ -37,6 +39,7 @@ words!(
     "best in sync" => Successor::BestInSync,
     "best reachable" => Successor::BestReachable,
     "first in sync" => Successor::FirstInSync,
+    "only in sync" => Successor::OnlyInSync,
 );
 
 words!(
@@ -62,7 +65,8 @@ impl From<AfterRestart> for Value {
 impl ControlPolicy {
     /// Whether the coordinator may appoint a primary that lacks acknowledged updates which another server has.
     pub(crate) fn may_appoint_stale(&self) -> bool {
-        self.successor != Successor::BestInSync || self.after_restart == AfterRestart::AlwaysResume
+        !matches!(self.successor, Successor::BestInSync | Successor::OnlyInSync)
+            || self.after_restart == AfterRestart::AlwaysResume
     }
 
     /// Whether a running primary continues after an operator has promoted another server.

@@ -177,7 +177,8 @@ table!(ControlPolicy {
     /// it is delivered. Other protocols ignore it.
     hint_lifetime: Lifetime,
     /// Which server the coordinator promotes, in primary–replica: the "best in sync" (the default), the
-    /// "best reachable" even if it is not in sync, or the "first in sync" whatever its log.
+    /// "best reachable" even if it is not in sync, or the "first in sync" whatever its log. "only in sync" is like the
+    /// default, but waits for an operator if the only data left is on servers that were not in sync.
     successor: SuccessorWord,
     /// What happens to a primary that restarts before it is suspected, in primary–replica: "elect" (the default),
     /// "resume" if it has kept its disk, or "always resume".

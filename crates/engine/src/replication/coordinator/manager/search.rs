@@ -19,7 +19,7 @@ use crate::sim::{GroupId, ServerId};
 /// The servers that may be promoted even if they are not in sync.
 fn outsiders(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> Vec<ServerId> {
     let is_open = match cluster.successor(group) {
-        Successor::BestInSync => false,
+        Successor::BestInSync | Successor::OnlyInSync => false,
         Successor::BestReachable => true,
         Successor::FirstInSync => {
             cluster.policy().unclean_election && !membership.in_sync.iter().any(|server| cluster.is_heard(*server))
@@ -309,7 +309,10 @@ impl Manager {
         let has_heard_holders = may_skip_holders || state.last_holders(cluster).all(has_answered);
         let successor = cluster.successor(group);
         let takes_any = successor == Successor::BestReachable && !promised.is_empty();
-        let enough = only.is_some() || takes_any || (promised.len() >= needed && has_heard_holders);
+        let needs_operator = successor == Successor::OnlyInSync
+            && membership.in_sync.is_empty()
+            && promised.iter().any(|(_, last)| last.index > 0);
+        let enough = only.is_some() || takes_any || (promised.len() >= needed && has_heard_holders && !needs_operator);
         let wanted: BTreeSet<ServerId> = cluster.wanted(group).into_iter().collect();
         let all_have_all = acks == Acks::All && !membership.in_sync.is_empty();
         let is_handed_over = match election.candidates() {
@@ -322,7 +325,9 @@ impl Manager {
             |server| !membership.in_sync.is_empty() && membership.incarnation_of(server) != cluster.incarnation(server);
         let best = match successor {
             Successor::FirstInSync => first(&promised, &wanted, election.old_primary(), has_restarted),
-            Successor::BestInSync | Successor::BestReachable => best(&promised, &wanted, all_have_all),
+            Successor::BestInSync | Successor::BestReachable | Successor::OnlyInSync => {
+                best(&promised, &wanted, all_have_all)
+            }
         };
         let best = if may_end { best } else { None };
         let may_miss_updates = only.is_none() && cluster.configuration.acknowledges_early(group);

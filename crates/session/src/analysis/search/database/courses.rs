@@ -190,7 +190,7 @@ impl Deployment {
                 vec![with(ClientSide::Outside, ".**"), with(ClientSide::Inside, inside)]
             }
             DatabaseFailure::LastCopyDestroyed => {
-                // The simulated coordinator would take an empty machine for the last server in sync, and give up on it.
+                // An empty machine would not end this outage.
                 let recover = if self.preset.promotes_only_in_sync { Vec::new() } else { recover };
                 vec![[destroy(primary), heal, failover, recover].concat()]
             }
