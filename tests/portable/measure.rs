@@ -370,3 +370,23 @@ fn metrics_and_invariants_serialize_to_json() {
         assert_eq!(serde_json::to_value(invariant).expect("a name is JSON"), invariant.name());
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_largest_lag_includes_a_replica_that_receives_nothing() {
+    let server = ServerId(3);
+    let lag = |session: &Session| {
+        session.metrics().lags.into_iter().find(|lag| lag.server == server).expect("it is a replica")
+    };
+    let mut session = session(settings());
+    give(&mut session, Command::Crash { server });
+    for _ in 0..3 {
+        run(&mut session, 1_000);
+        write(&mut session);
+    }
+    run(&mut session, 1_000);
+    assert_eq!(lag(&session).most_updates_behind, 3);
+    give(&mut session, Command::Restart { server });
+    run(&mut session, 2_000);
+    assert_eq!(lag(&session).updates_behind, 0);
+    assert_eq!(lag(&session).most_updates_behind, 3);
+}

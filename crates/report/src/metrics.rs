@@ -131,7 +131,7 @@ pub struct LagReport {
     pub group: u16,
     /// The number of the primary's updates that are not yet on the replica's disk.
     pub updates_behind: u64,
-    /// The largest lag in updates, measured only when an update reached the replica's disk.
+    /// The largest lag in updates so far.
     pub most_updates_behind: u64,
     /// The time from when the primary logged an update until it was on the replica's disk.
     pub time: TimesReport,

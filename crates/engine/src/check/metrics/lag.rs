@@ -1,6 +1,6 @@
 //! Replication lag: how far each replica is behind its primary, in updates and in time.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use serde::Serialize;
 
@@ -21,7 +21,7 @@ pub struct ReplicaLag {
     pub group: GroupId,
     /// By how many entries the log on this disk is shorter than the log of the group's latest primary.
     pub updates_behind: u64,
-    /// The largest lag in updates, measured whenever an update reached this disk.
+    /// The largest lag in updates so far.
     pub most_updates_behind: u64,
     /// The time from when the primary logged an update until it was on this disk.
     pub time: Times,
@@ -81,28 +81,42 @@ impl GroupLag {
         }
     }
 
+    /// Call it when the primary's log has grown, because that is when a lag peaks.
+    pub fn record_peaks(&mut self, world: &impl Oracle, group: GroupId) {
+        if self.last_logged == 0 {
+            return;
+        }
+        for (server, behind) in self.updates_behind(world, group) {
+            let replica = self.replicas.entry(server).or_default();
+            replica.most_updates_behind = replica.most_updates_behind.max(behind);
+        }
+    }
+
     /// The lag of each replica, up or down. Empty until an update has been logged or has reached a replica.
     pub fn lags(&self, world: &impl Oracle, group: GroupId) -> Vec<ReplicaLag> {
         if self.logged.is_empty() && self.replicas.is_empty() {
             return Vec::new();
         }
-        let Some(status) = world.group_status(group) else { return Vec::new() };
-        let Some(primary) = self.primary else { return Vec::new() };
-        // Entries that change no file show only on the disk.
-        let log_end = self.last_logged.max(world.last_on_disk(primary, group));
-        let servers: BTreeSet<ServerId> = status.servers().chain(silent_replicas(world, group)).collect();
-        let members = servers.iter().filter(|server| **server != primary);
-        let lag = |server: &ServerId| {
-            let replica = self.replicas.get(server);
+        let lag = |(server, updates_behind)| {
+            let replica = self.replicas.get(&server);
             ReplicaLag {
-                server: *server,
+                server,
                 group,
-                updates_behind: log_end.saturating_sub(world.last_on_disk(*server, group)),
-                most_updates_behind: replica.map_or(0, |replica| replica.most_updates_behind),
+                updates_behind,
+                most_updates_behind: replica.map_or(0, |replica| replica.most_updates_behind).max(updates_behind),
                 time: replica.map_or_else(Times::default, |replica| replica.time.times()),
             }
         };
-        members.map(lag).collect()
+        self.updates_behind(world, group).into_iter().map(lag).collect()
+    }
+
+    fn updates_behind(&self, world: &impl Oracle, group: GroupId) -> BTreeMap<ServerId, u64> {
+        let Some(status) = world.group_status(group) else { return BTreeMap::new() };
+        let Some(primary) = self.primary else { return BTreeMap::new() };
+        // Entries that change no file show only on the disk.
+        let log_end = self.last_logged.max(world.last_on_disk(primary, group));
+        let replicas = status.servers().chain(silent_replicas(world, group)).filter(|server| *server != primary);
+        replicas.map(|server| (server, log_end.saturating_sub(world.last_on_disk(server, group)))).collect()
     }
 }
 

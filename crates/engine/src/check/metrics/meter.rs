@@ -129,6 +129,7 @@ impl Meter {
                 let own_copy = || world.copy_in_memory(*server, *group, *file).map_or(0, Copy::size_bytes);
                 self.logged_bytes += world.coordinated_bytes(*operation).unwrap_or_else(own_copy);
                 self.lag(*group).on_logged(at, *server, *epoch, *index);
+                self.lag(*group).record_peaks(world, *group);
             }
             EventKind::UpdateOnDisk { server, group, epoch, index, .. } => {
                 self.lag(*group).on_disk(at, *server, *epoch, *index);
