@@ -279,6 +279,7 @@ fn the_engine_version_changes_with_the_golden_traces() {
     let mut traces: Vec<String> = earlier.chain([GOLDEN_HASH.to_owned()]).collect();
     // Revisions that differ only in their texts can have the same trace.
     traces.dedup();
+    traces.extend(include_str!("../random/golden.txt").lines().map(str::to_owned));
     let digest = blake3::hash(traces.join("\n").as_bytes()).to_hex();
     let suffix = format!("+{}", &digest[..8]);
     assert_eq!(

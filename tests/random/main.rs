@@ -22,6 +22,8 @@ mod directed;
 #[cfg(feature = "mutations")]
 mod exercised;
 mod failed;
+#[cfg(not(target_arch = "wasm32"))]
+mod golden;
 mod leaderless;
 mod linearizable;
 mod links;
