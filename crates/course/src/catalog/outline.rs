@@ -1,11 +1,12 @@
 //! `course.toml` as a teacher writes it. Whatever it leaves out comes from the exercises' own files.
 
 use std::collections::BTreeMap;
+use std::fmt::Write as _;
 
 use replicarium_engine::notation::{Natural, Whole};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::embedding::{Document, Problem};
-use replicarium_scenario::{ScenarioError, ScenarioPlace};
+use replicarium_scenario::{ScenarioError, ScenarioPlace, toml_string};
 use serde::Deserialize;
 
 use crate::catalog::index::{Course, EXERCISES_LIMIT, Entry, Part};
@@ -148,15 +149,22 @@ impl Outline {
         Ok(Course { title: self.title.clone(), about: self.about.clone(), parts, entries })
     }
 
-    /// The complete file for a site, with the weighted points of each exercise.
+    /// The complete file for a site, with the weights and the weighted points of each exercise.
     ///
     /// # Errors
     /// As [`Self::course`].
     pub fn published(&self, exercises: &[Exercise]) -> Result<String, ExerciseError> {
-        Ok(self.course(exercises)?.text_with(|entry| {
+        let mut text = self.course(exercises)?.text_with(|entry| {
             let maximum = exercises.iter().find(|exercise| exercise.id == entry.id).map_or(0, Exercise::maximum);
             format!("computed_points = {}\n", maximum * self.weight(&entry.id))
-        }))
+        });
+        if !self.weights.is_empty() {
+            text.push_str("\n[weights]\n");
+        }
+        for (id, weight) in &self.weights {
+            let _ = writeln!(text, "{} = {weight}", toml_string(id));
+        }
+        Ok(text)
     }
 
     fn completed(&self, item: &Item, exercises: &[Exercise]) -> Result<Entry, ExerciseError> {

@@ -1,6 +1,6 @@
 //! The user's actions in the course.
 
-use replicarium_course::Course;
+use replicarium_course::{Course, Outline};
 use replicarium_session::Session;
 
 use crate::act::load_error::LoadError;
@@ -14,6 +14,12 @@ pub(crate) enum Source {
     Files(String, Vec<(String, String)>),
     /// The exercise that is being written.
     Draft,
+}
+
+pub(crate) struct LoadedCourse {
+    pub(crate) map: Course,
+    /// Has the weights. It is empty for a course without a `course.toml`.
+    pub(crate) outline: Outline,
 }
 
 /// The learner's step in an exercise.
@@ -73,7 +79,7 @@ pub(crate) enum CourseAct {
     /// Shows the map.
     Map,
     /// The result of fetching the map.
-    MapLoaded(Box<(Source, Result<Course, LoadError>)>),
+    MapLoaded(Box<(Source, Result<LoadedCourse, LoadError>)>),
     /// The result of fetching an exercise's text.
     TextLoaded(String, Result<String, LoadError>),
     /// Downloads the stored progress that can't be read.

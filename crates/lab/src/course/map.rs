@@ -153,7 +153,7 @@ fn status_of(kept: Option<&ExerciseProgress>) -> Status {
 fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
     let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
     let word = match state.progress.kept.get(&entry.id).and_then(|kept| kept.best.as_ref()) {
-        Some(best) => format!("{word}, {}", counted(best.score.into(), "point")),
+        Some(best) => format!("{word}, {}", points(best.score, state.outline.weight(&entry.id))),
         None if word.is_empty() => format!("{} min", entry.minutes),
         None => word,
     };
@@ -166,6 +166,16 @@ fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
                 <small key="state">{ word }</small>
             </a>
         </li>
+    }
+}
+
+/// What a score adds to the course's total.
+fn points(score: u32, weight: u32) -> String {
+    let weighted = counted(u64::from(score) * u64::from(weight), "point");
+    match weight {
+        0 => "practice only".to_owned(),
+        1 => weighted,
+        _ => format!("{weighted} ({score} × {weight})"),
     }
 }
 
@@ -267,5 +277,17 @@ fn about(course: &Course) -> String {
     match course.lessons().count() {
         0 => course.about.clone(),
         count => format!("{}, about 5 minutes each. {}", counted(count as u64, "lesson"), course.about),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn points_are_weighted() {
+        assert_eq!(points(3, 1), "3 points");
+        assert_eq!(points(3, 2), "6 points (3 × 2)");
+        assert_eq!(points(3, 0), "practice only");
     }
 }

@@ -4,6 +4,7 @@ use replicarium_course::{COURSE_FILE, Course, Exercise, Manuscript, Outline, sho
 use wasm_bindgen::JsValue;
 use web_sys::Url;
 
+use crate::act::course::LoadedCourse;
 pub(crate) use crate::act::course::Source;
 use crate::act::load_error::LoadError;
 use crate::browser::dom;
@@ -72,10 +73,10 @@ impl Source {
     ///
     /// # Errors
     /// If it can't be fetched or is invalid.
-    pub(crate) async fn map(&self) -> Result<Course, LoadError> {
+    pub(crate) async fn map(&self) -> Result<LoadedCourse, LoadError> {
         match self {
             Self::BuiltIn | Self::Draft => self.read(COURSE_FILE, &load::text(COURSE_FILE).await?).await,
-            Self::Files(folder, files) => Ok(Course::gather(folder, files)?),
+            Self::Files(folder, files) => gather(folder, files),
             Self::Address(address) => {
                 let text = load::foreign(address).await?;
                 self.read(file_of(address), &text).await
@@ -105,10 +106,13 @@ impl Source {
     }
 
     /// Parses a course map, or wraps a single exercise in one. A map that only lists its exercises needs their files.
-    async fn read(&self, file: &str, text: &str) -> Result<Course, LoadError> {
+    async fn read(&self, file: &str, text: &str) -> Result<LoadedCourse, LoadError> {
         if Manuscript::read(file, text)?.get("kind").is_some() {
             let exercise = Exercise::parse(file, text)?;
-            return Ok(Course::of(&exercise.title.clone(), &[exercise]));
+            return Ok(LoadedCourse {
+                map: Course::of(&exercise.title.clone(), &[exercise]),
+                outline: Outline::default(),
+            });
         }
         let outline = Outline::read(file, text)?;
         let mut exercises = Vec::new();
@@ -117,8 +121,17 @@ impl Source {
                 exercises.push(Exercise::parse(&format!("{id}.toml"), &self.text(id).await?)?);
             }
         }
-        Ok(outline.course(&exercises)?)
+        Ok(LoadedCourse { map: outline.course(&exercises)?, outline })
     }
+}
+
+fn gather(folder: &str, files: &[(String, String)]) -> Result<LoadedCourse, LoadError> {
+    let map = Course::gather(folder, files)?;
+    let outline = match files.iter().find(|(name, _)| name == COURSE_FILE) {
+        Some((name, text)) => Outline::read(name, text)?,
+        None => Outline::default(),
+    };
+    Ok(LoadedCourse { map, outline })
 }
 
 /// A folder's files, together with the built-in exercises that its map lists.
@@ -175,4 +188,21 @@ pub(crate) fn without_course() -> String {
     let location = dom::window().map(|window| window.location());
     let path = location.and_then(|location| location.pathname().ok()).unwrap_or_default();
     format!("{path}#{}", crate::course::ADDRESS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_weights_are_read_from_a_folder_and_from_its_site() {
+        let exercise = include_str!("../../../../exercises/lose-an-ok.toml");
+        let index = "version = 1\ntitle = 'T'\nexercises = ['a']\n[weights]\na = 3";
+        let files = [(COURSE_FILE.to_owned(), index.to_owned()), ("a.toml".to_owned(), exercise.to_owned())];
+        assert_eq!(gather("folder", &files[1..]).unwrap().outline.weight("a"), 1);
+        let outline = gather("folder", &files).unwrap().outline;
+        assert_eq!(outline.weight("a"), 3);
+        let published = outline.published(&[Exercise::parse("a.toml", exercise).unwrap()]).unwrap();
+        assert_eq!(Outline::read(COURSE_FILE, &published).unwrap().weight("a"), 3);
+    }
 }

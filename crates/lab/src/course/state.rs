@@ -1,6 +1,6 @@
 //! The state of the course: its map, the student's progress, and which exercise is open.
 
-use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Submission};
+use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Submission};
 use replicarium_session::Session;
 
 use crate::act::load_error::LoadError;
@@ -17,6 +17,8 @@ pub(crate) struct CourseState {
     /// Whether the exercise editor is shown instead of the map.
     pub(crate) is_writing: bool,
     pub(crate) map: Option<Shared<Course>>,
+    /// Has the weights of the exercises.
+    pub(crate) outline: Outline,
     /// Why the map or an exercise could not be opened.
     pub(crate) failed: Option<LoadError>,
     pub(crate) progress: Progress,
@@ -63,6 +65,7 @@ impl CourseState {
             source,
             is_writing: false,
             map: None,
+            outline: Outline::default(),
             failed: failed.map(LoadError::from),
             opened: None,
             workshop: None,

@@ -4,6 +4,7 @@ use replicarium_course::{Course, CourseSubmission};
 
 use super::begin::InitialState;
 use crate::act::Act;
+use crate::act::course::LoadedCourse;
 use crate::act::load_error::LoadError;
 use crate::browser::{dom, files};
 use crate::course::source::{Source, with_built_in};
@@ -45,10 +46,13 @@ impl Playground {
         });
     }
 
-    pub(super) fn map_loaded(&mut self, (source, result): (Source, Result<Course, LoadError>)) {
+    pub(super) fn map_loaded(&mut self, (source, result): (Source, Result<LoadedCourse, LoadError>)) {
         self.with_course(|course| match result {
             _ if course.source != source => {}
-            Ok(map) => course.map = Some(Shared::new(map)),
+            Ok(LoadedCourse { map, outline }) => {
+                course.map = Some(Shared::new(map));
+                course.outline = outline;
+            }
             Err(failure) => {
                 course.failed = Some(failure.map_message(|error| format!("The course can't be opened: {error}.")));
             }
