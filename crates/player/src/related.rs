@@ -33,8 +33,8 @@ impl Related {
         self.stories.split(' ').next().unwrap_or_default()
     }
 
-    pub(crate) fn lesson_address(self) -> Option<String> {
-        (self.lesson != "-").then(|| format!("?lab#/course/{}", self.lesson))
+    pub(crate) fn lesson(self) -> Option<&'static str> {
+        (self.lesson != "-").then_some(self.lesson)
     }
 
     /// The address of the manual's page, from the main page.

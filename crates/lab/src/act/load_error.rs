@@ -21,6 +21,14 @@ impl LoadError {
         Self { message, is_missing: false, can_retry: true }
     }
 
+    /// The sentence for an exercise that failed to open. In a teacher's selection, a missing one is no mistake.
+    pub(crate) fn of_exercise(self, may_be_omitted: bool) -> Self {
+        if self.is_missing && may_be_omitted {
+            return self.map_message(|_| "That exercise is not part of this course. Choose one below.".to_owned());
+        }
+        self.map_message(|error| format!("This exercise can't be opened: {error}."))
+    }
+
     pub(crate) fn map_message(self, reword: impl FnOnce(&str) -> String) -> Self {
         Self { message: reword(&self.message), ..self }
     }
@@ -41,5 +49,18 @@ impl From<ExerciseError> for LoadError {
 impl From<LoadError> for String {
     fn from(failure: LoadError) -> Self {
         failure.message
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_omitted_exercise_gets_a_plain_sentence() {
+        let omitted = LoadError::missing("redundancy.toml").of_exercise(true);
+        assert_eq!(omitted.message, "That exercise is not part of this course. Choose one below.");
+        let offline = LoadError::download("the network is down".to_owned()).of_exercise(true);
+        assert_eq!(offline.message, "This exercise can't be opened: the network is down.");
     }
 }

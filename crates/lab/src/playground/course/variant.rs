@@ -6,6 +6,7 @@ use super::begin::InitialState;
 use crate::act::load_error::LoadError;
 use crate::browser::{dom, embedding};
 use crate::course::assignment;
+use crate::course::source::is_course_site;
 use crate::playground::Playground;
 
 impl Playground {
@@ -51,7 +52,7 @@ impl Playground {
                 self.begin_exercise(exercise, submitted.map_or(InitialState::Saved, InitialState::Submitted));
             }
             Err(failure) => {
-                let failure = failure.map_message(|error| format!("This exercise can't be opened: {error}."));
+                let failure = failure.of_exercise(is_course_site() && !is_revision);
                 embedding::emit("replicarium-failed", &failure.message);
                 course.failed = Some(failure);
                 self.close_exercise();

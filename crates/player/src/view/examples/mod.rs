@@ -1,5 +1,6 @@
 //! The page of examples, and what a story's toolbar says about one of them.
 
+mod lesson_link;
 mod page;
 mod search;
 mod thumbnail;
@@ -7,6 +8,7 @@ mod thumbnail;
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
+use self::lesson_link::LessonLink;
 use crate::gallery::GALLERY;
 use crate::parts::part;
 use crate::related::Related;
@@ -43,7 +45,7 @@ fn links(slug: &str) -> Html {
     let Some(related) = Related::of_story(slug) else { return Html::default() };
     html! {
         <p class="related">
-            if let Some(href) = related.lesson_address() { <a {href} data-testid="to-lesson">{ "Take the lesson" }</a> }
+            if let Some(id) = related.lesson() { <LessonLink {id} /> }
             <a href={related.manual_address()} data-testid="to-manual">{ "Read more" }<span class="unseen">{ " in the manual" }</span></a>
         </p>
     }
