@@ -2,16 +2,9 @@
 
 use replicarium_scenario::Decoded;
 
-/// Decodes a file that is published or edited verbatim, and so has to be plain UTF-8. The error says what was found
-/// instead.
-pub(crate) fn plain_text(file: &str, bytes: &[u8]) -> Result<String, String> {
-    match Decoded::from_bytes(bytes) {
-        Some(Decoded { text, irregularity: None }) => Ok(text),
-        Some(Decoded { irregularity: Some(what), .. }) => {
-            Err(format!("{file} {what}; save it as UTF-8, with straight quotes and ordinary spaces"))
-        }
-        None => Err(format!("{file} is not a text file")),
-    }
+/// Decodes a file as the command line does, however its editor saved it.
+pub(crate) fn decode(file: &str, bytes: &[u8]) -> Result<Decoded, String> {
+    Decoded::from_bytes(bytes).ok_or_else(|| format!("{file} is not a text file"))
 }
 
 #[cfg(test)]
@@ -19,9 +12,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_error_names_the_encoding() {
-        assert_eq!(plain_text("a.toml", b"a = 1"), Ok("a = 1".to_owned()));
-        let error = plain_text("a.toml", b"\xff\xfea\0=\x001\0").unwrap_err();
-        assert!(error.starts_with("a.toml is saved as UTF-16; save it as UTF-8"), "{error}");
+    fn other_encodings_and_curly_quotes_are_read() {
+        assert_eq!(decode("a.toml", b"\xff\xfea\0=\x001\0").unwrap().text, "a=1");
+        assert_eq!(decode("a.toml", b"a =\xa0\x93caf\xe9\x94").unwrap().text, "a = \"café\"");
+        assert_eq!(decode("a.toml", b"\x89PNG\r\n\x1a\n\0").unwrap_err(), "a.toml is not a text file");
     }
 }

@@ -81,5 +81,5 @@ async fn read(file: &str, answer: &Response) -> Result<String, LoadError> {
             return Err(format!("{file}: expected at most {EXERCISE_SIZE_LIMIT_BYTES} bytes").into());
         }
     }
-    Ok(crate::text_file::plain_text(file, &bytes)?)
+    Ok(crate::text_file::decode(file, &bytes)?.text)
 }

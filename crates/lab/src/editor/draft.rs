@@ -77,9 +77,8 @@ impl Draft {
     }
 
     /// Opens an exercise file for editing.
-    pub(super) fn open(file: &str, bytes: &[u8]) -> Result<Self, String> {
-        let source = crate::text_file::plain_text(file, bytes)?;
-        let manuscript = Manuscript::read(file, &source).map_err(|error| error.to_string())?;
+    pub(super) fn open(file: &str, source: &str) -> Result<Self, String> {
+        let manuscript = Manuscript::read(file, source).map_err(|error| error.to_string())?;
         if manuscript.said("kind").is_empty() {
             return Err(format!("{file} is not an exercise, because it has no kind field"));
         }

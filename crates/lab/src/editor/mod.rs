@@ -163,10 +163,11 @@ impl Component for Editor {
             Message::Take => self.take(ctx),
             Message::Fresh => self.replace(ctx, Draft::new(), "Started a new exercise.".to_owned()),
             Message::Chosen(list) => self.open(ctx, list),
-            Message::Read(file, bytes) => match bytes.and_then(|bytes| Draft::open(&file, &bytes)) {
-                Ok(draft) => self.replace(ctx, draft, format!("Opened {file}.")),
-                Err(error) => self.status = Some(Notice::error(format!("{error}. Your draft has not changed."))),
-            },
+            Message::Read(file, bytes) => {
+                if let Err(error) = bytes.and_then(|bytes| self.load(ctx, &file, &bytes)) {
+                    self.status = Some(Notice::error(format!("{error}. Your draft has not changed.")));
+                }
+            }
             Message::Restore => {
                 if let Some(before) = self.before.take() {
                     self.replace(ctx, before, "Restored the previous draft.".to_owned());
@@ -231,6 +232,14 @@ impl Component for Editor {
 }
 
 impl Editor {
+    fn load(&mut self, ctx: &Context<Self>, file: &str, bytes: &[u8]) -> Result<(), String> {
+        let decoded = crate::text_file::decode(file, bytes)?;
+        let draft = Draft::open(file, &decoded.text)?;
+        let note = decoded.note(file).map(|note| format!(" {note}.")).unwrap_or_default();
+        self.replace(ctx, draft, format!("Opened {file}.{note}"));
+        Ok(())
+    }
+
     /// Imports the current run, or reports why it can't.
     fn take(&mut self, ctx: &Context<Self>) {
         let taken = self.draft.take(&ctx.props().lab_run);

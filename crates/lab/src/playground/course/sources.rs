@@ -92,7 +92,7 @@ impl Playground {
                 let name = file.name();
                 let text = gloo::file::futures::read_as_bytes(&gloo::file::Blob::from(file)).await;
                 let text = text.map_err(|error| format!("{name} could not be read: {error}"));
-                let text = text.and_then(|bytes| crate::text_file::plain_text(&name, &bytes));
+                let text = text.and_then(|bytes| crate::text_file::decode(&name, &bytes)).map(|decoded| decoded.text);
                 read = match (read, text) {
                     (Ok(mut texts), Ok(text)) => {
                         texts.push((name, text));
