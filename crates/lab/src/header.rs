@@ -8,7 +8,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
+use crate::act::{Act, BranchAct, Dialog, ImportAct, RestartAct, SavedRunsAct};
 use crate::browser::dismiss::Dismiss;
 use crate::browser::dom;
 use crate::browser::files;
@@ -90,7 +90,7 @@ impl Component for Header {
                 let field: HtmlSelectElement = event.target_unchecked_into();
                 let chosen = field.value();
                 if Scenario::listed().iter().any(|(slug, _)| *slug == chosen) {
-                    act.emit(Act::Scenario(chosen));
+                    act.emit(Act::Restart(RestartAct::BuiltIn(chosen)));
                 }
             })
         };
@@ -100,7 +100,7 @@ impl Component for Header {
             Callback::from(move |event: Event| {
                 let field: HtmlInputElement = event.target_unchecked_into();
                 if let Ok(seed) = field.value().trim().parse() {
-                    act.emit(Act::Seed(seed));
+                    act.emit(Act::Restart(RestartAct::WithSeed(seed)));
                 } else {
                     field.set_value(&seed.to_string());
                     act.emit(Act::BadSeed);
@@ -124,11 +124,11 @@ impl Component for Header {
                     }) }
                 </select>
                 <button key="open" class="open-scenario" data-testid="open-scenario" aria-label="Open a scenario file…" title="Open a scenario file… (O)"
-                    onclick={emit(|| Act::ChooseScenario)}>
+                    onclick={emit(|| Act::Import(ImportAct::ChooseScenario))}>
                     { icon("M1.5 12.5v-9h4l1.5 2h6v2M1.5 12.5l2-5h11l-2 5z") }<span>{ "Open a scenario file…" }</span>
                 </button>
                 <input key="file" id="scenario-file" class="hidden" type="file" accept=".toml" tabindex="-1" aria-label="Choose a scenario file"
-                    data-testid="scenario-file" onchange={files::on_chosen(act, Act::ScenarioChosen)} />
+                    data-testid="scenario-file" onchange={files::on_chosen(act, |list| Act::Import(ImportAct::ScenarioChosen(list)))} />
                 { undo_redo_button("undo", "Undo", "Ctrl+Z", undo.as_deref(),
                     "M6.5 3 3 6.5 6.5 10M3 6.5h6a4 4 0 0 1 0 8H6", true, act) }
                 { undo_redo_button("redo", "Redo", "Ctrl+Shift+Z", redo.as_deref(),

@@ -5,7 +5,7 @@ use replicarium_engine::world::View;
 
 use crate::act::compare::Move;
 use crate::act::spacetime::SpaceTimeAct;
-use crate::act::{Act, BranchAct, Dialog, Draft, PolicyAct, ServerAct};
+use crate::act::{Act, BranchAct, Dialog, Draft, ImportAct, PlaybackAct, PolicyAct, ServerAct};
 
 /// Where the focus is when a key is pressed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -118,12 +118,12 @@ pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
         }
     }
     match key {
-        " " => Some(Act::TogglePlay),
-        "ArrowRight" | "." => Some(Act::Step),
-        "ArrowLeft" => Some(Act::StepBack),
-        "Home" => Some(Act::ToStart),
-        "+" | "=" => Some(Act::Faster),
-        "-" | "−" => Some(Act::Slower),
+        " " => Some(Act::Playback(PlaybackAct::TogglePlay)),
+        "ArrowRight" | "." => Some(Act::Playback(PlaybackAct::Step)),
+        "ArrowLeft" => Some(Act::Playback(PlaybackAct::StepBack)),
+        "Home" => Some(Act::Playback(PlaybackAct::ToStart)),
+        "+" | "=" => Some(Act::Playback(PlaybackAct::Faster)),
+        "-" | "−" => Some(Act::Playback(PlaybackAct::Slower)),
         "v" | "V" => Some(Act::SpaceTime(SpaceTimeAct::ToggleView)),
         "w" | "W" => Some(Act::Open(Dialog::Write(Draft::default()))),
         "a" | "A" => Some(Act::Apply(replicarium_engine::world::Command::AddServer { zone: None })),
@@ -131,7 +131,7 @@ pub(crate) fn interpret(key: &str, focus: Focus) -> Option<Act> {
         "h" | "H" => Some(Act::Apply(replicarium_engine::world::Command::HealAll)),
         "e" | "E" => Some(Act::Policy(PolicyAct::Open)),
         "c" | "C" => Some(Act::Policy(PolicyAct::ToggleChaos)),
-        "o" | "O" => Some(Act::ChooseScenario),
+        "o" | "O" => Some(Act::Import(ImportAct::ChooseScenario)),
         "s" | "S" => Some(Act::Open(Dialog::Export)),
         "m" | "M" => Some(Act::Compare(Move::Open)),
         "n" => Some(Act::Compare(Move::NextDifference)),
@@ -155,14 +155,14 @@ mod tests {
         assert!(interpret("ArrowRight", Focus::Slider).is_none());
         assert!(interpret("Home", Focus::Tab).is_none());
         assert!(interpret("ArrowDown", Focus::List).is_none());
-        assert!(matches!(interpret(" ", Focus::Page), Some(Act::TogglePlay)));
+        assert!(matches!(interpret(" ", Focus::Page), Some(Act::Playback(PlaybackAct::TogglePlay))));
     }
 
     #[test]
     fn shortcuts_work_outside_text_fields() {
         for focus in [Focus::List, Focus::Slider, Focus::Tab, Focus::Button, Focus::Server(ServerId(1)), Focus::Page] {
             assert!(matches!(interpret("w", focus), Some(Act::Open(_))), "{focus:?}");
-            assert!(matches!(interpret(".", focus), Some(Act::Step)), "{focus:?}");
+            assert!(matches!(interpret(".", focus), Some(Act::Playback(PlaybackAct::Step))), "{focus:?}");
             assert!(
                 matches!(interpret_with_control("z", false, focus), Some(Act::Branch(BranchAct::Undo))),
                 "{focus:?}"

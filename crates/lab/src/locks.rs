@@ -4,7 +4,7 @@ use replicarium_course::Kind;
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::{Command, Direction, Placement};
 
-use crate::act::{Act, Dialog, PolicyAct, Tab};
+use crate::act::{Act, AnalysisAct, Dialog, ImportAct, PolicyAct, RestartAct, Tab};
 use crate::course::opened::Opened;
 
 /// The current locks. Nothing is locked unless an exercise is open.
@@ -51,7 +51,7 @@ pub(crate) fn is_command(act: &Act) -> bool {
             | Act::ApplyAll(..)
             | Act::OnServer(..)
             | Act::Store(..)
-            | Act::Drop(_)
+            | Act::Import(ImportAct::Drop(_))
             | Act::Overwrite(_)
             | Act::Open(Dialog::Write(_) | Dialog::Command | Dialog::Partition)
             | Act::Policy(PolicyAct::Now(_))
@@ -73,7 +73,7 @@ fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
         Act::Apply(command) => opened.command_lock(command),
         Act::ApplyAll(commands, _) => commands.iter().find_map(|command| opened.command_lock(command)),
         Act::OnServer(server, act) => opened.command_lock(&act.command(*server)),
-        Act::Store(..) | Act::Drop(_) | Act::Overwrite(_) | Act::Open(Dialog::Write(_)) => write(),
+        Act::Store(..) | Act::Import(ImportAct::Drop(_)) | Act::Overwrite(_) | Act::Open(Dialog::Write(_)) => write(),
         Act::Open(Dialog::Partition) => {
             let direction = Direction::Both;
             opened.command_lock(&Command::Partition { side: Vec::new(), direction })
@@ -87,22 +87,26 @@ fn exercise_lock(opened: &Opened, act: &Act) -> Option<String> {
         Act::Policy(PolicyAct::ToggleChaos) => opened.command_lock(&Command::EndChaos),
         Act::Policy(PolicyAct::Now(_)) => opened.command_lock(&Command::SetPolicy { changes: Vec::new() }),
         Act::Policy(PolicyAct::Again(keys)) => setting(keys),
-        Act::RestartWith(scenario, _) => {
+        Act::Restart(RestartAct::WithSetting(scenario, _)) => {
             let given = opened.exercise.scenario.overrides.len();
             scenario.overrides.iter().skip(given).find_map(|one| opened.setting_lock(&one.key))
         }
-        Act::RunRemedy(settings) => settings.iter().find_map(|one| opened.setting_lock(&one.key)),
-        Act::RerunWithCopies(..) => Some(opened.lock_message("A rerun with other copies")),
-        Act::PlayFaults(..) if opened.exercise.kind == Kind::Build => None,
-        Act::Try(_) | Act::PlayFaults(..) | Act::Search | Act::WatchFailure(_) => {
+        Act::Restart(RestartAct::WithRemedy(settings)) => settings.iter().find_map(|one| opened.setting_lock(&one.key)),
+        Act::Restart(RestartAct::WithCopies(..)) => Some(opened.lock_message("A rerun with other copies")),
+        Act::Analysis(AnalysisAct::PlayFaults(..)) if opened.exercise.kind == Kind::Build => None,
+        Act::Restart(RestartAct::Variation(_) | RestartAct::Failure(_))
+        | Act::Analysis(AnalysisAct::PlayFaults(..) | AnalysisAct::Search) => {
             Some("In an exercise, you have to find the faults yourself.".to_owned())
         }
-        Act::Audit | Act::ShowTab(Tab::Audit) | Act::SeekRemedy if crate::course::assignment::is_assessment() => {
+        Act::Analysis(AnalysisAct::Audit | AnalysisAct::SeekRemedy) | Act::ShowTab(Tab::Audit)
+            if crate::course::assignment::is_assessment() =>
+        {
             Some("The audit and remedies are locked in an assessment.".to_owned())
         }
-        Act::Audit | Act::ShowHistory | Act::Why(_) | Act::SeekRemedy | Act::ShowTab(Tab::Audit) => {
-            opened.explanation_lock()
-        }
+        Act::Analysis(
+            AnalysisAct::Audit | AnalysisAct::ShowHistory | AnalysisAct::Why(_) | AnalysisAct::SeekRemedy,
+        )
+        | Act::ShowTab(Tab::Audit) => opened.explanation_lock(),
         Act::Compare(_) => {
             Some("Comparisons are only available in the lab. Leave the exercise to compare runs.".to_owned())
         }

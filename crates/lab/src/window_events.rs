@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{DragEvent, Element, KeyboardEvent};
 use yew::Callback;
 
-use crate::act::{Act, BranchAct};
+use crate::act::{Act, BranchAct, ImportAct};
 use crate::browser::crash;
 use crate::browser::dom;
 use crate::browser::folder;
@@ -148,11 +148,11 @@ fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
         return;
     }
     match name {
-        "dragover" => emit(act, Act::DragOver(true)),
+        "dragover" => emit(act, Act::Import(ImportAct::DragOver(true))),
         // `dragleave` also fires between elements. It has no related target only when the drag leaves the window.
-        "dragleave" if event.related_target().is_none() => emit(act, Act::DragOver(false)),
+        "dragleave" if event.related_target().is_none() => emit(act, Act::Import(ImportAct::DragOver(false))),
         "drop" => {
-            emit(act, Act::DragOver(false));
+            emit(act, Act::Import(ImportAct::DragOver(false)));
             let folder = if dom::exists("main.course") { event.data_transfer() } else { None };
             if let Some((name, files)) = folder.and_then(|transfer| folder::dropped(&transfer)) {
                 let act = act.clone();
@@ -164,7 +164,7 @@ fn on_drag(act: &Callback<Act>, name: &str, event: &DragEvent) {
             let files = event.data_transfer().and_then(|transfer| transfer.files());
             let files =
                 files.map(|list| (0..list.length()).filter_map(|at| list.get(at)).collect()).unwrap_or_default();
-            emit(act, Act::Drop(files));
+            emit(act, Act::Import(ImportAct::Drop(files)));
         }
         _ => {}
     }

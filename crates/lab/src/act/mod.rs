@@ -1,29 +1,41 @@
-//! The user's actions. Each is one message to the playground.
+//! The messages to the playground, with one enum for each feature.
+//!
+//! They are shared, because a view may address any feature, and the keys and an exercise's locks know them all.
 
+mod analysis;
 pub(crate) mod arrange;
+mod branch;
 pub(crate) mod candidate;
 pub(crate) mod compare;
 pub(crate) mod course;
+mod export;
+mod import;
 pub(crate) mod load_error;
+mod playback;
+mod policy;
+mod restart;
+mod saved_runs;
 pub(crate) mod spacetime;
 
-use std::sync::Arc;
-
-use crate::labels::Shared;
 use replicarium_consistency::formats::HistoryFile;
-use replicarium_engine::sim::{Content, FileId, ServerId, Time};
-use replicarium_engine::world::{Command, CopyCount};
+use replicarium_engine::sim::{Content, FileId, ServerId};
+use replicarium_engine::world::Command;
 use replicarium_player::view::search::Searched;
 use replicarium_player::view::share;
-use replicarium_scenario::{Override, Scenario};
 use replicarium_session::Session;
-use replicarium_session::analysis::{Fault, WritesInFlight};
-use replicarium_session::{BranchId, Stop};
 
+pub(crate) use self::analysis::AnalysisAct;
 use self::arrange::Move;
+pub(crate) use self::branch::BranchAct;
 use self::candidate::Candidate;
-use self::spacetime::{SpaceTimeAct, View};
-use crate::browser::saved_runs::Entry;
+pub(crate) use self::export::{Export, ExportAct};
+pub(crate) use self::import::ImportAct;
+pub(crate) use self::playback::PlaybackAct;
+pub(crate) use self::policy::PolicyAct;
+pub(crate) use self::restart::RestartAct;
+pub(crate) use self::saved_runs::{SavedRunList, SavedRunsAct, UnreadableRun};
+use self::spacetime::SpaceTimeAct;
+use crate::labels::Shared;
 
 /// A tab of the right pane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,59 +140,10 @@ impl core::fmt::Debug for HistorySource {
     }
 }
 
-/// An export format.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Export {
-    /// The run's events.
-    JsonLines,
-    /// The metrics, as CSV.
-    Figures,
-    Scenario,
-    /// An image of the current moment in one of the two views.
-    Svg(View),
-    Png(View),
-}
-
-/// The state of the list of saved runs.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum SavedRunList {
-    /// The list is loading.
-    Loading,
-    /// The reason why the browser's storage is unavailable.
-    Unavailable(String),
-    /// The saved runs, and the ID of this tab's run.
-    List(Vec<Entry>, String),
-}
-
-/// A saved run that can't be opened.
-#[derive(Clone)]
-pub(crate) struct UnreadableRun {
-    pub(crate) id: String,
-    pub(crate) bytes: Vec<u8>,
-    pub(crate) reason: String,
-}
-
 /// A message to the playground.
 pub(crate) enum Act {
     /// An animation frame, with the browser's timestamp in milliseconds.
     Frame(f64),
-    TogglePlay,
-    /// Steps to the next event of the selected kind.
-    Step,
-    StepBack,
-    /// Selects the kind of event that a step stops at.
-    StopAt(Stop),
-    /// Continues the search for that event.
-    StepSlice,
-    /// Cancels the search.
-    StopStep,
-    ToStart,
-    Seek(Time),
-    /// Goes to a time, which may not have been reached yet, and gives the commands that are due then.
-    ShowStep(Time),
-    SetSpeed(usize),
-    Faster,
-    Slower,
     Apply(Command),
     /// Applies several commands as one named action.
     ApplyAll(Vec<Command>, String),
@@ -192,99 +155,41 @@ pub(crate) enum Act {
     Arrange(Move),
     OnServer(ServerId, ServerAct),
     ShowTab(Tab),
-    /// Checks the consistency of the run's history.
-    ShowHistory,
-    HistoryChosen(Vec<web_sys::File>),
-    HistoryLoaded(Result<HistorySource, String>),
     /// Indexes more events of a newly opened run.
     IndexSlice,
-    /// Starts the audit.
-    Audit,
-    AuditSlice,
-    StopAudit,
-    /// Explains why a file is in trouble. Causes and remedies are searched for in slices.
-    Why(String),
-    SeekRemedy,
-    RemedySlice,
     Open(Dialog),
     CloseDialog,
     /// Opens the write dialog for an existing file, filled with its text if it has any.
     Overwrite(FileId),
     /// An action in the dialog of a copy.
     OnFile(replicarium_player::action::Action),
-    /// Starts an empty cluster.
-    NewCluster(Arc<Scenario>),
     /// Shows a toast.
     Notify(String),
-    /// Runs a built-in scenario, by its slug.
-    Scenario(String),
-    /// Opens the file picker for a scenario.
-    ChooseScenario,
-    ScenarioChosen(Vec<web_sys::File>),
-    ScenarioLoaded(String, Result<Vec<u8>, String>),
-    /// Runs a scenario that was read from a file.
-    RunScenario(Arc<Scenario>),
-    /// Restarts with a changed scenario and the same seed. The text describes the change.
-    RestartWith(Arc<Scenario>, String),
-    /// Restarts with this variation of the scenario, counted from 1, or with the original.
-    Try(Option<usize>),
-    /// Restarts with the settings of a remedy found by *Why*.
-    RunRemedy(Vec<Override>),
-    /// Restarts with this many copies of the file of this name.
-    RerunWithCopies(String, CopyCount),
-    /// Opens the search for a failure.
-    Search,
-    /// Opens a failure that the search has found as a branch.
-    WatchFailure(Arc<Scenario>),
-    /// Seeks to the time of an audit and plays the faults that it tried, after the writes that they need.
-    PlayFaults(Time, Vec<Fault>, Option<WritesInFlight>),
     /// Stores some bytes as a file on every server.
     Store(String, Content),
-    Seed(u64),
     /// The typed seed is invalid.
     BadSeed,
     Opening(OpeningAct),
+    Playback(PlaybackAct),
+    Analysis(AnalysisAct),
+    Import(ImportAct),
+    Restart(RestartAct),
+    Export(ExportAct),
     Branch(BranchAct),
     SavedRuns(SavedRunsAct),
     Policy(PolicyAct),
     Share(share::Page),
-    Export(Export),
-    /// Continues a long export.
-    WriteSlice,
-    StopWriting,
-    Exported(String, Option<web_sys::Blob>),
     NextTheme,
     Measure,
-    Drop(Vec<web_sys::File>),
-    DragOver(bool),
-    Loaded(String, Result<Vec<u8>, String>),
     Download(FilePreview),
     ShowAll(bool),
     SpaceTime(SpaceTimeAct),
     HashChanged,
     DismissToast,
     DismissEngineNotice,
-    /// Saves the runs in the browser.
-    Keep,
     Announce,
     Course(course::CourseAct),
     Compare(compare::Move),
-}
-
-/// An action in the policy editor or the chaos panel.
-pub(crate) enum PolicyAct {
-    Open,
-    Close,
-    /// Opens the editor at the setting with this key.
-    Show(String),
-    /// Opens or closes the chaos panel.
-    ToggleChaos,
-    /// Applies these keys and values to the running cluster.
-    Now(Vec<(String, String)>),
-    /// The changes that are selected in the editor but not yet applied.
-    Pending(Vec<(String, String)>),
-    /// Restarts the scenario with these changes.
-    Again(Vec<(String, String)>),
 }
 
 /// An action on a run that is being opened.
@@ -320,33 +225,4 @@ impl ServerAct {
             Self::Remove => Command::RemoveServer { server },
         }
     }
-}
-
-pub(crate) enum BranchAct {
-    Undo,
-    Redo,
-    Switch(BranchId),
-    Rename(BranchId, String),
-    Delete(BranchId),
-    /// The browser navigated back or forward to this branch's history entry.
-    Visit(BranchId),
-    /// Runs the other branches a little further, to find their outcomes.
-    Scan,
-}
-
-/// An action on the runs saved in the browser.
-pub(crate) enum SavedRunsAct {
-    /// The browser could not save the runs.
-    Failed(String),
-    /// Shows the list of saved runs.
-    Show,
-    Listed(SavedRunList),
-    Open(String),
-    Read(String, Result<Vec<u8>, String>),
-    Forget(String),
-    /// Downloads the bytes of an unreadable run.
-    Download(String),
-    /// Reports an unreadable run, and whether the browser still stores it.
-    Unreadable(UnreadableRun, bool),
-    Fresh,
 }

@@ -13,7 +13,7 @@ use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
 use self::question::{Choice, Question};
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct, RestartAct};
 use crate::glossary::explained;
 use crate::labels::Shared;
 use crate::names;
@@ -76,11 +76,13 @@ fn has_question(scenario: &Scenario) -> bool {
 fn question_card(props: &Props) -> Html {
     let choose = {
         let act = props.act.clone();
-        Callback::from(move |index: Option<usize>| act.emit(Act::Try(index.map(|index| index + 1))))
+        Callback::from(move |index: Option<usize>| {
+            act.emit(Act::Restart(RestartAct::Variation(index.map(|index| index + 1))))
+        })
     };
     let hurry = {
         let act = props.act.clone();
-        Callback::from(move |_: MouseEvent| act.emit(Act::SetSpeed(REAL_TIME)))
+        Callback::from(move |_: MouseEvent| act.emit(Act::Playback(PlaybackAct::SetSpeed(REAL_TIME))))
     };
     let mut choices = props.choices.clone();
     // "Kill S1" would be a puzzling offer once the user has done that.

@@ -6,7 +6,7 @@ use replicarium_scenario::{Scenario, StepMoment, StoryStep};
 use replicarium_session::Session;
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 
 /// The steps with their times; none if they have conditions, which only the simple view checks.
 fn timed<'a>(session: &Session, steps: &'a [StoryStep]) -> Option<Vec<(Time, &'a StoryStep)>> {
@@ -56,7 +56,7 @@ pub(crate) fn draw(session: &Session, act: &Callback<Act>) -> Option<Html> {
     let before =
         first.checked_sub(1).map(|before| steps[before].0).or((now > session.start()).then(|| session.start()));
     let button = |id: &'static str, label: &'static str, to: Option<Time>| {
-        let onclick = to.map(|to| act.reform(move |_| Act::ShowStep(to)));
+        let onclick = to.map(|to| act.reform(move |_| Act::Playback(PlaybackAct::ShowStep(to))));
         html! { <button type="button" data-testid={id} aria-disabled={to.is_none().to_string()} {onclick}>{ label }</button> }
     };
     Some(html! {

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::letter;
 use super::{Move, class};
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::labels::{self, Shared};
 use crate::time::track::Scale;
 use crate::time::transport::{back_and_play, icon, speeds};
@@ -156,7 +156,7 @@ fn controls(props: &Props) -> Html {
         <>
             { back_and_play(*playing, act) }
             <button key="step" class="icon" aria-label="Step to the next event in either run" title="Step to the next event in either run (→)"
-                data-testid="step" onclick={send(|| Act::Step)}>{ icon("M12 3v10M3 3l7 5-7 5z") }</button>
+                data-testid="step" onclick={send(|| Act::Playback(PlaybackAct::Step))}>{ icon("M12 3v10M3 3l7 5-7 5z") }</button>
             <button key="next" class="icon" aria-label="Go to the next difference" title="Go to the next difference (N, or Shift+N for the previous one)"
                 data-testid="next-difference" onclick={send(|| Act::Compare(Move::NextDifference))}>
                 { icon("M3 3l6 5-6 5zM13 2v3M13 7v2M13 11v3") }

@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::modal::Modal;
 use crate::act::spacetime::View;
-use crate::act::{Act, Export};
+use crate::act::{Act, Export, ExportAct};
 
 struct ExportRow {
     title: &'static str,
@@ -57,7 +57,7 @@ pub(crate) fn draw(act: &Callback<Act>) -> Html {
         let buttons = formats.iter().map(|Format { export, label, slug }| {
             let act = act.clone();
             let export = *export;
-            let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Export(export)));
+            let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Export(ExportAct::Start(export))));
             html! {
                 <button key={*slug} data-testid={format!("export-{slug}")} aria-label={format!("{title} as {label}")} {onclick}>{ *label }</button>
             }

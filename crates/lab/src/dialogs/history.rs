@@ -12,7 +12,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::{Act, HistorySource};
+use crate::act::{Act, HistorySource, ImportAct, PlaybackAct};
 use crate::browser::files;
 use crate::browser::slice::{self, Next};
 
@@ -193,7 +193,7 @@ impl Component for HistoryDialog {
                             <button data-testid="history-svg" onclick={ctx.link().callback(|_| Message::SavePicture)}>{ "Save as SVG" }</button>
                         }
                         <label class="button" title="Jepsen's log, EDN or JSON, Porcupine's key-value text, or JSON lines">{ "Check a history file…" }
-                            <input class="hidden" type="file" data-testid="history-file" onchange={files::on_chosen(act, Act::HistoryChosen)} /></label>
+                            <input class="hidden" type="file" data-testid="history-file" onchange={files::on_chosen(act, |list| Act::Import(ImportAct::HistoryChosen(list)))} /></label>
                     </div>
                 </div>
             </Modal>
@@ -306,7 +306,7 @@ impl HistoryDialog {
             let start = session.start();
             Callback::from(move |micros| {
                 act.emit(Act::CloseDialog);
-                act.emit(Act::Seek(start + Span::from_micros(micros)));
+                act.emit(Act::Playback(PlaybackAct::Seek(start + Span::from_micros(micros))));
             })
         });
         let first =

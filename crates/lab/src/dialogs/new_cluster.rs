@@ -10,7 +10,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::Act;
+use crate::act::{Act, RestartAct};
 use crate::design::{Design, Software, ZONES_LIMIT};
 
 #[derive(PartialEq, Properties)]
@@ -85,7 +85,7 @@ impl Component for NewClusterDialog {
             move |event: SubmitEvent| {
                 event.prevent_default();
                 if let Ok(scenario) = &scenario {
-                    act.emit(Act::NewCluster(Arc::clone(scenario)));
+                    act.emit(Act::Restart(RestartAct::NewCluster(Arc::clone(scenario))));
                 }
             }
         };

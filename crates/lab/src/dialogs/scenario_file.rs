@@ -5,8 +5,8 @@ use std::sync::Arc;
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
-use crate::act::Act;
 use crate::act::candidate::Candidate;
+use crate::act::{Act, ImportAct, RestartAct};
 use crate::dialogs::modal::Modal;
 
 pub(crate) fn draw(candidate: &Candidate, act: &Callback<Act>) -> Html {
@@ -20,7 +20,7 @@ fn offer(candidate: &Candidate, scenario: &Arc<Scenario>, act: &Callback<Act>) -
     let open = {
         let act = act.clone();
         let scenario = Arc::clone(scenario);
-        Callback::from(move |_: MouseEvent| act.emit(Act::RunScenario(Arc::clone(&scenario))))
+        Callback::from(move |_: MouseEvent| act.emit(Act::Restart(RestartAct::FromFile(Arc::clone(&scenario)))))
     };
     html! {
         <Modal key="scenario-file" is_foreign=true title={format!("{} is a scenario", candidate.name)} act={act.clone()}>
@@ -42,7 +42,7 @@ fn error_dialog(candidate: &Candidate, sentence: &str, act: &Callback<Act>) -> H
         let act = act.clone();
         Callback::from(move |_: MouseEvent| {
             act.emit(Act::CloseDialog);
-            act.emit(Act::ChooseScenario);
+            act.emit(Act::Import(ImportAct::ChooseScenario));
         })
     };
     html! {

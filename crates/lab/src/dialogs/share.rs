@@ -4,7 +4,7 @@ use replicarium_player::view::share::{self, Host, Page, RunSnapshot};
 use yew::prelude::*;
 
 use super::modal::Modal;
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 
 pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, act: &Callback<Act>) -> Html {
     let props = share::Props {
@@ -13,7 +13,7 @@ pub(crate) fn draw(page: Page, host: Host, run: &RunSnapshot, act: &Callback<Act
         run: run.clone(),
         open: act.reform(Act::Share),
         close: act.reform(|()| Act::CloseDialog),
-        advance: act.reform(Act::ShowStep),
+        advance: act.reform(|to| Act::Playback(PlaybackAct::ShowStep(to))),
     };
     html! { <Modal key={page.title()} title={page.title()} wide={page != Page::File} act={act.clone()}>{ share::draw(props) }</Modal> }
 }

@@ -7,7 +7,7 @@ use replicarium_session::Session;
 use replicarium_session::analysis::{CauseSearch, Explanation, Progress, Remedies, RemediesFound, Remedy};
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, AnalysisAct, PlaybackAct, RestartAct};
 use crate::dialogs::modal::Modal;
 use crate::labels;
 
@@ -100,7 +100,7 @@ fn explained(explanation: &Explanation, shown: &Shown, act: &Callback<Act>) -> H
         let at = step.at;
         let onclick = Callback::from(move |_: MouseEvent| {
             act.emit(Act::CloseDialog);
-            act.emit(Act::Seek(at));
+            act.emit(Act::Playback(PlaybackAct::Seek(at)));
         });
         html! {
             <li key={step.event.0.to_string()}>
@@ -148,7 +148,7 @@ fn remedy(shown: &Shown, act: &Callback<Act>) -> Html {
         };
     }
     let act = act.clone();
-    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::SeekRemedy));
+    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Analysis(AnalysisAct::SeekRemedy)));
     html! {
         <>
             <p class="pane-note">{ "The search repeats the run with other settings. A fix must also work with other seeds." }</p>
@@ -163,7 +163,7 @@ fn evidence(remedy: &Remedy, act: &Callback<Act>) -> Html {
     let onclick = {
         let act = act.clone();
         let settings = remedy.settings.clone();
-        Callback::from(move |_: MouseEvent| act.emit(Act::RunRemedy(settings.clone())))
+        Callback::from(move |_: MouseEvent| act.emit(Act::Restart(RestartAct::WithRemedy(settings.clone()))))
     };
     html! {
         <>

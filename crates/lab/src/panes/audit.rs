@@ -7,7 +7,7 @@ use replicarium_session::Session;
 use replicarium_session::analysis::{Audit, AuditFindings, AuditSettings, Finding, Harm, Progress, WritesInFlight};
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, AnalysisAct};
 use crate::labels;
 use crate::names;
 
@@ -86,8 +86,11 @@ impl Component for AuditPane {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { shown, act } = ctx.props();
         let running = shown.as_ref().is_some_and(|shown| shown.report.is_none());
-        let (label, make): (&str, fn() -> Act) =
-            if running { ("Stop", || Act::StopAudit) } else { ("Try every failure", || Act::Audit) };
+        let (label, make): (&str, fn() -> Act) = if running {
+            ("Stop", || Act::Analysis(AnalysisAct::StopAudit))
+        } else {
+            ("Try every failure", || Act::Analysis(AnalysisAct::Audit))
+        };
         let onclick = {
             let act = act.clone();
             Callback::from(move |_: MouseEvent| act.emit(make()))
@@ -99,7 +102,7 @@ impl Component for AuditPane {
                 </p>
                 <button key="go" class={(!running).then_some("primary")} data-testid="audit" {onclick}>{ label }</button>
                 <p key="search-note" class="pane-note">{ "The search tries longer sequences of faults and requests." }</p>
-                <button key="search" data-testid="search" onclick={act.reform(|_| Act::Search)}>{ "Try to break it" }</button>
+                <button key="search" data-testid="search" onclick={act.reform(|_| Act::Analysis(AnalysisAct::Search))}>{ "Try to break it" }</button>
                 if let Some(shown) = shown {
                     <div key="shown">{ result(shown, act) }</div>
                 }
@@ -219,7 +222,9 @@ fn rows(findings: &[&Finding], shown: &Shown, act: &Callback<Act>) -> Html {
             let at = shown.from;
             let faults = finding.faults.clone();
             let writes = shown.replays.iter().find(|(known, _)| known == *finding).map(|(_, writes)| writes.clone());
-            Callback::from(move |_: MouseEvent| act.emit(Act::PlayFaults(at, faults.clone(), writes.clone())))
+            Callback::from(move |_: MouseEvent| {
+                act.emit(Act::Analysis(AnalysisAct::PlayFaults(at, faults.clone(), writes.clone())))
+            })
         };
         let label = format!("Show me: {}", finding.sentence);
         html! {

@@ -4,7 +4,7 @@ use replicarium_engine::check::Invariant;
 use replicarium_engine::replication::{Contract, Description, Property};
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::labels::{self, Shared};
 use crate::names;
 use crate::violations::ViolationView;
@@ -137,7 +137,7 @@ impl Component for Invariants {
 fn violation_item(index: usize, one: &ViolationView, protocol: Description, act: &Callback<Act>) -> Html {
     let act = act.clone();
     let at = one.at;
-    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)));
+    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Playback(PlaybackAct::Seek(at))));
     html! {
         <li key={index.to_string()} data-testid="violation" data-invariant={one.invariant.name()}>
             <b>{ format!("Violated: {}", name(one.invariant, protocol)) }</b>

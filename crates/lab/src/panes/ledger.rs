@@ -8,7 +8,7 @@ use replicarium_engine::world::{Command, OperationKind, OutcomeView, ReadFrom, V
 use replicarium_session::Session;
 use yew::prelude::*;
 
-use crate::act::{Act, FilePreview, PolicyAct};
+use crate::act::{Act, AnalysisAct, FilePreview, PolicyAct};
 use crate::copies::stepper::WantedCopies;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
@@ -252,8 +252,8 @@ fn actions(row: &LedgerRow, props: &Props) -> Html {
                 { "Read" }
             </button>
             if is_in_trouble(row, applied_twice) {
-                <button key="why" class="quiet why" data-testid={format!("why-{}", row.name)} aria-disabled={locks.marks(&Act::Why(row.name.clone()))}
-                    onclick={send(Box::new(move || Act::Why(why.clone())))}>{ "Why?" }</button>
+                <button key="why" class="quiet why" data-testid={format!("why-{}", row.name)} aria-disabled={locks.marks(&Act::Analysis(AnalysisAct::Why(row.name.clone())))}
+                    onclick={send(Box::new(move || Act::Analysis(AnalysisAct::Why(why.clone()))))}>{ "Why?" }</button>
             }
             <button key="overwrite" class="quiet" data-testid={format!("overwrite-{}", row.name)} aria-disabled={locks.marks(&Act::Overwrite(file))}
                 onclick={send(Box::new(move || Act::Overwrite(file)))}>

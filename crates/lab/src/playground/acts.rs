@@ -11,7 +11,7 @@ use yew::{Callback, MouseEvent};
 
 use super::opening::Trigger;
 use super::{Playground, Toast};
-use crate::act::{Act, Dialog, Draft, ServerAct};
+use crate::act::{Act, AnalysisAct, Dialog, Draft, ExportAct, ImportAct, PlaybackAct, RestartAct, ServerAct};
 use crate::browser::crash;
 use crate::browser::dom;
 use crate::browser::files;
@@ -41,29 +41,30 @@ impl Playground {
             Act::Frame(at_ms) => return self.frame(at_ms),
             Act::Opening(act) => return self.on_opening(act),
             Act::Measure => self.measure_stages(),
-            Act::TogglePlay => self.play(!self.playing),
-            Act::SetSpeed(speed) => self.set_speed(speed),
-            Act::Faster => self.set_speed(self.speed.saturating_sub(1)),
-            Act::Slower => self.set_speed(self.speed + 1),
+            Act::Playback(PlaybackAct::TogglePlay) => self.play(!self.playing),
+            Act::Playback(PlaybackAct::SetSpeed(speed)) => self.set_speed(speed),
+            Act::Playback(PlaybackAct::Faster) => self.set_speed(self.speed.saturating_sub(1)),
+            Act::Playback(PlaybackAct::Slower) => self.set_speed(self.speed + 1),
             Act::DismissToast => self.toast = None,
             Act::DismissEngineNotice => self.dismiss_engine_notice(),
-            Act::Keep => self.save_now(),
             Act::Announce => self.announce(),
-            Act::Select(None) | Act::StopWriting if self.writing.is_some() => self.stop_writing(),
+            Act::Select(None) | Act::Export(ExportAct::Cancel) if self.writing.is_some() => self.stop_writing(),
             // Handled earlier.
-            Act::Compare(_) | Act::Course(_) | Act::IndexSlice | Act::WriteSlice | Act::StopWriting => {}
+            Act::Compare(_) | Act::Course(_) | Act::IndexSlice | Act::Export(ExportAct::Slice | ExportAct::Cancel) => {}
             Act::Select(None) if self.shows_progress_card() => self.cancel_opening(),
-            Act::Step | Act::StopAt(_) | Act::StepSlice | Act::StopStep => self.on_step(&act),
-            Act::StepBack => {
+            Act::Playback(
+                PlaybackAct::Step | PlaybackAct::StopAt(_) | PlaybackAct::StepSlice | PlaybackAct::StopStep,
+            ) => self.on_step(&act),
+            Act::Playback(PlaybackAct::StepBack) => {
                 let to = Timeline::before(self.session()).unwrap_or(self.session().start());
                 self.seek(to);
                 let last = self.session().events().last().map(|event| self.session().sentence(&event));
                 self.pending_announcements.extend(last.map(|last| format!("Back to: {last}")));
                 self.schedule_announcement();
             }
-            Act::ToStart => self.seek(self.session().start()),
-            Act::Seek(to) => self.seek(to),
-            Act::ShowStep(to) => {
+            Act::Playback(PlaybackAct::ToStart) => self.seek(self.session().start()),
+            Act::Playback(PlaybackAct::Seek(to)) => self.seek(to),
+            Act::Playback(PlaybackAct::ShowStep(to)) => {
                 self.seek(to);
                 self.runs.session_mut().advance(to);
                 self.refresh();
@@ -88,54 +89,65 @@ impl Playground {
                 self.select(None);
             }
             Act::ShowTab(tab) => self.tab = tab,
-            Act::ShowHistory => self.show_history(),
-            Act::HistoryChosen(list) => self.take_histories(list),
-            Act::HistoryLoaded(source) => self.history_loaded(source),
-            Act::Audit | Act::AuditSlice | Act::StopAudit | Act::Why(_) | Act::SeekRemedy | Act::RemedySlice => {
+            Act::Analysis(AnalysisAct::ShowHistory) => self.show_history(),
+            Act::Import(ImportAct::HistoryChosen(list)) => self.take_histories(list),
+            Act::Import(ImportAct::HistoryLoaded(source)) => self.history_loaded(source),
+            Act::Analysis(
+                AnalysisAct::Audit
+                | AnalysisAct::AuditSlice
+                | AnalysisAct::StopAudit
+                | AnalysisAct::Why(_)
+                | AnalysisAct::SeekRemedy
+                | AnalysisAct::WhySlice,
+            ) => {
                 self.on_audit(act);
             }
             Act::Open(dialog) => self.dialog = Some(dialog),
             Act::CloseDialog => self.close_dialog(),
             Act::Overwrite(file) => self.dialog = Some(Dialog::Write(self.draft(file))),
             Act::OnFile(action) => return self.act(Act::Apply(action.command(self.session(), &self.scene.live))),
-            Act::NewCluster(scenario) => self.start_cluster(&scenario),
+            Act::Restart(RestartAct::NewCluster(scenario)) => self.start_cluster(&scenario),
             Act::Notify(text) => self.notify(text, false),
-            Act::Scenario(slug) => {
+            Act::Restart(RestartAct::BuiltIn(slug)) => {
                 if let Some(scenario) = Scenario::by_slug(&slug) {
                     let opening = Opening::new(scenario, self.session().seed());
                     self.open_session(scenario.title(), opening, Self::start);
                 }
             }
-            Act::ChooseScenario => dom::click("#scenario-file"),
-            Act::ScenarioChosen(list) => self.take(list, Act::ScenarioLoaded),
-            Act::ScenarioLoaded(name, read) => self.scenario_loaded(name, read),
-            Act::RunScenario(scenario) => self.run(&scenario),
-            Act::RestartWith(scenario, setting) => self.redesign(&scenario, setting),
-            Act::Try(number) => self.try_out(number),
-            Act::RunRemedy(settings) => self.run_remedy(&settings),
-            Act::RerunWithCopies(file, copies) => self.rerun_with_copies(&file, copies),
-            Act::PlayFaults(at, faults, writes) => self.play_faults(at, &faults, writes.as_ref()),
-            Act::Search => {
+            Act::Import(ImportAct::ChooseScenario) => dom::click("#scenario-file"),
+            Act::Import(ImportAct::ScenarioChosen(list)) => {
+                self.take(list, |name, read| Act::Import(ImportAct::ScenarioLoaded(name, read)))
+            }
+            Act::Import(ImportAct::ScenarioLoaded(name, read)) => self.scenario_loaded(name, read),
+            Act::Restart(RestartAct::FromFile(scenario)) => self.run(&scenario),
+            Act::Restart(RestartAct::WithSetting(scenario, setting)) => self.redesign(&scenario, setting),
+            Act::Restart(RestartAct::Variation(number)) => self.try_out(number),
+            Act::Restart(RestartAct::WithRemedy(settings)) => self.run_remedy(&settings),
+            Act::Restart(RestartAct::WithCopies(file, copies)) => self.rerun_with_copies(&file, copies),
+            Act::Analysis(AnalysisAct::PlayFaults(at, faults, writes)) => {
+                self.play_faults(at, &faults, writes.as_ref())
+            }
+            Act::Analysis(AnalysisAct::Search) => {
                 self.play(false);
                 self.dialog = Some(Dialog::Search(Searched::new(self.session())));
             }
-            Act::WatchFailure(scenario) => self.watch_failure(&scenario),
+            Act::Restart(RestartAct::Failure(scenario)) => self.watch_failure(&scenario),
             Act::Store(name, content) => self.store(name, content),
-            Act::Seed(seed) => self.reseed(seed),
+            Act::Restart(RestartAct::WithSeed(seed)) => self.reseed(seed),
             Act::Share(page) => self.share(page),
-            Act::Export(what) => self.export(what),
-            Act::Exported(name, blob) => self.exported(&name, blob),
+            Act::Export(ExportAct::Start(what)) => self.export(what),
+            Act::Export(ExportAct::PngReady(name, blob)) => self.exported(&name, blob),
             Act::NextTheme => {
                 theme::apply(theme::shown().next());
                 self.measure_stages();
             }
-            Act::Drop(list) => self.take_dropped(list),
-            Act::DragOver(over) => {
+            Act::Import(ImportAct::Drop(list)) => self.take_dropped(list),
+            Act::Import(ImportAct::DragOver(over)) => {
                 let changed = self.dragging != over;
                 self.dragging = over;
                 return changed;
             }
-            Act::Loaded(name, read) => self.loaded(name, read),
+            Act::Import(ImportAct::DropLoaded(name, read)) => self.loaded(name, read),
             Act::Download(file_preview) => {
                 files::download(&file_preview.name, &file_preview.content);
             }
@@ -185,48 +197,48 @@ impl Playground {
     /// Handles audits and *Why* questions, which run on copies of the world in slices.
     fn on_audit(&mut self, act: Act) {
         match act {
-            Act::Audit => {
+            Act::Analysis(AnalysisAct::Audit) => {
                 self.play(false);
                 self.audit_run = Some(AuditRun::new(self.session()));
-                self.later(Act::AuditSlice);
+                self.later(Act::Analysis(AnalysisAct::AuditSlice));
             }
-            Act::AuditSlice => {
+            Act::Analysis(AnalysisAct::AuditSlice) => {
                 let should_continue = self.audit_run.as_mut().is_some_and(|audit_run| audit_run.slice(slice::begin()));
                 if should_continue {
-                    self.later(Act::AuditSlice);
+                    self.later(Act::Analysis(AnalysisAct::AuditSlice));
                 } else if self.audit_run.is_some() {
                     self.pending_announcements.push("The audit has finished.".to_owned());
                     self.schedule_announcement();
                 }
             }
-            Act::Why(file) => {
+            Act::Analysis(AnalysisAct::Why(file)) => {
                 let paused_playback = self.playing;
                 self.play(false);
                 let mut question = Question::new(self.session(), &file, paused_playback);
                 // In a short run the causes are known before the dialog is first drawn.
                 if question.slice(slice::begin()) {
-                    self.later(Act::RemedySlice);
+                    self.later(Act::Analysis(AnalysisAct::WhySlice));
                 }
                 self.question = Some(question);
                 self.dialog = Some(Dialog::Why);
             }
-            Act::SeekRemedy => {
+            Act::Analysis(AnalysisAct::SeekRemedy) => {
                 if let Some(question) = &mut self.question {
                     question.seek_remedy(self.runs.session());
                 }
                 // The button disappears, and the focus must stay in the dialog.
                 dom::focus_later("[data-testid='remedies']".to_owned());
-                self.later(Act::RemedySlice);
+                self.later(Act::Analysis(AnalysisAct::WhySlice));
             }
-            Act::RemedySlice => {
+            Act::Analysis(AnalysisAct::WhySlice) => {
                 let open = self.dialog == Some(Dialog::Why);
                 let should_continue =
                     self.question.as_mut().is_some_and(|question| open && question.slice(slice::begin()));
                 if should_continue {
-                    self.later(Act::RemedySlice);
+                    self.later(Act::Analysis(AnalysisAct::WhySlice));
                 }
             }
-            Act::StopAudit => {
+            Act::Analysis(AnalysisAct::StopAudit) => {
                 if let Some(audit_run) = &mut self.audit_run {
                     audit_run.stop();
                 }

@@ -6,7 +6,7 @@ use replicarium_session::analysis::{Side, Situation};
 use yew::prelude::*;
 
 use super::Playground;
-use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
+use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, SavedRunsAct};
 use crate::browser::{dom, slice, theme};
 use crate::compare::choose::Choose;
 use crate::compare::clock::Clock;
@@ -38,13 +38,19 @@ impl Playground {
                 self.announce_situations(before);
                 return Ok(draws);
             }
-            Act::TogglePlay => self.with_comparing(|comparing| comparing.play(!comparing.playing)),
-            Act::Step => self.go(|comparing| comparing.neighbour(true)),
-            Act::StepBack => self.go(|comparing| comparing.neighbour(false)),
-            Act::ToStart => self.go(|_| Some(Span::ZERO)),
-            Act::SetSpeed(speed) => self.with_comparing(|comparing| comparing.speed = speed.min(SPEEDS.len() - 1)),
-            Act::Faster => self.with_comparing(|comparing| comparing.speed = comparing.speed.saturating_sub(1)),
-            Act::Slower => {
+            Act::Playback(PlaybackAct::TogglePlay) => {
+                self.with_comparing(|comparing| comparing.play(!comparing.playing))
+            }
+            Act::Playback(PlaybackAct::Step) => self.go(|comparing| comparing.neighbour(true)),
+            Act::Playback(PlaybackAct::StepBack) => self.go(|comparing| comparing.neighbour(false)),
+            Act::Playback(PlaybackAct::ToStart) => self.go(|_| Some(Span::ZERO)),
+            Act::Playback(PlaybackAct::SetSpeed(speed)) => {
+                self.with_comparing(|comparing| comparing.speed = speed.min(SPEEDS.len() - 1))
+            }
+            Act::Playback(PlaybackAct::Faster) => {
+                self.with_comparing(|comparing| comparing.speed = comparing.speed.saturating_sub(1))
+            }
+            Act::Playback(PlaybackAct::Slower) => {
                 self.with_comparing(|comparing| comparing.speed = (comparing.speed + 1).min(SPEEDS.len() - 1));
             }
             Act::Measure => self.with_comparing(ComparisonState::measure),
@@ -60,20 +66,26 @@ impl Playground {
             | Act::ApplyAll(..)
             | Act::OnServer(..)
             | Act::Store(..)
-            | Act::Drop(_)
+            | Act::Import(ImportAct::Drop(_))
             | Act::Branch(BranchAct::Undo | BranchAct::Redo) => {
                 self.notify(READ_ONLY.to_owned(), true);
             }
-            Act::Inspect(_) | Act::Select(Some(_)) | Act::Seek(_) | Act::Arrange(_) | Act::SpaceTime(_) => {}
+            Act::Inspect(_)
+            | Act::Select(Some(_))
+            | Act::Playback(PlaybackAct::Seek(_))
+            | Act::Arrange(_)
+            | Act::SpaceTime(_) => {}
             Act::NextTheme => {
                 self.with_comparing(ComparisonState::measure);
                 return Err(act);
             }
             // Opening another scenario, seed or run closes the comparison.
-            Act::Scenario(_)
-            | Act::RunScenario(_)
-            | Act::RestartWith(..)
-            | Act::Seed(_)
+            Act::Restart(
+                RestartAct::BuiltIn(_)
+                | RestartAct::FromFile(_)
+                | RestartAct::WithSetting(..)
+                | RestartAct::WithSeed(_),
+            )
             | Act::HashChanged
             | Act::Branch(BranchAct::Switch(_) | BranchAct::Visit(_))
             | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh) => {

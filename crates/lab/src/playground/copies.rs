@@ -7,7 +7,7 @@ use replicarium_stage::scene::focus::has_adjustable_files;
 use replicarium_stage::words::list;
 
 use super::Playground;
-use crate::act::{Act, PolicyAct};
+use crate::act::{Act, PolicyAct, RestartAct};
 use crate::copies::{NewFile, rerun};
 use crate::labels;
 
@@ -70,7 +70,7 @@ impl Playground {
         } else if rerun::with_copies(self.session(), file, copies).is_some() {
             let file = file.to_owned();
             self.offer(reason, true, &format!("Rerun with {copies}"), move || {
-                Act::RerunWithCopies(file.clone(), copies)
+                Act::Restart(RestartAct::WithCopies(file.clone(), copies))
             });
         } else {
             self.offer_policy(format!("{reason} A rerun with {copies} needs other settings."));

@@ -8,7 +8,7 @@ use replicarium_session::Session;
 use yew::prelude::*;
 
 use super::Playground;
-use crate::act::Act;
+use crate::act::{Act, ExportAct};
 use crate::browser::{dom, files, slice};
 use crate::opening::waiting;
 
@@ -78,7 +78,7 @@ impl Playground {
             if is_drawn {
                 writing.drawn_ms = now_ms;
             }
-            self.later(Act::WriteSlice);
+            self.later(Act::Export(ExportAct::Slice));
             return is_drawn;
         }
         let name = writing.name.clone();
@@ -104,7 +104,7 @@ impl Playground {
         let written = writing.written as u64;
         let all = writing.session.events().len() as u64;
         let words = format!("{} % of the events written.", 100 * written / all.max(1));
-        let stop = self.act.reform(|_: MouseEvent| Act::StopWriting);
+        let stop = self.act.reform(|_: MouseEvent| Act::Export(ExportAct::Cancel));
         waiting::card("Writing", &writing.name, (written, all), &words, stop)
     }
 }

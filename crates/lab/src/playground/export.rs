@@ -8,7 +8,7 @@ use replicarium_stage::export::{Drawing, Surroundings};
 
 use super::Playground;
 use super::event_export::EventExport;
-use crate::act::{Act, Export};
+use crate::act::{Act, Export, ExportAct};
 use crate::browser::files;
 use crate::spacetime::{SpaceTimeAct, View, export};
 
@@ -36,7 +36,7 @@ impl Playground {
             Export::Svg(view) | Export::Png(view) if self.diagram.view != view => {
                 self.act(Act::SpaceTime(SpaceTimeAct::Show(view)));
                 let act = self.act.clone();
-                Timeout::new(DRAWN_AFTER_MS, move || act.emit(Act::Export(what))).forget();
+                Timeout::new(DRAWN_AFTER_MS, move || act.emit(Act::Export(ExportAct::Start(what)))).forget();
             }
             Export::Svg(view) => match self.picture_of(view) {
                 Some(drawing) => self.save(&format!("{slug}-{}.svg", name(view)), drawing.svg.as_bytes()),
@@ -46,9 +46,9 @@ impl Playground {
                 Some(drawing) => {
                     let act = self.act.clone();
                     let name = format!("{slug}-{}.png", name(view));
-                    wasm_bindgen_futures::spawn_local(
-                        async move { act.emit(Act::Exported(name, drawing.to_png().await)) },
-                    );
+                    wasm_bindgen_futures::spawn_local(async move {
+                        act.emit(Act::Export(ExportAct::PngReady(name, drawing.to_png().await)))
+                    });
                 }
                 None => self.cannot(view),
             },

@@ -7,7 +7,7 @@ use replicarium_consistency::picture::{Picture, View};
 use replicarium_course::{Attempt, Exercise};
 
 use super::Playground;
-use crate::act::{Act, Dialog, HistorySource};
+use crate::act::{Act, Dialog, HistorySource, ImportAct};
 use crate::browser::files;
 use crate::labels::Shared;
 
@@ -39,7 +39,7 @@ impl Playground {
             match files::refusal(&name, file.size()) {
                 Some(_) if has_ending(&name, &ENDINGS) => self.read_history(file, None),
                 Some(refusal) if has_ending(&name, &TEXT_ENDINGS) => self.read_history(file, Some(refusal)),
-                _ => self.take(vec![file], Act::Loaded),
+                _ => self.take(vec![file], |name, read| Act::Import(ImportAct::DropLoaded(name, read))),
             }
         }
     }
@@ -54,7 +54,7 @@ impl Playground {
                 (Ok(Err(error)), Some(refusal)) if !error.is_jepsen_file() => Err(refusal),
                 (Ok(read), _) => Ok(source(name, read)),
             };
-            act.emit(Act::HistoryLoaded(source));
+            act.emit(Act::Import(ImportAct::HistoryLoaded(source)));
         });
     }
 

@@ -9,7 +9,7 @@ use replicarium_session::Opening;
 
 use super::Playground;
 use crate::act::candidate::Candidate;
-use crate::act::{Act, Dialog};
+use crate::act::{Act, Dialog, PlaybackAct};
 use crate::browser::files;
 use crate::card::steps;
 
@@ -74,7 +74,7 @@ impl Playground {
             let chaos = session.chaos_notice(session.scenario().until);
             page.start(session);
             if let Some(first) = steps::first_moment(page.session()) {
-                page.act(Act::ShowStep(first));
+                page.act(Act::Playback(PlaybackAct::ShowStep(first)));
             }
             page.notify([Some(message), note, chaos].into_iter().flatten().collect::<Vec<_>>().join(" "), false);
         });

@@ -53,7 +53,7 @@ use self::policy::PolicyPanels;
 use self::saved_runs::SaveState;
 use self::steps::Search;
 use self::table::{ScenarioTexts, TableState};
-use crate::act::{Act, Dialog, Tab, UnreadableRun};
+use crate::act::{Act, Dialog, ExportAct, Tab, UnreadableRun};
 use crate::browser::crash;
 use crate::browser::size::SizeObserver;
 use crate::browser::slice::Next;
@@ -325,7 +325,7 @@ impl Component for Playground {
         let render = match act {
             // Background work continues in every mode.
             Act::IndexSlice => self.index_slice(),
-            Act::WriteSlice => self.write_slice(),
+            Act::Export(ExportAct::Slice) => self.write_slice(),
             act => self.act(act),
         };
         let render = self.update_table() || render;

@@ -11,7 +11,7 @@ use replicarium_session::{ChaosTally, Opening, Session};
 use web_sys::Element;
 
 use super::Playground;
-use crate::act::{Act, PolicyAct};
+use crate::act::{Act, PolicyAct, RestartAct};
 use crate::browser::dom;
 use crate::labels::{self, Shared};
 use crate::policy::control;
@@ -108,7 +108,9 @@ impl Playground {
         description.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
         let scenario = Arc::new(scenario);
         // Switching the protocol can move other settings, which an exercise may have locked.
-        if let Some(reason) = self.locked().on(&Act::RestartWith(Arc::clone(&scenario), String::new())) {
+        if let Some(reason) =
+            self.locked().on(&Act::Restart(RestartAct::WithSetting(Arc::clone(&scenario), String::new())))
+        {
             return self.notify(reason, true);
         }
         let opening = Opening::like(

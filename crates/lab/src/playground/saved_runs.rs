@@ -52,6 +52,7 @@ pub(super) fn save_when_hidden(page: &Scope<Playground>) -> Option<EventListener
 impl Playground {
     pub(super) fn on_saved_runs(&mut self, act: SavedRunsAct) {
         match act {
+            SavedRunsAct::Save => self.save_now(),
             SavedRunsAct::Failed(reason) => {
                 let is_known = std::mem::replace(&mut self.save_state.has_failed, true);
                 if !is_known {
@@ -113,7 +114,8 @@ impl Playground {
     /// Schedules a save, replacing any pending one.
     pub(super) fn schedule_save(&mut self) {
         let act = self.act.clone();
-        self.save_state.save_timer = Some(Timeout::new(SAVE_DELAY_MS, move || act.emit(Act::Keep)));
+        self.save_state.save_timer =
+            Some(Timeout::new(SAVE_DELAY_MS, move || act.emit(Act::SavedRuns(SavedRunsAct::Save))));
     }
 
     pub(super) fn save_now(&mut self) {

@@ -8,7 +8,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::Playground;
-use crate::act::{Act, Export, Tab};
+use crate::act::{Act, AnalysisAct, Export, PlaybackAct, Tab};
 use crate::browser::dom;
 use crate::faults;
 use crate::labels::{self, Shared};
@@ -68,13 +68,13 @@ impl Playground {
             SpaceTimeAct::Fold => diagram.options.fold = !diagram.options.fold,
             SpaceTimeAct::OpenMenu => {
                 if let Some(at) = diagram.details.as_ref().map(|details| details.at) {
-                    return self.act(Act::Seek(at));
+                    return self.act(Act::Playback(PlaybackAct::Seek(at)));
                 }
             }
             SpaceTimeAct::Export => self.export(Export::Svg(View::SpaceTime)),
             SpaceTimeAct::Why(file, at) => {
-                self.act(Act::Seek(at));
-                return self.act(Act::Why(file));
+                self.act(Act::Playback(PlaybackAct::Seek(at)));
+                return self.act(Act::Analysis(AnalysisAct::Why(file)));
             }
         }
         true

@@ -4,7 +4,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_session::Stop;
 
 use super::Playground;
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::browser::slice;
 
 /// The search horizon for an event of a specific kind.
@@ -33,7 +33,7 @@ impl Playground {
 
     pub(super) fn on_step(&mut self, act: &Act) {
         match act {
-            Act::Step => {
+            Act::Playback(PlaybackAct::Step) => {
                 self.play(false);
                 self.toast = None;
                 let ahead = if self.stop == Stop::Event { NEAR } else { FAR };
@@ -42,12 +42,12 @@ impl Playground {
                 self.stepping = Some(Search { until: self.bounded(from + ahead), from, end });
                 self.step_further();
             }
-            Act::StopAt(stop) => {
+            Act::Playback(PlaybackAct::StopAt(stop)) => {
                 self.stop = *stop;
                 self.stepping = None;
             }
-            Act::StepSlice => self.step_further(),
-            Act::StopStep => self.stepping = None,
+            Act::Playback(PlaybackAct::StepSlice) => self.step_further(),
+            Act::Playback(PlaybackAct::StopStep) => self.stepping = None,
             _ => {}
         }
     }
@@ -77,7 +77,7 @@ impl Playground {
         }
         self.refresh();
         if should_continue {
-            self.later(Act::StepSlice);
+            self.later(Act::Playback(PlaybackAct::StepSlice));
             return;
         }
         self.stepping = None;

@@ -6,7 +6,7 @@ use replicarium_session::ChaosTally;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::act::{Act, PolicyAct};
+use crate::act::{Act, PlaybackAct, PolicyAct};
 use crate::labels::Shared;
 use crate::names;
 use crate::time::speed::REAL_TIME;
@@ -120,7 +120,7 @@ impl ChaosPanel {
                 .collect();
             act.emit(Act::Apply(Command::BeginChaos { faults, span: Span::from_millis(seconds * 1_000) }));
             if is_slow {
-                act.emit(Act::SetSpeed(REAL_TIME));
+                act.emit(Act::Playback(PlaybackAct::SetSpeed(REAL_TIME)));
             }
             if is_open {
                 act.emit(Act::Policy(PolicyAct::ToggleChaos));

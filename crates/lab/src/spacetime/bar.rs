@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::options::{Filter, Options};
 use super::{SpaceTimeAct, View};
-use crate::act::Act;
+use crate::act::{Act, AnalysisAct};
 use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -68,7 +68,7 @@ pub(crate) fn ViewBar(Props { view, options, heartbeats, has_table, act, childre
                 <button key="export" title="Save the diagram as an SVG file" aria-label="Export SVG" data-testid="spacetime-export" onclick={on(|| SpaceTimeAct::Export)}><span class="wide">{ "Export " }</span>{ "SVG" }</button>
             } else {
                 <button key="history" class="view-chip" title="Check whether what the clients saw is linearizable" data-testid="history-open"
-                    onclick={act.reform(|_: MouseEvent| Act::ShowHistory)}>{ "History" }</button>
+                    onclick={act.reform(|_: MouseEvent| Act::Analysis(AnalysisAct::ShowHistory))}>{ "History" }</button>
                 { children.clone() }
             }
         </div>

@@ -8,7 +8,7 @@ use replicarium_engine::world::{
 use replicarium_session::Session;
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::names;
 use crate::time::speed::{DEFAULT_SPEED, label};
 
@@ -137,7 +137,7 @@ pub(crate) fn Steps(Props { ripple, roles, can_follow, act }: &Props) -> Html {
     });
     let on_slow = {
         let act = act.clone();
-        Callback::from(move |_: MouseEvent| act.emit(Act::SetSpeed(DEFAULT_SPEED)))
+        Callback::from(move |_: MouseEvent| act.emit(Act::Playback(PlaybackAct::SetSpeed(DEFAULT_SPEED))))
     };
     names::shown(html! {
         <div class="ripple" data-testid="ripple" data-step={now.map_or_else(String::new, |step| format!("{step:?}").to_lowercase())}>

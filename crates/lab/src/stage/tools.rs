@@ -7,7 +7,7 @@ use replicarium_stage::scene::{Scene, Topology};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::act::{Act, Dialog, Draft, PolicyAct};
+use crate::act::{Act, Dialog, Draft, ImportAct, PolicyAct};
 use crate::browser::files;
 use crate::labels;
 use crate::locks::Locks;
@@ -64,7 +64,7 @@ impl Component for Tools {
                 }
             })
         };
-        let onchange = files::on_chosen(act, Act::Drop);
+        let onchange = files::on_chosen(act, |list| Act::Import(ImportAct::Drop(list)));
         names::shown(html! {
             <div class="tools">
                 if let Some(service) = service {

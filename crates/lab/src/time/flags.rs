@@ -5,7 +5,7 @@ use replicarium_session::Session;
 use replicarium_session::analysis::{Causality, Loss};
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::labels;
 use crate::time::track::Scale;
 use crate::violations::ViolationView;
@@ -89,7 +89,7 @@ pub(crate) fn draw(flags: &[Flag], scale: Scale, act: &Callback<Act>) -> Html {
         let onclick = {
             let act = act.clone();
             let at = flag.at;
-            Callback::from(move |_: MouseEvent| act.emit(Act::Seek(at)))
+            Callback::from(move |_: MouseEvent| act.emit(Act::Playback(PlaybackAct::Seek(at))))
         };
         html! {
             <button key={place} type="button" class={classes!("flag", flag.kind.class())} data-flag={flag.kind.class()}

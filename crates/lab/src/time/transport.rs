@@ -5,7 +5,7 @@ use replicarium_session::Stop;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::labels::{self, Shared};
 use crate::names;
 use crate::time::flags::{self, Flag};
@@ -136,8 +136,8 @@ fn Controls(ControlsProps { playing, speed, stop, hidden_stop, searching, behind
 
 /// The back and play buttons, shared with the comparison's clock.
 pub(crate) fn back_and_play(playing: bool, act: &Callback<Act>) -> Html {
-    let to_start = act.reform(|_: MouseEvent| Act::ToStart);
-    let toggle = act.reform(|_: MouseEvent| Act::TogglePlay);
+    let to_start = act.reform(|_: MouseEvent| Act::Playback(PlaybackAct::ToStart));
+    let toggle = act.reform(|_: MouseEvent| Act::Playback(PlaybackAct::TogglePlay));
     html! {
         <>
             <button key="back" class="icon" aria-label="Back to the start" title="Back to the start (Home)" data-testid="back"
@@ -167,14 +167,16 @@ fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<A
     let name = format!("Step to the next {}", word(stop));
     let onclick = {
         let act = act.clone();
-        Callback::from(move |_: MouseEvent| act.emit(if searching { Act::StopStep } else { Act::Step }))
+        Callback::from(move |_: MouseEvent| {
+            act.emit(if searching { Act::Playback(PlaybackAct::StopStep) } else { Act::Playback(PlaybackAct::Step) })
+        })
     };
     let onchange = {
         let act = act.clone();
         Callback::from(move |event: Event| {
             let field: web_sys::HtmlSelectElement = event.target_unchecked_into();
             let chosen = Stop::ALL.into_iter().find(|stop| word(*stop) == field.value());
-            act.emit(Act::StopAt(chosen.unwrap_or_default()));
+            act.emit(Act::Playback(PlaybackAct::StopAt(chosen.unwrap_or_default())));
         })
     };
     let (label, path) =
@@ -198,7 +200,7 @@ pub(crate) fn speeds(present: usize, act: &Callback<Act>) -> Html {
         let act = act.clone();
         Callback::from(move |event: Event| {
             let field: web_sys::HtmlSelectElement = event.target_unchecked_into();
-            act.emit(Act::SetSpeed(field.value().parse().unwrap_or(speed::DEFAULT_SPEED)));
+            act.emit(Act::Playback(PlaybackAct::SetSpeed(field.value().parse().unwrap_or(speed::DEFAULT_SPEED))));
         })
     };
     html! {
@@ -223,7 +225,7 @@ fn seek(props: &Props, scale: Scale) -> Html {
         Callback::from(move |event: InputEvent| {
             let field: HtmlInputElement = event.target_unchecked_into();
             let micros = field.value().parse::<u64>().unwrap_or(start.as_micros());
-            act.emit(Act::Seek(Time::from_micros(micros)));
+            act.emit(Act::Playback(PlaybackAct::Seek(Time::from_micros(micros))));
         })
     };
     html! {

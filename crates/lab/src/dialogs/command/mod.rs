@@ -11,7 +11,7 @@ use replicarium_scenario::{Override, Scenario, command_from_line, from_the_begin
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::act::{Act, PolicyAct};
+use crate::act::{Act, PolicyAct, RestartAct};
 use crate::dialogs::modal::Modal;
 use crate::labels::{self, Shared};
 use crate::locks::Locks;
@@ -275,7 +275,7 @@ impl CommandDialog {
             Some(commands) => commands.map(|commands| Act::ApplyAll(commands, line)),
             None => read(&line, &props.scenario, props.given).map(|entry| match entry {
                 ParsedLine::Command(command) => Act::Apply(command),
-                ParsedLine::Setting(scenario) => Act::RestartWith(scenario, line),
+                ParsedLine::Setting(scenario) => Act::Restart(RestartAct::WithSetting(scenario, line)),
             }),
         };
         match act.and_then(|act| props.locks.on(&act).map_or(Ok(act), Err)) {

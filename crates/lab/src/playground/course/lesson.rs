@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::{Span, Time};
 
-use crate::act::Act;
+use crate::act::{Act, PlaybackAct};
 use crate::browser::dom;
 use crate::course::opened::{Opened, Step};
 use crate::labels;
@@ -59,7 +59,7 @@ impl Playground {
         if let Some(last) = self.last_command_at().filter(|last| now > *last) {
             let at = labels::clock(last, self.session().start());
             let message = format!("Too late. Commands are only allowed until {at}, so rewind first.");
-            self.offer(message, true, &format!("Back to {at}"), move || Act::Seek(last));
+            self.offer(message, true, &format!("Back to {at}"), move || Act::Playback(PlaybackAct::Seek(last)));
             return true;
         }
         let is_over = is_work && self.is_at_bound();
@@ -74,7 +74,7 @@ impl Playground {
 
     /// Shows a toast that offers to rewind to the start.
     fn offer_rewind(&mut self, message: String, error: bool) {
-        self.offer(message, error, "Back to the start", || Act::ToStart);
+        self.offer(message, error, "Back to the start", || Act::Playback(PlaybackAct::ToStart));
     }
 
     pub(super) fn lock_in(&mut self, question: &str) {

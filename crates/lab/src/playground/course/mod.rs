@@ -21,7 +21,7 @@ use replicarium_session::BranchId;
 use self::begin::InitialState;
 use super::Playground;
 use super::opening::Trigger;
-use crate::act::{Act, BranchAct, Dialog, SavedRunsAct};
+use crate::act::{Act, BranchAct, Dialog, ImportAct, PlaybackAct, RestartAct, SavedRunsAct};
 use crate::browser::{dom, files, history};
 use crate::course::opened::Opened;
 use crate::course::progress::{ExerciseProgress, Progress};
@@ -47,7 +47,7 @@ impl Playground {
         let Some(course) = &self.course else { return Err(act) };
         if leaves(&act) {
             if course.opened.is_some()
-                && let Act::Seed(seed) = &act
+                && let Act::Restart(RestartAct::WithSeed(seed)) = &act
             {
                 self.draw_variant(*seed);
                 return Ok(true);
@@ -63,7 +63,9 @@ impl Playground {
                     self.with_course(|course| course.measurements = course.measurements.wrapping_add(1));
                     Ok(true)
                 }
-                Act::Drop(list) if !course.is_writing && (course.opened.is_none() || is_one_text(&list)) => {
+                Act::Import(ImportAct::Drop(list))
+                    if !course.is_writing && (course.opened.is_none() || is_one_text(&list)) =>
+                {
                     self.open_files(None, list);
                     Ok(true)
                 }
@@ -71,13 +73,18 @@ impl Playground {
                 _ => Ok(false),
             };
         };
-        if matches!(act, Act::TogglePlay | Act::Step) && !self.playing && self.is_at_bound() {
+        if matches!(act, Act::Playback(PlaybackAct::TogglePlay | PlaybackAct::Step))
+            && !self.playing
+            && self.is_at_bound()
+        {
             self.notify(opened.pause_reason().to_owned(), false);
             return Ok(true);
         }
         // A dropped submission is opened even if the exercise forbids writing files.
         let act = match act {
-            Act::Drop(list) if !opened.exercise.allowed.allows_command("write") && is_one_text(&list) => {
+            Act::Import(ImportAct::Drop(list))
+                if !opened.exercise.allowed.allows_command("write") && is_one_text(&list) =>
+            {
                 self.open_files(None, list);
                 return Ok(true);
             }
@@ -385,9 +392,7 @@ impl Playground {
 fn leaves(act: &Act) -> bool {
     matches!(
         act,
-        Act::Scenario(_)
-            | Act::RunScenario(_)
-            | Act::Seed(_)
+        Act::Restart(RestartAct::BuiltIn(_) | RestartAct::FromFile(_) | RestartAct::WithSeed(_))
             | Act::SavedRuns(SavedRunsAct::Open(_) | SavedRunsAct::Fresh)
     )
 }
@@ -405,10 +410,12 @@ fn is_for_map(act: &Act) -> bool {
             | Act::DismissToast
             | Act::Download(_)
             | Act::Announce
-            | Act::DragOver(_)
-            | Act::ChooseScenario
-            | Act::ScenarioChosen(_)
-            | Act::ScenarioLoaded(..)
+            | Act::Import(
+                ImportAct::DragOver(_)
+                    | ImportAct::ChooseScenario
+                    | ImportAct::ScenarioChosen(_)
+                    | ImportAct::ScenarioLoaded(..)
+            )
             | Act::BadSeed
             | Act::SavedRuns(SavedRunsAct::Failed(_) | SavedRunsAct::Unreadable(..))
     )

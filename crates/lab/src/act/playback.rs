@@ -1,0 +1,25 @@
+//! The messages that move the run through time.
+
+use replicarium_engine::sim::Time;
+use replicarium_session::Stop;
+
+#[derive(Clone, Copy)]
+pub(crate) enum PlaybackAct {
+    TogglePlay,
+    /// Steps to the next event of the selected kind.
+    Step,
+    StepBack,
+    /// Selects the kind of event that a step stops at.
+    StopAt(Stop),
+    /// Continues the search for that event.
+    StepSlice,
+    /// Cancels the search.
+    StopStep,
+    ToStart,
+    Seek(Time),
+    /// Goes to a time, which may not have been reached yet, and gives the commands that are due then.
+    ShowStep(Time),
+    SetSpeed(usize),
+    Faster,
+    Slower,
+}

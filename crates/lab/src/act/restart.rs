@@ -1,0 +1,26 @@
+//! The messages that start another run.
+
+use std::sync::Arc;
+
+use replicarium_engine::world::CopyCount;
+use replicarium_scenario::{Override, Scenario};
+
+pub(crate) enum RestartAct {
+    /// Starts an empty cluster.
+    NewCluster(Arc<Scenario>),
+    /// Runs a built-in scenario, by its slug.
+    BuiltIn(String),
+    /// Runs a scenario that was read from a file.
+    FromFile(Arc<Scenario>),
+    /// Restarts with a changed scenario and the same seed. The text describes the change.
+    WithSetting(Arc<Scenario>, String),
+    /// Restarts with this variation of the scenario, counted from 1, or with the original.
+    Variation(Option<usize>),
+    /// Restarts with the settings of a remedy found by *Why*.
+    WithRemedy(Vec<Override>),
+    /// Restarts with this many copies of the file of this name.
+    WithCopies(String, CopyCount),
+    /// Opens a failure that the search has found as a branch.
+    Failure(Arc<Scenario>),
+    WithSeed(u64),
+}
