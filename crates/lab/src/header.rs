@@ -8,12 +8,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use crate::act::compare::Move;
 use crate::act::{Act, BranchAct, Dialog, ImportAct, RestartAct, SavedRunsAct};
 use crate::browser::dismiss::Dismiss;
 use crate::browser::dom;
 use crate::browser::files;
 use crate::browser::theme::Theme;
-use crate::compare::Move;
 use crate::names;
 use crate::time::transport::icon;
 

@@ -4,32 +4,39 @@
 #![cfg(not(all(test, target_arch = "wasm32")))]
 
 mod act;
+mod analyses;
 mod browser;
 mod card;
-mod challenge;
 mod compare;
 mod copies;
 mod course;
 mod design;
 mod dialogs;
 mod editor;
+mod effect;
+mod export;
 mod faults;
 mod file_preview;
 mod glossary;
 mod header;
+mod import;
 mod keys;
 mod labels;
-mod lesson;
-mod locks;
 mod markdown;
+mod monitor;
 mod names;
 mod notice;
+mod notifications;
 mod opening;
 mod panes;
 mod pieces;
+mod playback;
 mod playground;
 mod policy;
+mod restart;
 mod route;
+mod runs;
+mod saved_runs;
 mod spacetime;
 mod stage;
 mod startup;
@@ -49,7 +56,7 @@ mod depth;
 #[cfg(test)]
 mod parallel;
 
-use browser::{crash, dom, saved_runs, tab, theme};
+use browser::{crash, dom, tab, theme};
 use replicarium_stage::{geometry, handover};
 use startup::Startup;
 
@@ -73,7 +80,7 @@ pub fn mount() {
         let bytes = match &kept {
             Some(id) => match tab::runs() {
                 Some(bytes) => Some(bytes),
-                None => saved_runs::load(id).await.ok().flatten(),
+                None => browser::saved_runs::load(id).await.ok().flatten(),
             },
             None => None,
         };

@@ -13,7 +13,8 @@ use crate::browser::{dom, tab};
 use crate::course::addressed;
 use crate::notice::Notice;
 use crate::opening::{Pending, Slice, error_message, reason};
-use crate::playground::{InitialRuns, Playground, ROOT_BRANCH_NAME, default_run};
+use crate::playground::{InitialRuns, Playground};
+use crate::runs::{ROOT_BRANCH_NAME, default_run};
 use crate::{route, undo_history};
 
 /// The id and bytes of the run that this tab saved before a reload.

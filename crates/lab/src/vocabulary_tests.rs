@@ -17,15 +17,15 @@ use replicarium_session::{ChaosTally, Session};
 use yew::prelude::*;
 
 use crate::act::Tab;
+use crate::analyses::audit::AuditRun;
+use crate::analyses::why::Question;
 use crate::card::CompactStory;
 use crate::compare::clock::{Clock, Lanes};
 use crate::compare::table::Outcomes;
 use crate::dialogs::command::CommandDialog;
 use crate::dialogs::partition::PartitionDialog;
-use crate::dialogs::why::Question;
 use crate::labels::Shared;
 use crate::panes::Panes;
-use crate::panes::audit::AuditRun;
 use crate::panes::figures::Figures;
 use crate::policy::chaos::ChaosPanel;
 use crate::policy::drawer::Drawer;
@@ -35,7 +35,7 @@ use crate::stage::ripple::Steps;
 use crate::time::timeline::Timeline;
 use crate::time::track::{self, Scale};
 use crate::violations::ViolationView;
-use crate::{dialogs, pieces, spacetime};
+use crate::{analyses, pieces, spacetime};
 
 /// How many moments of each run are rendered.
 const MOMENTS: u64 = 8;
@@ -143,14 +143,14 @@ fn whole_run(session: &Session) -> Vec<String> {
         let mut question = Question::new(session, &row.name, false);
         question.seek_remedy(session);
         while question.slice(|| true) {}
-        dialogs::why::draw(&question.shown, &act)
+        analyses::why::draw(&question.shown, &act)
     });
     let mut texts = texts(html! {
         <>
             <Drawer scenario={scenario.clone()} settings={settings.clone()} allowed={None} act={act.clone()} />
             <ChaosPanel tally={Shared::new(ChaosTally::default())} {settings} runs=false start={Time::ZERO} is_open=true speed=0 act={act.clone()} />
             <CommandDialog scenario={scenario.clone()} view={view.clone()} given=0 act={act.clone()} />
-            <crate::panes::audit::AuditPane shown={Some(audit.shown)} act={act.clone()} />
+            <crate::analyses::audit::AuditPane shown={Some(audit.shown)} act={act.clone()} />
             <>{ for questions }</>
             { spacetime::legend::draw(None, session.description()) }
         </>

@@ -18,4 +18,6 @@ pub(crate) enum AnalysisAct {
     Search,
     /// Seeks to the time of an audit and plays the faults that it tried, after the writes that they need.
     PlayFaults(Time, Vec<Fault>, Option<WritesInFlight>),
+    /// Applies those faults and writes now, on a new branch.
+    InjectFaults(Vec<Fault>, Option<WritesInFlight>),
 }

@@ -1,6 +1,7 @@
 //! The messages about branches, undo and redo.
 
-use replicarium_session::BranchId;
+use replicarium_engine::world::Command;
+use replicarium_session::{BranchId, Branches, Session, Turn};
 
 pub(crate) enum BranchAct {
     Undo,
@@ -12,4 +13,19 @@ pub(crate) enum BranchAct {
     Visit(BranchId),
     /// Runs the other branches a little further, to find their outcomes.
     Scan,
+    /// Completes an undo, a redo or a switch, with the run that had to be opened for it.
+    FinishTurn {
+        turn: Turn,
+        session: Option<Box<Session>>,
+        is_new_visit: bool,
+    },
+    /// Plays a run as a new branch.
+    Start(Box<Session>),
+    /// The same for the run of a link, which has its history entry already.
+    StartLinked(Box<Session>),
+    ReplaceAll(Box<Branches>),
+    /// Applies a command on a new branch.
+    Fork(Command),
+    /// Adds a browser history entry for the current branch.
+    PushHistory,
 }

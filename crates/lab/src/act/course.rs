@@ -87,35 +87,19 @@ pub(crate) enum CourseAct {
     DeleteUnreadable,
     /// Returns to the playground.
     Leave,
-    /// Selects an answer to a question.
-    Pick(String, String),
-    /// Locks the answer in.
-    Lock(String),
-    /// Advances to the next step.
-    NextStep,
-    Back(Step),
     /// The student's run, after a change in the simple view.
     Attempt(Box<Session>),
     /// Moves a challenge into the lab (`true`), or back into the simple view.
     InLab(bool),
-    /// Shows the next hint.
-    Hint,
-    /// Grades the attempt.
-    Submit,
     GradeSlice,
     /// Continues checking the locked-in answers.
     DecideSlice,
     StopGrading,
-    /// Restarts the exercise with the same seed.
-    Again,
     Variant,
-    /// Downloads the submission.
-    Download,
     /// Downloads one submission for the whole course.
     DownloadAll,
     /// The workshop's report on the code, as JSON.
     CodeChecked(String),
-    Name(String),
     /// Asks for the student ID of an assignment.
     AskStudent,
     Student(String),
@@ -130,4 +114,39 @@ pub(crate) enum CourseAct {
     FilesRead(String, Result<Vec<(String, String)>, String>),
     /// Returns to the built-in course.
     OpenBuiltIn,
+    OpenSubmission {
+        name: String,
+        text: String,
+    },
+    /// The exercise's cluster is set up.
+    RunOpened(Box<Session>),
+    /// That run has become the current one. `is_another` is whether a different exercise was opened last.
+    AttemptBegun {
+        is_another: bool,
+    },
+    Exercise(ExerciseAct),
+    /// Grades the current run.
+    Grade,
+    /// Saves the progress of the open exercise.
+    Save,
+}
+
+/// The student's work on an exercise. The progress is saved after each of these.
+pub(crate) enum ExerciseAct {
+    /// Selects an answer to a question.
+    Pick(String, String),
+    /// Locks the answer in.
+    Lock(String),
+    /// Advances to the next step.
+    NextStep,
+    Back(Step),
+    /// Shows the next hint.
+    Hint,
+    /// Grades the attempt.
+    Submit,
+    /// Restarts the exercise with the same seed.
+    Again,
+    /// Downloads the submission.
+    Download,
+    Name(String),
 }

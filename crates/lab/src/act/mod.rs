@@ -19,7 +19,7 @@ pub(crate) mod spacetime;
 
 use replicarium_consistency::formats::HistoryFile;
 use replicarium_engine::sim::{Content, FileId, ServerId};
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, ServerStatus, View};
 use replicarium_player::view::search::Searched;
 use replicarium_player::view::share;
 use replicarium_session::Session;
@@ -192,6 +192,18 @@ pub(crate) enum Act {
     Compare(compare::Move),
 }
 
+/// Whether the course or a comparison lets a message reach its feature.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Routing {
+    Pass,
+    Stop { render: bool },
+}
+
+impl Routing {
+    pub(crate) const HANDLED: Self = Self::Stop { render: true };
+    pub(crate) const IGNORED: Self = Self::Stop { render: false };
+}
+
 /// An action on a run that is being opened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OpeningAct {
@@ -213,6 +225,12 @@ pub(crate) enum ServerAct {
 }
 
 impl ServerAct {
+    /// The pause key resumes a server that is already paused.
+    pub(crate) fn resolve(self, server: ServerId, view: &View) -> Self {
+        let is_paused = view.servers.iter().any(|one| one.id == server && one.status == ServerStatus::Paused);
+        if self == Self::Pause && is_paused { Self::Resume } else { self }
+    }
+
     pub(crate) fn command(self, server: ServerId) -> Command {
         match self {
             Self::Kill => Command::Kill { server },

@@ -22,4 +22,13 @@ pub(crate) enum PlaybackAct {
     SetSpeed(usize),
     Faster,
     Slower,
+    ResetSpeed,
+    Play,
+    Pause,
+    /// Moves the clock, once a seek has paused the run.
+    FinishSeek(Time),
+    /// Announces where a step back has led.
+    SteppedBack,
+    /// Simulates up to a time, without showing it.
+    Advance(Time),
 }

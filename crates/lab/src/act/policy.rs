@@ -13,4 +13,6 @@ pub(crate) enum PolicyAct {
     Pending(Vec<(String, String)>),
     /// Restarts the scenario with these changes.
     Again(Vec<(String, String)>),
+    /// Reports the change that [`Self::Now`] has made.
+    Applied,
 }

@@ -5,6 +5,8 @@ use std::sync::Arc;
 use replicarium_engine::world::CopyCount;
 use replicarium_scenario::{Override, Scenario};
 
+use super::Act;
+
 pub(crate) enum RestartAct {
     /// Starts an empty cluster.
     NewCluster(Arc<Scenario>),
@@ -23,4 +25,14 @@ pub(crate) enum RestartAct {
     /// Opens a failure that the search has found as a branch.
     Failure(Arc<Scenario>),
     WithSeed(u64),
+    /// Runs a file from the file picker. The note is about its encoding.
+    FromChosenFile {
+        scenario: Arc<Scenario>,
+        note: Option<String>,
+    },
+    /// Restarts with these keys and values, and sends a message if that succeeds.
+    WithPolicy {
+        changes: Vec<(String, String)>,
+        then: Option<Box<Act>>,
+    },
 }

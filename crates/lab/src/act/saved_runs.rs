@@ -1,5 +1,7 @@
 //! The messages about the runs saved in the browser.
 
+use replicarium_session::Branches;
+
 use crate::browser::saved_runs::Entry;
 
 /// The state of the list of saved runs.
@@ -37,4 +39,11 @@ pub(crate) enum SavedRunsAct {
     /// Reports an unreadable run, and whether the browser still stores it.
     Unreadable(UnreadableRun, bool),
     Fresh,
+    /// Schedules a save, replacing any pending one.
+    Schedule,
+    /// Saves the current runs, and replaces them with these.
+    Opened {
+        id: String,
+        branches: Box<Branches>,
+    },
 }

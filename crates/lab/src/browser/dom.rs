@@ -5,8 +5,9 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Document, Element, FocusOptions, HtmlElement, Window};
 
+/// There is none in native tests, so the functions that need it do nothing there.
 pub(crate) fn window() -> Option<Window> {
-    web_sys::window()
+    if cfg!(target_arch = "wasm32") { web_sys::window() } else { None }
 }
 
 pub(crate) fn document() -> Option<Document> {
@@ -53,6 +54,11 @@ pub(crate) fn media(query: &str) -> bool {
 /// Milliseconds since the page was opened.
 pub(crate) fn now_ms() -> f64 {
     window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
+}
+
+/// A random number from 0 up to 1.
+pub(crate) fn random() -> f64 {
+    window().map_or(0.0, |_| js_sys::Math::random())
 }
 
 pub(crate) fn focused() -> Option<Element> {

@@ -7,11 +7,10 @@ use crate::browser::dom;
 
 /// Dispatches a custom event on the window, with the text as its detail.
 pub(crate) fn emit(event: &str, text: &str) {
+    let Some(window) = dom::window() else { return };
     let details = CustomEventInit::new();
     details.set_detail(&text.into());
-    if let Some(window) = dom::window()
-        && let Ok(event) = CustomEvent::new_with_event_init_dict(event, &details)
-    {
+    if let Ok(event) = CustomEvent::new_with_event_init_dict(event, &details) {
         window.dispatch_event(&event).ok();
     }
 }

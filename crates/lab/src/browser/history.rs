@@ -41,6 +41,13 @@ pub(crate) fn replace_fragment(fragment: &str) {
     }
 }
 
+/// Goes to a fragment. The page follows on the `hashchange` event.
+pub(crate) fn navigate(fragment: &str) {
+    if let Some(window) = dom::window() {
+        window.location().set_hash(fragment).ok();
+    }
+}
+
 /// The current entry's branch, if it has one.
 pub(crate) fn present() -> Option<BranchId> {
     let state = dom::window()?.history().ok()?.state().ok()?.as_f64()?;

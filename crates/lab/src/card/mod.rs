@@ -2,6 +2,7 @@
 
 pub(crate) mod attempts;
 mod invitation;
+pub(crate) mod panel;
 pub(crate) mod question;
 pub(crate) mod steps;
 
@@ -77,7 +78,7 @@ fn question_card(props: &Props) -> Html {
     let choose = {
         let act = props.act.clone();
         Callback::from(move |index: Option<usize>| {
-            act.emit(Act::Restart(RestartAct::Variation(index.map(|index| index + 1))))
+            act.emit(Act::Restart(RestartAct::Variation(index.map(|index| index + 1))));
         })
     };
     let hurry = {

@@ -4,8 +4,10 @@ pub(crate) mod bar;
 pub(crate) mod choose;
 pub(crate) mod clock;
 pub(crate) mod list;
+pub(crate) mod mode;
 pub(crate) mod state;
 pub(crate) mod table;
+pub(crate) mod view;
 pub(crate) mod world;
 
 use replicarium_session::analysis::Side;

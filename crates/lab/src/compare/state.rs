@@ -24,11 +24,11 @@ const REFRESH_INTERVAL_MS: f64 = 200.0;
 
 /// The displayed state of one run.
 pub(crate) struct RunView {
-    pub(crate) scene: Snapshot,
-    pub(crate) stage: Handle,
+    pub(super) scene: Snapshot,
+    pub(super) stage: Handle,
     /// The visible clock's 0.
-    pub(crate) start: Time,
-    pub(crate) situation: Situation,
+    pub(super) start: Time,
+    pub(super) situation: Situation,
 }
 
 impl RunView {
@@ -44,13 +44,13 @@ impl RunView {
 
 /// Two opened runs, which have reached their common end or are advancing to it.
 pub(crate) struct OpenedRuns {
-    pub(crate) comparison: Comparison,
-    pub(crate) shown: [RunView; 2],
-    pub(crate) setup: Summary,
-    pub(crate) lanes: Shared<Lanes>,
-    pub(crate) rows_at_end: Shared<Vec<OutcomeRow>>,
-    pub(crate) rows_now: Shared<Vec<OutcomeRow>>,
-    pub(crate) summary: String,
+    pub(super) comparison: Comparison,
+    pub(super) shown: [RunView; 2],
+    pub(super) setup: Summary,
+    pub(super) lanes: Shared<Lanes>,
+    pub(super) rows_at_end: Shared<Vec<OutcomeRow>>,
+    pub(super) rows_now: Shared<Vec<OutcomeRow>>,
+    pub(super) summary: String,
     refreshed_at_ms: f64,
     /// The next step to take once both runs have reached the end.
     finish_step: FinishStep,
@@ -74,21 +74,21 @@ pub(crate) struct ComparisonState {
     /// The run from which the comparison was opened, at its start, with all its commands.
     here: Session,
     /// The branches that can be chosen.
-    pub(crate) branches: Vec<Branch>,
+    pub(super) branches: Vec<Branch>,
     current: BranchId,
-    pub(crate) picks: [Pick; 2],
+    pub(super) picks: [Pick; 2],
     /// The runs opened so far. `opening` is the one in progress.
     opened: [Option<Contender>; 2],
     opening: Option<Opening>,
     /// `None` until both runs are open.
-    pub(crate) arena: Option<OpenedRuns>,
-    pub(crate) error_message: Option<String>,
-    pub(crate) choosing: Option<Side>,
-    pub(crate) playing: bool,
-    pub(crate) speed: usize,
-    pub(crate) pacer: Pacer,
-    pub(crate) at_end: bool,
-    pub(crate) hovered: Option<(Side, usize)>,
+    pub(super) arena: Option<OpenedRuns>,
+    pub(super) error_message: Option<String>,
+    pub(super) choosing: Option<Side>,
+    pub(super) playing: bool,
+    pub(super) speed: usize,
+    pub(super) pacer: Pacer,
+    pub(super) at_end: bool,
+    pub(super) hovered: Option<(Side, usize)>,
     /// The time to return to after swapping the runs.
     moment: Option<Span>,
 }
@@ -122,6 +122,10 @@ impl ComparisonState {
     /// The run from which the comparison was opened.
     pub(crate) fn here(&self) -> &Session {
         &self.here
+    }
+
+    pub(crate) fn is_playing(&self) -> bool {
+        self.playing
     }
 
     pub(crate) fn pick(&self, side: Side) -> &Pick {

@@ -1,5 +1,6 @@
 //! Changing how many copies a file has.
 
+pub(crate) mod change;
 pub(crate) mod rerun;
 pub(crate) mod stepper;
 #[cfg(test)]

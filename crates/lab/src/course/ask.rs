@@ -6,6 +6,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::act::course::ExerciseAct;
 use crate::course::CourseAct;
 use crate::course::opened::Opened;
 use crate::markdown::with_non_breaking_units;
@@ -25,7 +26,7 @@ pub(crate) fn form(
         let id = id.clone();
         act.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            Act::Course(CourseAct::Lock(id.clone()))
+            Act::Course(CourseAct::Exercise(ExerciseAct::Lock(id.clone())))
         })
     };
     let options = question.order(opened.exercise.seed).into_iter().filter_map(|index| question.answers.get(index));
@@ -37,7 +38,7 @@ pub(crate) fn form(
         let chosen = answer.id.clone();
         let onchange = Callback::from(move |event: Event| {
             if event.target_unchecked_into::<HtmlInputElement>().checked() {
-                act.emit(Act::Course(CourseAct::Pick(question.clone(), chosen.clone())));
+                act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(question.clone(), chosen.clone()))));
             }
         });
         html! {

@@ -42,7 +42,7 @@ pub(crate) fn student(typed: Option<&str>) -> Option<String> {
 
 #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is below SEEDS")]
 pub(crate) fn random_seed() -> u64 {
-    (js_sys::Math::random() * SEEDS) as u64
+    (dom::random() * SEEDS) as u64
 }
 
 /// The seed that an assignment gives the student, if there is an assignment.

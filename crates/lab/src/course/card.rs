@@ -6,6 +6,7 @@ use replicarium_course::Submission;
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::act::course::ExerciseAct;
 use crate::course::opened::Opened;
 use crate::course::{CourseAct, allowance, assignment};
 use crate::markdown::markdown;
@@ -35,8 +36,8 @@ pub(crate) fn Card(Props { opened, act }: &Props) -> Html {
                         <h2 key="head">{ "Grading criteria" }</h2>
                         { criteria(opened) }
                         { allowance::draw(opened, act) }
-                        { button("Submit", "hand-in", "primary", || CourseAct::Submit, act) }
-                        { button("Start over", "again", "", || CourseAct::Again, act) }
+                        { button("Submit", "hand-in", "primary", || CourseAct::Exercise(ExerciseAct::Submit), act) }
+                        { button("Start over", "again", "", || CourseAct::Exercise(ExerciseAct::Again), act) }
                     </div>
                 } else {
                     <ul key="questions" class="criteria">{ for exercise.questions.iter().map(|question| html! { <li>{ &question.ask }</li> }) }</ul>
@@ -53,7 +54,7 @@ pub(crate) fn submitted(submission: &Submission, act: &Callback<Act>) -> Html {
     html! {
         <div key="submitted" class="card aside" role="note" data-testid="submitted">
             <p key="what">{ format!("This is the submission{whose}, replayed and graded. Your own progress is not affected.") }</p>
-            { button("Try it yourself", "submitted-end", "", || CourseAct::Again, act) }
+            { button("Try it yourself", "submitted-end", "", || CourseAct::Exercise(ExerciseAct::Again), act) }
         </div>
     }
 }
@@ -93,7 +94,7 @@ pub(crate) fn hints(opened: &Opened, act: &Callback<Act>) -> Html {
                 <ol key="list">{ for all.iter().take(opened.hints).enumerate().map(|(index, hint)| html! { <li key={index}>{ hint }</li> }) }</ol>
             }
             if opened.hints < all.len() && opened.grade.as_ref().is_none_or(|grade| !grade.passed) {
-                { button(if opened.hints == 0 { "Show a hint" } else { "Show another hint" }, "hint-more", "quiet", || CourseAct::Hint, act) }
+                { button(if opened.hints == 0 { "Show a hint" } else { "Show another hint" }, "hint-more", "quiet", || CourseAct::Exercise(ExerciseAct::Hint), act) }
             }
         </div>
     }

@@ -5,6 +5,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::act::course::ExerciseAct;
 use crate::course::progress::Progress;
 use crate::course::{CourseAct, assignment};
 
@@ -13,7 +14,7 @@ const TITLES_LIMIT: usize = 5;
 
 /// The field for the student's name, and the button that saves the open exercise.
 pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
-    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Download));
+    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Exercise(ExerciseAct::Download)));
     html! {
         <key="hand-in">
             <NameField key="name" name={name.map(str::to_owned)} act={act.clone()} />
@@ -80,8 +81,9 @@ struct NameProps {
 /// A component of its own, so that drawing the page again doesn't undo the typing.
 #[component]
 fn NameField(NameProps { name, act }: &NameProps) -> Html {
-    let onchange = act
-        .reform(|event: Event| Act::Course(CourseAct::Name(event.target_unchecked_into::<HtmlInputElement>().value())));
+    let onchange = act.reform(|event: Event| {
+        Act::Course(CourseAct::Exercise(ExerciseAct::Name(event.target_unchecked_into::<HtmlInputElement>().value())))
+    });
     html! {
         <label class="own-name">{ "Your name (optional)" }
             <input type="text" maxlength="80" autocomplete="name" value={name.clone().unwrap_or_default()} data-testid="submission-name" {onchange} /></label>

@@ -4,6 +4,7 @@ use replicarium_course::{Course, Kind};
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::act::course::ExerciseAct;
 use crate::course::CourseAct;
 use crate::course::locked::Locked;
 use crate::course::opened::{Opened, Step};
@@ -52,7 +53,7 @@ pub(crate) fn draw(
                 <section key="lesson" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                     <span>{ in_sequence.or(number).unwrap_or_else(|| "Lesson".to_owned()) }</span>
                     if opened.step != Step::Predict {
-                        <button data-testid="again" onclick={emit(|| CourseAct::Again)}>{ "Restart" }<span>{ " the lesson" }</span></button>
+                        <button data-testid="again" onclick={emit(|| CourseAct::Exercise(ExerciseAct::Again))}>{ "Restart" }<span>{ " the lesson" }</span></button>
                     }
                     if opened.step >= Step::Why && exercise.another(0).is_some() {
                         <button data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>

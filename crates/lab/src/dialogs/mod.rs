@@ -1,16 +1,14 @@
 //! The dialogs, a file each.
 
 pub(crate) mod command;
-pub(crate) mod export;
 pub(crate) mod help;
 pub(crate) mod history;
+pub(crate) mod host;
 pub(crate) mod modal;
 pub(crate) mod new_cluster;
 pub(crate) mod partition;
 pub(crate) mod preview;
-pub(crate) mod runs;
 pub(crate) mod scenario_file;
 pub(crate) mod search;
 pub(crate) mod share;
-pub(crate) mod why;
 pub(crate) mod write;

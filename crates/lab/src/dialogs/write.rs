@@ -1,16 +1,41 @@
 //! The front page's form for a file, with the lab's choice of its copies and its client.
 
+use replicarium_engine::sim::{FileId, ServerId};
+use replicarium_engine::text::visible;
 use replicarium_engine::world::{Command, FileRequest, Placement, ServerStatus, View};
 use replicarium_player::action::Action;
 use replicarium_player::view::file::{FileForm, Opened};
+use replicarium_session::Session;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::act::Act;
+use crate::act::{Act, Draft};
 use crate::copies::placement_label;
 use crate::dialogs::modal::Modal;
 use crate::labels::Shared;
 use crate::names;
+
+pub(crate) fn of_draft(draft: &Draft, session: &Session, view: Shared<View>, act: Callback<Act>) -> Html {
+    let opened = if draft.known {
+        Opened::write(draft.name.clone(), draft.text.clone(), &view)
+    } else {
+        Opened::new_file(session, &view)
+    };
+    let writer = draft.client.map(|client| format!(" as {client}")).unwrap_or_default();
+    html! { <FileDialog key="write" title={format!("Write a file{writer}")} {opened} client={draft.client} {view} {act} /> }
+}
+
+pub(crate) fn of_copy(
+    server: ServerId,
+    file: FileId,
+    session: &Session,
+    view: Shared<View>,
+    act: Callback<Act>,
+) -> Html {
+    let title = format!("{} on {server}", visible(session.file_name(file)));
+    let opened = Opened::copy(session, &view, server, file);
+    html! { <FileDialog key="copy" {title} {opened} {view} {act} /> }
+}
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct Props {

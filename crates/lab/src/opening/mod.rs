@@ -1,5 +1,7 @@
 //! Opens runs in slices and shows their progress.
 
+pub(crate) mod link;
+pub(crate) mod opener;
 pub(crate) mod waiting;
 
 use replicarium_session::{Opened, Opening, OpeningError};

@@ -5,8 +5,8 @@ use replicarium_session::{Session, command_label};
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::course::locks::Locks;
 use crate::labels;
-use crate::locks::Locks;
 
 #[derive(Clone, Default, PartialEq)]
 pub(crate) struct Backups {

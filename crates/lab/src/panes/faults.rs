@@ -6,9 +6,9 @@ use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::course::locks::Locks;
 use crate::faults::{self, Choices, Offer};
 use crate::labels;
-use crate::locks::Locks;
 
 /// The id of the note that says why controls of the pane are locked.
 pub(crate) const LOCKS_NOTE: &str = "pane-locks";

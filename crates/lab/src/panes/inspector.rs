@@ -5,9 +5,9 @@ use replicarium_engine::world::{ServerStatus, ServerView, View};
 use yew::prelude::*;
 
 use crate::act::Act;
+use crate::course::locks::Locks;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
-use crate::locks::Locks;
 use crate::names;
 use crate::panes::faults;
 use crate::panes::ledger::open_and_download_buttons;

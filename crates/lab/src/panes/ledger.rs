@@ -10,9 +10,9 @@ use yew::prelude::*;
 
 use crate::act::{Act, AnalysisAct, FilePreview, PolicyAct};
 use crate::copies::stepper::WantedCopies;
+use crate::course::locks::Locks;
 use crate::glossary::explained;
 use crate::labels::{self, Shared};
-use crate::locks::Locks;
 use crate::names;
 use crate::panes::backups::Backups;
 use crate::panes::invariants::Invariants;

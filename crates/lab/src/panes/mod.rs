@@ -1,6 +1,5 @@
 //! The right sidebar: its tabs and the selected pane.
 
-pub(crate) mod audit;
 pub(crate) mod backups;
 pub(crate) mod client;
 pub(crate) mod faults;
@@ -8,6 +7,7 @@ pub(crate) mod figures;
 pub(crate) mod inspector;
 pub(crate) mod invariants;
 pub(crate) mod ledger;
+pub(crate) mod sidebar;
 
 use replicarium_engine::check::Statement;
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Time};
@@ -15,12 +15,12 @@ use replicarium_engine::world::View;
 use yew::prelude::*;
 
 use crate::act::{Act, Tab};
+use crate::analyses::audit::{AuditPane, Shown};
 use crate::browser::dom;
 use crate::copies::stepper::WantedCopies;
+use crate::course::locks::Locks;
 use crate::labels::Shared;
-use crate::locks::Locks;
 use crate::names;
-use crate::panes::audit::{AuditPane, Shown};
 use crate::panes::client::ClientPane;
 use crate::panes::figures::{Figures, FiguresPane};
 use crate::panes::inspector::Inspector;

@@ -7,6 +7,8 @@ pub(crate) mod drawer;
 pub(crate) mod fit;
 #[cfg(test)]
 pub(crate) mod fit_tests;
+mod live;
+pub(crate) mod panels;
 pub(crate) mod protocol;
 pub(crate) mod reading;
 pub(crate) mod relevance;

@@ -9,10 +9,11 @@ pub(crate) mod labels;
 pub(crate) mod legend;
 pub(crate) mod moment;
 pub(crate) mod options;
+pub(crate) mod panel;
 pub(crate) mod picture;
 pub(crate) mod scale;
 pub(crate) mod shapes;
-pub(crate) mod state;
+mod state;
 pub(crate) mod trace;
 
 use replicarium_engine::sim::{EventId, NodeId, Time};

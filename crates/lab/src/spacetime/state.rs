@@ -4,7 +4,6 @@ use replicarium_engine::sim::{EventId, Span, Time};
 use replicarium_session::Session;
 use replicarium_session::analysis::Causality;
 
-use super::View;
 use super::card::EventDetails;
 use super::options::Options;
 use super::picture::Picture;
@@ -61,40 +60,32 @@ struct DrawnPlayback {
 
 /// The state of the diagram.
 #[derive(Default)]
-pub(crate) struct DiagramState {
-    pub(crate) view: View,
-    pub(crate) options: Options,
+pub(super) struct DiagramState {
+    pub(super) options: Options,
     /// Whether an exercise asks a question that the diagram would give away.
-    pub(crate) asks: bool,
-    pub(crate) causality: Causality,
-    /// Whether the diagram's container is not rendered yet, and so can't be measured.
-    pub(crate) awaits_room: bool,
+    pub(super) hides_explanations: bool,
+    pub(super) causality: Causality,
     /// Whether the last batch left events unindexed.
-    pub(crate) is_behind: bool,
+    pub(super) is_behind: bool,
     /// The window's start and length, or `None` until the diagram is first shown.
     window: Option<(Time, Span)>,
-    pub(crate) pinned: Option<EventId>,
-    pub(crate) hovered: Option<EventId>,
+    pub(super) pinned: Option<EventId>,
+    pub(super) hovered: Option<EventId>,
     /// The event from which the user started following causes. Following effects leads back to it.
     tip: Option<EventId>,
     inputs: Option<PictureInputs>,
     last_playback: DrawnPlayback,
-    pub(crate) built_at_ms: f64,
-    pub(crate) picture: Option<Shared<Picture>>,
-    pub(crate) pinned_trace: Option<Shared<Trace>>,
-    pub(crate) hovered_trace: Option<Shared<Trace>>,
-    pub(crate) details: Option<Shared<EventDetails>>,
+    pub(super) picture: Option<Shared<Picture>>,
+    pub(super) pinned_trace: Option<Shared<Trace>>,
+    pub(super) hovered_trace: Option<Shared<Trace>>,
+    pub(super) details: Option<Shared<EventDetails>>,
     /// The last known event when `details` was built.
     details_known_to: Option<EventId>,
 }
 
 impl DiagramState {
-    pub(crate) fn is_shown(&self) -> bool {
-        self.view == View::SpaceTime
-    }
-
     /// Indexes a batch of new events. If the run has changed, resets the selection and the window.
-    pub(crate) fn note(&mut self, session: &Session) {
+    pub(super) fn note(&mut self, session: &Session) {
         if self.causality.refresh_some(session, INDEX_BATCH) {
             self.pin(None);
             self.hovered = None;
@@ -106,7 +97,7 @@ impl DiagramState {
     }
 
     /// Indexes new events and rebuilds the picture if needed. Returns whether the look-ahead has more to do.
-    pub(crate) fn draw(&mut self, session: &Session, playing: bool, room: (f64, f64)) -> bool {
+    pub(super) fn draw(&mut self, session: &Session, playing: bool, room: (f64, f64)) -> bool {
         self.note(session);
         if self.is_behind {
             // Wait until all events are indexed.
@@ -141,7 +132,7 @@ impl DiagramState {
     }
 
     /// Updates the highlights for the pinned and the hovered event.
-    pub(crate) fn update_highlights(&mut self, session: &Session) {
+    pub(super) fn update_highlights(&mut self, session: &Session) {
         let Some(picture) = self.picture.clone() else { return };
         let with_future = self.options.filter == super::options::Filter::PastAndFuture;
         let how = (self.options.heartbeats, with_future);
@@ -164,7 +155,7 @@ impl DiagramState {
         self.hovered_trace = hovered;
     }
 
-    pub(crate) fn pin(&mut self, event: Option<EventId>) {
+    pub(super) fn pin(&mut self, event: Option<EventId>) {
         self.pinned = event;
         self.tip = event;
         if event.is_none() {
@@ -177,11 +168,11 @@ impl DiagramState {
     fn begin(&self, session: &Session) -> Option<EventId> {
         let picture = self.picture.as_ref()?;
         let near = picture.nearest_in_time(session.now(), None).map(|mark| mark.event);
-        near.or_else(|| if self.asks { None } else { self.causality.highlight(session) })
+        near.or_else(|| if self.hides_explanations { None } else { self.causality.highlight(session) })
     }
 
     /// Selects the pinned event's nearest cause at another node or time.
-    pub(crate) fn go_to_cause(&mut self, session: &Session) -> Result<(), &'static str> {
+    pub(super) fn go_to_cause(&mut self, session: &Session) -> Result<(), &'static str> {
         let Some(pinned) = self.pinned else {
             let begin = self.begin(session);
             self.pin(begin);
@@ -198,7 +189,7 @@ impl DiagramState {
     }
 
     /// Retraces the causes that the user followed, or else selects an effect of the pinned event.
-    pub(crate) fn go_to_effect(&mut self, session: &Session) -> Result<(), &'static str> {
+    pub(super) fn go_to_effect(&mut self, session: &Session) -> Result<(), &'static str> {
         let Some(pinned) = self.pinned else {
             let begin = self.begin(session);
             self.pin(begin);
@@ -222,7 +213,7 @@ impl DiagramState {
     }
 
     /// Selects the nearest event on the next or previous lane that has one.
-    pub(crate) fn go_to_lane(&mut self, session: &Session, next: bool) -> Option<()> {
+    pub(super) fn go_to_lane(&mut self, session: &Session, next: bool) -> Option<()> {
         let picture = self.picture.clone()?;
         let at = self.pinned.and_then(|pinned| self.causality.event(session, pinned));
         let Some(at) = at else {
@@ -243,7 +234,7 @@ impl DiagramState {
         self.causality.event(session, event).map(|found| (found.at, found.place))
     }
 
-    pub(crate) fn zoom(&mut self, session: &Session, closer: bool) {
+    pub(super) fn zoom(&mut self, session: &Session, closer: bool) {
         let Some((from, span)) = self.window else { return };
         let anchor = self.anchor(session).max(from).min(from + span);
         let scaled = |span: Span| {
@@ -256,7 +247,7 @@ impl DiagramState {
     }
 
     /// Pans the window by a number of pixels, within the bounds of the run.
-    pub(crate) fn pan(&mut self, session: &Session, pixels: f64) {
+    pub(super) fn pan(&mut self, session: &Session, pixels: f64) {
         let (Some((from, span)), Some(picture)) = (self.window, &self.picture) else { return };
         // A drag is at most a few thousand pixels.
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
@@ -268,7 +259,7 @@ impl DiagramState {
 
     /// Clears the selection. If the current time is outside the window, moves the window to end there, with enough
     /// length to show what led up to it.
-    pub(crate) fn release(&mut self, session: &Session) {
+    pub(super) fn release(&mut self, session: &Session) {
         self.pin(None);
         let now = session.now();
         if let Some((_, span)) = self.window.filter(|(from, span)| now < *from || now > *from + *span) {
@@ -278,7 +269,7 @@ impl DiagramState {
     }
 
     /// Centres the window on a time, unless that time is already visible.
-    pub(crate) fn reveal(&mut self, session: &Session, at: Time) {
+    pub(super) fn reveal(&mut self, session: &Session, at: Time) {
         if let Some((_, span)) = self.window.filter(|(from, span)| at < *from || at > *from + *span) {
             let before = Span::from_micros(span.as_micros() / 2);
             self.window = Some(((at - before).max(session.start()), span));
@@ -293,7 +284,7 @@ impl DiagramState {
     }
 
     /// Keeps the window and the selection if the clock hasn't moved, and resets them otherwise.
-    pub(crate) fn reopen(&mut self, now: Time) {
+    pub(super) fn reopen(&mut self, now: Time) {
         if self.last_playback.now != now {
             self.pin(None);
             self.window = None;
@@ -303,7 +294,7 @@ impl DiagramState {
 
     /// Chooses the initial window around the most interesting event, and selects it unless the learner has to find it.
     fn open(&mut self, session: &Session) -> (Time, Span) {
-        self.pin(if self.asks { None } else { self.causality.highlight(session) });
+        self.pin(if self.hides_explanations { None } else { self.causality.highlight(session) });
         // With no event selected, show the last response to a client, or else the last event.
         let event = self.pinned.or_else(|| Causality::last_answer(session)).or_else(|| session.events().last_id());
         let found = event.and_then(|event| self.causality.window(session, event, LEGIBLE));

@@ -14,7 +14,7 @@ use super::popover::Popover;
 use super::target::Target;
 use super::walls::Walls;
 use crate::act::Act;
-use crate::locks::Locks;
+use crate::course::locks::Locks;
 use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]

@@ -8,10 +8,10 @@ use replicarium_stage::scene::{Scene, Topology};
 use yew::prelude::*;
 
 use crate::act::{Act, Dialog, Draft, ServerAct, Tab};
+use crate::course::locks::Locks;
 use crate::faults::{self, Choices, Offer};
 use crate::geometry::Point;
 use crate::labels;
-use crate::locks::Locks;
 use crate::pieces;
 use crate::stage::arrangement::Move;
 use crate::stage::service;

@@ -1,6 +1,7 @@
 //! The shared stage with the lab's tools on top: menus, dragging and partitions.
 
 pub(crate) mod arrangement;
+pub(crate) mod cluster;
 mod component;
 mod drag;
 pub(crate) mod handle;

@@ -7,9 +7,9 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::browser::dom;
+use crate::course::locks::Locks;
 use crate::geometry::{Point, Rect};
 use crate::labels;
-use crate::locks::Locks;
 use crate::names;
 use crate::stage::arrangement::Move;
 use crate::stage::handle::Frame;

@@ -9,8 +9,8 @@ use super::handle::Frame;
 use super::popover::Popover;
 use super::target::Target;
 use crate::act::{Act, Dialog};
+use crate::course::locks::Locks;
 use crate::labels::Shared;
-use crate::locks::Locks;
 use crate::names;
 
 #[derive(PartialEq, Properties)]

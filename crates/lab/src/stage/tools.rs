@@ -9,8 +9,8 @@ use yew::prelude::*;
 
 use crate::act::{Act, Dialog, Draft, ImportAct, PolicyAct};
 use crate::browser::files;
+use crate::course::locks::Locks;
 use crate::labels;
-use crate::locks::Locks;
 use crate::names;
 use crate::stage::arrangement::Move;
 use crate::stage::legend;

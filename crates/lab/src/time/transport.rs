@@ -168,7 +168,7 @@ fn step(stop: Stop, hidden_stop: Option<Stop>, searching: bool, act: &Callback<A
     let onclick = {
         let act = act.clone();
         Callback::from(move |_: MouseEvent| {
-            act.emit(if searching { Act::Playback(PlaybackAct::StopStep) } else { Act::Playback(PlaybackAct::Step) })
+            act.emit(if searching { Act::Playback(PlaybackAct::StopStep) } else { Act::Playback(PlaybackAct::Step) });
         })
     };
     let onchange = {

@@ -12,9 +12,9 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::{Act, PolicyAct, RestartAct};
+use crate::course::locks::Locks;
 use crate::dialogs::modal::Modal;
 use crate::labels::{self, Shared};
-use crate::locks::Locks;
 use crate::policy::{fit, protocol, relevance};
 
 const NOTE: &str = "Commands and live settings such as checksums = off take effect now. Other settings, \

@@ -1,0 +1,148 @@
+//! The audit, *Why*, the search and the consistency check. They work on copies of the run, in slices.
+
+pub(crate) mod audit;
+pub(crate) mod why;
+
+use replicarium_engine::world::Command;
+use replicarium_player::view::search::Searched;
+use replicarium_session::Session;
+use replicarium_session::analysis::{Fault, WritesInFlight};
+use yew::prelude::*;
+
+use self::audit::AuditRun;
+use self::why::Question;
+use crate::act::{Act, AnalysisAct, BranchAct, Dialog, HistorySource, PlaybackAct};
+use crate::browser::slice;
+use crate::effect::Effects;
+use crate::labels::Shared;
+
+#[derive(Default)]
+pub(crate) struct Analyses {
+    audit: Option<AuditRun>,
+    why: Option<Question>,
+}
+
+impl Analyses {
+    pub(crate) fn update(
+        &mut self,
+        act: AnalysisAct,
+        session: &Session,
+        is_playing: bool,
+        dialog: Option<&Dialog>,
+        out: &mut Effects,
+    ) {
+        match act {
+            AnalysisAct::Audit => {
+                out.pause();
+                self.audit = Some(AuditRun::new(session));
+                out.later(Act::Analysis(AnalysisAct::AuditSlice));
+            }
+            AnalysisAct::AuditSlice => self.audit_slice(out),
+            AnalysisAct::StopAudit => {
+                if let Some(audit) = &mut self.audit {
+                    audit.stop();
+                }
+            }
+            AnalysisAct::Why(file) => {
+                out.pause();
+                self.why = Some(Question::new(session, &file, is_playing));
+                // In a short run the causes are known before the dialog is first drawn.
+                self.why_slice(out);
+                out.send(Act::Open(Dialog::Why));
+            }
+            AnalysisAct::SeekRemedy => {
+                if let Some(question) = &mut self.why {
+                    question.seek_remedy(session);
+                }
+                // The button disappears, and the focus must stay in the dialog.
+                out.focus("[data-testid='remedies']");
+                out.later(Act::Analysis(AnalysisAct::WhySlice));
+            }
+            AnalysisAct::WhySlice => {
+                if matches!(dialog, Some(Dialog::Why)) {
+                    self.why_slice(out);
+                }
+            }
+            AnalysisAct::Search => {
+                out.pause();
+                out.send(Act::Open(Dialog::Search(Searched::new(session))));
+            }
+            AnalysisAct::ShowHistory => {
+                out.pause();
+                let mut whole = session.clone();
+                whole.seek(whole.end());
+                out.send(Act::Open(Dialog::History(HistorySource::Run(Shared::new(whole)))));
+            }
+            AnalysisAct::PlayFaults(at, faults, writes) => {
+                let runs_ahead = writes.is_some();
+                out.send(Act::Playback(PlaybackAct::Seek(at)));
+                out.send(Act::Analysis(AnalysisAct::InjectFaults(faults, writes)));
+                if runs_ahead {
+                    out.send(Act::Playback(PlaybackAct::Seek(at)));
+                }
+                out.play();
+            }
+            AnalysisAct::InjectFaults(faults, writes) => inject(&faults, writes.as_ref(), session, out),
+        }
+    }
+
+    fn audit_slice(&mut self, out: &mut Effects) {
+        let Some(audit) = &mut self.audit else { return };
+        if audit.slice(slice::begin()) {
+            out.later(Act::Analysis(AnalysisAct::AuditSlice));
+        } else {
+            out.announce("The audit has finished.");
+        }
+    }
+
+    fn why_slice(&mut self, out: &mut Effects) {
+        if self.why.as_mut().is_some_and(|question| question.slice(slice::begin())) {
+            out.later(Act::Analysis(AnalysisAct::WhySlice));
+        }
+    }
+
+    pub(crate) fn forget_audit(&mut self) {
+        self.audit = None;
+    }
+
+    pub(crate) fn forget_why(&mut self) {
+        self.why = None;
+    }
+
+    pub(crate) fn why_paused_playback(&self) -> bool {
+        self.why.as_ref().is_some_and(|question| question.paused_playback)
+    }
+
+    pub(crate) fn audit_report(&self) -> Option<audit::Shown> {
+        self.audit.as_ref().map(|audit| audit.shown.clone())
+    }
+
+    pub(crate) fn view_why(&self, act: &Callback<Act>) -> Html {
+        self.why.as_ref().map(|question| why::draw(&question.shown, act)).unwrap_or_default()
+    }
+}
+
+fn inject(faults: &[Fault], in_flight: Option<&WritesInFlight>, session: &Session, out: &mut Effects) {
+    let commands: Vec<Command> = faults.iter().flat_map(|fault| fault.commands_in(session)).collect();
+    let Some(in_flight) = in_flight else { return apply_on_new_branch(commands, out) };
+    let fault_time = in_flight.fault_time(session);
+    apply_on_new_branch(in_flight.writes().to_vec(), out);
+    out.send(Act::Playback(PlaybackAct::Advance(fault_time)));
+    for command in commands {
+        out.send(Act::Apply(command));
+    }
+    for (after, repair) in in_flight.repairs() {
+        out.send(Act::Playback(PlaybackAct::Advance(fault_time + *after)));
+        out.send(Act::Apply(repair.clone()));
+    }
+}
+
+fn apply_on_new_branch(commands: Vec<Command>, out: &mut Effects) {
+    let mut commands = commands.into_iter();
+    if let Some(first) = commands.next() {
+        out.send(Act::Branch(BranchAct::Fork(first)));
+    }
+    for command in commands {
+        out.send(Act::Apply(command));
+    }
+}

@@ -1,0 +1,294 @@
+//! A lesson on the simple view: a panel that asks one thing at a time, and the stage with one caption.
+
+mod panel;
+mod playback;
+
+use replicarium_course::{Entry, Pause};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::{Command, ServerStatus};
+use replicarium_player::related::Related;
+use replicarium_player::view::caption;
+use replicarium_player::view::embedded::EmbeddedStage;
+use replicarium_scenario::exact_span;
+use yew::prelude::*;
+
+use self::playback::{Outcome, Playback};
+use crate::act::Act;
+use crate::act::course::ExerciseAct;
+use crate::browser::ticker::Ticker;
+use crate::browser::{crash, dom};
+use crate::course::opened::{JUST_AFTER, Opened, Step};
+use crate::course::{CourseAct, slider};
+use crate::markdown::{markdown, with_non_breaking_units};
+
+#[derive(Clone, PartialEq, Properties)]
+pub(crate) struct Props {
+    pub(crate) opened: Opened,
+    /// The name to put in the submission.
+    pub(crate) name: Option<String>,
+    /// The challenge to offer beside the next exercise.
+    pub(crate) challenge: Option<String>,
+    /// The exercise that comes next.
+    pub(crate) next_exercise: Option<Entry>,
+    /// Its story and its page of the manual, if it belongs to the built-in course.
+    pub(crate) related: Option<Related>,
+    /// Changes whenever the page's size or colours may have.
+    pub(crate) measurements: u32,
+    pub(crate) act: Callback<Act>,
+}
+
+#[derive(Clone)]
+pub(crate) enum Message {
+    Frame(f64),
+    Resized,
+    /// The main button of the first two steps.
+    Proceed,
+    Skip,
+    Seek(Span),
+    /// Takes the moment on the stage as the answer to a question.
+    PickNow(String),
+    /// Shows the moment that decides a question.
+    See(String, Span),
+    Move(usize),
+    RestartTask,
+    Hint,
+}
+
+pub(crate) struct Lesson {
+    playback: Playback,
+    stage: EmbeddedStage,
+    ticker: Ticker,
+    /// The last caption that was rendered.
+    narration: String,
+    shows_hint: bool,
+}
+
+impl Component for Lesson {
+    type Message = Message;
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        let opened = &ctx.props().opened;
+        let mut lesson = Self {
+            playback: Playback::new(&opened.exercise),
+            stage: EmbeddedStage::new("lesson-stage"),
+            ticker: Ticker::default(),
+            narration: String::new(),
+            shows_hint: false,
+        };
+        lesson.enter(opened, None);
+        lesson.refresh(ctx);
+        lesson
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, old: &Props) -> bool {
+        let Props { opened, measurements, .. } = ctx.props();
+        if opened.exercise != old.opened.exercise {
+            self.playback = Playback::new(&opened.exercise);
+            self.shows_hint = false;
+            self.enter(opened, None);
+        } else if opened.step != old.opened.step {
+            self.enter(opened, Some(old.opened.step));
+        }
+        if *measurements != old.measurements {
+            self.stage.measure();
+        }
+        self.refresh(ctx);
+        true
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        if crash::stopped() {
+            return false;
+        }
+        let is_frame = matches!(message, Message::Frame(_));
+        let was_moving = self.playback.run.is_moving();
+        self.handle(ctx.props(), message);
+        self.refresh(ctx) || !is_frame || was_moving != self.playback.run.is_moving()
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let props = ctx.props();
+        let send = ctx.link().callback(|message| message);
+        let step = props.opened.step;
+        let buttons = self.server_buttons(&props.opened);
+        let button = |server: ServerId| {
+            let CardButton { label, message, .. } = buttons.iter().find(|button| button.server == server)?.clone();
+            Some((label, send.reform(move |_| message.clone())))
+        };
+        let is_review = matches!(step, Step::Happened | Step::Why);
+        let seek = (is_review && !self.playback.is_hypothetical)
+            .then(|| send.reform(|micros| Message::Seek(Span::from_micros(micros))));
+        let highlighted = if step == Step::Challenge { None } else { buttons.first().map(|button| button.server) };
+        html! {
+            <main class="lesson" data-testid="exercise" data-step={step.word()}>
+                { panel::Panel { props, playback: &self.playback, shows_hint: self.shows_hint, send: &send }.draw() }
+                <section class="lesson-view" aria-label="Stage">
+                    <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(&props.opened) }</div>
+                    { self.stage.draw(&self.playback.run, &button, highlighted, seek.as_ref()) }
+                    if is_review { { slider::draw("Replay", self.playback.run.clock(), self.playback.end(), &send.reform(Message::Seek)) } }
+                </section>
+            </main>
+        }
+    }
+
+    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        self.stage.rendered(&self.playback.run, &ctx.link().callback(|()| Message::Resized));
+    }
+}
+
+/// A button on a server's card.
+#[derive(Clone)]
+struct CardButton {
+    server: ServerId,
+    label: &'static str,
+    message: Message,
+}
+
+/// The server that a single command is about, with the label of its button and the states in which it has that button.
+fn on_server<'a>(
+    mut commands: impl ExactSizeIterator<Item = &'a Command>,
+) -> Option<(ServerId, &'static str, &'static [ServerStatus])> {
+    use ServerStatus::{Crashed, Killed, Paused, Up};
+    if commands.len() != 1 {
+        return None;
+    }
+    Some(match *commands.next()? {
+        Command::Kill { server } => (server, "Kill", &[Up, Paused, Crashed]),
+        Command::Crash { server } => (server, "Crash", &[Up, Paused]),
+        Command::Pause { server } => (server, "Pause", &[Up]),
+        Command::Restart { server } => (server, "Restart", &[Crashed, Killed]),
+        Command::Resume { server } => (server, "Resume", &[Paused]),
+        _ => return None,
+    })
+}
+
+impl Lesson {
+    fn enter(&mut self, opened: &Opened, from: Option<Step>) {
+        let playback = &mut self.playback;
+        match opened.step {
+            Step::Observe if from == Some(Step::Predict) && playback.plan.opening_action().is_some() => {
+                playback.proceed();
+            }
+            Step::Observe => playback.approach(),
+            Step::Why if from == Some(Step::Happened) => {}
+            Step::Happened | Step::Why => playback.review(&opened.exercise, playback.end()),
+            Step::Challenge => {
+                playback.review(&opened.exercise, playback.end());
+                playback.start_task();
+            }
+            Step::Predict | Step::Work => {}
+        }
+    }
+
+    fn handle(&mut self, Props { opened, act, .. }: &Props, message: Message) {
+        let playback = &mut self.playback;
+        let exercise = &*opened.exercise;
+        match message {
+            Message::Frame(at_ms) => playback.run.approach(self.ticker.frame(at_ms)),
+            Message::Resized => self.stage.measure(),
+            Message::Proceed if opened.step == Step::Predict => {
+                exercise.predict.iter().for_each(|question| {
+                    act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Lock(question.id.clone()))));
+                });
+            }
+            Message::Proceed if playback.is_at_last_pause() => {
+                act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::NextStep)));
+            }
+            Message::Proceed => playback.proceed(),
+            Message::Skip => playback.run.arrive(),
+            Message::Seek(at) => playback.review(exercise, at),
+            Message::PickNow(question) => {
+                act.emit(Act::Course(CourseAct::Exercise(ExerciseAct::Pick(
+                    question,
+                    exact_span(playback.run.clock()),
+                ))));
+            }
+            Message::See(question, at) => {
+                let asked = exercise.predict.iter().chain(exercise.asked()).find(|one| one.id == question);
+                let given = asked.and_then(|one| {
+                    one.answers.iter().find(|answer| Some(&answer.id) == opened.answers.get(&question))
+                });
+                playback.show_evidence(exercise, given, at + JUST_AFTER);
+            }
+            Message::Move(index) => playback.act(index),
+            Message::RestartTask => {
+                playback.start_task();
+                dom::focus_later(".lesson-moves button".to_owned());
+            }
+            Message::Hint => {
+                self.shows_hint = true;
+                dom::focus_later("[data-testid='task-hint']".to_owned());
+            }
+        }
+    }
+
+    /// Asks for the next frame while the run moves; returns whether more than the messages changed.
+    fn refresh(&mut self, ctx: &Context<Self>) -> bool {
+        if self.playback.run.is_moving() && Ticker::is_motion_reduced() {
+            self.playback.run.arrive();
+        }
+        self.ticker.keep_going(self.playback.run.is_moving(), ctx.link().callback(Message::Frame));
+        let narration = self.playback.run.caption().text();
+        let is_new = std::mem::replace(&mut self.narration, narration) != self.narration;
+        self.stage.update(&self.playback.run) || is_new
+    }
+
+    /// The actions that belong on a server's card.
+    fn server_buttons(&self, opened: &Opened) -> Vec<CardButton> {
+        let playback = &self.playback;
+        let of_pause = |pause: Option<&Pause>| {
+            let (server, label, _) = on_server(pause?.commands.iter())?;
+            Some(CardButton { server, label, message: Message::Proceed })
+        };
+        match opened.step {
+            Step::Predict if !opened.picked.is_empty() => {
+                of_pause(playback.plan.opening_action()).into_iter().collect()
+            }
+            Step::Observe => of_pause(playback.pause()).into_iter().collect(),
+            Step::Challenge if !matches!(playback.outcome(), Some(Outcome::Solved(_))) => {
+                let actions = playback.plan.practice.iter().flat_map(|practice| &practice.actions).enumerate();
+                let possible: Vec<_> = actions
+                    .filter(|(_, action)| action.design.is_none())
+                    .filter_map(|(index, action)| {
+                        let (id, label, states) = on_server(action.commands.iter().map(|timed| &timed.command))?;
+                        let server = playback.run.view().servers.iter().find(|server| server.id == id)?;
+                        states.contains(&server.status).then_some(CardButton {
+                            server: id,
+                            label,
+                            message: Message::Move(index),
+                        })
+                    })
+                    .collect();
+                // A card has room for one button, and choosing one of several would be a hint.
+                let is_only = |server: ServerId| possible.iter().filter(|other| other.server == server).count() == 1;
+                possible.iter().filter(|button| is_only(button.server)).cloned().collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    fn caption(&self, opened: &Opened) -> Html {
+        let playback = &self.playback;
+        let text = |text: &str| Html::from(with_non_breaking_units(text));
+        match opened.step {
+            Step::Predict | Step::Work => Html::default(),
+            Step::Challenge => match playback.outcome() {
+                Some(Outcome::Solved(said)) => html! { <><b class="good">{ "Solved. " }</b>{ text(&said) }</> },
+                Some(Outcome::NotYet(said)) => text(&said),
+                None => Html::default(),
+            },
+            _ if playback.is_hypothetical => text("This is the run that the question supposes."),
+            _ if !playback.plan.has_captions => caption::parts(playback.run.caption()),
+            Step::Observe => match (playback.pause(), &opened.exercise.observation) {
+                // The focus rests on the panel's button, whose new label a screen reader would not read.
+                (Some(pause), _) => html! {
+                    <>{ text(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}Next: {}.", pause.action.as_deref().unwrap_or("Continue")) }</span></>
+                },
+                (None, Some(observation)) => html! { <div class="moving">{ markdown(&observation.text) }</div> },
+                (None, None) => Html::default(),
+            },
+            Step::Happened | Step::Why => text(playback.reviewed_caption()),
+        }
+    }
+}

@@ -1,0 +1,198 @@
+//! The panel beside a lesson's stage: the current step and its buttons.
+
+use replicarium_course::{Practice, Question};
+use replicarium_session::{ExpectationResult, Fulfilment};
+use yew::prelude::*;
+
+use super::playback::{Outcome, Playback};
+use super::{Message, Props};
+use crate::act::Act;
+use crate::act::course::ExerciseAct;
+use crate::course::opened::Step;
+use crate::course::{CourseAct, address, ask, hand_in, next_exercise_label};
+use crate::markdown::{markdown, with_non_breaking_units};
+
+/// The ID of a step's main text, which a screen reader reads when the step gets the focus.
+const LEAD: &str = "lesson-lead";
+
+pub(super) struct Panel<'a> {
+    pub(super) props: &'a Props,
+    pub(super) playback: &'a Playback,
+    pub(super) shows_hint: bool,
+    pub(super) send: &'a Callback<Message>,
+}
+
+fn measured(result: &ExpectationResult) -> Html {
+    let mark = if result.fulfilment == Fulfilment::Met { "✓ " } else { "✕ " };
+    html! { <p class="lesson-measured">{ mark }{ with_non_breaking_units(&result.sentence) }</p> }
+}
+
+impl Panel<'_> {
+    pub(super) fn draw(&self) -> Html {
+        let opened = &self.props.opened;
+        let number = opened.step.number();
+        let steps = if self.has_task() { 4 } else { 3 };
+        let body = match opened.step {
+            Step::Predict | Step::Work => self.predict(),
+            Step::Observe => self.observe(),
+            Step::Happened => self.question(),
+            Step::Challenge if self.has_task() => {
+                self.playback.plan.practice.iter().map(|task| self.task(task)).collect()
+            }
+            Step::Why | Step::Challenge => self.explanation(),
+        };
+        html! {
+            <section class="lesson-panel" aria-label="Lesson">
+                <p class="lesson-step">{ format!("Step {} of {steps} · {}", number.min(steps), opened.step.title()) }</p>
+                <h1 tabindex="-1" aria-describedby={LEAD}>{ &opened.exercise.title }</h1>
+                if let Some(submission) = &opened.submitted {
+                    <p class="quiet-note" data-testid="submitted">
+                        { format!("These are the answers of {}. Your own progress is not affected.", submission.name.as_deref().unwrap_or("a submission")) }
+                    </p>
+                }
+                <>
+                    <div key={opened.step.word()} class="lesson-body" role="group" tabindex="-1" aria-label={opened.step.title()}
+                        aria-describedby={(opened.step != Step::Predict).then_some(LEAD)} data-testid="step-body">{ body }</div>
+                </>
+                if opened.submitted.is_none() && matches!(opened.step, Step::Why | Step::Challenge) {
+                    <div class="ways lesson-hand-in">{ hand_in::one_exercise(self.props.name.as_deref(), &self.props.act) }</div>
+                }
+                // Any earlier, they would give the prediction away.
+                if matches!(opened.step, Step::Why | Step::Challenge) && let Some(related) = self.props.related {
+                    <nav class="lesson-related" aria-label="More on this subject">
+                        <a href={format!("#/example/{}", related.story())} data-testid="to-story">{ "Watch an example" }</a>
+                        <a href={related.manual_address()} data-testid="to-manual">{ "Read more in the manual" }</a>
+                    </nav>
+                }
+            </section>
+        }
+    }
+
+    fn has_task(&self) -> bool {
+        self.playback.plan.practice.is_some()
+    }
+
+    fn button(&self, label: &str, test: &str, class: &'static str, message: Message) -> Html {
+        let onclick = self.send.reform(move |_: MouseEvent| message.clone());
+        html! { <button type="button" {class} data-testid={test.to_owned()} {onclick}>{ label }</button> }
+    }
+
+    fn course_button(&self, label: &str, test: &'static str, class: &'static str, make: fn() -> CourseAct) -> Html {
+        let onclick = self.props.act.reform(move |_: MouseEvent| Act::Course(make()));
+        html! { <button type="button" {class} data-testid={test} {onclick}>{ label }</button> }
+    }
+
+    fn ask(&self, question: &Question, submit: &str) -> Html {
+        let id = question.id.clone();
+        let pick_now = self.send.reform(move |_| Message::PickNow(id.clone()));
+        ask::form(question, &self.props.opened, submit, pick_now, &self.props.act)
+    }
+
+    fn predict(&self) -> Html {
+        let exercise = &self.props.opened.exercise;
+        let action = self.playback.plan.opening_action().and_then(|pause| pause.action.as_deref());
+        let submit = action.map_or_else(|| "Find out".to_owned(), |action| format!("Find out: {action}"));
+        html! { <><div id={LEAD}>{ markdown(&exercise.text) }</div>{ for exercise.predict.iter().map(|question| self.ask(question, &submit)) }</> }
+    }
+
+    fn observe(&self) -> Html {
+        let opened = &self.props.opened;
+        let playback = self.playback;
+        let predicted =
+            opened.exercise.predict.as_ref().and_then(|question| Some((&question.ask, opened.given(question)?)));
+        // It stays the same element, so that it keeps the focus from pause to pause.
+        let button = match playback.pause() {
+            None => self.button("Skip ahead", "to-bound", "lesson-go", Message::Skip),
+            Some(pause) => self.button(
+                pause.action.as_deref().unwrap_or("Continue"),
+                "go-on",
+                "lesson-go primary",
+                Message::Proceed,
+            ),
+        };
+        let unscripted = if playback.plan.has_captions { None } else { opened.exercise.observation.as_ref() };
+        html! {
+            <>
+                <div class="lesson-recap">
+                    { markdown(unscripted.map_or(&opened.exercise.text, |observation| &observation.text)) }
+                </div>
+                if let Some((ask, answer)) = predicted {
+                    <p class="lesson-predicted"><span>{ with_non_breaking_units(ask) }</span>{ "You predicted: " }<b>{ with_non_breaking_units(&answer) }</b></p>
+                }
+                <div class="lesson-way">{ button }</div>
+            </>
+        }
+    }
+
+    fn question(&self) -> Html {
+        let opened = &self.props.opened;
+        let open = opened.exercise.happened.iter().find(|question| !opened.answers.contains_key(&question.id));
+        html! { <div id={LEAD}>{ for open.map(|question| self.ask(question, "Check my answer")) }</div> }
+    }
+
+    fn explanation(&self) -> Html {
+        let opened = &self.props.opened;
+        let verdict = |question: &Question| {
+            let id = question.id.clone();
+            ask::verdict(question, opened, &self.send.reform(move |at| Message::See(id.clone(), at)))
+        };
+        let questions = || opened.exercise.predict.iter().chain(&opened.exercise.happened);
+        // A screen reader reads the description again whenever it changes, so it waits for the last verdict.
+        let lead = questions().all(|question| opened.verdicts.contains_key(&question.id)).then_some(LEAD);
+        html! {
+            <>
+                <div id={lead} class="lesson-verdicts">{ for questions().map(verdict) }</div>
+                <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
+                <div class="lesson-way">
+                    if self.has_task() {
+                        { self.course_button("Try it yourself", "go-on", "primary", || CourseAct::Exercise(ExerciseAct::NextStep)) }
+                    } else {
+                        { self.next_exercise(true) }
+                    }
+                </div>
+            </>
+        }
+    }
+
+    fn task(&self, task: &Practice) -> Html {
+        let playback = self.playback;
+        let is_solved = matches!(playback.outcome(), Some(Outcome::Solved(_)));
+        let moves = task.actions.iter().enumerate().map(|(index, action)| {
+            self.button(&action.label, &format!("move-{}", action.id), "", Message::Move(index))
+        });
+        html! {
+            <>
+                <div id={LEAD}>{ markdown(&task.text) }</div>
+                <div aria-live="polite" data-testid="measured">{ for playback.measurements().iter().map(measured) }</div>
+                <div class="lesson-moves" data-testid="moves" data-solved={is_solved.to_string()}>{ for moves }</div>
+                <div class="lesson-extras">
+                    if playback.run.is_moving() { { self.button("Skip ahead", "to-bound", "quiet", Message::Skip) } }
+                    if playback.has_moves() { { self.button("Start over", "task-reset", "quiet", Message::RestartTask) } }
+                    if task.hint.is_some() && !self.shows_hint && !is_solved { { self.button("Show a hint", "hint-more", "quiet", Message::Hint) } }
+                    { self.course_button("Back to the explanation", "step-why", "quiet", || CourseAct::Exercise(ExerciseAct::Back(Step::Why))) }
+                </div>
+                if self.shows_hint && let Some(hint) = task.hint.as_deref() {
+                    <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ with_non_breaking_units(hint) }</p>
+                }
+                <div class="lesson-way">{ self.next_exercise(is_solved) }</div>
+            </>
+        }
+    }
+
+    /// The links to the next lesson and to the lesson's challenge.
+    fn next_exercise(&self, is_due: bool) -> Html {
+        let class = classes!("button", is_due.then_some("primary"));
+        html! {
+            <>
+                if let Some(entry) = &self.props.next_exercise {
+                    <a {class} data-testid="onward" href={address(Some(&entry.id))}>{ next_exercise_label(entry) }</a>
+                } else {
+                    { self.course_button("Finish", "finish", if is_due { "primary" } else { "" }, || CourseAct::Map) }
+                }
+                if is_due && let Some(id) = self.props.challenge.as_deref() {
+                    <a class="button" data-testid="open-challenge" href={address(Some(id))}>{ "Try the challenge" }</a>
+                }
+            </>
+        }
+    }
+}

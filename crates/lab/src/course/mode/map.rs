@@ -1,0 +1,293 @@
+//! The course map: the lessons by part, the challenges by kind, and the learner's progress.
+
+use replicarium_course::{Course, Entry, Kind};
+use replicarium_engine::text::counted;
+use yew::prelude::*;
+
+use super::state::CourseState;
+use crate::act::Act;
+use crate::act::load_error::LoadError;
+use crate::browser::{dom, files};
+use crate::course::opened::Step;
+use crate::course::progress::ExerciseProgress;
+use crate::course::source::{self, Source};
+use crate::course::{CourseAct, address, hand_in, progress_store};
+use crate::editor;
+
+/// The kinds of challenges, with what they ask for.
+const CHALLENGES: [(Kind, &str, &str); 4] = [
+    (Kind::Build, "Build it", "so it survives"),
+    (Kind::Break, "Break it", "with a few faults"),
+    (Kind::Diagnose, "Diagnose it", "from a run"),
+    (Kind::Order, "Order it", "predict what comes next"),
+];
+
+pub(super) fn draw(state: &CourseState, act: &Callback<Act>) -> Html {
+    let Some(course) = &state.map else {
+        let status = state.error.as_ref().map_or("Loading the course…", |failed| failed.message.as_str());
+        return html! {
+            <main key="map" class="course">
+                <div class="loading" role="status" data-testid="course-waiting"><p class={state.error.as_ref().map(|_| "alarm")}>{ status }</p>if let Some(failed) = &state.error { { retry(failed) }{ built_in(state, act) } }</div>
+            </main>
+        };
+    };
+    html! {
+        <main key="map" class={classes!("course", course.is_sequence().then_some("sequence"))} data-testid="course">
+            <div key="path" class="path">
+                <div key="head" class="path-head">
+                    <div key="title"><h1 tabindex="-1">{ &course.title }</h1><p>{ about(course) }</p></div>
+                    { continue_link(state, course) }
+                </div>
+                if state.loading_id.is_some() {
+                    <p key="awaited" role="status" class="origin">{ "Loading the exercise…" }</p>
+                }
+                if let Some(failed) = &state.error {
+                    <p key="failed" role="alert" class="alarm">{ &failed.message }{ " " }{ retry(failed) }{ built_in(state, act) }</p>
+                }
+                if let Some(origin) = state.source.origin() {
+                    <p key="origin" class="origin" data-testid="origin">{ "This course is not part of Replicarium. It comes from " }<b>{ origin }</b>{ ". " }{ built_in(state, act) }</p>
+                }
+                { parts(course, state) }
+                <div key="hand-in">{ hand_in::whole_course(course, &state.progress, act) }</div>
+                if !source::is_course_site() { { for_teachers(act) } }
+            </div>
+            if !course.is_sequence() {
+                <aside key="challenges" class="challenges" aria-label="Challenges">
+                    <h2 key="head">{ "Challenges" }</h2>
+                    <p key="about">{ "The simulator grades each attempt." }</p>
+                    { for CHALLENGES.into_iter().map(|(kind, title, about)| challenges(kind, title, about, course, state)) }
+                </aside>
+            }
+            <div key="foot" class="course-foot">{ foot(state, course, act) }</div>
+        </main>
+    }
+}
+
+/// The exercises that are taken in order.
+fn path(course: &Course) -> Vec<&Entry> {
+    if course.is_sequence() { course.entries.iter().collect() } else { course.lessons().collect() }
+}
+
+/// The path in the course's order, with a heading wherever the part changes.
+fn parts(course: &Course, state: &CourseState) -> Html {
+    let numbered: Vec<(usize, &Entry)> = path(course).into_iter().enumerate().collect();
+    let section = |entries: &[(usize, &Entry)]| {
+        let (index, first) = entries[0];
+        let name = first.part.as_deref().unwrap_or("Lessons");
+        let about = course.parts.iter().find(|part| part.name == name).map_or("", |part| &part.about);
+        html! {
+            <section key={index} class="part" aria-label={name.to_owned()}>
+                <h2><b>{ name }</b>{ " " }<small>{ about }</small></h2>
+                <ol>{ for entries.iter().map(|(index, entry)| on_path(*index, entry, state)) }</ol>
+            </section>
+        }
+    };
+    numbered.chunk_by(|(_, one), (_, next)| one.part == next.part).map(section).collect()
+}
+
+/// The link back to the built-in course.
+fn built_in(state: &CourseState, act: &Callback<Act>) -> Html {
+    if source::asked().is_some() {
+        return html! { <a key="built-in" data-testid="built-in" href={source::without_course()}>{ "Open the built-in course" }</a> };
+    }
+    if state.source == Source::BuiltIn {
+        return Html::default();
+    }
+    let act = act.clone();
+    let onclick = Callback::from(move |_: MouseEvent| act.emit(Act::Course(CourseAct::OpenBuiltIn)));
+    html! { <button key="built-in" class="quiet" data-testid="built-in" {onclick}>{ "Open the built-in course" }</button> }
+}
+
+/// After a failed download, the address still names what the student wanted.
+fn retry(failure: &LoadError) -> Html {
+    if !failure.can_retry {
+        return Html::default();
+    }
+    let onclick = |_: MouseEvent| drop(dom::window().map(|window| window.location().reload()));
+    html! { <button key="retry" data-testid="course-retry" {onclick}>{ "Try again" }</button> }
+}
+
+/// The links for writing an exercise and opening a custom course.
+fn for_teachers(act: &Callback<Act>) -> Html {
+    let taken = |list: Vec<web_sys::File>| Act::Course(CourseAct::OpenFiles(None, list));
+    html! {
+        <p key="teachers" class="for-teachers">
+            <span key="head">{ "For teachers" }</span>
+            <a key="write" class="button" href={format!("#{}", editor::ADDRESS)} data-testid="write-exercise">{ "Write an exercise" }</a>
+            <label key="open" class="button" title="Choose the course’s files, or drop its folder on this page">{ "Open a course…" }
+                <input class="hidden" type="file" accept=".toml" multiple=true data-testid="course-files" onchange={files::on_chosen(act, taken)} /></label>
+        </p>
+    }
+}
+
+/// An exercise's status on the map.
+struct Status {
+    mark: &'static str,
+    class: &'static str,
+    word: String,
+}
+
+fn status_of(kept: Option<&ExerciseProgress>) -> Status {
+    let (mark, class, word) = match kept {
+        Some(kept) if kept.done && Step::of(&kept.step) == Some(Step::Work) => ("✓", "done", "finished".to_owned()),
+        Some(kept) if kept.done && kept.right < kept.asked => {
+            ("•", "done partly", format!("finished, {} of {} correct", kept.right, kept.asked))
+        }
+        Some(kept) if kept.done && kept.asked > 0 => ("✓", "done", "finished, all correct".to_owned()),
+        Some(kept) if kept.done => ("✓", "done", "finished".to_owned()),
+        Some(kept) => {
+            let step = Step::of(&kept.step).filter(|step| *step != Step::Work);
+            let word = match (step, kept.tries) {
+                (Some(step), _) => format!("step {}", step.number()),
+                (None, 0) => "started".to_owned(),
+                (None, 1) => "1 attempt".to_owned(),
+                (None, tries) => format!("{tries} attempts"),
+            };
+            ("▶", "begun", word)
+        }
+        None => ("", "open", String::new()),
+    };
+    Status { mark, class, word }
+}
+
+fn on_path(index: usize, entry: &Entry, state: &CourseState) -> Html {
+    let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
+    let word = match state.progress.kept.get(&entry.id).and_then(|kept| kept.best.as_ref()) {
+        Some(best) => format!("{word}, {}", points(best.score, state.outline.weight(&entry.id))),
+        None if word.is_empty() => format!("{} min", entry.minutes),
+        None => word,
+    };
+    html! {
+        <li key={entry.id.clone()} class={class}>
+            <a href={address(Some(&entry.id))} data-testid={format!("{}-{}", if entry.kind == Kind::Lesson { "lesson" } else { "challenge" }, entry.id)}>
+                <span key="mark" class="state-mark" aria-hidden="true">{ mark }</span>
+                <b key="title">{ format!("{}. {}", index + 1, entry.title) }</b>
+                <span key="summary">{ &entry.summary }</span>
+                <small key="state">{ word }</small>
+            </a>
+        </li>
+    }
+}
+
+/// What a score adds to the course's total.
+fn points(score: u32, weight: u32) -> String {
+    let weighted = counted(u64::from(score) * u64::from(weight), "point");
+    match weight {
+        0 => "practice only".to_owned(),
+        1 => weighted,
+        _ => format!("{weighted} ({score} × {weight})"),
+    }
+}
+
+fn challenges(kind: Kind, title: &str, about: &str, course: &Course, state: &CourseState) -> Html {
+    let of_kind: Vec<&Entry> = course.entries.iter().filter(|entry| entry.kind == kind).collect();
+    if of_kind.is_empty() {
+        return Html::default();
+    }
+    let done = state.progress.done(of_kind.iter().map(|entry| entry.id.as_str()));
+    html! {
+        <section key={title.to_owned()} class="kind" aria-label={title.to_owned()}>
+            <h3><b>{ title }</b>{ " " }<small>{ about }</small><span class="count">{ format!("{done} of {}", of_kind.len()) }</span></h3>
+            <ul>
+                { for of_kind.into_iter().map(|entry| {
+                    let Status { mark, class, word } = status_of(state.progress.kept.get(&entry.id));
+                    html! {
+                        <li key={entry.id.clone()} class={class}>
+                            <a href={address(Some(&entry.id))} title={entry.summary.clone()} data-testid={format!("challenge-{}", entry.id)}>
+                                <span key="mark" class="state-mark" aria-hidden="true">{ mark }</span>
+                                <span key="title">{ &entry.title }</span>
+                                <small key="state">{ if class == "done" { "solved".to_owned() } else { word } }</small>
+                            </a>
+                        </li>
+                    }
+                }) }
+            </ul>
+        </section>
+    }
+}
+
+/// The link to the last unfinished exercise, or else to the next one.
+fn continue_link(state: &CourseState, course: &Course) -> Html {
+    let last = state.progress.last.as_ref().and_then(|id| course.entry(id));
+    let is_open = |entry: &&Entry| state.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
+    let has_lessons = course.lessons().next().is_some();
+    let next =
+        || if has_lessons { path(course).into_iter().find(is_open) } else { course.entries.iter().find(is_open) };
+    let stopped = last.filter(|entry| state.progress.kept.get(&entry.id).is_some_and(|kept| !kept.done));
+    let Some(entry) = stopped.or_else(next) else {
+        let praise = match path(course).iter().all(|entry| entry.kind == Kind::Lesson) {
+            _ if !has_lessons => "You have solved every challenge.",
+            true => "You have completed every lesson.",
+            false => "You have completed every exercise.",
+        };
+        return html! { <p key="all" class="go-on">{ praise }</p> };
+    };
+    let Status { word, .. } = status_of(state.progress.kept.get(&entry.id));
+    let (label, status) = if word.is_empty() {
+        ("Start", format!("{} min", entry.minutes))
+    } else {
+        (
+            "Continue",
+            if entry.kind == Kind::Lesson { format!("stopped at {word}") } else { format!("{word}, not solved yet") },
+        )
+    };
+    html! {
+        <div key="go-on" class="go-on">
+            <span key="what"><b>{ &entry.title }</b><small>{ status }</small></span>
+            <a key="go" class="button primary" href={address(Some(&entry.id))} data-testid="course-go-on">{ label }</a>
+        </div>
+    }
+}
+
+fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
+    let emit = |make: fn() -> CourseAct| {
+        let act = act.clone();
+        Callback::from(move |_: MouseEvent| act.emit(Act::Course(make())))
+    };
+    let lessons = course.lessons().count();
+    let of_lessons = state.progress.done(course.lessons().map(|entry| entry.id.as_str()));
+    let all = course.entries.len();
+    let of_all = state.progress.done(course.entries.iter().map(|entry| entry.id.as_str()));
+    let taken = |list: Vec<web_sys::File>| Act::Course(CourseAct::Import(list));
+    html! {
+        <>
+            <span key="count">if lessons > 0 { <b>{ format!("{of_lessons} of {lessons}") }</b>{ " lessons · " } }<b>{ format!("{} of {}", of_all - of_lessons, all - lessons) }</b>{ " challenges" }</span>
+            <progress key="bar" max={all.to_string()} value={of_all.to_string()} aria-label="Progress"></progress>
+            <small key="where">{ if progress_store::is_held() { "" } else { "Saved in this browser only." } }</small>
+            <span key="grow" class="grow"></span>
+            <button key="export" data-testid="progress-export" onclick={emit(|| CourseAct::Export)}>{ "Export" }</button>
+            <label key="import" class="button">{ "Import" }
+                <input class="hidden" type="file" accept=".toml" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
+            if state.confirms_erase {
+                <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
+                // It takes the place of the button just clicked, so that a double click does no harm.
+                <button key="keep" data-testid="progress-keep" onclick={emit(|| CourseAct::Erase(false))}>{ "Cancel" }</button>
+            } else {
+                <button key="erase" data-testid="progress-erase" onclick={emit(|| CourseAct::Erase(false))}>{ "Erase…" }</button>
+            }
+        </>
+    }
+}
+
+fn about(course: &Course) -> String {
+    if course.is_sequence() {
+        let minutes = counted(course.entries.iter().map(|entry| u64::from(entry.minutes)).sum(), "minute");
+        return format!("{}, about {minutes}. {}", counted(course.entries.len() as u64, "exercise"), course.about);
+    }
+    match course.lessons().count() {
+        0 => course.about.clone(),
+        count => format!("{}, about 5 minutes each. {}", counted(count as u64, "lesson"), course.about),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn points_are_weighted() {
+        assert_eq!(points(3, 1), "3 points");
+        assert_eq!(points(3, 2), "6 points (3 × 2)");
+        assert_eq!(points(3, 0), "practice only");
+    }
+}

@@ -1,0 +1,129 @@
+//! The state of the course: its map, the student's progress, and which exercise is open.
+
+use replicarium_course::{Course, Deciding, Entry, Exercise, Grading, Kind, Outline, Submission};
+use replicarium_engine::world::Command;
+use replicarium_session::Session;
+
+use crate::act::load_error::LoadError;
+use crate::course::opened::Opened;
+use crate::course::progress::Progress;
+use crate::course::progress_store::ProgressStore;
+use crate::course::source::{Source, is_course_site};
+use crate::labels::Shared;
+
+/// An exercise whose cluster is being set up.
+pub(super) struct StartingExercise {
+    pub(super) opened: Opened,
+    pub(super) last_command: Option<Command>,
+}
+
+/// The course, while it is open.
+#[allow(clippy::struct_excessive_bools, reason = "they are independent of each other")]
+pub(super) struct CourseState {
+    pub(super) source: Source,
+    /// Whether the exercise editor is shown instead of the map.
+    pub(super) shows_editor: bool,
+    pub(super) map: Option<Shared<Course>>,
+    /// Has the weights of the exercises.
+    pub(super) outline: Outline,
+    /// Why the map or an exercise could not be opened.
+    pub(super) error: Option<LoadError>,
+    pub(super) progress: Progress,
+    pub(super) progress_store: ProgressStore,
+    /// How many unreadable texts were downloaded. They can be deleted once all of them were.
+    pub(super) downloaded_unreadable: usize,
+    pub(super) starting: Option<StartingExercise>,
+    pub(super) opened: Option<Opened>,
+    /// The workshop task that is open instead.
+    pub(super) workshop: Option<Shared<Exercise>>,
+    pub(super) grading: Option<Grading>,
+    /// The state of checking the open exercise's answers.
+    pub(super) deciding: Deciding,
+    /// Whether challenges open in the lab.
+    pub(super) is_in_lab: bool,
+    /// The run that the simple view was given, while it shows the exercise.
+    pub(super) simple_run: Option<Shared<Session>>,
+    /// The last lesson opened. Its challenge links to the following lesson.
+    pub(super) lesson: Option<String>,
+    /// A submission whose exercise is still loading.
+    pub(super) submitted: Option<Submission>,
+    /// The exercise whose text is loading.
+    pub(super) loading_id: Option<String>,
+    pub(super) is_loading_revision: bool,
+    /// Whether the form for the student ID is shown.
+    pub(super) asks_student: bool,
+    /// Counts the changes of the page's size and colours.
+    pub(super) measurements: u32,
+    /// Whether the confirmation for erasing the progress is shown.
+    pub(super) confirms_erase: bool,
+}
+
+impl CourseState {
+    /// Opens a course from `source`, or else from the address or the files that this tab has opened.
+    pub(super) fn new(source: Option<Source>) -> Self {
+        let (source, failed) = match source.map_or_else(Source::present, Ok) {
+            Ok(source) => (source, None),
+            Err(error) => (Source::BuiltIn, Some(format!("Showing the built-in course instead, because {error}."))),
+        };
+        let (progress_store, progress) = ProgressStore::open(source.progress_key());
+        Self {
+            progress,
+            progress_store,
+            downloaded_unreadable: 0,
+            source,
+            shows_editor: false,
+            map: None,
+            outline: Outline::default(),
+            error: failed.map(LoadError::from),
+            starting: None,
+            opened: None,
+            workshop: None,
+            grading: None,
+            deciding: Deciding::default(),
+            is_in_lab: false,
+            simple_run: None,
+            lesson: None,
+            submitted: None,
+            loading_id: None,
+            is_loading_revision: false,
+            asks_student: false,
+            measurements: 0,
+            confirms_erase: false,
+        }
+    }
+
+    /// What comes after the exercise that is open: the next lesson for a student who follows the lessons, else the next
+    /// challenge that isn't solved. In a sequence, it is simply the next exercise.
+    pub(super) fn next_exercise(&self) -> Option<&Entry> {
+        let map = self.map.as_ref()?;
+        let exercise = self.opened.as_ref().map(|opened| &opened.exercise).or(self.workshop.as_ref())?;
+        let position = map.entries.iter().position(|entry| entry.id == exercise.id);
+        if let Some(position) = position
+            && map.is_sequence()
+        {
+            return map.entries.get(position + 1);
+        }
+        let lesson = self.lesson.as_ref().and_then(|id| map.lessons().position(|entry| entry.id == *id));
+        if let Some(lesson) = lesson.and_then(|lesson| map.lessons().nth(lesson + 1)) {
+            return Some(lesson);
+        }
+        if !exercise.is_challenge() {
+            return None;
+        }
+        let is_open = |entry: &&Entry| self.progress.kept.get(&entry.id).is_none_or(|kept| !kept.done);
+        let is_next = |entry: &&Entry| entry.kind != Kind::Lesson && entry.id != exercise.id && is_open(entry);
+        map.entries.iter().skip(position?).chain(&map.entries).find(is_next)
+    }
+
+    /// Whether the student can open an exercise. A course's own site has only those on its map.
+    pub(super) fn offers(&self, id: &str) -> bool {
+        self.source != Source::BuiltIn
+            || !is_course_site()
+            || self.map.as_ref().is_some_and(|map| map.entry(id).is_some())
+    }
+
+    /// Saves the progress.
+    pub(super) fn store(&mut self) {
+        self.progress_store.save(&self.progress);
+    }
+}

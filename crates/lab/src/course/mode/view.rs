@@ -1,0 +1,147 @@
+//! The course's views.
+
+use replicarium_engine::sim::Time;
+use replicarium_player::related::Related;
+use replicarium_scenario::TimedCommand;
+use replicarium_session::Session;
+use replicarium_stage::history;
+use yew::prelude::*;
+
+use super::state::CourseState;
+use super::{CourseMode, map, unreadable};
+use crate::act::Act;
+use crate::course::card::Card;
+use crate::course::challenge::Challenge;
+use crate::course::lesson::Lesson;
+use crate::course::source::Source;
+use crate::course::workshop::WorkshopTask;
+use crate::course::{assignment, steps};
+use crate::editor::{Editor, LabRun};
+use crate::names;
+
+impl CourseMode {
+    /// The name of the current page, for its tab and the browser's history.
+    pub(crate) fn title(&self) -> Option<String> {
+        let course = self.state.as_ref()?;
+        let exercise = self.opened().map(|opened| &opened.exercise).or(course.workshop.as_ref());
+        Some(match exercise {
+            Some(exercise) => format!("{} · Course", exercise.title),
+            None if course.shows_editor => "Exercise editor".to_owned(),
+            None => "Course".to_owned(),
+        })
+    }
+
+    /// The whole page, if a workshop task is open.
+    pub(crate) fn view_workshop(&self, act: &Callback<Act>) -> Option<Html> {
+        let course = self.state.as_ref()?;
+        let task = course.workshop.as_ref()?;
+        let best = course.progress.kept.get(&task.id).and_then(|kept| kept.best.clone());
+        let notices: Html = origin(course).into_iter().chain(unreadable::draw(course, act)).collect();
+        let position = course.map.as_ref().and_then(|map| steps::position_label(map, &task.id));
+        Some(html! {
+                        <WorkshopTask key={task.id.clone()} {position} exercise={task.clone()} {best} name={course.progress.name.clone()}
+                            next_exercise={course.next_exercise().cloned()} {notices} act={act.clone()} />
+        })
+    }
+
+    /// The map, the editor or the form for the student ID, unless an exercise is open.
+    pub(crate) fn view_map(&self, session: &Session, act: &Callback<Act>) -> Option<Html> {
+        let course = self.state.as_ref().filter(|course| course.opened.is_none())?;
+        Some(html! {
+            if course.asks_student {
+                { assignment::form(course.progress.student.as_deref(), act) }
+            } else if course.shows_editor {
+                <Editor key="editor" lab_run={lab_run(session)} known={known(course)} act={act.clone()} />
+            } else {
+                { map::draw(course, act) }
+            }
+        })
+    }
+
+    pub(crate) fn view_unreadable(&self, act: &Callback<Act>) -> Option<Html> {
+        unreadable::draw(self.state.as_ref()?, act)
+    }
+
+    /// The bar of the exercise that is open.
+    pub(crate) fn view_steps(&self, act: &Callback<Act>) -> Html {
+        let Some(opened) = self.opened() else { return Html::default() };
+        let Some(course) = &self.state else { return Html::default() };
+        let map = course.map.as_ref();
+        html! {
+            <>
+                { steps::draw(opened, map.map(|course| &**course), course.source == Source::Draft, course.simple_run.is_none(), act) }
+                { for origin(course) }
+                { for assignment::notice(if opened.submitted.is_none() { course.progress.student.as_deref() } else { None }, act) }
+                { for unreadable::draw(course, act) }
+            </>
+        }
+    }
+
+    /// The exercise, if one is open in the simple view.
+    pub(crate) fn view_simple(&self, act: &Callback<Act>) -> Option<Html> {
+        let course = self.state.as_ref()?;
+        let (opened, attempt) = course.opened.as_ref().zip(course.simple_run.as_ref())?;
+        let next_exercise = course.next_exercise().cloned();
+        let measurements = course.measurements;
+        let act = act.clone();
+        let exercise = if opened.exercise.is_challenge() {
+            names::set(attempt.names());
+            html! {
+                <Challenge key="challenge" opened={opened.clone()} attempt={attempt.clone()} name={course.progress.name.clone()} {next_exercise}
+                    history={self.view_asked_history()} {measurements} {act} />
+            }
+        } else {
+            let related = if course.source == Source::BuiltIn { Related::of_lesson(&opened.exercise.id) } else { None };
+            let is_next = |id: &str| next_exercise.as_ref().is_some_and(|entry| entry.id == id);
+            let challenge = opened.exercise.challenge.clone().filter(|id| course.offers(id) && !is_next(id));
+            html! { <Lesson key="lesson" opened={opened.clone()} name={course.progress.name.clone()} {challenge} {next_exercise} {related} {measurements} {act} /> }
+        };
+        Some(exercise)
+    }
+
+    /// The history that a challenge asks about. The verdict appears once the questions are answered.
+    pub(crate) fn view_asked_history(&self) -> Option<Html> {
+        let opened = self.opened()?;
+        let picture = opened.history.as_ref()?;
+        Some(html! {
+            <div key="asked-history" class="asked-history" role="group" aria-label="History" tabindex="0">
+                <p data-testid="history-verdict">
+                    if opened.is_answered() { { history::verdict(picture) } } else { { "Each bar is one operation, from its request to its answer. Time runs to the right." } }
+                </p>
+                { history::bars(picture, opened.is_answered(), None) }
+            </div>
+        })
+    }
+
+    /// The card of the exercise that is open.
+    pub(crate) fn view_exercise(&self, act: &Callback<Act>) -> Option<Html> {
+        let opened = self.opened()?;
+        Some(
+            html! { <Card key={format!("exercise-{}", opened.exercise.id)} opened={opened.clone()} act={act.clone()} /> },
+        )
+    }
+}
+
+fn origin(course: &CourseState) -> Option<Html> {
+    let text = format!("This exercise is not part of Replicarium. It comes from {}.", course.source.origin()?);
+    Some(html! { <p key="origin" class="origin" data-testid="origin">{ text }</p> })
+}
+
+/// The IDs of the course's exercises, which links may refer to.
+fn known(course: &CourseState) -> Vec<String> {
+    course.map.iter().flat_map(|map| &map.entries).map(|entry| entry.id.clone()).collect()
+}
+
+/// The current run, as input for the editor.
+fn lab_run(session: &Session) -> LabRun {
+    let start = session.start();
+    let commands = session.commands().iter().filter(|timed| timed.at <= session.now());
+    LabRun {
+        scenario: session.scenario().clone(),
+        seed: session.seed(),
+        commands: commands
+            .map(|timed| TimedCommand { at: Time::ZERO + timed.at.since(start.min(timed.at)), ..timed.clone() })
+            .collect(),
+        now: session.now().since(start.min(session.now())),
+    }
+}

@@ -1,0 +1,142 @@
+//! Exports the run, its metrics, its scenario and images of its views.
+
+pub(crate) mod dialog;
+mod events;
+
+use replicarium_engine::sim::Content;
+use replicarium_player::view::share::Page;
+use replicarium_report as report;
+use replicarium_session::Session;
+use replicarium_stage::export::Drawing;
+use yew::prelude::*;
+
+use self::events::EventExport;
+use crate::act::spacetime::{SpaceTimeAct, View};
+use crate::act::{Act, Export, ExportAct};
+use crate::browser::{files, slice};
+use crate::effect::{Effect, Effects};
+use crate::spacetime;
+
+/// How long to wait for a view to be drawn after switching to it.
+const DRAWN_AFTER_MS: u32 = 120;
+
+pub(crate) struct ExportSource<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) is_exercise: bool,
+    /// `None` during a comparison.
+    pub(crate) view: Option<View>,
+    pub(crate) draw_stage: &'a dyn Fn() -> Option<Drawing>,
+}
+
+#[derive(Default)]
+pub(crate) struct Exporter {
+    events: Option<EventExport>,
+}
+
+impl Exporter {
+    pub(crate) fn is_busy(&self) -> bool {
+        self.events.is_some()
+    }
+
+    /// Returns whether to render.
+    pub(crate) fn update(&mut self, act: ExportAct, source: &ExportSource<'_>, out: &mut Effects) -> bool {
+        match act {
+            ExportAct::Start(format) => self.start(format, source, out),
+            ExportAct::Slice => return self.slice(out),
+            ExportAct::Cancel => {
+                if let Some(export) = self.events.take() {
+                    out.info(format!("Cancelled. {} was not saved.", export.name()));
+                }
+            }
+            ExportAct::PngReady(name, blob) => match blob.and_then(|blob| files::download_blob(&name, blob.into())) {
+                Some(()) => out.info(format!("Saved {name}.")),
+                None => out.error(format!("The browser can't create {name}.")),
+            },
+        }
+        true
+    }
+
+    fn start(&mut self, format: Export, source: &ExportSource<'_>, out: &mut Effects) {
+        out.push(Effect::HideDialog);
+        let session = source.session;
+        let slug = session.scenario().slug();
+        match format {
+            Export::JsonLines => {
+                self.events = Some(EventExport::new(format!("{slug}.jsonl"), session));
+                self.slice(out);
+            }
+            Export::Figures => save(&format!("{slug}-figures.csv"), &report::figures_csv(session), out),
+            // In an exercise, the outcome would give the answer away.
+            Export::Scenario if source.is_exercise => save(&format!("{slug}.toml"), &session.scenario().to_toml(), out),
+            Export::Scenario => out.send(Act::Share(Page::File)),
+            Export::Svg(view) | Export::Png(view) if source.view.is_none() => {
+                let what = if view == View::Stage { "stage" } else { "diagram" };
+                out.error(format!("Close the comparison before you export a picture of the {what}."));
+            }
+            Export::Svg(view) | Export::Png(view) if source.view != Some(view) => {
+                out.push(Effect::SendAsUser(Act::SpaceTime(SpaceTimeAct::Show(view))));
+                out.after(DRAWN_AFTER_MS, Act::Export(ExportAct::Start(format)));
+            }
+            Export::Svg(view) => {
+                if let Some(drawing) = draw(view, source, out) {
+                    save(&format!("{slug}-{}.svg", name(view)), &drawing.svg, out);
+                }
+            }
+            Export::Png(view) => {
+                if let Some(drawing) = draw(view, source, out) {
+                    let name = format!("{slug}-{}.png", name(view));
+                    out.spawn(async move { Act::Export(ExportAct::PngReady(name, drawing.to_png().await)) });
+                }
+            }
+        }
+    }
+
+    fn slice(&mut self, out: &mut Effects) -> bool {
+        let Some(export) = &mut self.events else { return false };
+        if !export.write_while(slice::begin()) {
+            out.later(Act::Export(ExportAct::Slice));
+            return export.take_redraw();
+        }
+        let saved = export.file().and_then(|file| files::download_blob(export.name(), file));
+        report_download(export.name(), saved.is_some(), out);
+        self.events = None;
+        true
+    }
+
+    pub(crate) fn view(&self, act: &Callback<Act>) -> Html {
+        self.events.as_ref().map(|export| export.view(act)).unwrap_or_default()
+    }
+}
+
+fn save(name: &str, text: &str, out: &mut Effects) {
+    let saved = files::download(name, &Content::new(text.as_bytes()));
+    report_download(name, saved.is_some(), out);
+}
+
+fn report_download(name: &str, is_saved: bool, out: &mut Effects) {
+    if is_saved {
+        out.info(format!("Saved {name}."));
+    } else {
+        out.error(format!("The browser can't save {name}."));
+    }
+}
+
+fn draw(view: View, source: &ExportSource<'_>, out: &mut Effects) -> Option<Drawing> {
+    let drawing = match view {
+        View::Stage => (source.draw_stage)(),
+        View::SpaceTime => spacetime::export::drawing(),
+        View::Table => None,
+    };
+    if drawing.is_none() {
+        out.error(format!("The browser can't export the {}.", name(view)));
+    }
+    drawing
+}
+
+fn name(view: View) -> &'static str {
+    match view {
+        View::Table => "table",
+        View::Stage => "stage",
+        View::SpaceTime => "space-time",
+    }
+}

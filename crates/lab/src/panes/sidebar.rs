@@ -1,0 +1,131 @@
+//! The state of the sidebar. A pane's contents are computed only while it is shown.
+
+use replicarium_engine::check::Statement;
+use replicarium_engine::sim::{OperationId, ServerId};
+use replicarium_engine::world::View;
+use replicarium_session::Session;
+use yew::prelude::*;
+
+use super::backups::Backups;
+use super::figures::Figures;
+use super::{Panes, ledger};
+use crate::act::{Act, Tab};
+use crate::analyses::audit;
+use crate::browser::dom;
+use crate::copies::stepper::WantedCopies;
+use crate::course::locks::Locks;
+use crate::labels::Shared;
+use crate::monitor::Monitor;
+use crate::pieces;
+use crate::spacetime::panel::DiagramPanel;
+use crate::stage::snapshot::Snapshot;
+
+/// The longest interval between updates of the metrics during playback.
+const METRICS_EVERY_MS: f64 = 250.0;
+
+pub(crate) struct Sidebar {
+    tab: Tab,
+    tab_before_diagram: Option<Tab>,
+    metrics: Shared<Figures>,
+    metrics_at_ms: f64,
+    inspected: Option<ServerId>,
+    details: ServerDetails,
+}
+
+/// The protocol's description of a server.
+#[derive(Default)]
+struct ServerDetails {
+    server: Option<ServerId>,
+    lines: Vec<(&'static str, String)>,
+}
+
+impl ServerDetails {
+    fn of(server: ServerId, session: &Session, snapshot: &Snapshot) -> Self {
+        let mut lines = match snapshot.scene.focus {
+            Some(focus) => session.server_lines_of(server, focus.group),
+            None => session.server_lines(server),
+        };
+        lines.extend(pieces::lines(session, &snapshot.live, server));
+        Self { server: Some(server), lines }
+    }
+}
+
+impl Sidebar {
+    pub(crate) fn new(session: &Session, view: &View) -> Self {
+        Self {
+            tab: Tab::Ledger,
+            tab_before_diagram: None,
+            metrics: Shared::new(Figures::of(session, view)),
+            metrics_at_ms: 0.0,
+            inspected: None,
+            details: ServerDetails::default(),
+        }
+    }
+
+    pub(crate) fn tab(&self) -> Tab {
+        self.tab
+    }
+
+    pub(crate) fn show_tab(&mut self, tab: Tab) {
+        self.tab = tab;
+    }
+
+    pub(crate) fn inspect(&mut self, server: Option<ServerId>) {
+        self.inspected = server;
+    }
+
+    /// The diagram opens the inspector. The old tab returns afterwards, unless the user chose another one meanwhile.
+    pub(crate) fn follow_diagram(&mut self, is_shown: bool) {
+        if is_shown {
+            self.tab_before_diagram = Some(self.tab);
+            self.tab = Tab::Inspect;
+        } else if let Some(before) = self.tab_before_diagram.take()
+            && self.tab == Tab::Inspect
+        {
+            self.tab = before;
+        }
+    }
+
+    /// Follows the run. During playback, `is_due` is true only a few times a second.
+    pub(crate) fn sync(&mut self, session: &Session, snapshot: &Snapshot, is_due: bool) {
+        if self.tab == Tab::Figures && (is_due || dom::now_ms() - self.metrics_at_ms >= METRICS_EVERY_MS) {
+            self.metrics_at_ms = dom::now_ms();
+            let metrics = Figures::of(session, &snapshot.live);
+            if metrics != *self.metrics {
+                self.metrics = Shared::new(metrics);
+            }
+        }
+        let server = if self.tab == Tab::Inspect { self.inspected } else { None };
+        if is_due || self.details.server != server {
+            self.details = server.map(|server| ServerDetails::of(server, session, snapshot)).unwrap_or_default();
+        }
+    }
+
+    /// Why each failed operation failed, while the client's pane is shown.
+    fn failures(&self, session: &Session, view: &View) -> Vec<(OperationId, Statement)> {
+        if self.tab != Tab::Client {
+            return Vec::new();
+        }
+        let shown = view.operations.iter();
+        shown.filter_map(|operation| Some((operation.id, session.failure(operation.id)?.clone()))).collect()
+    }
+
+    pub(crate) fn view(
+        &self,
+        session: &Session,
+        monitor: &Monitor,
+        diagram: &DiagramPanel,
+        audit: Option<audit::Shown>,
+        locks: Locks,
+        act: &Callback<Act>,
+    ) -> Html {
+        let view = &monitor.snapshot().for_panes;
+        html! {
+            <Panes key="panes" tab={self.tab} view={view.clone()} start={session.start()}
+                wanted={WantedCopies::of(session, view)} backups={Backups::of(session)} applied_twice={ledger::applied_twice(session, view)}
+                figures={self.metrics.clone()} broken={monitor.violations()} failures={self.failures(session, view)}
+                selected={self.inspected} lines={self.details.lines.clone()}
+                event={diagram.pinned_details()} moment={diagram.moment()} {audit} {locks} act={act.clone()} />
+        }
+    }
+}

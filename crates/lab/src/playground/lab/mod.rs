@@ -1,0 +1,170 @@
+//! The features of the page, and the wiring between them. It needs no browser until it is drawn.
+
+mod effects;
+mod layout;
+mod routing;
+mod sync;
+
+use replicarium_player::table;
+use yew::{Callback, NodeRef};
+
+use super::InitialRuns;
+use crate::act::Act;
+use crate::act::spacetime::View;
+use crate::analyses::Analyses;
+use crate::browser::dom;
+use crate::card::panel::StoryPanel;
+use crate::compare::mode::ComparisonMode;
+use crate::compare::state::ComparisonState;
+use crate::course::mode::CourseMode;
+use crate::course::{self, CourseAct};
+use crate::dialogs::host::DialogHost;
+use crate::effect::{Effects, Notification, Task, Toast};
+use crate::export::Exporter;
+use crate::import::Importer;
+use crate::monitor::Monitor;
+use crate::notice::Notice;
+use crate::notifications::{EngineNotice, Notifications};
+use crate::opening::opener::Opener;
+use crate::panes::sidebar::Sidebar;
+use crate::playback::Playback;
+use crate::policy::panels::PolicyPanels;
+use crate::runs::{self, Runs};
+use crate::saved_runs::{self, SavedRuns, ViewSettings};
+use crate::spacetime::panel::DiagramPanel;
+use crate::stage::cluster::ClusterView;
+
+pub(super) struct Lab {
+    runs: Runs,
+    playback: Playback,
+    monitor: Monitor,
+    opener: Opener,
+    saved_runs: SavedRuns,
+    importer: Importer,
+    exporter: Exporter,
+    analyses: Analyses,
+
+    story: StoryPanel,
+    cluster: ClusterView,
+    diagram: DiagramPanel,
+    sidebar: Sidebar,
+    policy: PolicyPanels,
+    dialogs: DialogHost,
+    notifications: Notifications,
+    engine_notice: EngineNotice,
+
+    course: CourseMode,
+    comparison: ComparisonMode,
+
+    is_index_slice_pending: bool,
+    tasks: Vec<Task>,
+    /// The element around the stage, the table or the diagram.
+    container: NodeRef,
+    act: Callback<Act>,
+}
+
+impl Lab {
+    pub(super) fn new(initial: InitialRuns, act: Callback<Act>) -> Self {
+        let out = &mut Effects::default();
+        let runs = Runs::new(initial.runs.take().unwrap_or_else(runs::default_branches));
+        let monitor = Monitor::new(runs.session());
+        let settings = ViewSettings::load();
+        let mut lab = Self {
+            playback: Playback::new(!initial.is_restored, settings.speed),
+            opener: Opener::default(),
+            saved_runs: SavedRuns::new(initial.id),
+            importer: Importer::default(),
+            exporter: Exporter::default(),
+            analyses: Analyses::default(),
+            story: StoryPanel::new(runs.session(), out),
+            cluster: ClusterView::new(settings.layouts),
+            diagram: DiagramPanel::default(),
+            sidebar: Sidebar::new(runs.session(), &monitor.snapshot().live),
+            policy: PolicyPanels::default(),
+            dialogs: DialogHost::default(),
+            notifications: Notifications::default(),
+            engine_notice: EngineNotice::default(),
+            course: CourseMode::default(),
+            comparison: ComparisonMode::default(),
+            is_index_slice_pending: false,
+            tasks: Vec::new(),
+            container: NodeRef::default(),
+            runs,
+            monitor,
+            act,
+        };
+        lab.engine_notice.refresh(lab.runs.session(), None);
+        if let Some(Notice { text, is_error }) = initial.notice {
+            out.notify(Notification::Toast(Toast { text, is_error, button: None }));
+        }
+        if let Some(run) = initial.unreadable {
+            saved_runs::keep_unreadable(run, out);
+        }
+        if initial.is_restored {
+            lab.runs.changed(out);
+            out.info("Your run was restored after the reload.");
+        }
+        let fragment = dom::fragment();
+        if course::addressed(&fragment).is_some() {
+            out.later(Act::HashChanged);
+        } else if fragment.is_empty() && course::source::asked().is_some() {
+            out.later(Act::Course(CourseAct::Map));
+        }
+        lab.perform_all(out);
+        lab.sync_table();
+        lab
+    }
+
+    /// Handles a message; returns whether to render.
+    pub(super) fn update(&mut self, act: Act) -> bool {
+        self.monitor.begin_message();
+        let is_frame = matches!(act, Act::Frame(_));
+        let mut render = self.dispatch(act);
+        render |= self.sync_table();
+        if render || !is_frame {
+            self.sync_panels();
+        }
+        render
+    }
+
+    pub(super) fn take_tasks(&mut self) -> Vec<Task> {
+        std::mem::take(&mut self.tasks)
+    }
+
+    pub(super) fn is_animating(&self) -> bool {
+        self.comparison.current().map_or(self.playback.is_playing(), ComparisonState::is_playing)
+    }
+
+    pub(super) fn container(&self) -> &NodeRef {
+        &self.container
+    }
+
+    /// Saves the work without a message, and returns the part of that which takes time.
+    pub(super) fn store(&self) -> Option<Task> {
+        if self.runs.is_attempt() {
+            self.course.store_attempt(self.runs.session());
+            return None;
+        }
+        let task = self.saved_runs.store(self.runs.branches())?;
+        self.save_view_settings();
+        Some(task)
+    }
+
+    fn save_view_settings(&self) {
+        ViewSettings { speed: self.playback.speed(), layouts: self.cluster.layouts().clone() }.save();
+    }
+
+    /// An exercise has only the stage, whose controls show its locks.
+    fn can_show_table(&self) -> bool {
+        !self.course.is_open() && table::has_room(&self.monitor.snapshot().live)
+    }
+
+    /// The view that is shown unless the space-time diagram is.
+    fn cluster_view(&self) -> View {
+        if self.cluster.prefers_table() && self.can_show_table() { View::Table } else { View::Stage }
+    }
+
+    fn current_view(&self) -> View {
+        if self.diagram.is_shown() { View::SpaceTime } else { self.cluster_view() }
+    }
+}

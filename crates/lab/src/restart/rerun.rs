@@ -1,0 +1,137 @@
+//! Restarts with other settings, but the same seed, plan and user commands.
+
+use std::sync::Arc;
+
+use replicarium_engine::replication::{PolicyChange, counted};
+use replicarium_engine::sim::Time;
+use replicarium_engine::world::{Command, CopyCount};
+use replicarium_scenario::{Override, Scenario, TimedCommand};
+use replicarium_session::{Opening, Session};
+
+use crate::act::{Act, RestartAct};
+use crate::course::locks::Locks;
+use crate::effect::{Effect, Effects};
+use crate::policy::fit::{Fitted, fit};
+use crate::{copies, labels};
+
+pub(super) fn with_policy(
+    changes: &[(String, String)],
+    then: Option<Box<Act>>,
+    session: &Session,
+    locks: &Locks,
+    out: &mut Effects,
+) {
+    let may_set = |key: &str| locks.allowed().is_none_or(|allowed| allowed.allows_setting(key));
+    let Fitted { scenario, added_servers, .. } = match fit(session.scenario(), changes, &may_set) {
+        Ok(fitted) => fitted,
+        Err(conflict) => return out.error(conflict),
+    };
+    let mut description: Vec<String> = changes.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+    description.extend((added_servers > 0).then(|| counted(added_servers as u64, "more server")));
+    let scenario = Arc::new(scenario);
+    // Switching the protocol can move other settings, which an exercise may have locked.
+    if let Some(reason) = locks.on(&Act::Restart(RestartAct::WithSetting(Arc::clone(&scenario), String::new()))) {
+        return out.error(reason);
+    }
+    let opening = Opening::like(&scenario, session.seed(), commands_to_replay(session, session.commands(), changes));
+    let description = description.join(" and ");
+    out.open(&format!("the scenario with {description}"), opening, move |opened, out| {
+        out.push(Effect::HidePolicyEditor);
+        let yours = match (opened.given, opened.refused) {
+            (0, 0) => String::new(),
+            (1, 0) => " Your action will be replayed at the same time.".to_owned(),
+            (given, 0) => format!(" Your {given} actions will be replayed at the same times."),
+            (given, refused) => format!(" {refused} of your {} actions can't be replayed.", given + refused),
+        };
+        let message = format!("Restarted the run with {description} and the same seed.{yours}");
+        out.push(Effect::StartRerun { session: Box::new(opened.session), message });
+        if let Some(then) = then {
+            out.send(*then);
+        }
+    });
+}
+
+pub(super) fn with_remedy(settings: &[Override], session: &Session, out: &mut Effects) {
+    let scenario = session.scenario();
+    let overrides: Vec<Override> = scenario.overrides.iter().chain(settings).cloned().collect();
+    let changed = match Scenario::parse_with(&scenario.file_name(), &scenario.source, &overrides) {
+        Ok(changed) => Arc::new(changed),
+        Err(error) => return out.error(format!("This can't be run here: {}.", error.message)),
+    };
+    let changes: Vec<_> = settings.iter().map(|setting| (setting.key.clone(), setting.value.clone())).collect();
+    let commands = commands_to_replay(session, &session.commands()[..session.given()], &changes);
+    let opening = Opening::like(&changed, session.seed(), commands);
+    let lines: Vec<String> = settings.iter().map(|set| labels::setting(scenario, set)).collect();
+    let lines = lines.join(" and ");
+    out.open(&format!("the scenario with {lines}"), opening, move |opened, out| {
+        out.push(Effect::HideDialog);
+        out.push(Effect::ForgetWhy);
+        let missing = match opened.needless + opened.refused {
+            0 => String::new(),
+            1 => " One of your actions no longer applies.".to_owned(),
+            skipped => format!(" {skipped} of your actions no longer apply."),
+        };
+        out.start(opened.session);
+        // The button that had the focus is about to disappear, because the file is no longer lost.
+        out.focus("[data-testid=play]");
+        out.info(format!("Restarted the scenario with {lines}.{missing}"));
+    });
+}
+
+pub(super) fn with_copies(file: &str, copies: CopyCount, session: &Session, out: &mut Effects) {
+    let Some(opening) = copies::rerun::with_copies(session, file, copies) else { return };
+    let change = format!("{copies} for {file}");
+    out.open(&format!("the scenario with {change}"), opening, move |opened, out| {
+        let actions = match (opened.given, opened.refused) {
+            (0, 0) => String::new(),
+            (_, 0) => " Your actions will be replayed at the same times.".to_owned(),
+            (_, refused) => format!(" {refused} of your actions can't be replayed."),
+        };
+        out.start(opened.session);
+        out.info(format!("Restarted the run with {change}.{actions}"));
+    });
+}
+
+/// The commands to replay under other settings, with times relative to the run's start. Policy changes to the keys in
+/// `changes` are dropped, because the new values apply from the start.
+fn commands_to_replay(old: &Session, given: &[TimedCommand], changes: &[(String, String)]) -> Vec<TimedCommand> {
+    let is_new = |rule: &PolicyChange| changes.iter().any(|(key, _)| *key == rule.key());
+    let again = |timed: &TimedCommand| {
+        let command = match timed.command.clone() {
+            Command::SetPolicy { changes } => {
+                let changes: Vec<PolicyChange> = changes.into_iter().filter(|rule| !is_new(rule)).collect();
+                if changes.is_empty() {
+                    return None;
+                }
+                Command::SetPolicy { changes }
+            }
+            command => command,
+        };
+        Some(TimedCommand { at: Time::ZERO + timed.at.since(old.start()), command })
+    };
+    given.iter().filter_map(again).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_scenario::command_from_text;
+
+    use super::*;
+
+    #[test]
+    fn commands_are_replayed_under_other_settings() {
+        let mut old = Session::new(&Scenario::all()[0], 61);
+        old.advance(old.start() + replicarium_engine::sim::Span::from_millis(500));
+        old.apply(Command::Kill { server: replicarium_engine::sim::ServerId(1) }).unwrap();
+        old.advance(old.start() + replicarium_engine::sim::Span::from_millis(900));
+        let rule = command_from_text("policy = { acks = 2, fencing = false }", 0).unwrap();
+        old.apply(rule).unwrap();
+        let scenario = Arc::new(old.scenario().set("protocol.acks", "1").unwrap());
+        let commands = commands_to_replay(&old, old.commands(), &[("protocol.acks".to_owned(), "1".to_owned())]);
+        assert_eq!(commands.len(), 2);
+        assert!(matches!(&commands[1].command, Command::SetPolicy { changes } if changes.len() == 1));
+        let opened = Opening::like(&scenario, old.seed(), commands).go_on(|| true).unwrap().unwrap();
+        assert_eq!((opened.given, opened.refused), (2, 0));
+        assert_eq!((opened.session.now(), opened.session.commands().len()), (opened.session.start(), 2));
+    }
+}

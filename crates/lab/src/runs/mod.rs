@@ -1,0 +1,293 @@
+//! The runs: applying commands, switching branches, undo and redo.
+
+mod naming;
+mod summaries;
+mod summary;
+
+use std::sync::Arc;
+
+use replicarium_engine::world::{Command, View};
+use replicarium_scenario::Scenario;
+use replicarium_session::{Begun, BranchError, BranchId, Branches, Opening, Session, Turn};
+
+use self::summaries::Summaries;
+use crate::act::{Act, BranchAct};
+use crate::browser::{crash, history};
+use crate::effect::{Effect, Effects, Notification, Trigger};
+use crate::labels::{self, Shared};
+use crate::time::outcome::BranchOutcome;
+use crate::time::timeline::{Timeline, Track};
+use crate::time::tree::BranchRow;
+
+pub(crate) const ROOT_BRANCH_NAME: &str = "original";
+const DEFAULT_SEED: u64 = 61;
+
+fn default_scenario() -> &'static Arc<Scenario> {
+    Scenario::by_slug("at-work").unwrap_or_else(|| &Scenario::all()[0])
+}
+
+/// Starts opening the default scenario.
+pub(crate) fn default_run() -> Opening {
+    Opening::new(default_scenario(), DEFAULT_SEED)
+}
+
+pub(crate) fn default_branches() -> Branches {
+    Branches::new(Session::new(default_scenario(), DEFAULT_SEED), ROOT_BRANCH_NAME)
+}
+
+pub(crate) struct Runs {
+    branches: Branches,
+    /// The lab's own runs, during an exercise.
+    suspended: Option<Branches>,
+    summaries: Summaries,
+    /// Empty unless there are several branches.
+    tree: Shared<Vec<BranchRow>>,
+}
+
+impl Runs {
+    pub(crate) fn new(branches: Branches) -> Self {
+        crash::remember(branches.session().to_link());
+        history::replace(branches.current());
+        Self { branches, suspended: None, summaries: Summaries::default(), tree: Shared::new(Vec::new()) }
+    }
+
+    pub(crate) fn branches(&self) -> &Branches {
+        &self.branches
+    }
+
+    pub(crate) fn session(&self) -> &Session {
+        self.branches.session()
+    }
+
+    pub(crate) fn session_mut(&mut self) -> &mut Session {
+        self.branches.session_mut()
+    }
+
+    /// Whether the current runs belong to an exercise.
+    pub(crate) fn is_attempt(&self) -> bool {
+        self.suspended.is_some()
+    }
+
+    pub(crate) fn tree(&self) -> Shared<Vec<BranchRow>> {
+        self.tree.clone()
+    }
+
+    /// The whole track of the current run, if it is known.
+    pub(crate) fn known_track(&self) -> Option<&Shared<Track>> {
+        self.summaries.track(&self.branches)
+    }
+
+    /// The outcome of the current run: live at its end, and from its summary when rewound.
+    pub(crate) fn outcome(&self, live: &View) -> BranchOutcome {
+        if self.session().now() == self.session().end() {
+            BranchOutcome::of(live)
+        } else {
+            self.summaries.outcome(&self.branches)
+        }
+    }
+
+    pub(crate) fn update(&mut self, act: BranchAct, timeline: &Timeline, out: &mut Effects) {
+        match act {
+            BranchAct::Undo => self.turn(Turn::Undo, false, out),
+            BranchAct::Redo => self.turn(Turn::Redo, false, out),
+            BranchAct::Switch(branch) => self.turn(Turn::To(branch), true, out),
+            BranchAct::Visit(branch) => {
+                self.turn(Turn::To(branch), false, out);
+                out.push(Effect::SetTrigger(Trigger::History));
+            }
+            BranchAct::FinishTurn { turn, session, is_new_visit } => {
+                if matches!(turn, Turn::To(_)) {
+                    self.summaries.remember_current(&self.branches, timeline);
+                }
+                self.finish_turn(turn, session.map(|session| *session), is_new_visit, out);
+            }
+            BranchAct::Rename(branch, name) => {
+                report(self.branches.rename(branch, &name), out);
+                self.changed(out);
+            }
+            BranchAct::Delete(branch) => self.delete(branch, out),
+            BranchAct::Scan => {
+                if self.summaries.scan_slice(&self.branches, out) {
+                    self.rebuild_tree();
+                }
+            }
+            BranchAct::Start(session) => {
+                if self.begin(*session, timeline, out) {
+                    self.push_history();
+                    // The button that started it may be gone.
+                    out.focus_if_lost("[data-testid=play]");
+                }
+            }
+            BranchAct::StartLinked(session) => {
+                if self.begin(*session, timeline, out) {
+                    history::replace(self.branches.current());
+                }
+            }
+            BranchAct::ReplaceAll(branches) => {
+                self.replace(*branches);
+                out.pause();
+                out.push(Effect::RunReplaced);
+                history::push(self.branches.current());
+            }
+            BranchAct::Fork(command) => {
+                report(self.apply_with(|branches| Ok(vec![branches.apply_aside(command)?]), timeline, out), out);
+            }
+            BranchAct::PushHistory => self.push_history(),
+        }
+    }
+
+    /// Leaves a refusal to the caller.
+    pub(crate) fn try_apply(
+        &mut self,
+        command: Command,
+        timeline: &Timeline,
+        out: &mut Effects,
+    ) -> Result<(), BranchError> {
+        self.apply_with(|branches| Ok(vec![branches.apply(command)?]), timeline, out)
+    }
+
+    pub(crate) fn apply(&mut self, command: Command, timeline: &Timeline, out: &mut Effects) {
+        report(self.try_apply(command, timeline, out), out);
+    }
+
+    pub(crate) fn apply_all(&mut self, commands: Vec<Command>, name: &str, timeline: &Timeline, out: &mut Effects) {
+        report(self.apply_with(|branches| branches.apply_all(commands, name), timeline, out), out);
+    }
+
+    fn apply_with(
+        &mut self,
+        apply: impl FnOnce(&mut Branches) -> Result<Vec<Begun>, BranchError>,
+        timeline: &Timeline,
+        out: &mut Effects,
+    ) -> Result<(), BranchError> {
+        let parent = self.branches.current();
+        let begun = apply(&mut self.branches)?;
+        // The error was about an earlier action.
+        out.notify(Notification::DismissError);
+        if let Some(branch) = begun.iter().find_map(|one| one.branch) {
+            self.summaries.remember_parent(&self.branches, parent, timeline.track.clone());
+            let new = self.name(branch).unwrap_or_default();
+            let old = self.name(parent).unwrap_or_default();
+            out.info(format!("Started a new branch, “{new}”. The “{old}” branch is unchanged."));
+            out.push(Effect::Forked);
+        }
+        out.push(Effect::CommandsApplied(begun.iter().filter_map(|one| one.operation).collect()));
+        self.changed(out);
+        Ok(())
+    }
+
+    pub(crate) fn begin_attempt(&mut self, session: Session, last_command: Option<Command>, out: &mut Effects) {
+        let previous = self.replace(Branches::new(session, "your attempt"));
+        self.suspended.get_or_insert(previous);
+        if let Some(command) = last_command {
+            // A command that fails now also failed originally.
+            self.branches.apply(command).ok();
+        }
+        out.close_overlays();
+        out.push(Effect::RunReplaced);
+    }
+
+    pub(crate) fn end_attempt(&mut self, out: &mut Effects) {
+        if let Some(branches) = self.suspended.take() {
+            self.replace(branches);
+            out.close_overlays();
+            out.pause();
+            out.push(Effect::RunReplaced);
+        }
+    }
+
+    /// Updates the crash link, the tree, the saved runs and the branches' summaries after an action.
+    pub(crate) fn changed(&mut self, out: &mut Effects) {
+        crash::remember(self.session().to_link());
+        self.rebuild_tree();
+        out.schedule_save();
+        self.summaries.schedule_scan(&self.branches, out);
+    }
+
+    fn replace(&mut self, branches: Branches) -> Branches {
+        self.summaries = Summaries::default();
+        std::mem::replace(&mut self.branches, branches)
+    }
+
+    /// Plays a run as a new branch; returns whether that worked.
+    fn begin(&mut self, session: Session, timeline: &Timeline, out: &mut Effects) -> bool {
+        let name = naming::branch_name(self.session(), &session);
+        self.summaries.remember_current(&self.branches, timeline);
+        let has_begun = report(self.branches.begin(session, &name), out).is_some();
+        if has_begun {
+            out.push(Effect::RunReplaced);
+            out.play();
+        }
+        has_begun
+    }
+
+    fn delete(&mut self, branch: BranchId, out: &mut Effects) {
+        if report(self.branches.delete(branch), out).is_some() {
+            out.info("Branch deleted. Use Undo to restore it.");
+            out.focus(".branch-row.current [data-branch-menu]");
+            // The tree disappears when only one branch is left.
+            out.focus_if_lost("[data-testid=play]");
+        }
+        self.changed(out);
+    }
+
+    /// Switches to another run, immediately if it needs no opening.
+    fn turn(&self, turn: Turn, is_new_visit: bool, out: &mut Effects) {
+        if turn == Turn::To(self.branches.current()) {
+            return;
+        }
+        let Some(opening) = report(self.branches.opening_for(turn), out) else { return };
+        let finish = move |session| Act::Branch(BranchAct::FinishTurn { turn, session, is_new_visit });
+        let Some(opening) = opening else {
+            out.push(Effect::AbandonOpening);
+            return out.send(finish(None));
+        };
+        let title = match turn {
+            Turn::To(branch) => self.name(branch).unwrap_or_else(|| "a branch".to_owned()),
+            Turn::Undo => "the run before your last action".to_owned(),
+            Turn::Redo => "the run after your last action".to_owned(),
+        };
+        out.open(&title, opening, move |opened, out| out.send(finish(Some(Box::new(opened.session)))));
+    }
+
+    fn finish_turn(&mut self, turn: Turn, opened: Option<Session>, is_new_visit: bool, out: &mut Effects) {
+        let Some(label) = report(self.branches.turn(turn, opened), out) else { return };
+        let message = match (turn, label) {
+            (Turn::To(_), _) => None,
+            (Turn::Undo, Some(label)) => Some(format!("Undone: {label}.")),
+            (Turn::Redo, Some(label)) => Some(format!("Redone: {label}.")),
+            (Turn::Undo | Turn::Redo, None) => return,
+        };
+        out.pause();
+        out.push(Effect::RunReplaced);
+        if let Some(message) = message {
+            out.info(message);
+        }
+        if is_new_visit {
+            self.push_history();
+        }
+    }
+
+    /// Adds a browser history entry, except in an exercise, which keeps its own address.
+    fn push_history(&self) {
+        if !self.is_attempt() {
+            history::push(self.branches.current());
+        }
+    }
+
+    fn name(&self, branch: BranchId) -> Option<String> {
+        self.branches.list().into_iter().find(|other| other.id == branch).map(|found| found.name)
+    }
+
+    fn rebuild_tree(&mut self) {
+        let rows = self.summaries.rows(&self.branches);
+        if *self.tree != rows {
+            self.tree = Shared::new(rows);
+        }
+    }
+}
+
+/// Shows the error, if there is one.
+fn report<T>(result: Result<T, BranchError>, out: &mut Effects) -> Option<T> {
+    result.map_err(|error| out.error(labels::sentence(&error.to_string()))).ok()
+}

@@ -1,0 +1,74 @@
+//! The dialog that lists the runs saved in this browser.
+
+use yew::prelude::*;
+
+use crate::act::{Act, SavedRunList, SavedRunsAct};
+use crate::browser::saved_runs::Entry;
+use crate::dialogs::modal::Modal;
+
+pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
+    let body = match kept {
+        SavedRunList::Loading => html! { <p key="asked" class="note">{ "Loading…" }</p> },
+        SavedRunList::Unavailable(reason) => {
+            html! { <p key="nothing" class="note">{ format!("This browser can't save runs: {reason}.") }</p> }
+        }
+        SavedRunList::List(entries, own) if entries.is_empty() => {
+            html! { <p key="none" class="note" data-own={own.clone()}>{ "No saved runs yet." }</p> }
+        }
+        SavedRunList::List(entries, own) => html! {
+            <ul key="list" class="kept-runs">
+                { for entries.iter().map(|entry| row(entry, entry.id == *own, act)) }
+            </ul>
+        },
+    };
+    html! {
+        <Modal key="runs" title="Your runs" act={act.clone()}>
+            <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off." }</p>
+            { body }
+            <div key="actions" class="modal-actions">
+                <button data-testid="fresh-run" onclick={emit(act, || Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>
+            </div>
+        </Modal>
+    }
+}
+
+fn emit(act: &Callback<Act>, make: fn() -> Act) -> Callback<MouseEvent> {
+    let act = act.clone();
+    Callback::from(move |_: MouseEvent| act.emit(make()))
+}
+
+fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
+    let branches = if entry.branches == 1 { "1 branch".to_owned() } else { format!("{} branches", entry.branches) };
+    let at: String =
+        js_sys::Date::new(&entry.at_ms.into()).to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED).into();
+    let open = {
+        let act = act.clone();
+        let id = entry.id.clone();
+        Callback::from(move |_: MouseEvent| act.emit(Act::SavedRuns(SavedRunsAct::Open(id.clone()))))
+    };
+    let forget = {
+        let act = act.clone();
+        let id = entry.id.clone();
+        Callback::from(move |_: MouseEvent| act.emit(Act::SavedRuns(SavedRunsAct::Forget(id.clone()))))
+    };
+    let download = {
+        let id = entry.id.clone();
+        act.reform(move |_: MouseEvent| Act::SavedRuns(SavedRunsAct::Download(id.clone())))
+    };
+    let about =
+        if entry.is_unreadable { "This run can’t be read.".to_owned() } else { format!("{branches} · {at}") };
+    html! {
+        <li key={entry.id.clone()}>
+            <span class="kept-title"><b dir="auto">{ &entry.title }</b><small>{ about }</small></span>
+            if is_own {
+                <span class="note">{ "currently open" }</span>
+            } else {
+                <button onclick={open} aria-label={format!("Open {}", entry.title)}>{ "Open" }</button>
+                if entry.is_unreadable {
+                    <button data-testid="run-download" onclick={download} aria-label={format!("Download {}", entry.title)}>{ "Download" }</button>
+                }
+                <button class="quiet" onclick={forget} aria-label={format!("Delete {}", entry.title)}>{ "Delete" }</button>
+            }
+        </li>
+    }
+}

@@ -1,0 +1,128 @@
+//! The main view of the cluster, as a stage or as a table.
+
+mod view;
+
+use std::collections::BTreeMap;
+
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world;
+use replicarium_player::table::{self, FILES_LIMIT, Overview, SERVERS_LIMIT};
+use replicarium_player::view::table::move_messages;
+use replicarium_session::Session;
+use replicarium_stage::export::{Drawing, Surroundings};
+use replicarium_stage::layout::Adjustments;
+use yew::NodeRef;
+
+use super::arrangement::{self, Move};
+use super::handle::Handle;
+use super::snapshot::Snapshot;
+use crate::act::Act;
+use crate::browser::dom;
+use crate::effect::{Effect, Effects};
+use crate::labels::Shared;
+use crate::time::speed::REAL_TIME;
+
+#[derive(Default)]
+pub(crate) struct ClusterView {
+    stage: Handle,
+    /// The user's stage layouts, by scenario title.
+    layouts: BTreeMap<String, Adjustments>,
+    /// The server whose menu is open.
+    selected: Option<ServerId>,
+    /// Whether the table takes the place of the stage, wherever it can.
+    prefers_table: bool,
+    /// The table's contents, while it is shown.
+    table: Option<Shared<Overview>>,
+    /// The newest view when the table was made.
+    table_source: Option<Shared<world::View>>,
+    table_root: NodeRef,
+}
+
+impl ClusterView {
+    pub(crate) fn new(layouts: BTreeMap<String, Adjustments>) -> Self {
+        Self { layouts, ..Self::default() }
+    }
+
+    pub(crate) fn layouts(&self) -> &BTreeMap<String, Adjustments> {
+        &self.layouts
+    }
+
+    pub(crate) fn prefers_table(&self) -> bool {
+        self.prefers_table
+    }
+
+    pub(crate) fn prefer_table(&mut self, prefers_table: bool) {
+        self.prefers_table = prefers_table;
+    }
+
+    pub(crate) fn select(&mut self, server: Option<ServerId>, out: &mut Effects) {
+        self.selected = server;
+        match server {
+            Some(server) => out.send(Act::Inspect(server)),
+            None => dom::fold("details.legend[open]"),
+        }
+    }
+
+    pub(crate) fn close_menu(&mut self) {
+        self.selected = None;
+    }
+
+    pub(crate) fn arrange(&mut self, step: Move, session: &Session, snapshot: &Snapshot, out: &mut Effects) {
+        let layout = self.layouts.entry(session.scenario().title().to_owned()).or_default();
+        let zones = layout.order(&snapshot.scene);
+        arrangement::apply(layout, step, zones);
+        out.push(Effect::SaveViewSettings);
+    }
+
+    /// Makes the stage read the page's colours again.
+    pub(crate) fn measure(&self) {
+        self.stage.stage().measure();
+    }
+
+    /// Draws the stage without the rest of the page; returns whether it is mounted.
+    pub(crate) fn redraw_stage(&self, snapshot: &Snapshot) -> bool {
+        self.stage.show(snapshot.frame())
+    }
+
+    /// Returns whether the table was shown.
+    pub(crate) fn hide_table(&mut self, snapshot: &Snapshot, out: &mut Effects) -> bool {
+        let was_shown = self.table.take().is_some();
+        if was_shown && self.prefers_table && !table::has_room(&snapshot.live) {
+            out.info(format!(
+                "The table has room for {SERVERS_LIMIT} servers and {FILES_LIMIT} files, so here is the stage."
+            ));
+        }
+        was_shown
+    }
+
+    /// Returns whether the table has changed.
+    pub(crate) fn sync_table(&mut self, session: &Session, snapshot: &Snapshot, speed: usize) -> bool {
+        // At higher speeds, every frame has other messages.
+        let follows_messages = speed > REAL_TIME && !snapshot.is_crowded();
+        if let Some(shown) = &self.table
+            && self.table_source.as_ref() == Some(&snapshot.live)
+            && (!follows_messages || shown.has_messages(snapshot.traffic().messages))
+        {
+            return false;
+        }
+        self.table_source = Some(snapshot.live.clone());
+        let overview = Overview::of(session);
+        let has_changed = self.table.as_deref() != Some(&overview);
+        if has_changed {
+            self.table = Some(Shared::new(overview));
+        }
+        has_changed
+    }
+
+    /// Draws the messages in flight.
+    pub(crate) fn paint(&self, snapshot: &Snapshot) {
+        match &self.table {
+            Some(overview) => move_messages(overview, &self.table_root, snapshot.traffic().now),
+            None => self.stage.paint(&snapshot.scene, &snapshot.live, snapshot.traffic()),
+        }
+    }
+
+    pub(crate) fn picture(&self, snapshot: &Snapshot) -> Option<Drawing> {
+        self.stage.stage().picture(&snapshot.scene, &snapshot.live, snapshot.traffic(), &Surroundings::default())
+    }
+}
