@@ -60,12 +60,3 @@ fn a_submission_from_another_engine_is_graded_with_a_notice() {
         expect_no_notice(&page).await;
     });
 }
-
-#[test]
-fn an_initial_write_that_times_out_has_a_notice() {
-    with_page(DESKTOP, "", async |page| {
-        let text = "version = 2\n[disk]\nsync_time = \"2 s\"\n[[files]]\nname = \"a\"\ntext = \"one\"\n";
-        choose(&page, "slow.toml", text).await;
-        page.expect_text("engine-notice", "The initial write of a was not acknowledged").await;
-    });
-}

@@ -60,25 +60,6 @@ fn a_challenge_starts_paused_and_offers_to_rewind_after_a_late_command() {
 }
 
 #[test]
-fn a_run_stops_at_the_last_moment_for_a_command() {
-    with_page(DESKTOP, "#/course/stop-all-writes/lab", async |page| {
-        page.expect("exercise", "data-step", "work").await;
-        let began = page.clock().await;
-        page.speed("2×").await;
-        page.click("play").await;
-        page.find("toast").await;
-        page.expect("play", "data-playing", "false").await;
-        assert_eq!(page.clock().await - began, 1_000_000);
-        page.click("play").await;
-        page.find("toast-way").await;
-        page.click("server-S1").await;
-        page.click("action-kill").await;
-        page.click("toast-way").await;
-        assert_eq!(page.clock().await - began, 1_000_000, "the way back leads to the last moment");
-    });
-}
-
-#[test]
 fn a_phone_shows_the_task_and_the_primary() {
     with_page(PHONE, "#/course/survive-any-server/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;

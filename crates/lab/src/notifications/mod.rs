@@ -43,6 +43,11 @@ impl Notifications {
         self.announcer.flush();
     }
 
+    #[cfg(test)]
+    pub(crate) fn toast(&self) -> Option<&Toast> {
+        self.toaster.current()
+    }
+
     pub(crate) fn view_toast(&self, act: &Callback<Act>) -> Html {
         self.toaster.view(act)
     }

@@ -4,6 +4,8 @@ mod effects;
 mod layout;
 mod routing;
 mod sync;
+#[cfg(test)]
+mod tests;
 
 use replicarium_player::table;
 use yew::{Callback, NodeRef};

@@ -1,0 +1,5 @@
+//! Drives the whole lab by its messages, without a browser.
+
+mod course;
+mod driver;
+mod runs;

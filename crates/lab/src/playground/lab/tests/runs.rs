@@ -1,0 +1,144 @@
+//! The lab's own runs.
+
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::Command;
+use replicarium_session::Stop;
+
+use crate::act::compare::Move;
+use crate::act::spacetime::{SpaceTimeAct, View};
+use crate::act::{
+    Act, AnalysisAct, BranchAct, Dialog, ImportAct, PlaybackAct, PolicyAct, RestartAct, SavedRunsAct, Tab,
+};
+use crate::playground::lab::Lab;
+
+fn lab() -> Lab {
+    Lab::with_scenario("three-copies")
+}
+
+#[test]
+fn an_error_toast_disappears_after_the_next_action() {
+    let mut lab = Lab::with_scenario("at-work");
+    lab.kill(9);
+    assert!(lab.notifications.toast().unwrap().is_error);
+    lab.send(Act::Apply(Command::AddServer { zone: None }));
+    assert!(lab.is_up(4));
+    assert!(lab.notifications.toast().is_none());
+}
+
+#[test]
+fn a_command_in_the_past_starts_a_branch_that_can_be_undone() {
+    let mut lab = lab();
+    lab.play_for(500);
+    assert_eq!(lab.clock(), Span::from_millis(500));
+    lab.kill(2);
+    lab.press(PlaybackAct::ToStart);
+    assert!(!lab.is_animating());
+    lab.kill(1);
+    lab.expect_toast("Started a new branch");
+    assert_eq!(lab.runs.tree().len(), 2);
+    assert!(!lab.is_up(1));
+    lab.send(Act::Branch(BranchAct::Undo));
+    lab.expect_toast("Undone");
+    assert!(lab.is_up(1));
+}
+
+#[test]
+fn a_dropped_file_is_written_and_its_outcome_is_reported() {
+    let mut lab = lab();
+    lab.press(PlaybackAct::Pause);
+    lab.send(Act::Import(ImportAct::DropLoaded("new.txt".to_owned(), Ok(b"text".to_vec()))));
+    lab.expect_toast("The run is paused.");
+    lab.play_for(500);
+    lab.press(PlaybackAct::Pause);
+    assert!(lab.notifications.toast().unwrap().text.contains("new.txt"));
+}
+
+#[test]
+fn a_step_that_finds_nothing_leaves_the_clock_alone() {
+    let mut lab = lab();
+    lab.press(PlaybackAct::StopAt(Stop::Loss));
+    lab.press(PlaybackAct::Step);
+    lab.expect_toast("No losses in the next 60 s.");
+    assert_eq!(lab.clock(), Span::ZERO);
+}
+
+#[test]
+fn a_rerun_closes_the_editor_and_replays_the_commands() {
+    let mut lab = lab();
+    lab.play_for(200);
+    lab.kill(2);
+    lab.send(Act::Policy(PolicyAct::Open));
+    lab.send(Act::Policy(PolicyAct::Again(vec![("protocol.acks".to_owned(), "1".to_owned())])));
+    lab.expect_toast("Restarted the run with protocol.acks = 1 and the same seed. Your action");
+    assert!(!lab.policy.is_editor_open());
+    assert!(lab.is_animating());
+    assert_eq!(lab.runs.session().commands().len(), 1);
+}
+
+#[test]
+fn why_resumes_only_the_playback_that_it_paused() {
+    let mut lab = lab();
+    for was_playing in [true, false] {
+        lab.send(Act::Analysis(AnalysisAct::Why("notes.txt".to_owned())));
+        assert_eq!(lab.dialogs.current(), Some(&Dialog::Why));
+        assert!(!lab.is_animating());
+        lab.send(Act::CloseDialog);
+        assert_eq!(lab.is_animating(), was_playing);
+        lab.press(PlaybackAct::Pause);
+    }
+}
+
+#[test]
+fn the_diagram_gives_back_the_previous_view_and_tab() {
+    let mut lab = lab();
+    lab.send(Act::SpaceTime(SpaceTimeAct::Show(View::Table)));
+    lab.send(Act::ShowTab(Tab::Client));
+    lab.send(Act::SpaceTime(SpaceTimeAct::ToggleView));
+    assert_eq!(lab.sidebar.tab(), Tab::Inspect);
+    lab.send(Act::SpaceTime(SpaceTimeAct::ToggleView));
+    assert_eq!(lab.sidebar.tab(), Tab::Client);
+    assert_eq!(lab.current_view(), View::Table);
+}
+
+#[test]
+fn a_comparison_refuses_commands_and_closes_for_another_run() {
+    let mut lab = lab();
+    lab.send(Act::Compare(Move::Open));
+    assert!(lab.comparison.current().unwrap().is_ready());
+    lab.kill(1);
+    lab.expect_toast("Runs can't be changed");
+    assert!(lab.is_up(1));
+    lab.press(PlaybackAct::TogglePlay);
+    assert!(lab.is_animating() && !lab.playback.is_playing());
+    lab.send(Act::Restart(RestartAct::WithSeed(5)));
+    assert!(lab.comparison.current().is_none());
+    assert_eq!(lab.runs.session().seed(), 5);
+}
+
+#[test]
+fn a_saved_run_opens_paused_and_a_link_plays() {
+    let mut other = lab();
+    other.kill(1);
+    other.play_for(100);
+    let mut lab = lab();
+    lab.send(Act::SavedRuns(SavedRunsAct::Show));
+    lab.send(Act::SavedRuns(SavedRunsAct::Read("other".to_owned(), Ok(other.runs.branches().to_bytes()))));
+    assert!(!lab.is_up(1));
+    assert!(!lab.is_animating());
+    assert_eq!(lab.dialogs.current(), None);
+    other.kill(2);
+    other.play_for(100);
+    lab.visit(&other.runs.session().to_link());
+    assert!(!lab.is_up(2));
+    assert!(lab.is_animating());
+}
+
+#[test]
+fn an_initial_write_that_times_out_has_a_notice() {
+    let mut lab = lab();
+    let text = "version = 2\n[disk]\nsync_time = \"2 s\"\n[[files]]\nname = \"a\"\ntext = \"one\"\n";
+    lab.send(Act::Import(ImportAct::ScenarioLoaded("slow.toml".to_owned(), Ok(text.into()))));
+    assert!(lab.engine_notice.text().unwrap().contains("The initial write of a was not acknowledged"));
+    lab.send(Act::DismissEngineNotice);
+    assert_eq!(lab.engine_notice.text(), None);
+}
