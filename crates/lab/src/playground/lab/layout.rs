@@ -69,7 +69,7 @@ impl Lab {
                     if !self.course.is_open() && !self.story.is_outdated() { { steps::draw(session, act) } }
                     { for self.engine_notice.view(act) }
                 </div>
-                <main key="main" class={locks.classes()}>
+                <main key="main" class={classes!(locks.classes(), self.policy.is_editor_open().then_some("with-drawer"))}>
                     if let Some(exercise) = self.course.view_exercise(act) {
                         { exercise }
                     } else if let Some(story) = self.story.view(self.monitor.snapshot(), act) {
@@ -107,8 +107,13 @@ impl Lab {
         } else {
             ClusterView::view_tools(snapshot, locks.clone(), act)
         };
+        let class = classes!(
+            "center",
+            self.importer.is_dragging().then_some("dragging"),
+            (self.current_view() == View::Table).then_some("with-table")
+        );
         html! {
-            <section key="center" class={classes!("center", self.importer.is_dragging().then_some("dragging"))} aria-label="Stage">
+            <section key="center" {class} aria-label="Stage">
                 if let Some(story) = story { { story } }
                 if has_bar { { self.view_bar() } }
                 <div key="room" class="stage-room" ref={self.container.clone()}>{ main_view }</div>
