@@ -179,6 +179,17 @@ impl Progress {
         text
     }
 
+    /// Drops the answers of practice tries. `grade` would count them if a student deleted the streak from the file.
+    pub(crate) fn without_practice(mut self) -> Self {
+        for kept in self.kept.values_mut() {
+            if kept.streak.as_ref().is_some_and(|streak| (1..kept.tries).contains(&streak.tries())) {
+                kept.answers.clear();
+                kept.graded = false;
+            }
+        }
+        self
+    }
+
     /// How many of these exercises are done.
     pub(crate) fn done<'a>(&self, ids: impl Iterator<Item = &'a str>) -> usize {
         ids.filter(|id| self.kept.get(*id).is_some_and(|kept| kept.done)).count()
@@ -213,6 +224,15 @@ fn table(answers: &BTreeMap<String, String>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_second_answer_doesnt_count_when_the_first_is_deleted_from_the_file() {
+        let stored = "progress = 1\n[exercise.x]\nseed = 1\nstep = 'why'\ndone = true\ntries = 2\n\
+                      streak = { first_seed = 1, start = 0, answers = [{ q = 'first' }], tries = 1 }\n\
+                      answers = { q = 'second' }\n";
+        let saved = Progress::read(stored).unwrap().without_practice().text();
+        assert!(saved.contains("first\"") && !saved.contains("second"), "{saved}");
+    }
 
     #[test]
     fn exported_progress_round_trips() {

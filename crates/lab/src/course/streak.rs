@@ -78,7 +78,10 @@ impl Opened {
         }
         let mut provenance = Provenance::default();
         provenance.is_revealed = self.is_revealed;
-        provenance.tries = (!self.was_solved_without_streak()).then_some(self.tries);
+        if self.was_solved_without_streak() {
+            return (latest.dated_before_tries(), provenance);
+        }
+        provenance.tries = Some(self.tries);
         (latest, provenance)
     }
 }

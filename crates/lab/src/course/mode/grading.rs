@@ -84,7 +84,8 @@ impl CourseState {
     fn grade(&mut self, submission: &Submission, out: &mut Effects) {
         let Some(opened) = &mut self.opened else { return };
         let total = opened.exercise.criteria.len() + opened.exercise.asked().count();
-        match Grading::new(&opened.exercise, submission, &Secret::default()) {
+        let grading = Grading::new(&opened.exercise, submission, &Secret::default());
+        match grading.map(|grading| grading.assessing(assignment::is_assessment())) {
             Ok(grading) => {
                 out.pause();
                 self.grading = Some(grading);

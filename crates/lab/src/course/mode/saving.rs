@@ -61,7 +61,10 @@ impl CourseState {
     }
 
     pub(super) fn export_progress(&self) {
-        files::download("replicarium-progress.toml", &Content::new(self.progress.text().as_bytes()));
+        files::download(
+            "replicarium-progress.toml",
+            &Content::new(self.progress.clone().without_practice().text().as_bytes()),
+        );
     }
 
     pub(super) fn import_progress(&mut self, read: Result<Vec<u8>, String>, out: &mut Effects) {
@@ -105,7 +108,7 @@ impl CourseState {
         progress.kept.retain(|id, _| map.entry(id).is_some());
         progress.student = assignment::student(progress.student.as_deref()).or(progress.student);
         let name = with_student("replicarium-answers", progress.name.as_deref());
-        files::download(&name, &Content::new(progress.text().as_bytes()));
+        files::download(&name, &Content::new(progress.without_practice().text().as_bytes()));
         out.info(format!("Your browser has saved {name}. Give that file to your teacher."));
     }
 
