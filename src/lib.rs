@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn the_manual_shows_the_example_that_is_run_as_a_test() {
         assert_eq!(example().len(), 12);
-        let manual: Vec<&str> = include_str!("../docs/programming.md").lines().map(str::trim_start).collect();
+        let manual: Vec<&str> = include_str!("../docs/testing/library.md").lines().map(str::trim_start).collect();
         let trimmed: Vec<&str> = example().into_iter().map(str::trim_start).collect();
         assert!(manual.windows(trimmed.len()).any(|window| window == trimmed), "{trimmed:?}");
     }

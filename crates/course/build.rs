@@ -11,7 +11,7 @@ fn main() {
     let (exercises, glossary) = if Path::new(&here).join("exercises").is_dir() {
         ("exercises", "glossary.md")
     } else {
-        ("../../exercises", "../../docs/glossary.md")
+        ("../../exercises", "../../docs/reference/glossary.md")
     };
     println!("cargo::rustc-env=EXERCISES={here}/{exercises}");
     println!("cargo::rustc-env=GLOSSARY={here}/{glossary}");

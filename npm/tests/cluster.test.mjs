@@ -91,7 +91,7 @@ test("the types of a cluster list each method with its arguments", () => {
 });
 
 test("the page on headless tests shows the message that its failing test prints", () => {
-  const page = readFileSync(join(INSTALLED, "docs", "headless-tests.md"), "utf8").replaceAll("\r\n", "\n");
+  const page = readFileSync(join(INSTALLED, "docs", "testing", "README.md"), "utf8").replaceAll("\r\n", "\n");
   const [, code, shown] = /## When a test fails.*?```js\n(.*?)```.*?```text\n(.*?)…/s.exec(page);
   const program = `import { Cluster } from "replicarium";\n${code}`;
   const { stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", program], { encoding: "utf8" });
@@ -99,7 +99,7 @@ test("the page on headless tests shows the message that its failing test prints"
 });
 
 test("the manual's test of a partition passes", () => {
-  const page = readFileSync(join(INSTALLED, "docs", "headless-tests.md"), "utf8").replaceAll("\r\n", "\n");
+  const page = readFileSync(join(INSTALLED, "docs", "testing", "README.md"), "utf8").replaceAll("\r\n", "\n");
   const [, code] = /## A partition.*?```js\n(.*?)```/s.exec(page);
   const program = `import assert from "node:assert/strict";\nimport { Cluster } from "replicarium";\n${code}`;
   const { status, stderr } = spawnSync(process.execPath, ["--input-type=module", "--eval", program], { encoding: "utf8" });

@@ -55,7 +55,7 @@ test("every link in the teaching docs leads to a file of the package", () => {
 });
 
 test("the JavaScript tutorial prints what it shows", () => {
-  const page = readFileSync(join(INSTALLED, "docs", "programming.md"), "utf8").replaceAll("\r\n", "\n");
+  const page = readFileSync(join(INSTALLED, "docs", "testing", "library.md"), "utf8").replaceAll("\r\n", "\n");
   const [, code, shown] = /```js\n(.*?)```.*?```text\n(.*?)```/s.exec(page);
   assert.equal(execFileSync(process.execPath, ["--input-type=module", "--eval", code], { encoding: "utf8" }), shown);
 });

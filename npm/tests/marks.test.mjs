@@ -1,4 +1,4 @@
-// Wrong code must fail the workshop's checks: subtle mistakes, and mutants of the right solutions. See docs/testing.md.
+// Wrong code must fail the workshop's checks: subtle mistakes, and mutants of the right solutions. See docs/contributing/testing.md.
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -76,7 +76,7 @@ test("the held-out solutions get their recorded results", { skip: !IS_DEEP && "i
 test("the manual gives the share of held-out solutions that fail", () => {
   const checks = Object.values(MEASURED);
   const failing = checks.filter((check) => check !== null).length;
-  assert.match(readFileSync(join(INSTALLED, "docs", "workshop.md"), "utf8"), new RegExp(`${failing} of the ${checks.length} `));
+  assert.match(readFileSync(join(INSTALLED, "docs", "play", "workshop.md"), "utf8"), new RegExp(`${failing} of the ${checks.length} `));
 });
 
 test("the mutants that are listed as right pass", { skip: !IS_DEEP && "it takes an hour" }, () => {

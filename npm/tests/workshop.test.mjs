@@ -11,7 +11,7 @@ import { INSTALLED, assertRefused, program, readTree, run, temporaryFolder } fro
 import { exercise, firstFailure, submission } from "./workshop/checks.mjs";
 import { LADDER, REFUSES_ALL } from "./workshop/ladder.mjs";
 
-const PAGE = readFileSync(join(INSTALLED, "docs", "workshop.md"), "utf8").replaceAll("\r\n", "\n");
+const PAGE = readFileSync(join(INSTALLED, "docs", "play", "workshop.md"), "utf8").replaceAll("\r\n", "\n");
 const [, MEMORY] = /```toml\n(.*?)```/s.exec(PAGE);
 const FROM_THE_PAGE = readFileSync("released/formats/workshop-submission.toml", "utf8");
 

@@ -1,4 +1,4 @@
-// Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/figure.md.
+// Defines <replicarium-figure>. All figures of a page share one download of the simulator. See docs/demos/figure.md.
 
 import { keepFocus } from "../site/focus.js";
 import { unlessLeaving } from "../site/leaving.js";

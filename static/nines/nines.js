@@ -1,4 +1,4 @@
-// Defines <replicarium-nines>, the durability calculator. The build puts the imported files into this one. See docs/nines.md.
+// Defines <replicarium-nines>, the durability calculator. The build puts the imported files into this one. See docs/tools/nines.md.
 
 import { GLOBAL, unknownName } from "../figure/attributes.js";
 import { followTheme } from "../figure/theme.js";

@@ -1,4 +1,4 @@
-// The workshop: chooses the exercise, keeps the code, and connects the buttons. See docs/workshop.md.
+// The workshop: chooses the exercise, keeps the code, and connects the buttons. See docs/play/workshop.md.
 
 import { grade, isAssessment, repeatTests, showResults, showUntried } from "./checks.js";
 import { reportCheck, showOnlyTask, task } from "./course.js";

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use crate::{Ended, ended, program, replicarium};
 
-/// Names in the traces of f00cbcb, and their replacements. A field can't have both values, so `docs/compatibility.md`
+/// Names in the traces of f00cbcb, and their replacements. A field can't have both values, so `docs/reference/compatibility.md`
 /// has an upgrade step for each.
 const UPGRADES: [(&str, &str); 3] = [
     ("LeadsCouncil", "CoordinatorElected"),

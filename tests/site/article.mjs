@@ -1,4 +1,4 @@
-// A page of another origin with figures, under the content security policy that docs/figure.md gives.
+// A page of another origin with figures, under the content security policy that docs/demos/figure.md gives.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -13,7 +13,7 @@ export const site = await serve({
     return files(path);
   },
 });
-const documented = /^ +Content-Security-Policy: (.+)$/m.exec(readFileSync(new URL("../../docs/figure.md", import.meta.url), "utf8"))[1];
+const documented = /^ +Content-Security-Policy: (.+)$/m.exec(readFileSync(new URL("../../docs/demos/figure.md", import.meta.url), "utf8"))[1];
 export const documentedPolicy = (source) => `default-src 'none'; style-src 'self'; ${documented.replaceAll("https://example.org", source)}`;
 const policy = documentedPolicy(site.origin);
 const LOG_EVENTS = `window.events = [];

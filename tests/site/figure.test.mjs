@@ -1,4 +1,4 @@
-// <replicarium-figure> in a page of another origin, under the content security policy that docs/figure.md gives.
+// <replicarium-figure> in a page of another origin, under the content security policy that docs/demos/figure.md gives.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

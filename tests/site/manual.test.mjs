@@ -26,7 +26,7 @@ test("the search leads to a page with the site's header, whose figure keeps the 
   const page = await visit(`${site.origin}/sub/manual/index.html`);
   await page.getByRole("button", { name: "Toggle Searchbar" }).click();
   await page.getByRole("searchbox").pressSequentially("apportioned");
-  await page.locator("#mdbook-searchresults a[href^='chain-replication.html']").first().click();
+  await page.locator("#mdbook-searchresults a[href^='protocols/chain-replication.html']").first().click();
   await page.locator(".site-header").waitFor();
   await page.locator("replicarium-figure").scrollIntoViewIfNeeded();
   await page.getByTestId("step-next").press("ArrowRight");

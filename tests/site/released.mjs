@@ -1,4 +1,4 @@
-// The frozen fixtures of the releases. See docs/compatibility.md.
+// The frozen fixtures of the releases. See docs/reference/compatibility.md.
 
 import { readFileSync } from "node:fs";
 

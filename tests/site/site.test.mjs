@@ -19,7 +19,7 @@ async function close(page) {
 }
 
 test("every page has the header and a link preview, and the header's links have targets", () => {
-  for (const path of ["index.html", "article.html", "article-2.html", "nines/index.html", "manual/index.html", "manual/raft.html"]) {
+  for (const path of ["index.html", "article.html", "article-2.html", "nines/index.html", "manual/index.html", "manual/protocols/raft.html"]) {
     const page = String(files(path));
     assert.match(page, /property="og:description" content="\w/, path);
     for (const [, link] of /<header class="site-header">.*?<\/header>/.exec(page)[0].matchAll(/href="(.*?)"/g)) {

@@ -8,7 +8,7 @@ import { article, close, events, figure, site } from "./article.mjs";
 import { until, visit } from "./browser.mjs";
 import { assertAccessible, says } from "./simple.mjs";
 
-const STORY = /```toml\n(.*?)```/s.exec(readFileSync(new URL("../../docs/stories.md", import.meta.url), "utf8"))[1];
+const STORY = /```toml\n(.*?)```/s.exec(readFileSync(new URL("../../docs/demos/stories.md", import.meta.url), "utf8"))[1];
 const toml = (text) => `<script type="application/toml">${text}</script>`;
 const atStep = (page, step) => page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
 

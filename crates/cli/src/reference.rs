@@ -1,4 +1,4 @@
-//! Generates `docs/flags.md` from the definitions of the arguments.
+//! Generates `docs/reference/flags.md` from the definitions of the arguments.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -9,7 +9,7 @@ use clap::{Arg, Command, CommandFactory as _};
 use crate::CommandLine;
 
 const INTRODUCTION: &str = "# Flags\n\n\
-    This page is generated from `replicarium COMMAND --help`. [The command line](command-line.md) has examples.\n";
+    This page is generated from `replicarium COMMAND --help`. [The command line](../testing/command-line.md) has examples.\n";
 
 fn page(mut program: Command) -> String {
     program.build();
@@ -62,11 +62,11 @@ fn description(argument: &Arg) -> String {
 
 #[test]
 fn the_manual_lists_every_flag() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/flags.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/flags.md");
     let page = page(CommandLine::command());
     if env::var_os("REPLICARIUM_BLESS").is_some() {
         fs::write(&path, &page).unwrap();
     }
     let written = fs::read_to_string(&path).unwrap().replace("\r\n", "\n");
-    assert!(written == page, "docs/flags.md is out of date; run this test with REPLICARIUM_BLESS=1");
+    assert!(written == page, "docs/reference/flags.md is out of date; run this test with REPLICARIUM_BLESS=1");
 }

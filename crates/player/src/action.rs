@@ -62,7 +62,7 @@ pub enum Action {
 
 /// A control that a figure can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "docs/figure.md describes them")]
+#[allow(missing_docs, reason = "docs/demos/figure.md describes them")]
 pub enum Button {
     Write,
     Read,

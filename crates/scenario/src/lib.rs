@@ -1,6 +1,6 @@
 //! Scenarios: a cluster, its policy, its initial files, a plan of commands, and the expected outcome.
 //!
-//! A scenario is a TOML file, documented for authors in `docs/scenarios.md`.
+//! A scenario is a TOML file, documented for authors in `docs/testing/scenarios.md`.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]

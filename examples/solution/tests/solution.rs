@@ -78,7 +78,7 @@ fn first_failure(filled: usize) -> (&'static str, String) {
 #[cfg_attr(not(target_arch = "wasm32"), test)]
 #[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "natively only"))]
 fn the_documentation_quotes_the_first_failure_after_each_blank() {
-    let page = include_str!("../../../docs/adding-a-protocol.md").replace('\n', " ");
+    let page = include_str!("../../../docs/contributing/adding-a-protocol.md").replace('\n', " ");
     for filled in 0..6 {
         let (story, sentence) = first_failure(filled);
         let message = format!("{story}: {sentence}");

@@ -1,4 +1,4 @@
-//! Generates `docs/settings.md` from the schema of the scenario format.
+//! Generates `docs/reference/settings.md` from the schema of the scenario format.
 
 use std::fmt::Write as _;
 
@@ -8,9 +8,9 @@ use super::{compare, root};
 use crate::replicarium;
 
 const INTRODUCTION: &str = "# Settings\n\n\
-    This page is generated from `replicarium schema`. Write a setting in a [scenario](scenarios.md), or override it as in\n\
+    This page is generated from `replicarium schema`. Write a setting in a [scenario](../testing/scenarios.md), or override it as in\n\
     `--set policy.failover=manual`. A protocol's settings go in `[protocol]`.\n\
-    The protocol `javascript` has only [`source`](workshop.md#in-a-scenario).\n";
+    The protocol `javascript` has only [`source`](../play/workshop.md#in-a-scenario).\n";
 
 /// The other tables, each with its definition in the schema.
 const TABLES: [(&str, &str); 7] = [
@@ -35,7 +35,7 @@ fn the_reference_lists_every_setting() {
     for (heading, definition) in TABLES {
         page += &section(heading, &definitions[definition]);
     }
-    compare(&root().join("docs/settings.md"), &page).unwrap_or_else(|problem| panic!("{problem}"));
+    compare(&root().join("docs/reference/settings.md"), &page).unwrap_or_else(|problem| panic!("{problem}"));
 }
 
 /// A table's heading and settings. A protocol without settings gets no section.

@@ -83,7 +83,7 @@ fn every_row_and_its_remedy_end_as_on_real_servers() {
         compared
     });
     let compared: usize = compared.into_iter().sum();
-    let docs = include_str!("../../../docs/validation.md");
+    let docs = include_str!("../../../docs/reference/validation.md");
     assert!(docs.contains(&format!("{compared} of the {compared} rows")), "{compared}");
 }
 

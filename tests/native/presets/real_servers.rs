@@ -7,7 +7,7 @@ use replicarium::systems::System;
 
 use super::simulated;
 
-/// The cases that differ, each with exactly what differs. `docs/validation.md` gives the reasons too.
+/// The cases that differ, each with exactly what differs. `docs/reference/validation.md` gives the reasons too.
 const DIFFERENCES: &[(&str, &[&str])] = &[
     // A simulated client can't cancel its wait.
     (
@@ -112,7 +112,7 @@ fn the_comparison_notices_a_missing_rule() {
 fn the_presets_differ_from_real_servers_only_as_listed() {
     let owned = |(name, lines): &(&str, &[&str])| ((*name).to_owned(), lines.iter().map(ToString::to_string).collect());
     let listed: BTreeMap<String, Vec<String>> = DIFFERENCES.iter().map(owned).collect();
-    let docs = include_str!("../../../docs/validation.md");
+    let docs = include_str!("../../../docs/reference/validation.md");
     for seed in 1..=3 {
         let all = compared(seed);
         let mut found = all.clone();

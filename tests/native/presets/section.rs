@@ -58,7 +58,7 @@ fn errors_name_their_line() {
 
 #[test]
 fn the_example_in_the_docs_plays_and_survives_variations_links_and_counterexamples() {
-    let docs = include_str!("../../../docs/presets.md");
+    let docs = include_str!("../../../docs/reference/presets.md");
     let example =
         docs.split("$ cat kafka.toml\nversion = 2\n").nth(1).and_then(|rest| rest.split("\n$ ").next()).unwrap();
     let base = scenario(example);

@@ -1,5 +1,5 @@
 //! Data from earlier releases still opens with the same meaning, and their Rust interface still compiles.
-//! `docs/compatibility.md` states the promises.
+//! `docs/reference/compatibility.md` states the promises.
 
 #[cfg(all(feature = "api", feature = "cli"))]
 mod api;

@@ -198,7 +198,7 @@ fn apply_waits_for_an_edit_under_every_protocol() -> Outcome {
 fn the_readme_and_the_manual_show_code_from_the_example_project() {
     let lines = |text: &'static str| text.lines().map(str::trim).collect::<Vec<_>>().join("\n");
     let example = lines(include_str!("../../../examples/headless-rust/tests/survival.rs"));
-    for page in [include_str!("../../../README.md"), include_str!("../../../docs/headless-tests.md")] {
+    for page in [include_str!("../../../README.md"), include_str!("../../../docs/testing/README.md")] {
         let blocks: Vec<&str> = page.split("```rust").skip(1).filter_map(|rest| rest.split("```").next()).collect();
         assert!(!blocks.is_empty());
         for block in blocks {

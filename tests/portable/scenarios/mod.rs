@@ -365,10 +365,10 @@ fn no_text_panics() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn the_example_in_the_documentation_meets_its_expectations() {
-    let page = include_str!("../../../docs/scenarios.md");
+    let page = include_str!("../../../docs/testing/scenarios.md");
     let example =
         page.split("```toml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("the page has an example");
-    let scenario = Scenario::parse("docs/scenarios.md", example).map_err(|error| error.to_string());
+    let scenario = Scenario::parse("docs/testing/scenarios.md", example).map_err(|error| error.to_string());
     let session = run(&std::sync::Arc::new(scenario.expect("the example is good")));
     for result in session.check_expectations() {
         assert_eq!(result.fulfilment, Fulfilment::Met, "{}", result.sentence);

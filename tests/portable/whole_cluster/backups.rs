@@ -236,7 +236,7 @@ fn the_suggested_restore_brings_back_the_newest_version() {
 
 #[wasm_bindgen_test(unsupported = test)]
 fn the_example_in_the_manual_meets_its_expectations() {
-    let manual = include_str!("../../../docs/backups.md");
+    let manual = include_str!("../../../docs/protocols/backups.md");
     let example = manual.split("version = 2").nth(1).and_then(|rest| rest.split("$ replicarium").next());
     assert_eq!(losses(&played(example.expect("an example"))), (0, 1));
 }

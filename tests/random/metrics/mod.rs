@@ -1,4 +1,4 @@
-//! Computes each metric of `docs/metrics.md` again from a run's events, and compares it with the engine's.
+//! Computes each metric of `docs/reference/metrics.md` again from a run's events, and compares it with the engine's.
 //!
 //! The engine measures as it runs. These computations follow the definitions by searching the whole list of events.
 

@@ -1,4 +1,4 @@
-//! Measures Raft's elections, and prints the tables of `docs/validation.md`.
+//! Measures Raft's elections, and prints the tables of `docs/reference/validation.md`.
 //!
 //! `cargo run --release -p replicarium-engine --example elections`
 

@@ -151,7 +151,7 @@ pub(crate) enum Beat {
 
 /// What a caption is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "docs/figure.md describes them")]
+#[allow(missing_docs, reason = "docs/demos/figure.md describes them")]
 pub enum Topic {
     Opening,
     Summary,

@@ -1,4 +1,4 @@
-//! Measures how stale quorum reads are, and prints the tables of `docs/validation.md`.
+//! Measures how stale quorum reads are, and prints the tables of `docs/reference/validation.md`.
 //!
 //! `cargo run --release -p replicarium-scenario --example pbs`
 

@@ -1,4 +1,4 @@
-//! Puts real servers through one row of `replicarium database`, as `docs/database.md` describes it.
+//! Puts real servers through one row of `replicarium database`, as `docs/tools/database.md` describes it.
 //!
 //! Where the simulator tries every moment, this takes the worst: just after a write that has reached no replica.
 

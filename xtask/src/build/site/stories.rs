@@ -71,7 +71,7 @@ mod tests {
     #[test]
     fn a_page_of_the_manual_links_back_to_its_own_lessons_and_stories() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let links = links_back(&root, "manual/raft.html").unwrap();
+        let links = links_back(&root, "manual/protocols/raft.html").unwrap();
         assert!(links.contains("index.html#/example/raft-election\">Electing a leader<"), "{links}");
         assert!(links.contains("?lab#/course/raft-commit") && !links.contains("quorum"), "{links}");
         assert_eq!(links_back(&root, "manual/index.html").unwrap(), "");

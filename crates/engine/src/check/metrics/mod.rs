@@ -1,6 +1,6 @@
 //! Metrics: how well a cluster served its clients, and what that cost. All times are virtual, in whole microseconds.
 //!
-//! `docs/metrics.md` defines each metric that the lab and the reports show.
+//! `docs/reference/metrics.md` defines each metric that the lab and the reports show.
 
 mod copies;
 mod failover;
