@@ -2,11 +2,10 @@
 // The page's clock is stepped by hand, so the result doesn't depend on the machine's speed.
 
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
-import { join } from "node:path";
 
-const require = createRequire(join(String(process.env.NPM_PACKAGES), "from-here.js"));
-const [{ chromium }, { GIFEncoder, applyPalette, quantize }, { PNG }] = ["playwright-core", "gifenc", "pngjs"].map(require);
+import { browser, newPage, require } from "./browser.mjs";
+
+const [{ GIFEncoder, applyPalette, quantize }, { PNG }] = ["gifenc", "pngjs"].map(require);
 
 const [address, file] = process.argv.slice(2);
 const [width, height] = [1100, 600];
@@ -14,8 +13,7 @@ const FRAME_MS = 100;
 /** The palette's last entry: a pixel that is as in the frame before. */
 const UNCHANGED = 255;
 
-const browser = await chromium.launch({ executablePath: process.env.CHROME_BINARY });
-const page = await browser.newPage({ viewport: { width, height }, colorScheme: "light" });
+const page = await newPage({ width, height });
 await page.clock.install({ time: 0 });
 await page.clock.pauseAt(1_000);
 // The fake clock's IDs don't fit into the 32 bits that Wasm keeps of them, so no frame could be cancelled.

@@ -28,7 +28,7 @@ use clap::{Parser, Subcommand};
 
 use crate::bench::bench_page;
 use crate::build::{Mode, manual, notices, npm, scorm, sizes, trunk};
-use crate::pictures::{animation, shots};
+use crate::pictures::{animation, screenshots, shots};
 use crate::project::Project;
 use crate::setup::Need;
 use crate::test::selection::Selection;
@@ -171,6 +171,8 @@ enum Task {
     Notices,
     /// Record the README's animation of the front page.
     Animation,
+    /// Take the manual's screenshots again, into `docs/pictures/`.
+    Screenshots,
     /// Save screenshots of each view of the built page.
     Shots {
         /// The folder to save them in.
@@ -256,6 +258,7 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Check { javascript } => check::check(&project, javascript),
         Task::Notices => notices::update(&project).map(|()| true)?,
         Task::Animation => animation::record(&project).map(|()| true)?,
+        Task::Screenshots => screenshots::take(&project).map(|()| true)?,
         Task::Shots { out } => shots::shots(&project, &out)?,
     };
     Ok(if clean { ExitCode::SUCCESS } else { ExitCode::FAILURE })

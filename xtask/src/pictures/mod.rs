@@ -1,4 +1,6 @@
 //! Pictures of the built site.
 
 pub mod animation;
+pub mod screenshots;
+mod script;
 pub mod shots;

@@ -15,6 +15,8 @@ use crate::system::process::{command, run};
 
 const FOLDER: &str = "manual";
 const CONTENTS: &str = "SUMMARY.md";
+/// The folder of `docs/` with the screenshots.
+pub const PICTURES: &str = "pictures";
 
 /// Gets mdBook if it is missing, and adds the manual to a finished site. The offline worker's list is written by then,
 /// so a visit to the lab doesn't download the manual.
@@ -42,10 +44,11 @@ pub fn add(project: &Project) -> Result<()> {
     })
 }
 
-/// Writes mdBook's input: the configuration, the theme, and the pages with their links adapted.
+/// Writes mdBook's input: the configuration, the theme, the pictures, and the pages with their links adapted.
 fn prepare(project: &Project, docs: &Path, book: &Path) -> Result<()> {
     files::copy(&docs.join("book.toml"), &book.join("book.toml"))?;
     files::copy_folder(&docs.join("theme"), &book.join("theme"))?;
+    files::copy_folder(&docs.join(PICTURES), &book.join("src").join(PICTURES))?;
     files::copy(&project.root().join("static/favicon.svg"), &book.join("theme/favicon.svg"))?;
     pages(docs)?.iter().map(String::as_str).chain([CONTENTS]).try_for_each(|name| {
         let page = links::for_site(name, &files::read_text(&docs.join(name))?);
