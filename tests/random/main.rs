@@ -5,8 +5,8 @@
 //! test the ledger's verdicts on a copy of the world ([`verdicts`]). In the second phase, all faults are healed and the
 //! cluster must recover ([`settle`]). A failing run prints its seed, is shrunk ([`shrink`]) and is saved as a scenario
 //! ([`scenario_file`]). The same goes for Raft, quorums and erasure coding, whose runs are [`scripted`]. [`claims`]
-//! checks what the product says about such runs, and an outside [`observer`] what it calls fine. See docs/contributing/testing.md
-//! for the commands. A few seeds of each family also run as Wasm.
+//! checks what the product says about such runs, and an outside [`observer`] what it calls fine. See
+//! docs/contributing/testing.md for the commands. A few seeds of each family also run as Wasm.
 
 mod ack_levels;
 mod agreement;

@@ -1,6 +1,8 @@
 //! The engine for JavaScript and TypeScript: the classes `Session` and `Cluster` of the npm package.
 //!
-//! `docs/testing/npm.md` is the user guide. Everything here goes through [`replicarium_session::Session`], the only entry point
+//! `docs/testing/library.md` is the user guide.
+//!
+//! Everything here goes through [`replicarium_session::Session`], the only entry point
 //! to the engine, and returns the types of [`replicarium_report`]. Invalid input throws an `Error` with the engine's
 //! message.
 

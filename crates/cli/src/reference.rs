@@ -9,7 +9,8 @@ use clap::{Arg, Command, CommandFactory as _};
 use crate::CommandLine;
 
 const INTRODUCTION: &str = "# Flags\n\n\
-    This page is generated from `replicarium COMMAND --help`. [The command line](../testing/command-line.md) has examples.\n";
+    This page is generated from `replicarium COMMAND --help`. \
+    [The command line](../testing/command-line.md) has examples.\n";
 
 fn page(mut program: Command) -> String {
     program.build();
@@ -39,7 +40,21 @@ fn page(mut program: Command) -> String {
             let _ = writeln!(page, "\nAs above: {}.", shared.join(", "));
         }
     }
+    page.push_str(&npm_options());
     page
+}
+
+/// The options of `serve` and `site`, from the help that the npm package prints for them.
+fn npm_options() -> String {
+    let between = |file: &str, start: &str, end: &str| -> String {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../npm/cli").join(file);
+        let source = fs::read_to_string(path).expect("the npm package has this file");
+        let found = source.split_once(start).and_then(|(_, rest)| rest.split_once(end));
+        found.expect("the file has both marks").0.to_owned()
+    };
+    let port = between("serve.js", "DEFAULT_PORT = ", ";");
+    let options = between("help.js", "Options:\n", "  -h, ").replace("\\`", "`").replace("${DEFAULT_PORT}", &port);
+    format!("\n## Options of `serve` and `site`\n\n```text\n{options}```\n")
 }
 
 fn name(argument: &Arg) -> String {

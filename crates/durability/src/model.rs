@@ -1,4 +1,8 @@
 //! Checked inputs, and the loss rates that need no sampling.
+//!
+//! A given file needs no sampling. Independent failures use the Markov chain of the number of failed disks. The other
+//! causes add their exact long-run rate, a sum over the bursts and destroyed zones within the time for which a shard is
+//! missing. Availability uses the same sum, with outages added.
 
 use crate::inputs::{InputError, Inputs, Parameters};
 use crate::math::{at_least_once, equivalent_mean};

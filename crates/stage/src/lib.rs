@@ -1,4 +1,15 @@
 //! The stage of every view: the [`scene`] says what is shown of a run, the [`layout`] where, and the [`view`] draws it.
+//!
+//! The stage draws these things without being asked:
+//!
+//! - A message with an edit shows its change, such as “+3”. A primary or a CRDT's site lists its last changes, and
+//!   marks a duplicate *ignored* or *again*.
+//! - Siblings have their version vectors side by side, for the file used last and up to five servers.
+//! - An erasure-coded file is shown in slices, until a read joins them. Real shards split bytes, not pixels.
+//! - A write that the cluster will discard is labelled while a server holds it. So are sites that can never agree.
+//! - A decision, such as fencing, is a note beside the node for half a virtual second. There are at most three, and
+//!   none in the lab. A note appears only where it covers no text and has a short, clear line to its node.
+//! - A server's badge shows as many whole facts as fit, and its tooltip has the rest.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]

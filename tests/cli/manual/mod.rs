@@ -15,10 +15,17 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_default().replace("\r\n", "\n")
 }
 
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    fs::read_dir(folder).expect("a folder").flatten().map(|entry| entry.path()).collect()
+}
+
 /// Every page of the manual, and those that lead to it.
 fn pages() -> Vec<PathBuf> {
-    let entries = ["", "docs", "docs/teaching"].map(|folder| fs::read_dir(root().join(folder)).expect("a folder"));
-    let paths = entries.into_iter().flatten().flatten().map(|entry| entry.path());
+    let docs = root().join("docs");
+    let mut folders = entries(&docs);
+    folders.retain(|path| path.is_dir());
+    folders.extend([docs, root().to_owned()]);
+    let paths = folders.iter().flat_map(|folder| entries(folder));
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 

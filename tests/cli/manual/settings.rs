@@ -8,7 +8,8 @@ use super::{compare, root};
 use crate::replicarium;
 
 const INTRODUCTION: &str = "# Settings\n\n\
-    This page is generated from `replicarium schema`. Write a setting in a [scenario](../testing/scenarios.md), or override it as in\n\
+    This page is generated from `replicarium schema`. Write a setting in a [scenario](../testing/scenarios.md), \
+    or override it as in\n\
     `--set policy.failover=manual`. A protocol's settings go in `[protocol]`.\n\
     The protocol `javascript` has only [`source`](../play/workshop.md#in-a-scenario).\n";
 

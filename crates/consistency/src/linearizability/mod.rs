@@ -1,4 +1,9 @@
 //! Decides whether one key is linearizable.
+//!
+//! If every read has one possible write, the judge sorts clusters of a write and its reads (Gibbons and Korach) in n
+//! log n time. Otherwise it runs the search of Wing and Gong with Lowe's memoization. The search takes a matching read
+//! at once, merges the values that nobody observed, and uses an unknown write only just before an operation that needs
+//! it. When it stalls, it first tries to prove a violation among the nearby operations.
 
 mod search;
 mod shrink;

@@ -2,6 +2,14 @@
 //!
 //! Groups share disks, so their losses come together. A trial simulates the whole cluster for a year in which one
 //! group is forced to be lost, and its weight falls with the number of other losses in that year.
+//!
+//! 1. Pick a group, a time, and one way to lose that group. Draw the preceding failures, given that loss.
+//! 2. Simulate the rest of the cluster, and the rest of the year, at the true rates.
+//! 3. Weigh the year by the expected number of lost groups, divided by the number that it lost.
+//!
+//! Each kind of loss is forced in its own share of the years, and at least a tenth of the years force nothing. The
+//! weight is that of this mixture. It is bounded, so a rarer loss needs no more samples. Above about 80 %, only the
+//! unforced years count, with a Wilson interval.
 
 mod cluster;
 mod counter;

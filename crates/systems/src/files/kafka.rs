@@ -1,4 +1,9 @@
 //! The properties of a Kafka broker, topic and producer.
+//!
+//! - In Kafka Streams, `replication.factor` is that of its own topics.
+//! - `acks` in a broker's file and `min.insync.replicas` in a producer's file have no effect.
+//! - A producer's keys may have the prefix `producer.`, `producer.override.` or `spring.kafka.producer.`. The more
+//!   specific one wins. The defaults are the Java client's.
 
 use std::collections::BTreeMap;
 

@@ -6,6 +6,10 @@
 //!
 //! Files hold passwords. Only valid values of settings that the simulation uses leave this module, so no message may
 //! quote a file.
+//!
+//! Lines end with LF or CRLF, and the last of a repeated key wins. An include is followed only to another of the given
+//! files, which is matched by the end of its path. A byte order mark is an error for PostgreSQL and Redis, hides a key
+//! on the first line from Kafka, and is skipped in YAML.
 
 mod cassandra;
 mod collector;

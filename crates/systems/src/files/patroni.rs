@@ -1,4 +1,11 @@
 //! Patroni's local file and its dynamic configuration.
+//!
+//! - The output of `show-config` replaces all of `bootstrap.dcs`. A file without local keys such as `scope` or
+//!   `restapi` is taken for that output.
+//! - PostgreSQL's parameters come from `postgresql.conf`, the dynamic configuration, the local file and
+//!   `postgresql.auto.conf`. The later one wins.
+//! - `synchronous_mode` and the timers have no effect at the top of the local file.
+//! - `ttl`, `loop_wait` and `retry_timeout` are adjusted as Patroni adjusts them.
 
 use super::collector::{Collector, Layer, Rank};
 use super::file::{File, Priority};

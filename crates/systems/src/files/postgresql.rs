@@ -1,4 +1,6 @@
 //! `postgresql.conf`, its includes and `postgresql.auto.conf`.
+//!
+//! `postgresql.auto.conf` overrides the other files, in whatever order they are given.
 
 use super::collector::{Collector, Entry, Layer, Rank};
 use super::file::{File, Priority};

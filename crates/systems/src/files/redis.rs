@@ -1,4 +1,7 @@
 //! `redis.conf` and `sentinel.conf`.
+//!
+//! `save` lines add up, and `save ""` clears them. After an `include`, each `save` line replaces the earlier ones, as
+//! in Redis 8.8.
 
 use std::net::IpAddr;
 

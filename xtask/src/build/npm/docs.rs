@@ -5,21 +5,28 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 
-use crate::build::manual::links;
+use crate::build::manual::{PICTURES, links};
+use crate::system::files;
 
-/// The folders of the checkout that the package has too, as links from `docs/teaching/`.
+/// The folders of the checkout that the package has too, as links from a folder of `docs/`.
 const MOVED: [(&str, &str); 2] =
     [("](../../npm/autograders", "](../../autograders"), ("](../../exercises", "](../../site/exercises")];
 
-/// Copies the pages, once the rest of the package is in place.
+/// Copies the pictures and the pages, once the rest of the package is in place.
 pub fn copy(from: &Path, to: &Path) -> Result<()> {
+    // The pictures come first, because a page keeps only its links to files that are there.
+    files::copy_folder(&from.join(PICTURES), &to.join(PICTURES))?;
+    copy_pages(from, to)
+}
+
+fn copy_pages(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
     for entry in fs::read_dir(from).with_context(|| format!("{} can't be read", from.display()))? {
         let entry = entry?;
         let source = entry.path();
         let copied = to.join(entry.file_name());
         if source.is_dir() {
-            copy(&source, &copied)?;
+            copy_pages(&source, &copied)?;
         } else if source.extension().is_some_and(|extension| extension == "md") {
             let page = fs::read_to_string(&source).with_context(|| format!("{} can't be read", source.display()))?;
             let is_left_out = |target: &str| {
@@ -42,6 +49,14 @@ fn relink(page: &str, is_left_out: impl Fn(&str) -> bool) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_pages_keep_their_pictures() {
+        let docs = tempfile::tempdir().unwrap();
+        copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs"), docs.path()).unwrap();
+        assert!(files::read_text(&docs.path().join("play/lab.md")).unwrap().contains("](../pictures/lab.webp)"));
+        assert!(docs.path().join("pictures/lab.webp").is_file());
+    }
 
     #[test]
     fn links_lead_into_the_package_or_become_text() {

@@ -33,6 +33,7 @@ pub fn write_previews(root: &Path, site: &Path) -> Result<()> {
 
 /// The section with the lessons and stories that link to the page at this path; empty if there are none.
 pub fn links_back(root: &Path, path: &str) -> Result<String> {
+    let site = "../".repeat(path.matches('/').count());
     let mut items = String::new();
     for line in files::read_text(&root.join("crates/player/src/related.txt"))?.lines() {
         let [manual, lesson, stories @ ..] = &line.split_whitespace().collect::<Vec<_>>()[..] else { continue };
@@ -41,7 +42,7 @@ pub fn links_back(root: &Path, path: &str) -> Result<String> {
         }
         let link = |folder: &str, route: &str, name: &str| -> Result<String> {
             let title = value(&root.join(folder).join(format!("{name}.toml")), "title")?;
-            Ok(format!("<a href=\"../index.html{route}/{name}\">{title}</a>"))
+            Ok(format!("<a href=\"{site}index.html{route}/{name}\">{title}</a>"))
         };
         items.push_str("<li>");
         if *lesson != "-" {
@@ -72,7 +73,7 @@ mod tests {
     fn a_page_of_the_manual_links_back_to_its_own_lessons_and_stories() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let links = links_back(&root, "manual/protocols/raft.html").unwrap();
-        assert!(links.contains("index.html#/example/raft-election\">Electing a leader<"), "{links}");
+        assert!(links.contains("\"../../index.html#/example/raft-election\">Electing a leader<"), "{links}");
         assert!(links.contains("?lab#/course/raft-commit") && !links.contains("quorum"), "{links}");
         assert_eq!(links_back(&root, "manual/index.html").unwrap(), "");
     }

@@ -1,5 +1,7 @@
 //! Loads: overlapping requests from two clients on two files, with faults that are aimed at single steps and messages.
 //! Each ends by reading every file through every server.
+//!
+//! The final reads use at most seven servers. Up to half of the loads are small cases, and the others are random.
 
 use replicarium_engine::sim::Time;
 

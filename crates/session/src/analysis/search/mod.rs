@@ -3,6 +3,19 @@
 //! It replays the run up to now (the `origin`), tries numbered schedules from there (the `space`), and shrinks the first
 //! that fails. The result is a scenario with a story. It knows no protocol: faults wait for the `moment`s that all
 //! protocols report, and name servers by `role`.
+//!
+//! It tries the following, in this order:
+//!
+//! 1. The loss of the fewest disks that can hold a write. If the design doesn't promise to keep acknowledged writes, as
+//!    with asynchronous replication, this moves to the end of the list, because a simpler failure probably exists.
+//! 2. Two writes in a row, without a fault.
+//! 3. Each single fault after each protocol event of those writes, for up to 40 events.
+//! 4. Pairs of faults, in up to a tenth of the schedules.
+//! 5. Random schedules. Each repeats a few kinds of fault and request, a technique called swarm testing.
+//! 6. Loads, in the last tenth of the schedules.
+//! 7. If no write was lost, each single fault and a power cut everywhere, as the audit tries them.
+//!
+//! The number of schedules limits items 2 to 6, and items 1 and 7 run in addition.
 
 mod bound;
 mod bound_trials;

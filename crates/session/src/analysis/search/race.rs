@@ -2,6 +2,17 @@
 //! random load almost never draws. The servers, the messages and the timing still vary.
 //!
 //! They use only the kinds of fault that the search allows, and are left out if faults must come one at a time.
+//!
+//! Every sixth random load of a protocol in JavaScript follows one of these patterns:
+//!
+//! - One server takes two writes at once, and one message is late. The mistake: both writes get the same timestamp.
+//! - A server restarts, and then gets the answers to an earlier request. The mistake: request numbers start again at
+//!   zero.
+//! - Messages arrive twice while disks are stalled, and then servers crash. The mistake: a duplicate is acknowledged
+//!   before the original is on disk.
+//! - Two servers agree on something, such as a vote, and one crashes before that is on its disk. It restarts, and
+//!   agrees on something else with a third server. The mistake: a Raft candidate doesn't store its term.
+//! - A server misses an election, and can't reach the winner. The mistake: a server votes twice in one term.
 
 use replicarium_engine::world::Direction;
 
