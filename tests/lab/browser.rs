@@ -1,4 +1,10 @@
 //! Opens the built page in a real browser, and provides helpers for user actions.
+//!
+//! The lab’s tests share three browsers. Each test gets a new tab, its own `*.localhost` origin and its own download
+//! folder, so storage, service workers and emulation start fresh. A browser's tabs share one process, and with it the
+//! lab's compiled code. Only `with_offline_page` installs the offline worker.
+//!
+//! `probe.js` limits the page to 15 frames a second, because drawing takes most of the tests' processor time.
 
 use std::path::PathBuf;
 use std::rc::Rc;

@@ -1,4 +1,8 @@
 //! The built page in a real browser, end to end. `cargo xtask test lab` serves the page and runs these.
+//!
+//! The layout tests check dialogs and views at four sizes, and each distinct arrangement of the stage in a sample of 20
+//! scenarios at two. `--deep` checks all of them, and every scenario, at twelve. `--full` also checks every step of
+//! every story in a figure of three sizes (`tests/site/legibility.mjs`).
 #![cfg(not(target_arch = "wasm32"))]
 
 #[path = "../support/allocator.rs"]

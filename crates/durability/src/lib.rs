@@ -13,6 +13,22 @@
 //! assert!(Sampler::new(&model, 1).finish().is_converged);
 //! # Ok::<(), replicarium_durability::InputError>(())
 //! ```
+//!
+//! A file has k data shards and m parity shards, on a group of n = k + m disks. The disks are shuffled and cut into
+//! groups, `groups_per_disk` times. *Copyset* placement uses fewer groups, so that a burst is less likely to destroy a
+//! whole one. It shuffles only ⌈`scatter_width` / (n − 1)⌉ times, for groups of n disks. A zone-aware group is spread
+//! evenly over the zones.
+//!
+//! With `repair_bandwidth`, the p disks that share data with the failed one split its repair. That takes `disk_size` ×
+//! (k + 1) / (p × `repair_bandwidth`), or the time to write one disk if that is shorter. So copysets survive more
+//! bursts, but repair more slowly.
+//!
+//! Disk failures, bursts and zone losses are Poisson processes. A destroyed shard is missing for a fixed time, the
+//! detection delay plus the repair, which restarts if its disk fails again. A group is lost when more than m shards are
+//! missing. When exactly m are missing, the repair reads all the others, and any latent error since the last scrub
+//! loses a file. With read errors per bit, each bit that it reads fails with that chance, whatever the scrub interval.
+//! Without redundancy, each scrub is such a read. A mean time between failures (MTBF) gives a failure rate of one year
+//! / MTBF.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]

@@ -1,4 +1,18 @@
 //! The Yew page. It renders a session's views and turns user input into commands.
+//!
+//! - `playground` routes the messages of `act` and the effects of `effect`, and lays out the page.
+//! - `runs` applies commands, and keeps the branches.
+//! - `playback` plays, seeks and steps, with the controls in `time`.
+//! - `monitor` follows the current run, and keeps its snapshot, log and track.
+//! - `restart` and `opening` choose another run, and open it in the background.
+//! - `saved_runs`, `import` and `export` store runs in the browser, read the user's files, and write files.
+//! - `analyses` runs the audit and *why*.
+//! - `stage`, `spacetime`, `panes`, `card` and `policy` show the cluster, the diagram, the sidebar, the story and the
+//!   policy editor.
+//! - `dialogs` and `notifications` show dialogs, toasts and announcements.
+//! - `course` and `compare` take over the page for the course or for a comparison.
+//! - `design` writes the scenario of a new cluster.
+//! - `browser` wraps the browser's interfaces.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]

@@ -2,6 +2,12 @@
 //!
 //! A part is a table of functions. The splitter moves whatever only that table reaches into a file of its own, so the
 //! rest of this crate must use these functions through their table.
+//!
+//! The lower crates are split in the same way. With the engine's feature `on-demand`, only `load_protocols` refers to
+//! the other protocols' handlers, so they arrive with the part that calls it. `load_reader_and_judge` brings the
+//! scenario parser and the checks of expectations. The parser checks a scenario in a scratch world, so a part that
+//! reads a user's scenario needs the protocols too. Using any of these before its part has arrived panics, and the page
+//! reports the panic.
 
 use std::pin::Pin;
 use std::sync::OnceLock;

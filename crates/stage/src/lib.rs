@@ -10,6 +10,9 @@
 //! - A decision, such as fencing, is a note beside the node for half a virtual second. There are at most three, and
 //!   none in the lab. A note appears only where it covers no text and has a short, clear line to its node.
 //! - A server's badge shows as many whole facts as fit, and its tooltip has the rest.
+//!
+//! The layout tries the topology's arrangements with smaller and smaller cards, until the links between them are long
+//! enough. If none fits, it uses a grid of zones.
 
 // The unit tests run natively, so `wasm-pack test` need not compile this crate twice.
 #![cfg(not(all(test, target_arch = "wasm32")))]

@@ -1,7 +1,7 @@
 //! Failure cases for real databases, and the outcomes that real servers gave.
 //!
 //! A [`Case`] uses its system's own settings and names no port, process or file, so a simulator can run it too and
-//! compare its [`Outcome`] with the [`Recording`]. `docs/contributing/testing.md` describes the format.
+//! compare its [`Outcome`] with the [`Recording`]. `tests/databases/README.md` describes the format.
 
 mod asked;
 mod case;

@@ -1,6 +1,10 @@
 //! Computes each metric of `docs/reference/metrics.md` again from a run's events, and compares it with the engine's.
 //!
 //! The engine measures as it runs. These computations follow the definitions by searching the whole list of events.
+//!
+//! The test skips what the events can't decide: a stale read without a single order of versions, the lag behind a
+//! failed primary, and the time of a Raft failover after the voters have changed. The byte counts and the copies over
+//! time are checked on fixed runs instead, against calculated values.
 
 mod failovers;
 mod replicas;

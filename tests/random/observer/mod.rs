@@ -1,5 +1,11 @@
 //! An outside observer, which knows no protocol and no ledger. It acts as clients do, and compares what they see with a
 //! sequential [`model`]. Whatever harm it sees, no tool may call fine, and whatever harm a tool reports, it must see.
+//!
+//! An outage counts as seen if a request fails, or if a read returns an older value.
+//!
+//! The observer checks the audit only for writes of whole files, with one survived fault per run, and not for a loss
+//! that also happens without that fault. It compares a restored value exactly only if every change was acknowledged at
+//! its first attempt.
 
 mod draw;
 mod model;

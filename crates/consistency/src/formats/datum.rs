@@ -1,4 +1,6 @@
 //! Keys and values, spelled so that two are the same text if Clojure considers them equal.
+//!
+//! `1` equals `1N` but not `1.0` or `"1"`. A list equals a vector, and the order within a set or a map doesn't matter.
 
 use std::fmt::Write as _;
 

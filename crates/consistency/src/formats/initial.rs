@@ -1,4 +1,6 @@
 //! Looks for an initial value that explains why a file is not linearizable.
+//!
+//! It tries up to four values that the first operations observed.
 
 use std::collections::BTreeSet;
 

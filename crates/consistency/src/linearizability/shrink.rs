@@ -3,6 +3,8 @@
 //! An action outside the set is relaxed, not removed: a read is ignored, and a write may take effect within its
 //! interval or not at all. Removing it could leave a read without its write and so invent a violation. Relaxing only
 //! allows more orders, so a set without an order proves that the whole history has none.
+//!
+//! A compare-and-set outside the set counts as a plain write.
 
 use super::search::{Search, Searched};
 use crate::budget::Budget;

@@ -1,5 +1,9 @@
 //! Finds mistakes in an exercise that parses: a question without a right answer, a solution that fails, a wrong attempt
 //! that passes.
+//!
+//! The lint also grades up to 16 designs that differ from the solutions and wrong attempts by one step in one setting.
+//! It reports any design that passes but loses data under 40 further seeds (three for an audit, or a criterion without
+//! `seeds`).
 
 pub(crate) mod allowed_names;
 pub(crate) mod findings;

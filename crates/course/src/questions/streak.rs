@@ -2,6 +2,9 @@
 //!
 //! The variants that count form a sequence, which follows from its first seed. Each counts once, so a student can
 //! neither skip a variant nor return to one whose answers were shown. Any other try is practice.
+//!
+//! To keep successive variants from looking alike, the main variable of `[draw]`, the one with the most text, never
+//! repeats its value from the last two variants. That needs a variable with at least five values.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

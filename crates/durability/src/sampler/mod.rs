@@ -10,6 +10,8 @@
 //! Each kind of loss is forced in its own share of the years, and at least a tenth of the years force nothing. The
 //! weight is that of this mixture. It is bounded, so a rarer loss needs no more samples. Above about 80 %, only the
 //! unforced years count, with a Wilson interval.
+//!
+//! No sampling is needed if there is one group, no redundancy, or only independent groups.
 
 mod cluster;
 mod counter;

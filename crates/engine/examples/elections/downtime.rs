@@ -1,4 +1,24 @@
 //! Figure 16 of the Raft paper: the time from a leader's crash to the next leader.
+//!
+//! As in the paper, the heartbeat interval is half the shortest timeout, the leader crashes at a uniformly random point
+//! of it, and the logs differ in length.
+//!
+//! The paper gives a broadcast time of about 15 ms, but no latency distribution. Here each message takes half the mean
+//! round trip, plus or minus up to a third, uniformly. The four survivors have four different log lengths, so two of
+//! them can't win. Both are our assumptions.
+//!
+//! - **Without randomness** no leader is elected, as in the paper. All servers time out before any vote request
+//!   arrives.
+//! - **At a round trip of 15 ms we are slower than the paper**, by a factor of 1.5 to 3.7. A vote request then takes 5
+//!   to 10 ms, which is longer than the whole range of 150–155 ms, so votes split until the timers drift apart. With
+//!   12–24 ms, candidates often time out before their votes return.
+//! - **At 6 to 8 ms the figures are close.** No row matches all four, and these round trips were picked after seeing
+//!   the results.
+//! - **The likely cause is the network model.** A real broadcast time includes disk writes and processing. Only the
+//!   delay until a rival sees the vote request causes split votes, and that may be much less than half of it. Real
+//!   timers also jitter, which adds randomness. We have not tested either explanation.
+//! - **The worst of 1,000 trials is noisy.** One more split vote adds a whole timeout, so its columns don't rise
+//!   steadily.
 
 use replicarium_engine::sim::{Purpose, Streams};
 

@@ -1,6 +1,10 @@
 //! Measures Raft's elections, and prints the tables of `docs/reference/validation.md`.
 //!
 //! `cargo run --release -p replicarium-engine --example elections`
+//!
+//! The example runs the engine's Raft state machine without `World`, so that each trial can start from prepared logs.
+//! There are five servers. Pre-vote is off, disks sync at once, and no message is lost. At time zero the old leader
+//! sends a last heartbeat to every server that is up. A trial ends when a server becomes leader, or after 10 s.
 
 mod downtime;
 mod server;

@@ -1,4 +1,8 @@
 //! How often the first election is split, beside the formula in chapter 9 of Ongaro's thesis.
+//!
+//! With s of n servers up, and l the constant one-way latency divided by the range of the election timeout, the chance
+//! is the sum of `C(s,k)·l^k·(1−l)^(s−k)` for k from `s−⌊n/2⌋` to s. Each row has 10,000 trials with equal logs and
+//! timeouts of 150–300 ms. A trial counts as split if nobody wins the first new term.
 
 use replicarium_engine::sim::Streams;
 

@@ -2,6 +2,11 @@
 //!
 //! The search is breadth-first, so the first story that breaks a rule is a shortest one. A story is skipped if an earlier
 //! one has reached the same [`state`]. `REPLICARIUM_ACTIONS` sets the length of the stories.
+//!
+//! A story starts from one adjustable file, on one server or on all, in a cluster of three servers or of four in two
+//! zones. The actions are write, delete, add or drop a copy, move a copy, kill, crash, restart, cut off, heal, add or
+//! remove a server, back up and restore. Each comes either at once or after the cluster has settled. Two states count
+//! as the same if they differ only in names, timers and version numbers.
 #![cfg(not(target_arch = "wasm32"))]
 
 mod action;

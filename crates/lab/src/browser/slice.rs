@@ -1,4 +1,6 @@
 //! Splits long work into slices, and yields to the browser between them.
+//!
+//! The simulation gets at most 6 ms per frame. If that is not enough, the clock says *behind*.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;

@@ -1,4 +1,6 @@
 //! Saves the runs in the browser shortly after each action, so that they survive a reload.
+//!
+//! All branches are saved in `IndexedDB` and in the tab's own storage, so the run continues at once after a reload.
 
 pub(crate) mod dialog;
 mod view_settings;

@@ -1,4 +1,6 @@
 //! A visitor's own demo: captions for moments of a run, and the scenario file that holds the run and its captions.
+//!
+//! Before the page offers an exported file, it replays it and compares the two outcomes.
 
 mod authored;
 pub(crate) mod draft;

@@ -1,4 +1,10 @@
 //! The caption: what is happening in a run, in a sentence or two.
+//!
+//! The narrator builds the caption from claims, and takes every statement about the present from the ledger, so the
+//! caption stays true after any action or jump in time.
+//!
+//! The answer to a variation (`[[try]]`) is shown once all its expectations are met. It is also shown at the end of an
+//! unchanged built-in run, whose expectations the tests check.
 
 mod answers;
 mod beat;

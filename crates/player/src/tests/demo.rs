@@ -1,4 +1,7 @@
 //! An exported run reopens with the same design, outcome and captions. `REPLICARIUM_SEEDS` sets the number of random runs.
+//!
+//! The runs cover every protocol except JavaScript, and every built-in scenario. Each file must meet its expectations.
+//! A run without live chaos or refused commands must also have the same trace.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;

@@ -1,4 +1,11 @@
 //! Estimates from a sample of times, in milliseconds.
+//!
+//! The arrival times of a trial's messages give the smallest *t* at which its read would have been fresh. The *true
+//! quantile* is the 99.9th percentile of that.
+//!
+//! The authors' program raises *t* in steps, draws 50,000 new samples at each, and stops at the first step that reaches
+//! 99.9 %. A lucky sample stops it early, so the published times are biased low. We therefore compare the median time
+//! at which that search stops on our measured curve.
 #![expect(
     clippy::cast_precision_loss,
     clippy::cast_possible_truncation,

@@ -1,4 +1,8 @@
 //! One trial: a write, a wait, and a read of the same file, in a running world.
+//!
+//! As in the paper's model, there is no read repair or anti-entropy, and only messages between servers take time. Two
+//! servers without a replica coordinate the write and the read, each in a random zone. The next trial starts once every
+//! message has arrived.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,8 @@
 //! Links that replay a run: scenario, seed and commands, compressed into a URL fragment. A built-in scenario is stored
 //! by name, and any other as its text.
+//!
+//! A link is serialized with postcard, given a CRC-32, compressed with deflate and encoded as base64url. It replaces a
+//! large file with generated contents of the same size, so the events stay the same.
 
 use std::sync::Arc;
 

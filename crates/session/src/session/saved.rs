@@ -1,4 +1,7 @@
 //! The saved worlds from which seeks start. Their number balances seek time against memory.
+//!
+//! A session saves up to 128 clones, and fewer for a cluster of more than 50 servers. A run that only moves forward, as
+//! on the command line, calls `Session::stop_saving_worlds`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -49,7 +49,7 @@ pub(super) fn read<'a>(files: &[&'a File<'a>], collector: &mut Collector<'a>) ->
     let is_watched = collector.has_any(&["quorum", "down-after-milliseconds"]);
     let follows = is_watched || collector.has_any(&["replicaof", "slaveof"]);
     collector.estimate("replicas", collector.configuration.number("min-replicas-to-write").clamp(follows.into(), 8))?;
-    // The fewest of which the quorum is a majority.
+    // The largest number of which the quorum is a majority.
     collector.estimate("sentinels", if is_watched { (2 * quorum - 1).min(7) } else { 0 })?;
     report_shared_machine(&on_master, collector);
     Ok(())

@@ -2,6 +2,10 @@
 //!
 //! The fault is the start of the old primary's outage that was under way when the successful election began. An outage
 //! that ended earlier doesn't count, and neither does a candidacy that failed while the old primary was working.
+//!
+//! A primary *stops working* when it crashes, pauses, loses its disk or steps down. It also stops working when it can't
+//! reach a majority of Raft's voters, or is cut off from a majority of the coordinator's nodes. If it worked until the
+//! election, as in a planned handover, the failover counts from the start of the election.
 
 use std::collections::{BTreeMap, VecDeque};
 

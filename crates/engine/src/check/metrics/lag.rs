@@ -1,4 +1,6 @@
 //! Replication lag: how far each replica is behind its primary, in updates and in time.
+//!
+//! An update is not timed if it never arrives, arrives in a full copy, or arrives more than 1,024 updates late.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! Metrics of client operations: availability, throughput, latency, and the longest gap.
+//!
+//! A gap lasts from a client's request until its next success. If no success follows, the gap ends with the client's
+//! last failure, or lasts for as long as a request is waiting. Any success ends a gap, so if a client's requests
+//! overlap, a latency can be longer than the longest gap.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,8 @@
 //! Fills the backups: records acknowledged changes, takes snapshots and ships the log.
+//!
+//! A job fails if the running servers that it can reach lack acknowledged data that it has to copy. After the cluster
+//! loses an acknowledged write, snapshots resume once that file is written again, and the log resumes with the next
+//! snapshot or restore.
 
 use super::apply::CommandError;
 use crate::check::{CopyHealth, Oracle as _};

@@ -1,4 +1,8 @@
 //! How the files of a group are judged. It is chosen once, when the group is created.
+//!
+//! The protocol's `Description` selects the model: quorums if it has them, independent sites if it declares
+//! `AnyMemberServes`, and otherwise a single log. `Sites` in the description gives the sites' topology and data type.
+//! If the protocol declares `CanDiverge`, the ledger also compares their contents (`World::site_difference`).
 
 use crate::replication::{Description, GroupPlacement, Property};
 

@@ -1,4 +1,7 @@
 //! A visitor who acts at random. What the page says is compared with the servers' disks, and with real requests.
+//!
+//! The visitor does 30 things. After each, the test checks the caption and that every file at risk is named, follows
+//! the page's advice in a copy of the run, and then writes every file.
 
 use std::collections::BTreeSet;
 

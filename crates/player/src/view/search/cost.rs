@@ -1,4 +1,8 @@
 //! What a design costs: its copies, the time that a write takes, and how soon it refuses writes.
+//!
+//! The time is the mean of five writes without a fault. To find when writes fail, the page crashes a file's first
+//! server, then its first two, and then its first three, and tries a write 3 s later each time. It doesn't try other
+//! combinations of servers.
 
 use replicarium_engine::replication::counted;
 use replicarium_engine::sim::{ClientId, Content, ServerId, Span};

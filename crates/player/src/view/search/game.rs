@@ -1,4 +1,7 @@
 //! The rounds of a search: find a failure, apply its remedy, and search again.
+//!
+//! On the front page and in figures, a fix may give a file more copies, even if the visitor chose its number of copies.
+//! If another file is already on every server, such a fix puts this file on every server too.
 
 use std::sync::Arc;
 

@@ -1,5 +1,10 @@
 //! A case in which clients write while the fault lasts, and then it ends. Servers that can't reach each other
 //! may both take writes, and one of those is then lost.
+//!
+//! - If there are several clients, up to three of them take turns writing.
+//! - If the primary is cut off from the coordinator, a client keeps writing through the failover.
+//! - Without a leader, a client writes up to seven times during a pause, and then once through another server. A
+//!   request that waited at the paused server arrives last.
 
 use std::ops::ControlFlow;
 

@@ -1,4 +1,12 @@
 //! Probes a settled world incrementally: a client tries to read, write and call services.
+//!
+//! After a fault, a client with intact links reads the files, writes one file of each replica group, and calls each
+//! service. In an empty cluster it writes a new file. If this client fails, the report says that the fault harms all
+//! clients. A client that has not used a file yet must first ask the coordinator where it is, and that can fail too.
+//!
+//! A client with a cut link is tested separately, and its harm is reported under its name, as in `for C1`. So is a
+//! client that uses its nearest server, as clients do with several primaries, or in zones without a leader. With
+//! several primaries, clients write every file that they read.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

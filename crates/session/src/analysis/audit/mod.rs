@@ -13,6 +13,8 @@
 //! The trials with writes in flight skip writes that are on all their disks at the ack, files that are lost anyway, and
 //! faults that touch no server. They also skip pairs that destroy no disk if the contract promises to survive crashes,
 //! because single faults test that promise. Under such a contract, a write that is only out of reach is not reported.
+//!
+//! The wait after a fault never exceeds a day, or the time in which a server does 60,000 scrubs.
 
 pub(super) mod clients;
 mod during;

@@ -1,4 +1,8 @@
 //! The first difference between two runs.
+//!
+//! This is the first event whose content or time differs, to the microsecond, or a loss that only one ledger shows.
+//! Heartbeats and the events' ids are ignored. After that, the report lists only the notable events that one run has
+//! and the other lacks in the same millisecond.
 
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::{Cargo, Event, EventKind, MessageKind};

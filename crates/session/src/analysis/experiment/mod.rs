@@ -2,6 +2,16 @@
 //!
 //! A [`Rehearsal`] runs a load without any fault. An [`Experiment`] then lets a [`Failure`] strike at the moments that
 //! matter (`onset`), brings the servers back in every order (`recovery`), and keeps the worst [`Trial`].
+//!
+//! The tools differ in what they try:
+//!
+//! - The audit writes twice to one file of each replica group. It adds lag and varies the restart order only for a
+//!   single fault. At most three replicas get a turn as the only one with the update.
+//! - The search writes twice to each of its files. It adds lag as the audit does if it may use delays or partitions,
+//!   and each cut link counts as a fault. It always varies the restart order.
+//! - *Why* writes twice to the lost file, adds lag as the audit does, and always varies the restart order.
+//! - `database` writes a steady stream of new keys, and adds lag. It varies the restart order only where the fault
+//!   strikes at an acknowledgement and the servers stay down for long.
 
 mod failure;
 pub(crate) mod files;

@@ -1,4 +1,7 @@
 //! The moments at which a fault matters. They are events that every protocol reports in the same way.
+//!
+//! A moment comes when an update arrives or reaches a disk, an ack arrives, a write commits, a client gets a response,
+//! a server is suspected, an election begins, a vote is granted, a leader takes over, or the membership changes.
 
 use replicarium_engine::sim::{GroupId, NodeId, ServerId};
 use replicarium_engine::world::{EventKind, MessageKind};

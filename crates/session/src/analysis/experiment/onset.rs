@@ -1,4 +1,10 @@
 //! The moments at which a failure strikes: at the ack of a write, at that ack while replicas lag, and before it.
+//!
+//! The first trial injects the fault when one of the failing servers sends its last acknowledgement. If none of them
+//! acknowledges a write, the trial uses the last acknowledgement of any server.
+//!
+//! A trial creates the lag by cutting the links to the lagging replicas, for about as long as two writes take. A client
+//! can have its own `acks` setting, and these trials are repeated for each client that does.
 
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Span};

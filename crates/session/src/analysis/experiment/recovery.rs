@@ -1,4 +1,8 @@
 //! What an operator does after a failure: end its faults, bring the servers back, and restore a backup.
+//!
+//! One trial restarts all servers at once. The others restart some servers, wait long enough for a failover, and then
+//! restart the rest. With more than five stopped servers, only some orders are tried. A protocol without a leader is
+//! tried with one order.
 
 use replicarium_engine::sim::{CoordinatorId, DiskCondition, ServerId, Span};
 use replicarium_engine::world::ledger::Verdict;

@@ -2,6 +2,11 @@
 //!
 //! *Why*, the search and the database answer differ only in how they test a candidate. Each repeats what showed the
 //! trouble, and reports a [`Verdict`].
+//!
+//! Almost any change shifts the timing a little, so a fault may miss the write by luck. When *why* and the search can't
+//! rule that out, they try only the changes that the protocol or the database recommends. *Why* does so if the problem
+//! doesn't come back under another seed, because passing under other seeds would then prove nothing. The search does so
+//! if finding the failure took more than one fault, or if `--schedules` is too low to try every single fault again.
 
 mod ack_level;
 mod backups;

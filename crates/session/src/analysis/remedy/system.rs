@@ -1,4 +1,12 @@
 //! Remedies in the settings of the real database that a scenario names.
+//!
+//! Two rules apply:
+//!
+//! - Adding a replica doesn't reliably prevent a loss unless writes wait for it. So against a loss, more replicas are
+//!   proposed only together with the setting that makes replication synchronous.
+//! - A remedy should be something that can be configured on the real servers. It therefore changes one of the
+//!   simulator's own settings only if the scenario has set that setting itself. The exception is a switch from manual
+//!   to automatic failover, which can be proposed against an outage, because tools such as Patroni provide it.
 
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_scenario::{Override, Scenario};

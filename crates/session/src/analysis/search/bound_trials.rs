@@ -3,6 +3,9 @@
 //! Such a loss takes a fault on every server of the file, in one order, so random schedules rarely find it. These
 //! schedules keep to the search's kinds and limits, and don't count towards its number of schedules. The criteria of
 //! exercises leave them out.
+//!
+//! A client can have its own `acks` setting. The search then writes through the client that waits for the fewest
+//! replicas. If `policy.standbys` names the replicas whose acks count, the search destroys those.
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::{NodeId, ServerId};

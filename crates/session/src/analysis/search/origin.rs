@@ -1,4 +1,7 @@
 //! The state from which every schedule of a search starts.
+//!
+//! The search uses one file of each replica group, from at most three groups. It prefers the files whose writes can be
+//! on the fewest disks, and skips those that are already lost or inconsistent. If no file is left, it writes one.
 
 use replicarium_consistency::Verdict as Linearizable;
 use replicarium_engine::check::Oracle as _;

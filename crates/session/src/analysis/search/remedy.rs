@@ -7,6 +7,8 @@
 //! fault are tried in addition. The lag of all replicas counts as one fault, so that a server which only adds a link to
 //! cut is no remedy. The front page confirms a remedy for the loss of the fewest disks only briefly, because its next
 //! round searches in full.
+//!
+//! The trials that run in addition to the schedules are repeated too, and the report counts them.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;

@@ -1,5 +1,11 @@
 //! What clients read once a changed run has continued with its faults healed. A change that only postpones a trouble
 //! past the end of the run shows here.
+//!
+//! What is checked then depends on the trouble:
+//!
+//! - After a loss, the file must still be there, no read may return corrupt data, and a deleted file must stay deleted.
+//! - An unreadable file must be readable, unless it only waits for an operator.
+//! - After a wrong value, every client must read the right one.
 
 use replicarium_engine::sim::Time;
 

@@ -1,4 +1,7 @@
 //! Tests the remedies for what *why* explains: in the same run, in variations of its failure, and in the experiment.
+//!
+//! Fewer servers are never proposed, because the run's faults would miss the removed ones. More servers are not
+//! proposed against conflicting writes, because they would only change the timing.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;

@@ -8,6 +8,8 @@
 //! - If the change moves the file or adds copies, the faults are aimed at the servers that hold it afterwards.
 //! - A node that was cut off from the only coordinator node is cut off from all three.
 //! - If no write of the file is acknowledged with the change, one must be in a run without faults.
+//!
+//! There are 7 other seeds, or 2 if the run has more than 250,000 events. The delays are at most 250 ms.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

@@ -3,6 +3,14 @@
 //! The commands note the primary's position, wait, and then ask which replicas have reached it. The servers' own
 //! figures don't suffice: PostgreSQL's `flush_lag` keeps its last value when a standby freezes, and Redis's `lag` is
 //! only the time since the last reply.
+//!
+//! A replica lags in these cases:
+//!
+//! - PostgreSQL and Patroni: it has not flushed that position after 1 s, has a `flush_lag` of 1 s or more, or has not
+//!   replied for over 30 s by its own clock.
+//! - MongoDB: it has not journaled that position after 1 s, or has answered no heartbeat for over 5 s.
+//! - Redis: it has not reported that position after 1.5 s, or has not replied for over 2 s. Replicas report once a
+//!   second, so a lag of up to 1.5 s can go unnoticed.
 
 use super::report_stalled;
 use crate::files::forms::Extract;

@@ -1,4 +1,6 @@
 //! A restore in progress, and its result.
+//!
+//! A restore gives up if no write succeeds for five times the sum of the client's timeout and the time of a failover.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -1,4 +1,21 @@
 //! The load of a database, and the courses of each kind of failure: the fault, and what an operator does about it.
+//!
+//! If the primary shares its zone with some of the replicas, the failure is repeated so that each replica is destroyed
+//! with it in turn.
+//!
+//! A process crash, a destroyed primary or replica, a partition and a power cut are tried just after a write is
+//! acknowledged, and at earlier points of the write. The others happen only just after a write is acknowledged, and a
+//! zone is also destroyed while the replicas lag. A long fault must outlast the system's reaction, so it lasts twice as
+//! long as the failover time and the longest timeout together, but at least 10 s and at most 10 min.
+//!
+//! A simulated operator then repairs the cluster:
+//!
+//! - The network is restored, stopped servers are restarted in every order, and destroyed servers are replaced by empty
+//!   ones.
+//! - With manual failover, the replica with the most data is promoted after 5 s. An old primary that was cut off is
+//!   erased later.
+//! - If the old data is gone, a backup is restored. A deletion is noticed after 5 s, and the restore goes back to the
+//!   moment before it. Nobody writes during those 5 s; a real restore would undo such writes too.
 
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Span};
 use replicarium_engine::text::listed;

@@ -1,4 +1,8 @@
 //! Tests the remedies for a row by running its experiment again. One that only reduces the loss counts too.
+//!
+//! An experiment takes long, so all the safer changes are first made at once. They are then undone one by one, starting
+//! with the most expensive, and only the needed ones stay. Added replicas are undone last, together with the settings
+//! that wait for them.
 
 use std::rc::Rc;
 

@@ -1,4 +1,6 @@
 //! An operation that is refused, or gets no answer.
+//!
+//! A request counts as unanswered after its client's timeout for one attempt, but after at least 1 s and at most 5 s.
 
 use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::client::Refusal;

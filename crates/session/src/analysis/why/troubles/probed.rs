@@ -1,4 +1,6 @@
 //! A trouble that no client has met yet, and that shows once each of them reads and writes the file.
+//!
+//! Up to ten clients try. A request that fails three times, a wrong value and a lost write are reported.
 
 use replicarium_consistency::Verdict;
 use replicarium_engine::check::Statement;

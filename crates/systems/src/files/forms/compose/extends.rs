@@ -1,4 +1,7 @@
 //! Services that inherit from others.
+//!
+//! A database service that extends one in another file is not read. If such a service has no image of its own, it
+//! counts as a database when its name or its base suggests one, as `db` and `standby` do, but not `db-migrate`.
 
 use super::NOT_MERGED;
 use crate::files::forms::container::{Container, REPLICA_WORDS, name_stem};

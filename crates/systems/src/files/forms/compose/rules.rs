@@ -1,4 +1,7 @@
 //! How Compose merges the keys that are read.
+//!
+//! A later command replaces an earlier one, variables are merged by name and mounts by their target, and `!reset` and
+//! `!override` apply.
 
 use crate::files::forms::merge::Rule;
 use crate::files::syntax::yaml::Item;
