@@ -187,7 +187,7 @@ fn action(words: &[&str]) -> Result<Action> {
             let seconds = time.strip_suffix('s').and_then(|seconds| seconds.parse().ok());
             Action::Wait(Duration::from_secs(seconds.context("write the time in whole seconds, as in `wait 5s`")?))
         }
-        _ => bail!("unknown step; docs/contributing/testing.md lists the steps"),
+        _ => bail!("unknown step; tests/databases/README.md lists the steps"),
     })
 }
 
@@ -203,7 +203,7 @@ fn condition(words: &[&str]) -> Result<Condition> {
         ["counts", count, "replica" | "replicas"] => {
             Condition::Replicas(count.parse().with_context(|| format!("`{count}` is not a number"))?)
         }
-        _ => bail!("unknown condition; docs/contributing/testing.md lists the conditions"),
+        _ => bail!("unknown condition; tests/databases/README.md lists the conditions"),
     })
 }
 
