@@ -1,10 +1,11 @@
 //! Clients, leases, services and invalid commands.
 
+use replicarium::check::Verdict;
 use replicarium::client::{ClientSettings, ReadTarget};
-use replicarium::replication::ProtocolKind;
 use replicarium::replication::service::ServiceMode;
+use replicarium::replication::{Acks, ProtocolKind};
 use replicarium::sim::{Content, CoordinatorId, DiskCondition, LinkQuality, NodeId, ServerId, Span, ZoneId};
-use replicarium::world::{Command, EventKind, Placement, ReadFrom, Role, ServiceSettings};
+use replicarium::world::{Command, EventKind, OutcomeView, Placement, ReadFrom, Role, ServiceSettings};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use super::lab::{COORDINATOR, Lab, S1, S2, S3, is_ok, version};
@@ -30,6 +31,35 @@ fn a_retry_without_a_key_is_applied_twice() {
         lab.run(1_000);
         assert_eq!(version(&lab.last_outcome()), Some(expected), "with_key {with_key}: {}", lab.story());
     }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_write_is_not_lost_if_a_failover_keeps_its_first_attempt() {
+    let mut lab = Lab::new(|settings| {
+        let time_out = Span::from_millis(3_000);
+        settings.clients = vec![ClientSettings { attempts: 3, with_key: false, time_out, ..ClientSettings::default() }];
+        settings.policy.primary_replica.acks = Acks::None;
+    });
+    lab.written("warm-up", "so that the client knows the primary");
+    let client = lab.world.client();
+    lab.give(Command::CutOneWay { from: S1.into(), to: client });
+    lab.write("a", "text", Placement::EveryServer);
+    lab.run(140);
+    lab.give(Command::HealAll);
+    for replica in [S2, S3] {
+        lab.give(Command::CutOneWay { from: S1.into(), to: replica.into() });
+    }
+    while matches!(lab.last_outcome(), OutcomeView::Pending) {
+        lab.run(10);
+    }
+    assert_eq!(version(&lab.last_outcome()), Some(2), "{}", lab.story());
+    lab.give(Command::Kill { server: S1 });
+    lab.run(3_000);
+    assert_eq!(lab.text("a", ReadFrom::Primary), "text");
+    let row = lab.world.ledger().rows.into_iter().find(|row| row.name == "a").unwrap();
+    assert!(row.reason.starts_with("v2 or an earlier attempt of that write is on"), "{}", row.reason);
+    lab.written("a", "later");
+    assert_eq!(lab.verdict("a"), Verdict::Safe, "{}", lab.story());
 }
 
 /// If both the client's primary and its coordinator node are down, it asks the next node.

@@ -157,10 +157,13 @@ impl<'a> Moment<'a> {
         !copy.is_corrupt() && self.world.frontier(self.file).contains(&copy.revision())
     }
 
-    /// Whether one of these copies is intact, and not older than what was acknowledged.
+    /// Whether one of these copies is intact, and an attempt of the acknowledged write or no older than it.
     pub fn may_have(&self, copies: &[Copy]) -> bool {
         let oldest = self.world.frontier(self.file).iter().map(|write| write.version).min();
-        copies.iter().any(|copy| !copy.is_corrupt() && oldest.is_some_and(|oldest| copy.version >= oldest))
+        let is_recent = |copy: &Copy| oldest.is_some_and(|oldest| copy.version >= oldest);
+        let is_attempt =
+            |copy: &Copy| self.world.frontier(self.file).iter().any(|one| one.write.operation == copy.write.operation);
+        copies.iter().any(|copy| !copy.is_corrupt() && (is_recent(copy) || is_attempt(copy)))
     }
 
     pub fn has_exactly(&self, server: ServerId) -> bool {

@@ -8,6 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use self::attempts::Predecessors;
 use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder, edit};
 use crate::sim::{FileId, OperationId, SharedMap, Time};
 
@@ -30,6 +31,9 @@ struct LoggedWrite {
     recorded: Recorded,
     /// The first operation that began after its ack.
     ended_before: Option<OperationId>,
+    /// Set once it is acknowledged, if it is in a log.
+    predecessors: Option<Predecessors>,
+    has_kept_attempt: bool,
 }
 
 /// What a write leaves in its file.
@@ -142,6 +146,8 @@ impl WriteHistory {
             is_missing: false,
             recorded: Recorded::default(),
             ended_before: None,
+            predecessors: None,
+            has_kept_attempt: false,
         };
         history.count += 1;
         history.written.insert(revision, written);
@@ -361,6 +367,9 @@ impl FileHistory {
             self.unordered.retain(|earlier| self.written.contains_key(earlier));
             return self.unordered.push(revision);
         }
+        if order == WriteOrder::OneLine {
+            self.record_predecessors(revision);
+        }
         let mut concurrent = Vec::new();
         for last in self.frontier.clone().as_slice() {
             if self.descends_from(*last, revision) {
@@ -375,7 +384,9 @@ impl FileHistory {
         {
             if self.came_before(revision, last) {
                 // A late acknowledgement from a primary that was replaced or lost its disk. This write is the lost one.
-                self.lose(revision, None);
+                if !self.has_kept_attempt(revision) {
+                    self.lose(revision, None);
+                }
                 return;
             }
             // A deletion is not lost if everything that it deleted is gone too.
@@ -473,6 +484,7 @@ impl FileHistory {
         let matches = |member: Revision| {
             (member.version, member.write) == (ancestor.version, ancestor.write)
                 || (member.write.operation == ancestor.write.operation && self.wins_over(member, ancestor))
+                || self.is_equivalent_attempt(member, ancestor)
         };
         matches(revision) || self.lineage(revision).any(matches)
     }
@@ -502,12 +514,18 @@ impl FileHistory {
     /// Prunes the ancestors of an acknowledged write, which are simply stale. A replaced primary's revision of the same
     /// operation is pruned too, because the operation is done and its acknowledgement may still arrive.
     fn forget_ancestors(&mut self, revision: Revision) {
-        let same = |revision: Revision| (revision.version, revision.write.operation);
-        let ancestors: BTreeSet<(Version, OperationId)> = self.lineage(revision).skip(1).map(same).collect();
-        self.written.retain(|member, _| !ancestors.contains(&same(*member)));
+        let same = |revision: Revision| (revision.write.operation, revision.version);
+        let ancestors: BTreeSet<(OperationId, Version)> = self.lineage(revision).skip(1).map(same).collect();
+        self.written.retain(|member, written| {
+            let operation = member.write.operation;
+            let mut attempts = ancestors.range((operation, Version(0))..=(operation, Version(u64::MAX)));
+            written.has_kept_attempt |= attempts.next().is_some();
+            !ancestors.contains(&same(*member))
+        });
     }
 }
 
+mod attempts;
 mod values;
 
 #[cfg(test)]

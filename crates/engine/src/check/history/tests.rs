@@ -160,3 +160,53 @@ fn lineage_visits_each_revision_of_a_diamond_chain_once() {
     assert!(!history.descends_from(FileId(0), last, revision(1, 2)));
     assert_eq!(history.file(FileId(0)).lineage(last).count(), 1 + 3 * 60);
 }
+
+fn retried(first: &Update, epoch: u64, after: &Update) -> Update {
+    let write = WriteId { attempt: 1, ..first.write };
+    Update { write, ..update(epoch, after.version.0 + 1, 0, Some(after.revision())) }
+}
+
+fn history_of(logged: &[&Update], acknowledged: &[&Update]) -> WriteHistory {
+    let mut history = WriteHistory::default();
+    for update in logged {
+        history.on_logged(update);
+    }
+    for update in acknowledged {
+        history.on_answered(update, update.position.epoch);
+        history.on_acknowledged(FileId(0), update.write.operation, update.version, WriteOrder::OneLine);
+    }
+    history
+}
+
+#[test]
+fn an_earlier_attempt_keeps_a_write_unless_another_write_came_between() {
+    let first = update(1, 1, 1, None);
+    let between = update(1, 2, 2, Some(first.revision()));
+    for (before_retry, is_kept) in [(&first, true), (&between, false)] {
+        let retry = retried(&first, 1, before_retry);
+        let history = history_of(&[&first, before_retry, &retry], &[&retry]);
+        assert_eq!(history.descends_from(FileId(0), first.revision(), retry.revision()), is_kept);
+    }
+}
+
+#[test]
+fn an_attempt_on_a_new_primary_keeps_a_write_only_with_the_writes_before_it() {
+    let oldest = update(1, 1, 1, None);
+    let base = update(1, 2, 2, Some(oldest.revision()));
+    let first = update(1, 3, 3, Some(base.revision()));
+    for (before_retry, is_kept) in [(&base, true), (&oldest, false)] {
+        let retry = retried(&first, 2, before_retry);
+        let history = history_of(&[&oldest, &base, &first, &retry], &[&base, &first]);
+        assert_eq!(history.descends_from(FileId(0), retry.revision(), first.revision()), is_kept);
+    }
+}
+
+#[test]
+fn a_late_ack_is_no_loss_if_a_later_write_has_built_on_the_retry() {
+    let first = update(1, 1, 1, None);
+    let other = update(2, 1, 2, None);
+    let retry = retried(&first, 2, &other);
+    let next = update(2, 3, 3, Some(retry.revision()));
+    let history = history_of(&[&first, &other, &retry, &next], &[&next, &first]);
+    assert_eq!(history.overwritten_by_loss(FileId(0)), []);
+}

@@ -1,13 +1,14 @@
 //! The copies in which a write that was not acknowledged has replaced the acknowledged version.
 //!
-//! Such a copy counts as having the data, but a reason must not say that it has the older version.
+//! Such a copy counts as having the data, as does an earlier attempt of the acknowledged write. But a reason must not
+//! say that either has the acknowledged version.
 
 use std::collections::BTreeMap;
 
 use super::rows::Verdict;
 use super::verdict::Assessment;
 use crate::check::{Claim, Oracle as _};
-use crate::replication::Version;
+use crate::replication::{Copy, Version};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
@@ -17,6 +18,9 @@ impl World {
     pub(super) fn with_newer_versions(&self, file: FileId, group: GroupId, mut assessment: Assessment) -> Assessment {
         if !matches!(assessment.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) {
             return assessment;
+        }
+        if assessment.evidence.holders().into_iter().any(|server| self.has_earlier_attempt(server, group, file)) {
+            assessment.reason.insert_after(&assessment.evidence.data(), " or an earlier attempt of that write");
         }
         let newer = self.newer_versions(file, group, &assessment);
         if newer.is_empty() {
@@ -33,6 +37,13 @@ impl World {
             assessment.reason = say![assessment.reason, " ", Claim::Unacknowledged { servers, version }, "."];
         }
         assessment
+    }
+
+    /// Whether a disk has the acknowledged write under a lower version.
+    fn has_earlier_attempt(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+        let copy = self.copy_on_disk(server, group, file);
+        let is_lower = |copy: &Copy| self.history.frontier(file).iter().all(|write| copy.version < write.version);
+        self.catalogue.has_single_log(group) && copy.is_some_and(is_lower) && self.has_acknowledged(file, copy)
     }
 
     /// The holders whose disks have only newer versions, by version. Leaves out those that the reason names already.
