@@ -130,7 +130,7 @@ table!(ControlPolicy {
     scrub_every: PeriodOrNever,
     /// How long a server must be suspected before its copies are recreated elsewhere. Defaults to "1 s".
     repair_after: Delay,
-    /// The maximum number of servers that catch up for a repair at once, across all groups. Defaults to 2.
+    /// The maximum number of servers that the coordinator repairs at once, across all its groups. Defaults to 2.
     repairs_at_once: AtLeastOne,
     /// What happens when every in-sync server has lost its disk. With false, the default, the coordinator waits for
     /// every server that may still have the data. With true it promotes the best server that replies, even an empty
