@@ -99,7 +99,10 @@ impl Script {
                 let found = value.copies().find(|(of, _)| *of == file && value.is_known_string());
                 let (_, copy) = found.ok_or_else(|| {
                     let value = shortened(value.text());
-                    format!("no client has written {value} to this key; reply with a value exactly as it came, or null")
+                    format!(
+                        "no client has written {value} to this key, or it was joined with other text on its way; \
+                         send, store and reply with a value exactly as it came, or reply with null"
+                    )
                 })?;
                 (Answer::Found(Some(copy.clone())), format!("returns {} to {client}", copy.version))
             }
