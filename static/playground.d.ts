@@ -7,7 +7,7 @@ export class WorkshopExercise {
   description(): string;
   run(source: string): string;
   submission(source: string, name?: string): string | undefined;
-  startGrading(source: string): void;
+  startGrading(source: string, isAssessment?: boolean): void;
   stepGrading(): number | undefined;
   searchProgress(): string | undefined;
   finishGrading(): string | undefined;

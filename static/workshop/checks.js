@@ -34,7 +34,7 @@ export function showUntried({ criteria, condition }) {
  * @returns {Promise<Criterion[] | undefined>} none if it was stopped
  */
 export async function grade(id, source, goesOn) {
-  await ask("startGrading", id, source);
+  await ask("startGrading", id, source, isAssessment);
   for (let result = /** @type {Progress | Criterion[]} */ ({ done: 0 }); ; result = await ask("grade", id)) {
     if (Array.isArray(result)) {
       return result;
@@ -62,7 +62,7 @@ export function showResults(id, exercise, criteria, failures) {
       title: marked(title, exercise.criteria[criteria.indexOf(criterion)].already),
       passed,
       points: `${score} of ${maximum}`,
-      details: passed ? [criterion === criteria.at(-1) ? found : ""] : [found.replace(/(^|: )Under seed \d+: /, "$1"), isAssessment ? "" : advice],
+      details: passed ? [criterion === criteria.at(-1) ? found : ""] : [found.replace(/(^|: )Under seed \d+: /, "$1"), advice],
       buttons: run ? { Show: () => show(run.link, `Fails: ${title}`) } : {},
     });
   });

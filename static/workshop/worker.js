@@ -50,8 +50,8 @@ export const requests = {
   source: (/** @type {string} */ link) => workshopSource(link),
   /** @type {(id: string, source: string, name: string) => Promise<string | undefined>} */
   submission: async (id, source, name) => (await exercise(id)).submission(source, name || undefined),
-  /** @type {(id: string, source: string) => Promise<void>} */
-  startGrading: async (id, source) => (await exercise(id)).startGrading(source),
+  /** @type {(id: string, source: string, isAssessment: boolean) => Promise<void>} */
+  startGrading: async (id, source, isAssessment) => (await exercise(id)).startGrading(source, isAssessment),
 
   /**
    * @param {string} id

@@ -214,3 +214,14 @@ fn an_assessment_says_what_happened_and_not_what_should_have() {
     let assessed = feedback(&["--assessment"]);
     assert!(assessed.starts_with("a.txt is at risk.") && !assessed.contains("should"), "{assessed}");
 }
+
+#[test]
+fn an_assessment_does_not_explain_an_answer() {
+    let text = include_str!("../../exercises/how-long-it-waits.toml");
+    let answer = file("assessed/answer.toml", solved(text, "how-long-it-waits", 1, "").as_bytes());
+    for (options, is_explained) in [(&[][..], true), (&["--assessment"], false)] {
+        let rows = rows(&[&["how-long-it-waits", &answer], options].concat());
+        let feedback = rows[0]["grade"]["criteria"][0]["feedback"].as_str().unwrap();
+        assert_eq!(!feedback.is_empty(), is_explained, "{feedback}");
+    }
+}

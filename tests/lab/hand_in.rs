@@ -69,6 +69,18 @@ fn an_assessment_has_no_hints_and_no_advice() {
 }
 
 #[test]
+fn an_assessment_does_not_explain_an_answer() {
+    with_page(DESKTOP, "?feedback=assessment&variant=first#/course/how-long-it-waits", async |page| {
+        page.find("lock-wait").await;
+        page.script("document.querySelector('.ask input[type=radio]').click()", vec![]).await;
+        page.click("lock-wait").await;
+        page.find("judged-wait").await;
+        let explanations = "return [...document.querySelectorAll('.judged :is(.because, .correction)')].map(one => one.textContent).join('')";
+        assert_eq!(page.script(explanations, vec![]).await, "");
+    });
+}
+
+#[test]
 fn every_browser_draws_its_own_variant_and_gets_no_solution() {
     with_page(DESKTOP, "?lab#/course/how-long-it-waits", async |page| {
         let mut seeds = Vec::new();

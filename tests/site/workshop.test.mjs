@@ -87,6 +87,7 @@ test("an assessment has no hints and no advice", async () => {
   const failed = page.locator("#criteria .failed").first();
   await failed.waitFor();
   assert.deepEqual([await page.locator("#hints details").count(), await failed.locator("p").count()], [0, 1]);
+  assert.doesNotMatch(await failed.locator("p").innerText(), /should/);
   await close(page);
 });
 

@@ -77,9 +77,10 @@ impl WorkshopExercise {
 
     /// Starts to grade this code.
     #[wasm_bindgen(js_name = startGrading)]
-    pub fn start_grading(&mut self, source: &str) -> Result<(), String> {
+    pub fn start_grading(&mut self, source: &str, is_assessment: Option<bool>) -> Result<(), String> {
         let submission = Submission::of_code(&self.exercise, source);
-        self.grading = Some(Grading::new(&self.exercise, &submission, &Secret::default()).map_err(grading_error)?);
+        let grading = Grading::new(&self.exercise, &submission, &Secret::default()).map_err(grading_error)?;
+        self.grading = Some(grading.assessing(is_assessment == Some(true)));
         Ok(())
     }
 

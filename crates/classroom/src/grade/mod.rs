@@ -45,7 +45,7 @@ pub struct Arguments {
     /// Don't grade a submission that doesn't record its tries, such as one from an earlier release.
     #[arg(long)]
     require_tries: bool,
-    /// After a missed criterion, say only what happened, and give no advice.
+    /// After a missed criterion, say only what happened. Give no advice, and explain answers only in lessons.
     #[arg(long)]
     assessment: bool,
     /// Grade the files that a Moodle worksheet lists as drafts too.
@@ -60,7 +60,7 @@ pub struct Arguments {
     /// Write to this file instead of the standard output.
     #[arg(long, value_name = "FILE")]
     to: Option<PathBuf>,
-    /// For moodle and canvas: scale scores to this maximum [default: the roster's, or else the exercise's]
+    /// For moodle and canvas: scale scores to this maximum, unless Canvas's gradebook already has one [default: the roster's, or else the exercise's]
     #[arg(long, value_name = "N")]
     points: Option<Points>,
     /// For canvas: the name of the assignment [default: the title of the exercise]

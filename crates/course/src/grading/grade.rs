@@ -149,7 +149,8 @@ impl Grading {
         })
     }
 
-    /// In an assessment, a missed criterion says only what happened: it gives neither its goal nor advice.
+    /// In an assessment, a missed criterion says only what happened: it gives neither its goal nor advice. The
+    /// answers to a challenge's questions are not explained.
     #[must_use]
     pub fn assessing(self, is_assessment: bool) -> Self {
         Self { is_assessment, ..self }
@@ -234,6 +235,10 @@ impl Grading {
         let (is_right, feedback) = match self.submission.answers.get(&question.id) {
             None => (false, "This question was not answered.".to_owned()),
             Some(given) => match self.answer_key.step(&self.exercise, question)? {
+                Some(right) if self.is_assessment && self.exercise.kind != Kind::Lesson => {
+                    let (is_right, _) = question.judge(&right, given);
+                    (is_right, if is_right { "" } else { "This answer is not correct." }.to_owned())
+                }
                 Some(right) => question.judge(&right, given),
                 None => return Ok(()),
             },

@@ -12,6 +12,7 @@ use replicarium_scenario::{TimedCommand, shown_span};
 use replicarium_session::Session;
 
 pub(crate) use crate::act::course::Step;
+use crate::course::assignment;
 use crate::course::counting::Counting;
 use crate::course::progress::{Best, ExerciseProgress};
 use crate::labels::Shared;
@@ -266,7 +267,7 @@ impl Opened {
     /// How far a challenge's run may go.
     pub(crate) fn bound(&self) -> Option<Span> {
         if self.exercise.kind.is_of_questions() {
-            if self.is_answered() { None } else { self.asks_at() }
+            if self.shows_answers() { None } else { self.asks_at() }
         } else {
             // What happens later isn't graded.
             Some(self.exercise.scenario.until)
@@ -281,7 +282,11 @@ impl Opened {
     /// Explains why the run stops at its bound.
     pub(crate) fn pause_reason(&self) -> &'static str {
         if self.exercise.kind.is_of_questions() {
-            "The run is paused here until you answer."
+            if self.explains_answers() {
+                "The run is paused here until you answer."
+            } else {
+                "An assessment doesn't show the rest of the run."
+            }
         } else {
             "The run ends here. Submit your attempt, or rewind and try something else."
         }
@@ -314,6 +319,16 @@ impl Opened {
         Some(chosen.map_or_else(|| answer.clone(), |one| one.text.clone()))
     }
 
+    /// Whether the page may show the part of the run that decides the answers.
+    pub(crate) fn shows_answers(&self) -> bool {
+        self.is_answered() && self.explains_answers()
+    }
+
+    /// A lesson consists of its explanations, so it keeps them in an assessment.
+    fn explains_answers(&self) -> bool {
+        self.exercise.kind == Kind::Lesson || !assignment::is_assessment()
+    }
+
     /// Does one step of checking the locked-in answers; returns whether work may remain.
     pub(crate) fn decide(&mut self, deciding: &mut Deciding) -> bool {
         let exercise = self.exercise.clone();
@@ -325,7 +340,11 @@ impl Opened {
         let Some((question, answer)) = open else { return false };
         let verdict = match deciding.step(&exercise, question) {
             Ok(None) => return true,
-            Ok(Some(right)) => AnswerVerdict::of(question, &right, answer),
+            Ok(Some(right)) if self.explains_answers() => AnswerVerdict::of(question, &right, answer),
+            Ok(Some(right)) => {
+                let is_right = AnswerVerdict::of(question, &right, answer).is_right;
+                AnswerVerdict { is_right, because: String::new(), correction: None, see: None }
+            }
             Err(error) => {
                 let because = format!("This can't be checked: {error}.");
                 AnswerVerdict { is_right: false, because, correction: None, see: None }
@@ -388,9 +407,10 @@ impl Opened {
 
     /// Why the run's explanations are locked; `None` once they are available.
     pub(crate) fn explanation_lock(&self) -> Option<String> {
-        let is_open = !self.exercise.questions.is_empty() && !self.is_answered();
+        let is_open = !self.exercise.questions.is_empty() && !self.shows_answers();
         is_open.then(|| {
-            "“Why?” and “What if” unlock after you answer, because they would give the answer away.".to_owned()
+            let state = if self.explains_answers() { "unlock after you answer" } else { "are locked in an assessment" };
+            format!("“Why?” and “What if” {state}, because they would give the answer away.")
         })
     }
 

@@ -333,6 +333,9 @@ impl Challenge {
         self.notice = None;
         let exercise = &opened.exercise;
         if exercise.kind.is_of_questions() {
+            if !opened.shows_answers() {
+                return;
+            }
             let is_wrong = |question: &&Question| opened.verdicts.get(&question.id).is_some_and(|one| !one.is_right);
             let question = exercise.questions.iter().find(is_wrong).or(exercise.questions.first());
             let at = question.and_then(|question| opened.verdicts.get(&question.id)?.see);
@@ -383,7 +386,7 @@ impl Challenge {
     /// Asks for the next frame while the run moves; returns whether more than the messages changed.
     fn refresh(&mut self, ctx: &Context<Self>) -> bool {
         self.keep_explaining(ctx);
-        let are_hidden = !ctx.props().opened.is_answered();
+        let are_hidden = !ctx.props().opened.shows_answers();
         self.hypothetical.as_mut().unwrap_or(&mut self.own).run.hide_anomalies(are_hidden);
         if self.shown().run.is_moving() && Ticker::is_motion_reduced() {
             match &mut self.review {

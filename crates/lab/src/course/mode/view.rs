@@ -106,9 +106,9 @@ impl CourseMode {
         Some(html! {
             <div key="asked-history" class="asked-history" role="group" aria-label="History" tabindex="0">
                 <p data-testid="history-verdict">
-                    if opened.is_answered() { { history::verdict(picture) } } else { { "Each bar is one operation, from its request to its answer. Time runs to the right." } }
+                    if opened.shows_answers() { { history::verdict(picture) } } else { { "Each bar is one operation, from its request to its answer. Time runs to the right." } }
                 </p>
-                { history::bars(picture, opened.is_answered(), None) }
+                { history::bars(picture, opened.shows_answers(), None) }
             </div>
         })
     }
