@@ -57,6 +57,9 @@ fn without_a_roster_files_are_joined_by_folder_or_typed_name() {
     assert_eq!(joined(&[("a.toml", &named), ("b.toml", &good), ("c.toml", PASS)]), [",8,3,11", ",,3,3"]);
     assert_eq!(joined(&[("1001/a.toml", &named), ("1002/c.toml", PASS)]), [",8,,8", ",,3,3"]);
     assert_eq!(joined(&[("a.toml", DOSE), ("b.toml", &good)]), [",8,,8", ",,3,3"]);
+    let loose: &Files<'_> = &[("a.toml", &named), ("b.toml", &good), ("c.toml", PASS)];
+    let by_name = grade("joined", loose, &["--format", "csv"]).out;
+    assert!(by_name.contains("joined because the same name was typed"), "{by_name}");
 }
 
 #[test]

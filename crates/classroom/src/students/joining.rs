@@ -5,6 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Work, folders, names};
 use crate::intake::Upload;
 
+const JOINED_BY_NAME: &str = "These files were joined because the same name was typed into them. If two students have \
+                              that name, put each one's files in a folder.";
+
 /// What the files of one student may have in common.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Clue<'a> {
@@ -61,9 +64,13 @@ fn join_by<'a>(
             None => groups.push(vec![work]),
         }
     }
-    for group in &mut groups {
+    for (clue, position) in positions {
+        let group = &mut groups[position];
         let uploads: Vec<&Upload> = group.iter().flat_map(|work| &work.uploads).copied().collect();
         if is_one_student(&uploads) && !folders::have_several_ids(&uploads) {
+            if group.len() > 1 && matches!(clue, Clue::TypedName { folder: None, .. }) {
+                group[0].notes.push(JOINED_BY_NAME.to_owned());
+            }
             for other in group.split_off(1) {
                 group[0].absorb(other);
             }
