@@ -6,7 +6,7 @@ use replicarium::session::{
     Audit, AuditSettings, CauseSearch, Comparison, Contender, Fault, Measure, TimedCommand, Trouble, WritesInFlight,
 };
 use replicarium::sim::{Purpose, Streams, Time};
-use replicarium::world::{Command, FileRequest};
+use replicarium::world::{Command, EventKind, FileRequest};
 
 use super::draw::DataType;
 use super::model::Operation;
@@ -111,7 +111,14 @@ fn ledger(run: &Run, probe: &Probe) -> Checked {
         || seen.operations.iter().filter(|one| lost.iter().any(|lost| lost.operation == one.id && !lost.deletes));
     // In a split brain, only some reads lack it.
     let is_missed = |change| seen.reads_from(probe.first).any(|read| seen.count(read, change) == Some(0));
-    let is_seen = changes().next().is_none() || changes().any(is_missed);
+    // Two primaries may log overlapping writes in different orders. A retry hides from clients that one was discarded.
+    let is_hidden_by_its_retry = |change: &Operation| {
+        let incidents = run.session.events().incidents();
+        change.is_sent_again
+            && seen.operations.iter().any(|other| other.id != change.id && other.overlaps(change))
+            && incidents.iter().any(|event| event.id > change.start && matches!(event.kind, EventKind::Promoted { .. }))
+    };
+    let is_seen = changes().all(is_hidden_by_its_retry) || changes().any(is_missed);
     require(is_seen, "loss-is-real", said)
 }
 
