@@ -219,3 +219,12 @@ fn disk_faults_add_up_until_the_repair() -> Outcome {
     }
     Ok(())
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn slowing_a_stalled_disk_is_no_second_fault() -> Outcome {
+    let mut cluster = Cluster::new(1)?;
+    cluster.stall_disk("S1")?;
+    cluster.slow_disk("S1", 5)?;
+    assert_eq!(cluster.session().commands().len(), 1);
+    Ok(())
+}

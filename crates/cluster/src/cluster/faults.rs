@@ -1,5 +1,6 @@
 //! Faults, and the commands that end them. None lets time pass.
 
+use replicarium_engine::sim::DiskCondition;
 use replicarium_engine::world::Command;
 use replicarium_scenario::toml_string;
 
@@ -141,6 +142,10 @@ impl Cluster {
                 condition.slow_factor = before.disk.slow_factor;
             }
             condition.full |= before.disk.full;
+            // *Why* would take a repetition for a second cause.
+            if *condition == before.disk && *condition != DiskCondition::default() {
+                return Ok(());
+            }
         }
         self.execute(commands).map(drop)
     }
