@@ -183,3 +183,29 @@ fn across_revisions_the_best_share_counts_and_partial_work_is_never_full() {
     assert_eq!([&best[0]["grade"]["score"], &best[1]["grade"]["score"]], [2, 8]);
     assert_eq!(replicarium(&["grade", &course, &class, "--format", "json"]).json()[1]["total"], 2.67);
 }
+
+/// Saved progress that calls `lose-an-ok` solved, and has a current answer to `keep-the-dose` but no tries.
+fn stripped_progress() -> String {
+    let engine = format!("engine = \"{}\"", replicarium::session::ENGINE_VERSION);
+    let lines = str::from_utf8(DOSE).expect("it is text").lines().filter(|line| !line.starts_with("engine"));
+    let attempt = [engine.as_str()].into_iter().chain(lines).collect::<Vec<_>>().join("\n");
+    format!(
+        "progress = 1\n[exercise.lose-an-ok]\ndone = true\n[exercise.keep-the-dose]\ngraded = true\nattempt = {attempt:?}"
+    )
+}
+
+#[test]
+fn progress_without_tries_is_no_first_try() {
+    let progress = stripped_progress();
+    let files: &Files<'_> = &[("all.toml", progress.as_bytes())];
+    assert_eq!(marks("stripped", files, &[]), [",8,,8"]);
+    for flag in ["--first-try", "--require-tries"] {
+        assert_eq!(marks("stripped", files, &[flag]), [",not graded,,not graded"], "{flag}");
+    }
+}
+
+#[test]
+fn a_solved_exercise_without_an_answer_gets_a_note() {
+    let out = grade("unproven", &[("all.toml", stripped_progress().as_bytes())], &["--format", "csv"]).out;
+    assert!(out.contains("The file calls lose-an-ok solved, but has no answer to it."), "{out}");
+}

@@ -106,6 +106,10 @@ impl Upload {
         }
     }
 
+    pub fn solved_without_answer(&self) -> &[String] {
+        if let Content::Course(course) = &self.content { course.solved_without_answer() } else { &[] }
+    }
+
     /// Whether it may hold an answer, but doesn't say to which exercise.
     pub fn is_unclear(&self) -> bool {
         match &self.content {

@@ -68,7 +68,7 @@ impl Column<'_> {
                 sentences.extend(grade.refusal.iter().chain(&grade.notes).cloned());
             }
             None if row.is_ungraded() => sentences.push(format!("Not graded: {}.", row.problem().unwrap_or_default())),
-            None => sentences.push("Nothing was submitted.".to_owned()),
+            None => sentences.push("Nothing was submitted for this exercise.".to_owned()),
         }
         CriterionReport {
             id: self.grader.id().to_owned(),
@@ -111,6 +111,7 @@ impl<'a> Gradebook<'a> {
             if total.student.label().is_empty() {
                 total.student.name = work.uploads.iter().find_map(|one| one.typed_name()).unwrap_or(work.label).into();
             }
+            total.notes.extend(book.missing_answers(book.totals.len(), work));
             book.totals.push(total);
         }
         distinguish_namesakes(&mut book.totals);
@@ -146,6 +147,17 @@ impl<'a> Gradebook<'a> {
         };
         let exact_points = self.counted().map(|column| column.points(student).unwrap_or_default()).collect();
         Row { exact_points, ..Row::graded(file, grade) }
+    }
+
+    /// A note for each exercise that gets no mark, although the student's saved progress calls it solved.
+    fn missing_answers(&self, student: usize, work: &Work<'_>) -> Vec<String> {
+        let solved = || work.uploads.iter().flat_map(|upload| upload.solved_without_answer());
+        let missing = self.columns.iter().filter(|column| column.rows[student].status == Status::Missing);
+        let note = |column: &Column<'_>| {
+            let id = column.grader.id();
+            format!("The file calls {id} solved, but has no answer to it. Ask the student to submit it again.")
+        };
+        missing.filter(|column| solved().any(|id| column.grader.has_name(id))).map(note).collect()
     }
 
     fn counted(&self) -> impl Iterator<Item = &Column<'a>> {

@@ -20,6 +20,8 @@ pub struct CourseSubmission {
     student: Option<String>,
     #[serde(default, rename = "exercise")]
     records: BTreeMap<String, Record>,
+    #[serde(skip)]
+    solved_without_answer: Vec<String>,
 }
 
 /// The progress in one exercise, which `crates/lab/src/course/progress.rs` writes.
@@ -80,6 +82,8 @@ impl CourseSubmission {
             let message = format!("expected at most {NAME_LIMIT_CHARACTERS} characters");
             return Err(document.locate(Problem::new("name", message)).into());
         }
+        let unproven = read.records.iter().filter(|(_, record)| record.done && record.counted().is_none());
+        read.solved_without_answer = unproven.map(|(id, _)| id.clone()).collect();
         read.records.retain(|_, record| record.counted().is_some());
         Ok(read)
     }
@@ -115,6 +119,12 @@ impl CourseSubmission {
         self.records.keys().map(String::as_str)
     }
 
+    /// The short names of the exercises that it calls solved, although it has no answer that could be graded.
+    #[must_use]
+    pub fn solved_without_answer(&self) -> &[String] {
+        &self.solved_without_answer
+    }
+
     /// The revision of an exercise that the student opened last.
     #[must_use]
     pub fn revision(&self, id: &str) -> Option<u32> {
@@ -140,7 +150,8 @@ impl CourseSubmission {
                 (Submission { revision: revision()?, ..last }, streak.provenance())
             }
             Counted::Attempt => {
-                let provenance = Provenance { tries: Some(record.tries), ..Provenance::default() };
+                let tries = (record.tries > 0).then_some(record.tries);
+                let provenance = Provenance { tries, ..Provenance::default() };
                 (Submission::read(&place, &record.attempt)?, provenance)
             }
             Counted::Answers => {
