@@ -11,6 +11,7 @@
     return isLab && !isSimpleRoute ? "lab" : "simple";
   };
   const { dataset } = document.documentElement;
+  const isTeachersLink = ["assignment", "feedback"].some((name) => new URLSearchParams(location.search).has(name));
   // The site of one course opens with its map.
   if ("course" in dataset && parent === self) {
     const address = new URL(location.href);
@@ -31,6 +32,21 @@
     history.replaceState(history.state, "", address);
   }
   dataset.view = view();
+  // The site's own links have no parameters, and must not end an assessment.
+  if (dataset.view === "lab" && parent === self) {
+    const address = new URL(location.href);
+    const name = `replicarium-feedback:${address.pathname.replace(/index\.html$/, "")}`;
+    try {
+      if (isTeachersLink) {
+        sessionStorage.setItem(name, address.searchParams.get("feedback") ?? "");
+      } else if (sessionStorage.getItem(name) === "assessment") {
+        address.searchParams.set("feedback", "assessment");
+        history.replaceState(history.state, "", address);
+      }
+    } catch {
+      // Without storage, only the link makes an assessment.
+    }
+  }
   if (dataset.view === "lab") {
     const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: "./lab.css" });
     link.setAttribute("blocking", "render");

@@ -64,6 +64,8 @@ fn an_assessment_has_no_hints_and_no_advice() {
             page.click("hand-in").await;
             page.expect("grade", "data-passed", "false").await;
             assert_eq!(page.text("grade").await.contains("Does S1 always send"), is_practice);
+            page.client.goto("index.html?lab#/course/lose-an-ok").await.expect("the page loads");
+            page.find(if is_practice { "hint-more" } else { "assessment" }).await;
         });
     }
 }

@@ -66,7 +66,7 @@ pub(crate) fn draw(
                                 <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
                             }
                             if !one.found.is_empty() { <p key="found">{ with_non_breaking_units(&one.found) }</p> }
-                            if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) && !assignment::is_assessment() {
+                            if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
                                 <p key="feedback" class="quiet-note">{ with_non_breaking_units(&one.feedback) }</p>
                             }
                             if opened.counterexamples.contains_key(&one.id) {
@@ -77,7 +77,7 @@ pub(crate) fn draw(
                 }
             </ul>
             { for notes.iter().enumerate().map(|(index, note)| html! { <p key={index} class="quiet-note">{ note }</p> }) }
-            if grade.passed && let Some(takeaway) = takeaway {
+            if grade.passed && opened.explains_answers() && let Some(takeaway) = takeaway {
                 { takeaway }
             }
             if grade.passed && opened.submitted.is_none() {
@@ -181,7 +181,9 @@ impl Opened {
                 match self.best_score(grade.maximum).filter(|best| *best > grade.score) {
                     Some(best) if best == grade.maximum => format!("Solved earlier. This try: {score}"),
                     Some(best) => format!("Best so far: {best} of {}. This try: {score}", grade.maximum),
-                    None => format!("{}: {score}", if grade.passed { "Solved" } else { "Not solved yet" }),
+                    None if grade.passed => format!("Solved: {score}"),
+                    None if self.exercise.kind.is_of_questions() => format!("Not solved: {score}"),
+                    None => format!("Not solved yet: {score}"),
                 }
             }
         }

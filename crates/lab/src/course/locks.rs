@@ -56,7 +56,7 @@ impl Locks {
         let opened = self.opened.as_ref()?;
         let because = opened.exercise.allowed.because.trim();
         Some(if because.is_empty() {
-            "Dashed controls are locked while you watch and answer. You can use them in the lab.".to_owned()
+            "Dashed controls are locked while you watch and answer. You can use them outside the course.".to_owned()
         } else {
             format!("Dashed controls are locked. {because}")
         })

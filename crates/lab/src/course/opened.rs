@@ -325,7 +325,7 @@ impl Opened {
     }
 
     /// A lesson consists of its explanations, so it keeps them in an assessment.
-    fn explains_answers(&self) -> bool {
+    pub(crate) fn explains_answers(&self) -> bool {
         self.exercise.kind == Kind::Lesson || !assignment::is_assessment()
     }
 

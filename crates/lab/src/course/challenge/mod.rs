@@ -326,7 +326,7 @@ impl Challenge {
     fn show_result(&mut self, opened: &Opened) {
         self.takeaway = None;
         let Some(grade) = &opened.grade else { return };
-        let passed = if grade.passed { opened.last_submission.as_ref() } else { None };
+        let passed = if grade.passed && opened.explains_answers() { opened.last_submission.as_ref() } else { None };
         self.takeaway = passed.and_then(|submission| Takeaway::new(&opened.exercise, submission));
         self.review = None;
         self.menu = None;

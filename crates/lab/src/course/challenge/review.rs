@@ -9,6 +9,7 @@ use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 use replicarium_session::Session;
 
 use super::playback::Playback;
+use crate::course::assignment;
 
 /// The most steps that are shown before the deciding moment.
 const STEPS_LIMIT: usize = 11;
@@ -68,6 +69,8 @@ impl Review {
         let (conclusion, steps) = if !written_steps.is_empty() {
             (session.scenario().teaches.clone(), written_steps)
         } else if let Some((at, conclusion)) = deciding() {
+            // That sentence names the criterion's goal.
+            let conclusion = if assignment::is_assessment() { found.to_owned() } else { conclusion };
             (conclusion, narrated(&session, run.from, at))
         } else {
             let end = session.now().since(session.start());
