@@ -299,8 +299,11 @@ impl DiagramState {
         let event = self.pinned.or_else(|| Causality::last_answer(session)).or_else(|| session.events().last_id());
         let found = event.and_then(|event| self.causality.window(session, event, LEGIBLE));
         let found = found.map(|(from, to)| (from.max(session.start()), to)).filter(|(from, to)| from < to);
-        let (from, to) = found.unwrap_or(((session.now() - OPENING).max(session.start()), session.now()));
-        (from, to.since(from).max(SHORTEST))
+        match found {
+            Some((from, to)) if session.now() > session.start() => (from, to.since(from).max(SHORTEST)),
+            // Playback keeps this length, so it must have room for what is still to come.
+            _ => ((session.now() - OPENING).max(session.start()), OPENING),
+        }
     }
 
     /// Updates the window. It follows the clock during playback if nothing is selected. When paused, it moves only if
@@ -321,5 +324,20 @@ impl DiagramState {
         self.window = Some(window);
         self.last_playback = DrawnPlayback { now, playing };
         window
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use replicarium_scenario::Scenario;
+
+    use super::*;
+
+    #[test]
+    fn a_diagram_that_opens_at_the_start_has_room_for_the_first_writes() {
+        let session = Session::new(Scenario::by_slug("three-copies").unwrap(), 1);
+        let mut state = DiagramState::default();
+        state.note(&session);
+        assert_eq!(state.follow(&session, false), (session.start(), OPENING));
     }
 }
