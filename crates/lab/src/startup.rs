@@ -33,7 +33,7 @@ enum RunSource {
     Kept(String, StoredBranches),
     Link,
     /// The linked run or the opening scenario, advanced to the time it had reached before a reload.
-    SizeObserver,
+    Watched,
     /// The opening scenario, with an optional notice.
     Scenario(Option<Notice>),
 }
@@ -89,7 +89,7 @@ impl Component for Startup {
                     RunSource::Link => {
                         ("The link was not opened. Here is the opening scenario instead.".to_owned(), false)
                     }
-                    RunSource::SizeObserver => {
+                    RunSource::Watched => {
                         self.open_default();
                         return self.slice(ctx);
                     }
@@ -177,7 +177,7 @@ impl Startup {
                 {
                     let further = Opening::further(opened.session, clock);
                     self.pending = Some(Pending::new("the run that you were watching".to_owned(), further));
-                    self.source = RunSource::SizeObserver;
+                    self.source = RunSource::Watched;
                     return self.slice(ctx);
                 }
                 let (id, runs, notice, is_restored) =
@@ -185,7 +185,7 @@ impl Startup {
                         RunSource::Kept(id, stored) => {
                             (id, stored.with(opened.session), None, !ctx.props().is_handed_over)
                         }
-                        RunSource::Link | RunSource::SizeObserver => {
+                        RunSource::Link | RunSource::Watched => {
                             (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), None, false)
                         }
                         RunSource::Scenario(notice) => {
@@ -205,7 +205,7 @@ impl Startup {
             Slice::Failed(error) => {
                 match self.source {
                     RunSource::Kept(..) => self.skip_unreadable(ctx, reason(&error)),
-                    RunSource::SizeObserver => self.open_default(),
+                    RunSource::Watched => self.open_default(),
                     RunSource::Link | RunSource::Scenario(_) => {
                         self.open_scenario(Some(Notice::error(with_fallback_note(&error_message(&error)))));
                     }

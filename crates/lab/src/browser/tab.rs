@@ -62,8 +62,13 @@ pub(crate) fn remember_view_settings(view_settings: &str) {
 fn kept(key: &str) -> Option<String> {
     let kept = storage()?.get_item(key).ok().flatten()?;
     let (fragment, text) = kept.split_once('\n')?;
-    let is_beside = ["/course", "/editor"].iter().any(|place| dom::fragment().starts_with(place));
-    (fragment == dom::fragment() || is_beside).then(|| text.to_owned())
+    continues(fragment, &dom::fragment()).then(|| text.to_owned())
+}
+
+/// Whether the run that was saved under one fragment belongs to another. It waits while the course or the editor is open.
+fn continues(saved: &str, current: &str) -> bool {
+    let is_beside = |fragment: &str| ["/course", "/editor"].iter().any(|place| fragment.starts_with(place));
+    saved == current || is_beside(current) || (is_beside(saved) && current.is_empty())
 }
 
 fn keep(key: &str, text: &str) {
@@ -86,4 +91,15 @@ pub(crate) fn new_id() -> String {
 
 fn storage() -> Option<web_sys::Storage> {
     dom::window()?.session_storage().ok().flatten()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::continues;
+
+    #[test]
+    fn a_run_continues_after_a_visit_to_the_course_but_never_replaces_a_link() {
+        assert!(continues("", "/course") && continues("/course", ""));
+        assert!(!continues("/course", "r3.link") && !continues("", "r3.link"));
+    }
 }
