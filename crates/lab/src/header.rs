@@ -70,6 +70,17 @@ impl Component for Header {
         true
     }
 
+    fn changed(&mut self, ctx: &Context<Self>, _: &Props) -> bool {
+        // A button loses the focus when it is disabled.
+        let Props { undo, redo, .. } = ctx.props();
+        if undo.is_none() && dom::exists(".bar .undo:focus") {
+            dom::focus_later(".bar .redo".to_owned());
+        } else if redo.is_none() && dom::exists(".bar .redo:focus") {
+            dom::focus_later(".bar .undo".to_owned());
+        }
+        true
+    }
+
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         // Once the user has picked an option, the browser ignores the `selected` attribute.
         if let Some(pick) = self.pick.cast::<HtmlSelectElement>() {
