@@ -124,5 +124,5 @@ fn the_lint_reports_the_chance_of_guessing_and_the_streak_that_it_takes() {
     assert!(short.out.contains("% per try, 1 in a row); set streak = ") && short.code == Some(0), "{}", short.out);
     let lesson = lint("one-copy", "streak = 2").out;
     assert!(lesson.contains("streak: only a diagnose or order challenge"), "{lesson}");
-    assert!(lesson.contains("33.3 % at random (no streak, so grade it with --first-try)"), "{lesson}");
+    assert!(lesson.contains("33.3 % at random (no streak, so only the first answer counts)"), "{lesson}");
 }

@@ -56,7 +56,7 @@ impl GuessingReport {
     fn sentence(&self) -> String {
         let [chance, per_try, limit] = [self.chance, self.per_try, GUESSING_LIMIT].map(|share| 100.0 * share);
         let Some(streak) = self.streak else {
-            return format!("chance of guessing: {chance:.1} % at random (no streak, so grade it with --first-try)");
+            return format!("chance of guessing: {chance:.1} % at random (no streak, so only the first answer counts)");
         };
         let advice = match self.advised_streak {
             Some(advised) => format!("; set streak = {advised} to get below {limit:.0} %"),

@@ -137,7 +137,10 @@ fn feedback(row: &Row) -> String {
     let Some(grade) = &row.grade else {
         return if row.status == Status::Missing { "Nothing was submitted.".to_owned() } else { ungradable(row) };
     };
-    let missed = row.missed().map(|one| format!("Missed: {}. {}", one.title.trim_end_matches('.'), one.feedback));
+    let missed = row.missed().map(|one| {
+        let stop = if one.title.ends_with(['.', '?', '!']) { "" } else { "." };
+        format!("Missed: {}{stop} {}", one.title, one.feedback)
+    });
     let score = format!("{} of {} points.", row.score().unwrap_or_default(), grade.maximum);
     let tries = row.tries.filter(|tries| *tries > 1).map(|tries| format!("Tries: {tries}."));
     let remarks = grade.refusal.iter().chain(&grade.notes).chain(&tries).cloned();

@@ -166,7 +166,8 @@ fn last_acks(session: &Session) -> Option<String> {
         }
     }
     let (server, count) = counts.into_iter().max_by_key(|(_, count)| *count)?;
-    Some(format!("{count} of the {writes} writes had to wait for an ack from {server}."))
+    let subject = if writes == 1 { "The write".to_owned() } else { format!("{count} of the {writes} writes") };
+    Some(format!("{subject} had to wait for an ack from {server}."))
 }
 
 /// How long it took to notice the first crash.

@@ -34,7 +34,7 @@ impl From<Waiting> for Wait {
         if waiting.acks < waiting.acks_needed {
             Self::acks(waiting.acks, waiting.acks_needed, waiting.missing)
         } else {
-            Self::Rule("acknowledge a write before its own disk has it")
+            Self::Rule("acknowledge a write without storing it on its own disk first")
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::keys;
 pub(crate) fn draw(view: Option<&View>, act: &Callback<Act>) -> Html {
     html! {
         <Modal key="help" title="Replicarium" wide=true act={act.clone()}>
-            <p>{ "A terrarium for replicas. Write files to a small cluster, break it the way real clusters break, and see which copies survive and why. Click a server or a link to act on it. Every button has a keyboard shortcut." }</p>
+            <p>{ "A terrarium for replicas. Write files to a small cluster, break it the way real clusters break, and see which copies survive and why. Click a server or a link to act on it. Everything also works with the keyboard." }</p>
             <dl class="keys">
                 { for keys::help(view).map(|(key, meaning)| html! {
                     <div key={meaning}><dt><kbd>{ key }</kbd></dt><dd>{ meaning }</dd></div>

@@ -23,7 +23,7 @@ pub(crate) fn draw(kept: &SavedRunList, act: &Callback<Act>) -> Html {
     };
     html! {
         <Modal key="runs" title="Your runs" act={act.clone()}>
-            <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off." }</p>
+            <p key="what" class="note">{ "Your runs and their branches are saved in this browser and never uploaded. After a reload, you continue where you left off. An entry is named after its latest scenario, and Undo leads back to the earlier ones." }</p>
             { body }
             <div key="actions" class="modal-actions">
                 <button data-testid="fresh-run" onclick={emit(act, || Act::SavedRuns(SavedRunsAct::Fresh))}>{ "Start a new run" }</button>

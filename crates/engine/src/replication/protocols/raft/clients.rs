@@ -132,7 +132,7 @@ impl Raft {
                 None if write.update.position.epoch < self.term => {
                     Wait::Rule("commit an entry from an earlier term before one from its own term")
                 }
-                None => Wait::Rule("commit an entry before its own disk has it"),
+                None => Wait::Rule("commit an entry without storing it on its own disk first"),
                 Some(waiting) => waiting.into(),
             });
         }
