@@ -216,6 +216,18 @@ fn an_assessment_says_what_happened_and_not_what_should_have() {
 }
 
 #[test]
+fn an_assessment_does_not_name_the_goal_of_a_met_criterion() {
+    let design = file("assessed/met.toml", submission("keep-the-dose", 1, "set = ['protocol.acks = 1']\n").as_bytes());
+    for (options, has_goal) in [(&[][..], true), (&["--assessment"], false)] {
+        let rows = rows(&[&["tests/course/clinic/keep-the-dose.toml", &design], options].concat());
+        assert!(missed(&rows[0]).is_empty());
+        let found = rows[0]["grade"]["criteria"][1]["feedback"].as_str().unwrap();
+        assert!(found.contains(" ms"), "{found}");
+        assert_eq!(found.contains("150"), has_goal, "{found}");
+    }
+}
+
+#[test]
 fn an_assessment_does_not_explain_an_answer() {
     let text = include_str!("../../exercises/how-long-it-waits.toml");
     let answer = file("assessed/answer.toml", solved(text, "how-long-it-waits", 1, "").as_bytes());

@@ -45,7 +45,7 @@ pub struct Arguments {
     /// Don't grade a submission that doesn't record its tries, such as one from an earlier release.
     #[arg(long)]
     require_tries: bool,
-    /// After a missed criterion, say only what happened. Give no advice, and explain answers only in lessons.
+    /// Say only what happened in a run, without the goal. Give no advice, and explain answers only in lessons.
     #[arg(long)]
     assessment: bool,
     /// Grade the files that a Moodle worksheet lists as drafts too.

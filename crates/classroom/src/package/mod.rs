@@ -38,7 +38,7 @@ pub struct Arguments {
     /// Package exercise files even if `lint` finds problems in them.
     #[arg(long)]
     no_lint: bool,
-    /// Give no hints, say after a miss only what happened, and explain answers only in lessons.
+    /// Give no hints, say only what happened in a run, and explain answers only in lessons.
     #[arg(long)]
     assessment: bool,
 }

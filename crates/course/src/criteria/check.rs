@@ -252,11 +252,11 @@ impl Criterion {
         }
         let mut sentences: Vec<String> = Vec::new();
         for (expectation, result) in self.expectations.iter().zip(session.judge(&self.expectations)) {
+            let found = if hides_goal { session.observation(expectation, &result) } else { result.sentence };
             if result.fulfilment != Fulfilment::Met {
-                let found = if hides_goal { session.observation(expectation, &result) } else { result.sentence };
                 return Err(narration::narrate(missed(session, expectation, found, run()), Some(expectation)));
             }
-            sentences.push(result.sentence);
+            sentences.push(found);
         }
         if explains_success {
             sentences.extend(self.expectations.first().and_then(|first| cause::of(session, first)));

@@ -85,7 +85,11 @@ impl Session {
     #[must_use]
     pub fn observation(&self, expectation: &Expectation, result: &ExpectationResult) -> String {
         let goal = self.in_own_words(&expectation.condition, format!(" {}.", text::goal(&expectation.condition)));
-        result.sentence.strip_suffix(&goal).unwrap_or("The run doesn't meet this criterion.").to_owned()
+        match result.sentence.strip_suffix(&goal) {
+            Some(fact) => fact.to_owned(),
+            None if result.fulfilment == Fulfilment::Met => result.sentence.clone(),
+            None => "The run doesn't meet this criterion.".to_owned(),
+        }
     }
 
     /// A sentence about a condition, with the scenario's names for servers and roles.
@@ -306,7 +310,7 @@ fn examine_read(view: &View, file: &str, version: u64) -> (bool, Fact) {
             (found == version, if found == 0 { "found no such file".to_owned() } else { format!("returned v{found}") })
         }
         Some(OutcomeView::Refused(reason)) => {
-            (false, format!("was refused. {}", refusal_sentence(*reason).trim_end_matches('.')))
+            (false, format!("failed. {}", refusal_sentence(*reason).trim_end_matches('.')))
         }
         Some(OutcomeView::Pending | OutcomeView::Unknown) => (false, "got no response".to_owned()),
     };

@@ -354,12 +354,10 @@ impl Challenge {
         let Some(criterion) = exercise.criteria.iter().find(|criterion| criterion.id == id) else { return };
         let graded = opened.grade.iter().flat_map(|grade| &grade.criteria).find(|graded| graded.id == id);
         self.menu = None;
-        self.review = match opened.counterexamples.get(id).zip(graded) {
-            Some((run, graded)) => Review::of_missed(exercise, criterion, run, &graded.found),
-            None => {
-                opened.last_submission.as_ref().and_then(|submitted| Review::of_met(exercise, criterion, submitted))
-            }
-        };
+        self.review = graded.and_then(|graded| match opened.counterexamples.get(id) {
+            Some(run) => Review::of_missed(exercise, criterion, run, &graded.found),
+            None => Review::of_met(exercise, criterion, opened.last_submission.as_ref()?, &graded.found),
+        });
     }
 
     /// Shows a moment of the run in which a question's answer is judged.

@@ -43,12 +43,17 @@ pub(super) fn decisive<'a>(
 }
 
 impl Review {
-    /// The run that meets a criterion.
-    pub(super) fn of_met(exercise: &Exercise, criterion: &Criterion, submission: &Submission) -> Option<Self> {
+    /// The run that meets a criterion. `found` is what the grade says about it.
+    pub(super) fn of_met(
+        exercise: &Exercise,
+        criterion: &Criterion,
+        submission: &Submission,
+        found: &str,
+    ) -> Option<Self> {
         let session = exercise.graded_run(submission, criterion).ok()?;
         let (at, conclusion) = criterion.deciding_moment(&session)?;
         let steps = narrated(&session, Span::ZERO, at);
-        Self::new(exercise, session, criterion, true, conclusion, steps)
+        Self::new(exercise, session, criterion, true, shown_conclusion(conclusion, found), steps)
     }
 
     /// The run that misses a criterion. `found` is what the grade says about it.
@@ -69,9 +74,7 @@ impl Review {
         let (conclusion, steps) = if !written_steps.is_empty() {
             (session.scenario().teaches.clone(), written_steps)
         } else if let Some((at, conclusion)) = deciding() {
-            // That sentence names the criterion's goal.
-            let conclusion = if assignment::is_assessment() { found.to_owned() } else { conclusion };
-            (conclusion, narrated(&session, run.from, at))
+            (shown_conclusion(conclusion, found), narrated(&session, run.from, at))
         } else {
             let end = session.now().since(session.start());
             (found.to_owned(), narrated(&session, run.from, end))
@@ -111,6 +114,11 @@ impl Review {
     pub(super) fn conclusion(&self) -> Option<&str> {
         self.story.is_over().then_some(&self.conclusion)
     }
+}
+
+/// The sentence about the deciding moment names the criterion's goal, so an assessment shows the grade's instead.
+fn shown_conclusion(conclusion: String, found: &str) -> String {
+    if assignment::is_assessment() { found.to_owned() } else { conclusion }
 }
 
 /// The moments between two times, and then the later time itself.

@@ -81,7 +81,7 @@ fn submit(exercise: &Exercise, submission: &Submission) -> (Grade, Option<Review
         let found = &grade.criteria.iter().find(|one| one.id == criterion.id).unwrap().found;
         match run_of(&criterion.id) {
             Some(run) => Review::of_missed(exercise, criterion, run, found),
-            None => Review::of_met(exercise, criterion, submission),
+            None => Review::of_met(exercise, criterion, submission, ""),
         }
     });
     (grade, review)
