@@ -145,6 +145,15 @@ fn the_lint_knows_the_files_beside_an_exercise_and_its_format_version() {
 }
 
 #[test]
+fn a_canvas_gradebook_may_have_its_columns_in_another_order() {
+    let gradebook = b"Week 1 (7),ID,Student,SIS User ID,SIS Login ID,Section\n100,,Points Possible,,,\n,5,A,11,a,S\n";
+    let roster = file("reordered-columns.csv", gradebook);
+    let options = ["--roster", &roster, "--format", "canvas", "--assignment", "Week 1"];
+    let ended = grade("reordered-columns", &[("a_5_1_answer.toml", PASS)], &options);
+    assert!(ended.out.ends_with("Points Possible,,,,,100\nA,5,11,a,S,25\n"), "{}{}", ended.out, ended.err);
+}
+
+#[test]
 fn canvas_gets_scores_out_of_the_maximum_that_it_already_has() {
     let gradebook = b"Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (7)\nPoints Possible,,,,,100\nA,5,11,a,S,\n";
     let roster = file("existing-maximum.csv", gradebook);

@@ -113,7 +113,7 @@ impl Roster {
         let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for record in &records[at + 1..] {
             let place = || format!("{file}, line {}", record.line);
-            if record.cells.first().is_some_and(|first| first == "Points Possible") {
+            if record.cells.iter().any(|cell| cell == "Points Possible") {
                 roster.assignments = header.cells.iter().cloned().zip(record.cells.iter().cloned()).collect();
                 continue;
             }
