@@ -59,6 +59,14 @@ fn a_design_that_the_search_cannot_break_passes_and_the_grade_says_what_was_trie
 }
 
 #[test]
+fn the_grade_says_if_the_budget_did_not_cover_every_single_fault() {
+    for (schedules, is_short) in [("10", true), ("400", false)] {
+        let grade = graded(&with(&SEARCH.replace("100", schedules)), "set = ['protocol.acks = 1']");
+        assert_eq!(grade.criteria[0].found.contains("The search tried only"), is_short, "{grade:?}");
+    }
+}
+
+#[test]
 fn the_search_begins_after_the_students_commands() {
     let attempt = "set = ['protocol.acks = all']\nat = [{ time = '100 ms', kill = ['S2', 'S3'] }]";
     let grade = graded(&with(SEARCH), attempt);

@@ -23,13 +23,9 @@ pub(crate) fn of(session: &Session, expectation: &Expectation) -> Option<String>
         Condition::Count { counted: Counted::LostFiles, .. } => loss(&session, None),
         Condition::Count { counted: Counted::StaleReads | Counted::CorruptReads, .. } => read(&session),
         Condition::Count { counted: Counted::Refused | Counted::Unknown, .. }
-        | Condition::Acknowledged { .. }
         | Condition::Read { .. }
-        | Condition::Availability { .. } => {
-            let failures = events(&session).filter_map(|event| Some((failed_operation(&event)?, event.at)));
-            let (operation, at) = failures.last()?;
-            of_operation(&session, operation, at)
-        }
+        | Condition::Availability { .. } => last_failure(&session, |_| true),
+        Condition::Acknowledged { .. } => last_failure(&session, |kind| kind != OperationKind::Read),
         Condition::Count { counted: Counted::Promotions | Counted::Suspicions, .. } => {
             // Earlier suspicions may be of replicas, which cause no promotion.
             let promotion = events(&session)
@@ -63,6 +59,16 @@ pub(crate) fn failed_operation(event: &Event) -> Option<OperationId> {
         }
         _ => None,
     }
+}
+
+/// Why the last operation of a relevant kind failed.
+fn last_failure(session: &Session, is_relevant: fn(OperationKind) -> bool) -> Option<String> {
+    let is_failure = |event: &Event| match event.kind {
+        EventKind::OperationRefused { kind, .. } | EventKind::OperationUnknown { kind, .. } => is_relevant(kind),
+        _ => false,
+    };
+    let failure = events(session).filter(is_failure).last()?;
+    of_operation(session, failed_operation(&failure)?, failure.at)
 }
 
 /// The first write that was acknowledged although the condition expects only earlier versions.

@@ -6,7 +6,7 @@ use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::text::quoted;
 use replicarium_scenario::embedding::Problem;
 use replicarium_scenario::{Scenario, TimedCommand};
-use replicarium_session::analysis::{Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
+use replicarium_session::analysis::{Coverage, Progress, Search, SearchError, SearchFault, SearchGoal, SearchSettings};
 
 use crate::criteria::result::{Counterexample, CriterionResult};
 use crate::exercise::attempt::Running;
@@ -47,6 +47,15 @@ fn named<T: Copy>(field: &str, words: &[String], all: &[T], name: fn(T) -> &'sta
     let item =
         |word: &String| all.iter().copied().find(|item| name(*item) == word).ok_or_else(|| refuse(&quoted(word)));
     words.iter().map(item).collect()
+}
+
+/// A larger cluster has more single faults, so a budget that suits the solution may be too small for a submission.
+fn with_untried(sentence: String, Coverage { singles, singles_total, .. }: &Coverage) -> String {
+    if singles < singles_total {
+        format!("{sentence} The search tried only {singles} of the {singles_total} schedules with a single fault.")
+    } else {
+        sentence
+    }
 }
 
 /// A search in progress.
@@ -93,7 +102,7 @@ impl FaultSearch {
                 }
                 let result = search.finish()?;
                 let Some(found) = result.counterexample else {
-                    return Ok(Self::Ended(CriterionResult::Met(result.sentence)));
+                    return Ok(Self::Ended(CriterionResult::Met(with_untried(result.sentence, &result.coverage))));
                 };
                 let times = found.scenario.plan.iter().map(|timed| timed.at.since(Time::ZERO));
                 let from = times.filter(|time| *time >= began).min().unwrap_or(began);

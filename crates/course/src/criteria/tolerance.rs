@@ -116,6 +116,7 @@ impl ToleranceCheck {
             let state = if tolerance.loses_disks { "destroyed" } else { "down" };
             let when = match tolerance.after_write {
                 None => "",
+                Some(AfterWrite::WithLag) if failure.servers.len() == before.view().servers.len() => "",
                 Some(AfterWrite::WithLag) => " while the other servers lag",
                 Some(AfterWrite::DuringOutage) => " after a write during an outage",
             };
@@ -148,7 +149,7 @@ impl ToleranceCheck {
         let sentence = format!("{subject} was {verb} in turn, and {kept}.");
         if let Some(name) = &self.withheld {
             return format!(
-                "{sentence} While updates couldn't pass between {name} and the rest, the write was not acknowledged."
+                "{sentence} While updates couldn't pass from {name} to the other servers, the write was not acknowledged."
             );
         }
         match self.failures.iter().rev().max_by_key(|failure| failure.servers.len()) {
