@@ -228,3 +228,18 @@ fn slowing_a_stalled_disk_is_no_second_fault() -> Outcome {
     assert_eq!(cluster.session().commands().len(), 1);
     Ok(())
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn why_tells_two_faults_of_one_disk_apart() -> Outcome {
+    let mut cluster = with_file(&Cluster::builder().servers(1))?;
+    cluster.slow_disk("S1", 2)?;
+    cluster.fill_disk("S1")?;
+    cluster.slow_disk("S1", 5)?;
+    assert!(cluster.write("a", "two").is_err());
+    let explanation = cluster.session().why("a").expect("the write has failed");
+    let causes = explanation.causes.expect("the search has ended");
+    assert!(causes.sentence.ends_with("It still happens without the run's 2 other faults."), "{}", causes.sentence);
+    let cause = explanation.steps.iter().find(|step| causes.necessary == [step.event]).expect("the cause is a step");
+    assert!(cause.sentence.contains("full") && cause.sentence.contains("2 times"), "{}", cause.sentence);
+    Ok(())
+}

@@ -75,9 +75,15 @@ texts! { names:
     EventKind::CopyRotted { server, file, version } =>
         "a bit flips".to_owned(),
         format!("A bit flipped in {} {version} on {server}, silently corrupting that copy.", names(*file));
+    EventKind::DiskChanged { server, condition } if condition.is_stalled() && condition.full =>
+        "disk full and stalled".to_owned(),
+        format!("The disk on {server} is full and has stalled.");
     EventKind::DiskChanged { server, condition } if condition.is_stalled() =>
         "disk stalls".to_owned(),
         format!("The disk on {server} has stalled and syncs nothing until it is repaired.");
+    EventKind::DiskChanged { server, condition } if condition.full && condition.slow_factor > 1 =>
+        "disk full and slow".to_owned(),
+        format!("The disk on {server} is full and {} times slower than normal.", condition.slow_factor);
     EventKind::DiskChanged { server, condition: DiskCondition { full: true, .. } } =>
         "disk full".to_owned(),
         format!("The disk on {server} is full and accepts no more updates.");

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use replicarium_engine::sim::Time;
-use replicarium_engine::world::Event;
+use replicarium_engine::sim::{DiskCondition, Time};
+use replicarium_engine::world::{Command, Event};
 use replicarium_scenario::TimedCommand;
 
 use super::symptom::Symptom;
@@ -73,6 +73,7 @@ impl Rerun {
         }
         if let Some(TimedCommand { command, .. }) = self.due().cloned() {
             let is_given = !self.omitted.contains(&self.next);
+            let command = self.without_omitted_disk_faults(command);
             self.next += 1;
             // A refusal is expected here: a server that never crashed can't restart.
             return Advance::Applied(is_given.then(|| self.session.try_command(command)).flatten());
@@ -95,6 +96,27 @@ impl Rerun {
         Advance::TimePassed
     }
 
+    /// A command sets a disk's whole condition, so one that adds a second fault repeats the first. That repetition must
+    /// not bring back a fault that this run omits.
+    fn without_omitted_disk_faults(&self, command: Command) -> Command {
+        let Command::SetDisk { server, condition: DiskCondition { full: true, slow_factor: 2.. } } = command else {
+            return command;
+        };
+        let mut original = DiskCondition::default();
+        let mut actual = original;
+        for (index, timed) in self.commands[..=self.next].iter().enumerate() {
+            if let Command::SetDisk { server: target, condition } = timed.command
+                && target == server
+            {
+                if !self.omitted.contains(&index) {
+                    actual = same_change(original, condition, actual);
+                }
+                original = condition;
+            }
+        }
+        Command::SetDisk { server, condition: actual }
+    }
+
     fn advance_towards(&mut self, until: Time) -> Advance {
         if self.session.check_room().is_err() {
             return Advance::Full;
@@ -103,5 +125,17 @@ impl Rerun {
         self.session.advance(self.stride.next_stop(self.session.now(), until));
         self.stride.adapt(self.session.events().len() - before);
         Advance::TimePassed
+    }
+}
+
+/// What becomes of the `actual` disk, if the original one went from `before` to `after`.
+fn same_change(before: DiskCondition, after: DiskCondition, actual: DiskCondition) -> DiskCondition {
+    let is_speed_changed = after.slow_factor != before.slow_factor;
+    if before.full && after.full && is_speed_changed && after.slow_factor > 1 {
+        DiskCondition { full: actual.full, ..after }
+    } else if !before.full && after.full && !is_speed_changed {
+        DiskCondition { full: true, ..actual }
+    } else {
+        after
     }
 }
