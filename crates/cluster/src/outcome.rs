@@ -110,7 +110,7 @@ impl Operation {
         if !world.asks_primary(self.id) {
             return None;
         }
-        // A delayed retry brings an old value back under a new version, so such a read doesn't count as stale.
+        // A delayed retry can undo a write that overlapped it, and then the read doesn't count as stale.
         let is_other_write = found.is_some_and(|copy| !world.frontier(self.file).contains(&copy.revision()));
         if is_other_write && is_lost(world, self.file) {
             return Some(loss(session, self.file));

@@ -2,6 +2,7 @@
 
 use replicarium::check::Oracle as _;
 use replicarium::replication::{Copy, Describe as _, EntryKind, Importance, Version};
+use replicarium::session::Subject;
 use replicarium::sim::{Content, EventId, GroupId, NodeId, ServerId, Span};
 use replicarium::world::{Command, Event, EventKind, LogEntryView, ServerStatus};
 
@@ -157,13 +158,17 @@ impl<'a> Moment<'a> {
         !copy.is_corrupt() && self.world.frontier(self.file).contains(&copy.revision())
     }
 
-    /// Whether one of these copies is intact, and an attempt of the acknowledged write or no older than it.
+    /// Whether one of these copies is intact, and no older than some attempt of the acknowledged write.
     pub fn may_have(&self, copies: &[Copy]) -> bool {
-        let oldest = self.world.frontier(self.file).iter().map(|write| write.version).min();
-        let is_recent = |copy: &Copy| oldest.is_some_and(|oldest| copy.version >= oldest);
+        let Some(newest) = copies.iter().filter(|copy| !copy.is_corrupt()).map(|copy| copy.version).max() else {
+            return false;
+        };
         let is_attempt =
-            |copy: &Copy| self.world.frontier(self.file).iter().any(|one| one.write.operation == copy.write.operation);
-        copies.iter().any(|copy| !copy.is_corrupt() && (is_recent(copy) || is_attempt(copy)))
+            |event: Event| matches!(event.kind, EventKind::UpdateLogged { version, .. } if version <= newest);
+        let events = self.session.events().up_to(EventId(self.world.event_count()));
+        self.world.frontier(self.file).iter().any(|write| {
+            write.version <= newest || events.about(Subject::Operation(write.write.operation)).any(is_attempt)
+        })
     }
 
     pub fn has_exactly(&self, server: ServerId) -> bool {

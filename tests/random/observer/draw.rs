@@ -2,7 +2,7 @@
 
 use replicarium::replication::Edit;
 use replicarium::session::TimedCommand;
-use replicarium::sim::{ClientId, Content, NodeId, ServerId, Span, Stream, Time};
+use replicarium::sim::{ClientId, Content, LinkQuality, NodeId, ServerId, Span, Stream, Time};
 use replicarium::world::{BackupAction, Command, Direction, FileRequest, Placement, ReadFrom};
 
 use super::FILE;
@@ -126,6 +126,40 @@ pub fn add_changes_of_copies(commands: &mut Vec<TimedCommand>, unit: Span, strea
         let command = crate::copies::draw(stream, &[FILE], &[1, 2, 3].map(ServerId));
         commands.push(TimedCommand { at, command });
     }
+    commands.sort_by_key(|timed| timed.at);
+}
+
+/// A design whose clients retry early and often.
+pub fn retrying_design(seed: u64, data_type: DataType, stream: &mut Stream) -> (String, Span) {
+    let protocol = match seed % 4 {
+        0 => "name = 'multi-primary'\nresolution = 'siblings'".to_owned(),
+        _ => format!("acks = {}\nfencing = {}", pick(stream, &["'none'", "'none'", "1"]), pick(stream, &[true, false])),
+    };
+    let has_key = pick(stream, &[true, false, false]);
+    let retries =
+        format!("time_out = '800 ms'\nattempt_time_out = '120 ms'\nattempts = 6\nidempotency_key = {has_key}");
+    let clients = ['A', 'B'].map(|zone| format!("[[clients]]\nzone = '{zone}'\n{retries}\n")).concat();
+    let file = format!("[[files]]\nname = '{FILE}'\ntext = '{}'\n", data_type.initial());
+    (format!("[cluster]\nzones = ['A', 'B', 'C']\n[protocol]\n{protocol}\n{clients}{file}"), Span::from_millis(100))
+}
+
+/// The clients' links are slow, and S1 is replaced while they can still reach it. So several servers log one write.
+pub fn add_late_answers(commands: &mut Vec<TimedCommand>, unit: Span, stream: &mut Stream) {
+    let failover = pick(stream, commands).at;
+    let mut add = |at, command| commands.push(TimedCommand { at, command });
+    let servers = [1, 2, 3].map(|server| NodeId::Server(ServerId(server)));
+    for client in super::CLIENTS.map(NodeId::Client) {
+        for server in servers {
+            let (from, to) = pick(stream, &[(server, client), (server, client), (client, server)]);
+            let quality = LinkQuality { slow_factor: pick(stream, &[1, 10, 20, 40]), ..LinkQuality::default() };
+            add(Time::ZERO, Command::SetLink { from, to, both_ways: false, quality });
+        }
+    }
+    for second in [servers[1], servers[2]] {
+        add(failover, Command::CutLink { first: servers[0], second });
+    }
+    add(failover + Span::from_micros(stream.below(3 * unit.as_micros())), Command::Promote { server: ServerId(2) });
+    add(Time::ZERO + super::units(unit, ACTIVE_UNITS + super::REQUEST_UNITS), Command::HealAll);
     commands.sort_by_key(|timed| timed.at);
 }
 

@@ -47,6 +47,12 @@ fn verdicts_agree_while_copies_change() {
     for_each_seed(Observer::ChangingCopies, crate::depth::count(32, 600));
 }
 
+#[test]
+#[ignore = "slow"]
+fn verdicts_agree_after_retries() {
+    for_each_seed(Observer::Retries, crate::depth::count(60, 3_000));
+}
+
 #[wasm_bindgen_test(unsupported = test)]
 fn restores_agree_with_what_clients_see() {
     for_each_seed(Observer::Backups, crate::depth::count(72, 2_000));
@@ -55,11 +61,14 @@ fn restores_agree_with_what_clients_see() {
 #[test]
 fn seeds_that_once_failed() {
     let seeds = [
-        168, 1_323, 100_196, 100_915, 101_141, 101_556, 501_533, 501_759, 503_071, 503_540, 600_326, 600_345, 600_503,
-        600_577, 603_149, 603_529, 701_989, 702_336, 803_742, 805_200,
+        168, 602, 1_323, 1_682, 100_196, 100_915, 101_141, 101_556, 501_533, 501_759, 503_071, 503_540, 600_326,
+        600_345, 600_503, 600_577, 603_149, 603_529, 701_989, 702_336, 803_742, 805_200,
     ];
     for seed in seeds {
         passed(&Observer::AnyDesign.draw(seed));
+    }
+    for seed in [340, 381, 749, 1_120, 1_172, 1_272, 1_276, 1_404, 1_884, 2_214, 4_504, 4_943, 7_213, 11_044] {
+        passed(&Observer::Retries.draw(seed));
     }
 }
 
@@ -70,10 +79,12 @@ pub enum Observer {
     ChangingCopies,
     /// Any design with a backup, which is restored at the end.
     Backups,
+    /// A failover, or several primaries, while answers are so late that clients retry.
+    Retries,
 }
 
 impl Observer {
-    pub const ALL: [Self; 3] = [Self::AnyDesign, Self::ChangingCopies, Self::Backups];
+    pub const ALL: [Self; 4] = [Self::AnyDesign, Self::ChangingCopies, Self::Backups, Self::Retries];
 }
 
 #[derive(Clone)]
@@ -95,6 +106,7 @@ impl Draw for Observer {
         let (sections, unit) = match self {
             Self::AnyDesign => draw::design(seed, data_type, stream),
             Self::ChangingCopies => draw::adjustable_design(seed, data_type, stream),
+            Self::Retries => draw::retrying_design(seed, data_type, stream),
             Self::Backups => draw::design_with_backup(seed, data_type, stream),
         };
         let text = format!("version = 2\nuntil = '20 min'\n{sections}");
@@ -103,6 +115,7 @@ impl Draw for Observer {
         match self {
             Self::AnyDesign => {}
             Self::ChangingCopies => draw::add_changes_of_copies(&mut commands, unit, stream),
+            Self::Retries => draw::add_late_answers(&mut commands, unit, stream),
             Self::Backups => draw::add_snapshot(&mut commands, unit, stream),
         }
         Drawn { observer: self, seed, data_type, sections, scenario: Arc::new(scenario), unit, commands }
@@ -114,6 +127,7 @@ impl Trial for Drawn {
         match self.observer {
             Observer::AnyDesign => "observer::verdicts_agree_with_what_clients_see",
             Observer::ChangingCopies => "observer::verdicts_agree_while_copies_change",
+            Observer::Retries => "observer::verdicts_agree_after_retries",
             Observer::Backups => "observer::restores_agree_with_what_clients_see",
         }
     }
@@ -140,6 +154,7 @@ impl Trial for Drawn {
         let healed = faulty.healed();
         let checked = match self.observer {
             Observer::AnyDesign | Observer::ChangingCopies => verdicts::check(self, commands, &faulty, &healed),
+            Observer::Retries => verdicts::check_run(&faulty, &healed).map(drop),
             Observer::Backups => restores::check(self.seed, &faulty, &healed),
         };
         (Some(healed.session), checked.err())

@@ -16,20 +16,12 @@ pub type Value = Option<String>;
 pub struct Operation {
     pub id: OperationId,
     pub request: FileRequest,
-    /// Whether its client has sent it again as a new request.
-    pub is_sent_again: bool,
     is_retried: bool,
-    pub start: EventId,
+    start: EventId,
     /// None if the outcome is unknown.
     end: Option<EventId>,
     /// What a read returned. The last one is the newest.
     pub values: Vec<Value>,
-}
-
-impl Operation {
-    pub fn overlaps(&self, other: &Self) -> bool {
-        self.end.is_none_or(|end| other.start < end) && other.end.is_none_or(|end| self.start < end)
-    }
 }
 
 /// The operations that were not refused, without the reads that got no answer.
@@ -59,13 +51,11 @@ impl Seen {
                 _ if kind == OperationKind::Read => return None,
                 _ => Vec::new(),
             };
-            let is_sent_again = (session.events().about(Subject::Operation(id)))
-                .any(|event| matches!(event.kind, EventKind::OperationRetried { with_key: false, .. }));
             let is_retried = session
                 .events()
                 .about(Subject::Operation(id))
                 .any(|event| matches!(event.kind, EventKind::OperationRetried { .. }));
-            Some(Operation { id, request, is_sent_again, is_retried, start: event.id, end, values })
+            Some(Operation { id, request, is_retried, start: event.id, end, values })
         });
         Self { data_type, operations: operations.collect() }
     }

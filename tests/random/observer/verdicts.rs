@@ -6,7 +6,7 @@ use replicarium::session::{
     Audit, AuditSettings, CauseSearch, Comparison, Contender, Fault, Measure, TimedCommand, Trouble, WritesInFlight,
 };
 use replicarium::sim::{Purpose, Streams, Time};
-use replicarium::world::{Command, EventKind, FileRequest};
+use replicarium::world::{Command, FileRequest};
 
 use super::draw::DataType;
 use super::model::Operation;
@@ -19,7 +19,8 @@ pub fn require(holds: bool, name: &'static str, detail: impl FnOnce() -> String)
     if holds { Ok(()) } else { failure(name, detail()) }
 }
 
-pub fn check(drawn: &Drawn, commands: &[TimedCommand], faulty: &Run, healed: &Run) -> Checked {
+/// Checks what the tools say about the run itself. Returns what clients find once it has healed.
+pub fn check_run(faulty: &Run, healed: &Run) -> Result<Probe, Failure> {
     let before = faulty.probe();
     let after = healed.probe();
     for (run, probe) in [(faulty, &before), (healed, &after)] {
@@ -27,6 +28,11 @@ pub fn check(drawn: &Drawn, commands: &[TimedCommand], faulty: &Run, healed: &Ru
         why(run, probe, &after)?;
     }
     ledger(healed, &after)?;
+    Ok(after)
+}
+
+pub fn check(drawn: &Drawn, commands: &[TimedCommand], faulty: &Run, healed: &Run) -> Checked {
+    let after = check_run(faulty, healed)?;
     if drawn.seed.is_multiple_of(5) {
         compare(&after.run)?;
     }
@@ -111,14 +117,7 @@ fn ledger(run: &Run, probe: &Probe) -> Checked {
         || seen.operations.iter().filter(|one| lost.iter().any(|lost| lost.operation == one.id && !lost.deletes));
     // In a split brain, only some reads lack it.
     let is_missed = |change| seen.reads_from(probe.first).any(|read| seen.count(read, change) == Some(0));
-    // Two primaries may log overlapping writes in different orders. A retry hides from clients that one was discarded.
-    let is_hidden_by_its_retry = |change: &Operation| {
-        let incidents = run.session.events().incidents();
-        change.is_sent_again
-            && seen.operations.iter().any(|other| other.id != change.id && other.overlaps(change))
-            && incidents.iter().any(|event| event.id > change.start && matches!(event.kind, EventKind::Promoted { .. }))
-    };
-    let is_seen = changes().all(is_hidden_by_its_retry) || changes().any(is_missed);
+    let is_seen = changes().next().is_none() || changes().any(is_missed);
     require(is_seen, "loss-is-real", said)
 }
 

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use self::attempts::Predecessors;
+use self::attempts::{Attempt, Attempts};
 use crate::replication::{Change, Epoch, Revision, Revisions, Update, Version, WriteOrder, edit};
 use crate::sim::{FileId, OperationId, SharedMap, Time};
 
@@ -31,9 +31,9 @@ struct LoggedWrite {
     recorded: Recorded,
     /// The first operation that began after its ack.
     ended_before: Option<OperationId>,
-    /// Set once it is acknowledged, if it is in a log.
-    predecessors: Option<Predecessors>,
-    has_kept_attempt: bool,
+    /// If it repeats an acknowledged write: the latest acknowledged operation when it was logged.
+    repeated_after: Option<OperationId>,
+    attempt: Attempt,
 }
 
 /// What a write leaves in its file.
@@ -100,8 +100,9 @@ struct FileHistory {
     delayed: Option<(Time, Revision)>,
     /// If its values are recorded: the acknowledged changes that no acknowledged change is known to account for.
     unaccounted: Option<Vec<Revision>>,
-    /// The last revision that repeated an acknowledged write, and the later acknowledged write that it replaced.
-    repetition: Option<(Revision, Revision)>,
+    /// Whether a write was ever logged again after its acknowledgement. If not, the ledger skips the search for one.
+    has_repetition: bool,
+    attempts: Attempts,
 }
 
 /// An acknowledged write.
@@ -146,8 +147,8 @@ impl WriteHistory {
             is_missing: false,
             recorded: Recorded::default(),
             ended_before: None,
-            predecessors: None,
-            has_kept_attempt: false,
+            repeated_after: None,
+            attempt: Attempt::default(),
         };
         history.count += 1;
         history.written.insert(revision, written);
@@ -186,14 +187,17 @@ impl WriteHistory {
         }
     }
 
-    /// A server accepted a write. The missing writes that it claims to replace stay lost.
+    /// A server accepted a write. The missing writes that it claims to replace stay lost, unless it is a retry of one.
     pub(crate) fn on_taken(&mut self, file: FileId, revision: Revision) {
         let Some(history) = self.files.get(&file) else { return };
-        let is_hidden = |write: &&Revision| {
-            history.is_missing(**write) && **write != revision && history.descends_from(revision, **write)
-        };
-        for write in history.frontier.as_slice().iter().filter(is_hidden).copied().collect::<Vec<_>>() {
-            self.file(file).record_loss(write, None);
+        let is_missing = |write: &&Revision| history.is_missing(**write);
+        for write in history.frontier.as_slice().iter().filter(is_missing).copied().collect::<Vec<_>>() {
+            let history = self.file(file);
+            if write.write.operation == revision.write.operation {
+                history.written.entry(write).and_modify(|written| written.is_missing = false);
+            } else if history.descends_from(revision, write) {
+                history.record_loss(write, None);
+            }
         }
     }
 
@@ -298,8 +302,7 @@ impl WriteHistory {
         let history = self.file(file);
         let matches = |revision: &&Revision| revision.version == version && revision.write.operation == operation;
         let known = answered.or_else(|| history.written.keys().rfind(matches).copied());
-        // A pruned revision is an ancestor of an acknowledged write: its acknowledgement arrived late.
-        if let Some(revision) = known.filter(|revision| history.written.contains_key(revision)) {
+        if let Some(revision) = known {
             history.acknowledge(revision, order);
         }
     }
@@ -356,176 +359,8 @@ impl WriteHistory {
     }
 }
 
-impl FileHistory {
-    fn acknowledge(&mut self, revision: Revision, order: WriteOrder) {
-        if order == WriteOrder::LastWriterWins {
-            return self.acknowledge_by_timestamp(revision);
-        }
-        if order == WriteOrder::Unknown {
-            self.frontier = Revisions::One(revision);
-            self.forget_ancestors(revision);
-            self.unordered.retain(|earlier| self.written.contains_key(earlier));
-            return self.unordered.push(revision);
-        }
-        if order == WriteOrder::OneLine {
-            self.record_predecessors(revision);
-        }
-        let mut concurrent = Vec::new();
-        for last in self.frontier.clone().as_slice() {
-            if self.descends_from(*last, revision) {
-                return;
-            }
-            if !self.descends_from(revision, *last) && self.written.contains_key(last) {
-                concurrent.push(*last);
-            }
-        }
-        if order == WriteOrder::OneLine
-            && let Some(last) = concurrent.pop()
-        {
-            if self.came_before(revision, last) {
-                // A late acknowledgement from a primary that was replaced or lost its disk. This write is the lost one.
-                if !self.has_kept_attempt(revision) {
-                    self.lose(revision, None);
-                }
-                return;
-            }
-            // A deletion is not lost if everything that it deleted is gone too.
-            if !self.began_after_deletion(revision, last) {
-                self.lose(last, None);
-            }
-        }
-        concurrent.push(revision);
-        // A value beside a concurrent deletion means that the file exists, and the tombstone is free to expire.
-        self.overridden.take_if(|deletion| deletion.write.operation < revision.write.operation);
-        self.concurrent_deletion = None;
-        if concurrent.iter().any(|one| !self.deletes(*one)) {
-            self.concurrent_deletion = concurrent.iter().copied().rfind(|one| self.deletes(*one));
-            let last = concurrent.iter().max_by_key(|one| one.write.operation);
-            self.overridden = last.copied().filter(|last| self.deletes(*last)).or(self.overridden);
-            concurrent.retain(|one| !self.deletes(*one));
-        }
-        self.frontier = concurrent.into_iter().collect();
-        self.forget_ancestors(revision);
-    }
-
-    fn acknowledge_by_timestamp(&mut self, revision: Revision) {
-        let last = self.frontier.as_slice().first().copied().unwrap_or(revision);
-        let (winner, loser) = if self.wins_over(last, revision) { (last, revision) } else { (revision, last) };
-        let is_rewritten = self.deletes(loser) && loser.version < winner.version;
-        if !self.descends_from(winner, loser) && !is_rewritten {
-            self.lose(loser, (!self.is_missing(loser)).then_some(winner.version));
-        }
-        self.frontier = Revisions::One(winner);
-        self.forget_ancestors(winner);
-    }
-
-    fn lose(&mut self, write: Revision, outranked_by: Option<Version>) {
-        if !self.written.get_mut(&write).is_some_and(|written| core::mem::replace(&mut written.recorded.in_lost, true))
-        {
-            self.lost.push(write.version);
-        }
-        self.record_loss(write, outranked_by);
-    }
-
-    fn record_loss(&mut self, write: Revision, outranked_by: Option<Version>) {
-        let version = write.version;
-        let operation = write.write.operation;
-        let deletes = self.deletes(write);
-        if !self
-            .written
-            .get_mut(&write)
-            .is_some_and(|written| core::mem::replace(&mut written.recorded.in_losses, true))
-        {
-            self.losses.push(LostWrite {
-                version,
-                operation,
-                deletes,
-                outranked_by,
-                by_restore: false,
-                overwritten_by: None,
-                undone_by: None,
-            });
-        }
-    }
-
-    fn began_after_deletion(&self, revision: Revision, deletion: Revision) -> bool {
-        let order = |revision| self.written.get(&revision).map(|written| written.order);
-        self.deletes(deletion) && self.lineage(revision).all(|member| order(member) > order(deletion))
-    }
-
-    fn is_missing(&self, write: Revision) -> bool {
-        self.written.get(&write).is_some_and(|written| written.is_missing)
-    }
-
-    /// Whether both writes have timestamps, and the first one's is later.
-    fn wins_over(&self, one: Revision, other: Revision) -> bool {
-        let stamp = |revision: Revision| Some((self.written.get(&revision)?.timestamp?, revision));
-        stamp(one).zip(stamp(other)).is_some_and(|(one, other)| one > other)
-    }
-
-    fn deletes(&self, revision: Revision) -> bool {
-        self.written.get(&revision).is_some_and(|written| written.contents == Contents::Deleted)
-    }
-
-    /// Orders two concurrent writes by the epoch of their acknowledgement, then by logging order. The earlier one is
-    /// lost.
-    fn came_before(&self, one: Revision, other: Revision) -> bool {
-        let place =
-            |revision: Revision| self.written.get(&revision).map(|written| (written.answered_in, written.order));
-        place(one) < place(other)
-    }
-
-    fn descends_from(&self, revision: Revision, ancestor: Revision) -> bool {
-        if !self.unordered.is_empty() {
-            return self.written.contains_key(&revision);
-        }
-        // If two primaries log a retried write under the same version, it is the same write.
-        // Under last-writer-wins so is an attempt with a later timestamp, since it displaces the acknowledged one.
-        let matches = |member: Revision| {
-            (member.version, member.write) == (ancestor.version, ancestor.write)
-                || (member.write.operation == ancestor.write.operation && self.wins_over(member, ancestor))
-                || self.is_equivalent_attempt(member, ancestor)
-        };
-        matches(revision) || self.lineage(revision).any(matches)
-    }
-
-    /// A revision and all its ancestors, each once. Versions decrease along the way, so the walk terminates.
-    fn lineage(&self, revision: Revision) -> impl Iterator<Item = Revision> + '_ {
-        let mut next = Some(revision);
-        let mut others = Vec::new();
-        // Two paths can lead to the same ancestor only after a write with several parents.
-        let mut visited = BTreeSet::new();
-        core::iter::from_fn(move || {
-            while let Some(member) = next.take().or_else(|| others.pop()) {
-                if (!others.is_empty() || !visited.is_empty()) && !visited.insert(member) {
-                    continue;
-                }
-                match self.written.get(&member).map(|written| &written.replaces) {
-                    None | Some(Revisions::None) => {}
-                    Some(Revisions::One(one)) => next = Some(*one),
-                    Some(Revisions::Several(several)) => others.extend_from_slice(several),
-                }
-                return Some(member);
-            }
-            None
-        })
-    }
-
-    /// Prunes the ancestors of an acknowledged write, which are simply stale. A replaced primary's revision of the same
-    /// operation is pruned too, because the operation is done and its acknowledgement may still arrive.
-    fn forget_ancestors(&mut self, revision: Revision) {
-        let same = |revision: Revision| (revision.write.operation, revision.version);
-        let ancestors: BTreeSet<(OperationId, Version)> = self.lineage(revision).skip(1).map(same).collect();
-        self.written.retain(|member, written| {
-            let operation = member.write.operation;
-            let mut attempts = ancestors.range((operation, Version(0))..=(operation, Version(u64::MAX)));
-            written.has_kept_attempt |= attempts.next().is_some();
-            !ancestors.contains(&same(*member))
-        });
-    }
-}
-
 mod attempts;
+mod file;
 mod values;
 
 #[cfg(test)]

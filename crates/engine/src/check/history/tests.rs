@@ -1,5 +1,6 @@
 use super::*;
 use crate::replication::{Position, WriteId};
+use crate::sim::{Content, Purpose, Streams};
 
 fn write(operation: u64) -> WriteId {
     WriteId { operation: OperationId(operation), attempt: 0 }
@@ -169,7 +170,7 @@ fn retried(first: &Update, epoch: u64, after: &Update) -> Update {
 fn history_of(logged: &[&Update], acknowledged: &[&Update]) -> WriteHistory {
     let mut history = WriteHistory::default();
     for update in logged {
-        history.on_logged(update);
+        history.on_logged(&Update { change: Change::Put(Content::new(&b"text"[..])), ..(*update).clone() });
     }
     for update in acknowledged {
         history.on_answered(update, update.position.epoch);
@@ -178,14 +179,70 @@ fn history_of(logged: &[&Update], acknowledged: &[&Update]) -> WriteHistory {
     history
 }
 
+fn lost_operations(history: &WriteHistory) -> Vec<u64> {
+    history.losses(FileId(0)).iter().map(|lost| lost.operation.0).collect()
+}
+
 #[test]
-fn an_earlier_attempt_keeps_a_write_unless_another_write_came_between() {
+fn an_earlier_attempt_keeps_a_write_unless_an_acknowledged_write_came_between() {
     let first = update(1, 1, 1, None);
     let between = update(1, 2, 2, Some(first.revision()));
-    for (before_retry, is_kept) in [(&first, true), (&between, false)] {
-        let retry = retried(&first, 1, before_retry);
-        let history = history_of(&[&first, before_retry, &retry], &[&retry]);
+    let retry = retried(&first, 1, &between);
+    for (acknowledged, is_kept) in [(&[&retry][..], true), (&[&between, &retry], false), (&[&retry, &between], false)] {
+        let history = history_of(&[&first, &between, &retry], acknowledged);
         assert_eq!(history.descends_from(FileId(0), first.revision(), retry.revision()), is_kept);
+    }
+}
+
+#[test]
+fn the_same_version_on_a_new_primary_does_not_hide_the_loss_of_an_earlier_write() {
+    let earlier = update(1, 1, 1, None);
+    let first = update(1, 2, 2, Some(earlier.revision()));
+    let other = update(2, 1, 3, None);
+    let retry = update(2, 2, 2, Some(other.revision()));
+    let next = update(2, 3, 4, Some(retry.revision()));
+    let history = history_of(&[&earlier, &first, &other, &retry, &next], &[&earlier, &first, &next]);
+    assert_eq!(lost_operations(&history), [1]);
+}
+
+/// Two primaries log some of four writes in any order, and the acks arrive in any order. A fifth write follows.
+#[test]
+fn exactly_the_acknowledged_writes_that_the_new_log_lacks_are_lost() {
+    let name =
+        |update: &&Update| format!("{} as {} in {}", update.write.operation.0, update.version, update.position.epoch.0);
+    let names = |updates: &[&Update]| updates.iter().map(name).collect::<Vec<_>>();
+    for seed in 0..10_000 {
+        let mut stream = Streams::new(seed).stream(Purpose::Exercise, (0, 0));
+        let mut logs: [Vec<Update>; 2] = Default::default();
+        let mut attempt = 0;
+        for (epoch, log) in (1..).zip(&mut logs) {
+            for version in 1..=stream.below(6) {
+                attempt += 1;
+                let write = WriteId { attempt, ..write(stream.below(4)) };
+                log.push(Update { write, ..update(epoch, version, 0, log.last().map(Update::revision)) });
+            }
+        }
+        let [old, mut new] = logs;
+        new.push(update(2, new.len() as u64 + 1, 4, new.last().map(Update::revision)));
+        let logged: Vec<&Update> = old.iter().chain(&new).collect();
+        let mut acknowledged: Vec<&Update> = Vec::new();
+        let drawn = (0..5).map(|_| logged[usize::try_from(stream.below(logged.len() as u64)).unwrap()]);
+        for update in drawn.chain(new.last()) {
+            if acknowledged.iter().all(|other| other.write.operation != update.write.operation) {
+                acknowledged.push(update);
+            }
+        }
+        let is_lacked = |operation: &u64| new.iter().all(|update| update.write.operation.0 != *operation);
+        let expected: BTreeSet<u64> =
+            acknowledged.iter().map(|update| update.write.operation.0).filter(is_lacked).collect();
+        let lost = lost_operations(&history_of(&logged, &acknowledged));
+        assert_eq!(
+            BTreeSet::from_iter(lost),
+            expected,
+            "logged {:?}, acknowledged {:?}",
+            names(&logged),
+            names(&acknowledged)
+        );
     }
 }
 

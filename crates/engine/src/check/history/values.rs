@@ -87,22 +87,34 @@ impl WriteHistory {
         self.file(file).unaccounted = Some(changes);
     }
 
-    /// A server has logged a write whose client already has an ack for it.
-    pub(crate) fn on_repeated(&mut self, file: FileId, revision: Revision) {
-        let Some(history) = self.files.get(&file) else { return };
-        let is_undone = |last: &Revision| {
-            revision.write.operation < last.write.operation
-                && history.descends_from(revision, *last)
-                && !(history.deletes(revision) && history.deletes(*last))
-        };
-        if let Some(undone) = history.frontier.as_slice().iter().copied().find(is_undone) {
-            self.file(file).repetition = Some((revision, undone));
+    /// A server has logged a write whose client got an ack for it before the operation `next` began.
+    pub(crate) fn on_repeated(&mut self, file: FileId, revision: Revision, next: OperationId) {
+        let history = self.file(file);
+        history.has_repetition = true;
+        if let Some(written) = history.written.get_mut(&revision) {
+            written.ended_before = Some(next);
+            written.repeated_after = history.latest.map(|(latest, _)| latest);
         }
     }
 
-    /// Such a write and the one that it replaced, unless a third has been acknowledged since.
-    pub(crate) fn repetition(&self, file: FileId) -> Option<(Revision, Revision)> {
-        self.files.get(&file)?.repetition.filter(|(_, undone)| self.frontier(file).contains(undone))
+    pub(crate) fn has_repetition(&self, file: FileId) -> bool {
+        self.files.get(&file).is_some_and(|history| history.has_repetition)
+    }
+
+    /// The acknowledged write that a revision has replaced, if that revision repeats an earlier write.
+    pub(crate) fn undone_by(&self, file: FileId, revision: Revision) -> Option<Revision> {
+        let history = self.files.get(&file)?;
+        let repeated_after = history.written.get(&revision)?.repeated_after?;
+        let repeated = revision.write.operation;
+        // The later write's ack may have been on its way when the repetition was logged.
+        let is_outdated = self.precedes(file, revision, history.latest?);
+        history.frontier.as_slice().iter().copied().find(|last| {
+            let operation = last.write.operation;
+            let is_later = repeated < operation && operation <= repeated_after;
+            (is_later || (is_outdated && operation != repeated))
+                && history.descends_from(revision, *last)
+                && !(history.deletes(revision) && history.deletes(*last))
+        })
     }
 
     /// Takes back the loss at this index, if its change turns out to be kept.

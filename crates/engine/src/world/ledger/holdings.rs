@@ -144,8 +144,7 @@ impl World {
                     .group(file)
                     .is_some_and(|group| self.description(group).has(Property::RebuildsFromLog));
                 let intact = || copies.iter().filter(|copy| has_log || !copy.is_corrupt());
-                let has =
-                    |write: &Revision| intact().any(|copy| self.history.descends_from(file, copy.revision(), *write));
+                let has = |write: &Revision| intact().any(|copy| self.has_write(file, copy, *write));
                 let writes = self.history.frontier(file);
                 let places: Vec<usize> =
                     (0..).zip(writes).filter(|(_, write)| has(write)).map(|(place, _)| place).collect();

@@ -30,7 +30,7 @@ impl World {
             let group = self.group_of_row(file);
             let instances = instances.get(&group).map_or(&[][..], Vec::as_slice);
             let paths = paths.entry(group).or_insert_with(|| self.paths_of(group, instances));
-            self.row(file, self.assess(file, instances, paths, under_way.contains(&file), self.history.losses(file)))
+            self.row(file, self.assess(file, instances, paths, under_way.contains(&file), &self.earlier_losses(file)))
         };
         Ledger { rows: self.history.files().map(row).collect() }
     }
@@ -43,7 +43,7 @@ impl World {
     /// One file's line in the ledger.
     #[must_use]
     pub fn ledger_row(&self, file: FileId) -> LedgerRow {
-        self.row(file, self.assess_file(file, self.history.losses(file)))
+        self.row(file, self.assess_file(file, &self.earlier_losses(file)))
     }
 
     fn paths_of(&self, group: GroupId, instances: &[ServerId]) -> ReadPaths {
@@ -57,7 +57,7 @@ impl World {
     /// The verdict on a file, and its reason with the claims that it makes.
     #[must_use]
     pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
-        let Assessment { verdict, reason, .. } = self.assess_file(file, self.history.losses(file));
+        let Assessment { verdict, reason, .. } = self.assess_file(file, &self.earlier_losses(file));
         (verdict, self.with_restorable(file, verdict, reason))
     }
 
@@ -109,7 +109,7 @@ impl World {
     /// Whether the change that the ledger judges is a deletion.
     pub(crate) fn is_about_deletion(&self, file: FileId) -> bool {
         let last = || self.history.last_acknowledged(file).is_some_and(|last| last.deletes);
-        self.history.losses(file).first().map_or_else(last, |lost| lost.deletes)
+        self.earlier_losses(file).first().map_or_else(last, |lost| lost.deletes)
     }
 
     /// Judges a file, given the servers with an instance of its group, whether a change of it is under way, and the earlier
@@ -133,6 +133,7 @@ impl World {
         let assessment = self.with_values(file, lost, Assessment { verdict, reason, ..assessment });
         let assessment = self.with_failover_risk(file, self.group_of_row(file), assessment);
         let assessment = self.with_newer_versions(file, self.group_of_row(file), assessment);
+        let assessment = self.with_retries(file, assessment);
         let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
         let receivers = if is_gone {
             self.in_transit(file, self.group_of_row(file), self.history.frontier(file))

@@ -12,7 +12,7 @@ impl World {
     #[must_use]
     pub fn lost_write(&self, file: FileId) -> Option<LostWrite> {
         let missing = || self.missing_writes(file).first().copied();
-        match self.history.losses(file).first().copied() {
+        match self.earlier_losses(file).first().copied() {
             // At sites, the dropped write may be all that is left.
             Some(lost)
                 if lost.outranked_by.is_some()
@@ -27,7 +27,7 @@ impl World {
     /// Every acknowledged write of a file that is lost, in the order in which the losses were recorded.
     #[must_use]
     pub fn lost_writes(&self, file: FileId) -> Vec<LostWrite> {
-        let mut lost = self.history.losses(file).to_vec();
+        let mut lost = self.earlier_losses(file).into_owned();
         for missing in self.missing_writes(file) {
             if lost.iter().all(|known| known.operation != missing.operation) {
                 lost.push(missing);
@@ -51,7 +51,12 @@ impl World {
             frontier.len() == 1
                 || (!self.is_stored(file, group, **write, None) && self.in_transit(file, group, &[**write]).is_empty())
         };
-        frontier.iter().filter(is_missing).map(|write| self.history.as_lost(file, *write)).collect()
+        // If a retry of the last write survives, then the lost write is an earlier one.
+        let lost = |write: &Revision| {
+            let lacked = |copy: &Copy| self.history.lacked_predecessor(file, copy.revision(), *write);
+            self.continuing_copies(file).into_iter().find_map(lacked).unwrap_or(*write)
+        };
+        frontier.iter().filter(is_missing).map(|write| self.history.as_lost(file, lost(write))).collect()
     }
 
     /// Records which acknowledged writes are missing, before a new write hides that.
@@ -74,8 +79,7 @@ impl World {
             return self.have_together(servers().map(|(server, _)| server), group, file, write);
         }
         let has_log = self.description(group).has(Property::RebuildsFromLog);
-        let has_it =
-            |copy: &Copy| (has_log || !copy.is_corrupt()) && self.history.descends_from(file, copy.revision(), write);
+        let has_it = |copy: &Copy| (has_log || !copy.is_corrupt()) && self.has_write(file, copy, write);
         servers().any(|(server, instance)| {
             instance.held_on_disk(file).all().iter().any(has_it) || self.has_only_in_log(server, group, file)
         })

@@ -43,7 +43,9 @@ impl World {
     fn has_earlier_attempt(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let copy = self.copy_on_disk(server, group, file);
         let is_lower = |copy: &Copy| self.history.frontier(file).iter().all(|write| copy.version < write.version);
-        self.catalogue.has_single_log(group) && copy.is_some_and(is_lower) && self.has_acknowledged(file, copy)
+        let has_all = |copy: &Copy| self.history.frontier(file).iter().all(|write| self.has_write(file, copy, *write));
+        (self.catalogue.has_single_log(group) || self.edits_siblings(file))
+            && copy.is_some_and(|copy| is_lower(copy) && has_all(copy))
     }
 
     /// The holders whose disks have only newer versions, by version. Leaves out those that the reason names already.

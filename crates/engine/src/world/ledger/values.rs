@@ -3,7 +3,7 @@
 use super::rows::Verdict;
 use super::verdict::Assessment;
 use crate::check::{Claim, LostWrite, Oracle as _, Statement};
-use crate::replication::{Copy, Held, Property, Revision, Version, WriteOrder};
+use crate::replication::{Copy, Held, Property, Revision, Version};
 use crate::say;
 use crate::sim::{FileId, GroupId, OperationId};
 use crate::world::engine::World;
@@ -19,6 +19,13 @@ impl LostWrite {
     }
 }
 
+/// A current version that repeats an earlier write.
+pub(super) struct Repetition {
+    version: Version,
+    /// The acknowledged write that it replaced.
+    pub undone: Revision,
+}
+
 impl World {
     /// An operation whose change the current contents of a file include more than once.
     #[must_use]
@@ -28,7 +35,24 @@ impl World {
         }
         let group = self.catalogue.group(file)?;
         let merged = self.servers.instances_of(group).find_map(|(_, site)| site.counted_twice(file));
+        if self.edits_siblings(file) {
+            return merged.or_else(|| {
+                self.current_siblings(file, group).into_iter().find_map(|copy| self.values.doubled_in_copy(copy))
+            });
+        }
         merged.or_else(|| self.served_revisions(file, group).into_iter().find_map(|one| self.values.doubled_in(one)))
+    }
+
+    /// The copies of the current revisions, and those that a site keeps beside all of them.
+    fn current_siblings(&self, file: FileId, group: GroupId) -> Vec<&Copy> {
+        let current = self.current_revisions(file);
+        let mut siblings = Vec::new();
+        for (_, site) in self.servers.instances_of(group) {
+            let copies = site.held_on_disk(file).committed();
+            let has_all = current.iter().all(|revision| copies.iter().any(|copy| copy.revision() == *revision));
+            siblings.extend(copies.iter().filter(|copy| has_all || current.contains(&copy.revision())));
+        }
+        siblings
     }
 
     /// What the leader has of a file, or else the disks.
@@ -43,10 +67,17 @@ impl World {
     /// The acknowledged write that a repetition of an earlier one has replaced.
     #[must_use]
     pub fn undone_write(&self, file: FileId) -> Option<LostWrite> {
-        let (repetition, undone) = self.history.repetition(file)?;
-        self.served_revisions(file, self.catalogue.group(file)?)
-            .contains(&repetition)
-            .then(|| LostWrite { undone_by: Some(repetition.version), ..self.history.as_lost(file, undone) })
+        let is_gone = |repetition: &Repetition| self.retry_holders(file, repetition.undone).is_empty();
+        let Repetition { version, undone } = self.repetitions(file).into_iter().find(is_gone)?;
+        Some(LostWrite { undone_by: Some(version), ..self.history.as_lost(file, undone) })
+    }
+
+    pub(super) fn repetitions(&self, file: FileId) -> Vec<Repetition> {
+        let group = self.catalogue.group(file).filter(|_| self.history.has_repetition(file));
+        let served = group.into_iter().flat_map(|group| self.served_revisions(file, group));
+        served
+            .filter_map(|one| Some(Repetition { version: one.version, undone: self.history.undone_by(file, one)? }))
+            .collect()
     }
 
     /// Whether a file counts an edit more than once, or is still there after a deletion that began after its write.
@@ -78,13 +109,18 @@ impl World {
         all
     }
 
-    /// Whether a state of a file is right about an acknowledged change. Siblings keep every result of a retried edit.
-    pub(crate) fn accounts_for(&self, file: FileId, state: Revision, change: (OperationId, Version)) -> bool {
-        self.values.accounts_for(state, change, self.write_order(file) == WriteOrder::Concurrent)
+    /// Whether a state of a file is right about an acknowledged change. As a sibling, any result of a retried edit may
+    /// be the one that survives.
+    fn accounts_for(&self, file: FileId, state: Revision, change: (OperationId, Version)) -> bool {
+        if self.edits_siblings(file) {
+            self.values.always_accounts_for(state, change)
+        } else {
+            self.values.accounts_for(state, change)
+        }
     }
 
     /// The acknowledged `changes` that an edit among `current` has replaced, without starting from them.
-    pub(crate) fn lost_updates(&self, file: FileId, changes: &[Revision], current: &[Revision]) -> Vec<LostWrite> {
+    pub(crate) fn overwritten(&self, file: FileId, changes: &[Revision], current: &[Revision]) -> Vec<LostWrite> {
         let lost = |change: &Revision| {
             let replaces = |one: &&Revision| {
                 self.values.is_edit(one.write.operation)
@@ -102,13 +138,15 @@ impl World {
 
     /// The acknowledged writes that an edit or a repeated write on the disks has replaced, acknowledged or not.
     pub(super) fn pending_lost_updates(&self, file: FileId) -> Vec<LostWrite> {
-        match (self.undone_write(file), self.history.unaccounted(file)) {
-            (Some(undone), _) if !self.is_in_log(file) => vec![undone],
-            (_, Some(changes)) if self.can_lose_updates(file) => {
-                self.lost_updates(file, changes, &self.current_revisions(file))
-            }
-            _ => Vec::new(),
+        if let Some(undone) = self.undone_write(file).filter(|_| !self.is_in_log(file)) {
+            return vec![undone];
         }
+        let Some(changes) = self.history.unaccounted(file).filter(|_| self.can_lose_updates(file)) else {
+            return Vec::new();
+        };
+        let mut lost = self.overwritten(file, changes, &self.current_revisions(file));
+        lost.retain(|lost| self.sibling_holders(file, *lost).is_empty());
+        lost
     }
 
     /// Why the last acknowledged write is lost, if the disks have an earlier write with a later timestamp instead.

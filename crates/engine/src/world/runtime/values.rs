@@ -1,12 +1,14 @@
 //! Fills the record of [values](crate::world::state::values) as operations begin and end.
 
-use crate::client::Outcome;
 use crate::replication::{
     Answer, Change, ClientMessage, Copy, DataType, Edit, Property, Revision, Update, Version, WriteOrder, edit,
 };
 use crate::sim::{Content, FileId, OperationId, ServerId};
 use crate::world::engine::World;
 use crate::world::state::values::NEVER;
+
+/// How many earlier changes are checked one by one, where a retry means that the last one proves nothing about them.
+const IN_DOUBT_LIMIT: usize = 64;
 
 impl World {
     /// What an operation wrote or read, and its edit. Both are known only for a file that is edited or merged.
@@ -88,23 +90,32 @@ impl World {
     pub(super) fn record_repetition(&mut self, update: &Update) {
         let operation = update.write.operation;
         let file = update.file;
-        if self.history.latest(file).is_some_and(|(latest, _)| operation < latest)
-            && self.operations.get(operation).is_none_or(|one| matches!(one.ended, Some((_, Outcome::Done(_)))))
+        if let Some((latest, _)) = self.history.latest(file).filter(|(latest, _)| operation <= *latest)
+            && let Some(next) = self.operations.get(operation).map_or(Some(latest), |one| one.trail.acknowledged_before)
             && !self.values.is_edit(operation)
             && self.data_type(file).is_none()
             && self.write_order(file) != WriteOrder::Unknown
         {
-            self.history.on_repeated(file, update.revision());
+            self.history.on_repeated(file, update.revision(), next);
         }
     }
 
     /// A client has an ack for a change.
     pub(super) fn record_ack(&mut self, operation: OperationId, file: FileId, version: Version) {
-        let revision = self.history.on_ended(file, (operation, version), self.operations.peek_id());
+        let next = self.operations.peek_id();
+        if let Some(found) = self.operations.get_mut(operation) {
+            found.trail.acknowledged_before = Some(next);
+        }
+        let revision = self.history.on_ended(file, (operation, version), next);
         let known_losses = self.history.losses(file).len();
+        if let Some(revision) = revision
+            && self.operations.get(operation).is_none_or(|found| !found.trail.is_resent)
+        {
+            self.history.on_only_attempt(file, revision);
+        }
         self.history.on_acknowledged(file, operation, version, self.write_order(file));
         let Some(mut changes) = self.history.unaccounted(file).map(<[Revision]>::to_vec) else { return };
-        self.values.entry(operation).ended_before = Some(self.operations.peek_id());
+        self.values.entry(operation).ended_before = Some(next);
         if !self.can_lose_updates(file) {
             return;
         }
@@ -114,7 +125,7 @@ impl World {
         self.history.on_kept(file, known_losses, |lost| {
             let has_it = |last: &Revision| {
                 self.values.is_edit(last.write.operation)
-                    && self.values.accounts_for(*last, (lost.operation, lost.version), false)
+                    && self.values.accounts_for(*last, (lost.operation, lost.version))
             };
             lost.outranked_by.is_some() && self.values.is_edit(lost.operation) && frontier.iter().any(has_it)
         });
@@ -123,10 +134,24 @@ impl World {
         if !self.values.is_edit(operation) {
             current.extend(revision);
         }
-        for lost in self.lost_updates(file, &changes, &current) {
-            self.history.on_lost_update(file, lost);
+        let mut in_siblings = Vec::new();
+        for lost in self.overwritten(file, &changes, &current) {
+            if self.sibling_holders(file, lost).is_empty() {
+                self.history.on_lost_update(file, lost);
+            } else {
+                in_siblings.push(lost.operation);
+            }
         }
-        changes.retain(|change| frontier.contains(change));
+        let in_doubt: Vec<Revision> = changes
+            .iter()
+            .rev()
+            .take(IN_DOUBT_LIMIT)
+            .copied()
+            .filter(|change| self.is_in_retried_edit(file, *change))
+            .collect();
+        changes.retain(|change| {
+            frontier.contains(change) || in_doubt.contains(change) || in_siblings.contains(&change.write.operation)
+        });
         self.history.set_unaccounted(file, changes);
     }
 
@@ -137,9 +162,11 @@ impl World {
         }
         let unaccounted =
             if self.can_lose_updates(file) { self.history.unaccounted(file).unwrap_or_default() } else { &[] };
-        let current =
-            self.history.frontier(file).iter().chain(unaccounted).map(|write| (write.write.operation, write.version));
-        current.chain(self.history.losses(file).last().map(|lost| (lost.operation, lost.version))).collect()
+        let writes = self.history.frontier(file).iter().chain(unaccounted).chain(self.history.before_retry(file));
+        let current = writes.map(|write| (write.write.operation, write.version));
+        // A retry may have brought the last lost write back, but not the ones before it.
+        let losses = self.history.losses(file).iter().rev().take(IN_DOUBT_LIMIT);
+        current.chain(losses.map(|lost| (lost.operation, lost.version))).collect()
     }
 
     /// A merged value doesn't show which updates it includes, so that is noted when a site answers.
@@ -153,6 +180,12 @@ impl World {
         Some(())
     }
 
+    /// Whether clients can tell that a value is older than an acknowledged write.
+    fn precedes(&self, file: FileId, value: Revision, write: (OperationId, Version)) -> bool {
+        let next = self.operations.get(value.write.operation).and_then(|found| found.trail.acknowledged_before);
+        next.is_some_and(|next| next <= write.0) || self.history.precedes(file, value, write)
+    }
+
     pub(super) fn record_read(&mut self, operation: OperationId, file: FileId, found: Option<&Copy>) -> Option<()> {
         let found = found?;
         if self.records_values(file) {
@@ -163,14 +196,15 @@ impl World {
             return None;
         }
         let read = self.operations.get(operation)?;
-        let values = || read.siblings.iter().chain([found]).map(Copy::revision);
+        let copies = || read.siblings.iter().chain([found]);
         let is_opaque = self.description(self.group_of(file)?).has(Property::Opaque);
         let lacks = |change: &&(OperationId, Version)| {
-            !is_opaque && !values().any(|value| self.accounts_for(file, value, **change))
+            !is_opaque && !copies().any(|copy| self.values.copy_accounts_for(copy, **change))
         };
         let is_behind = |latest: &(OperationId, Version)| {
-            values()
-                .all(|value| self.history.precedes(file, value, *latest) && !self.values.is_edit(value.write.operation))
+            copies()
+                .map(Copy::revision)
+                .all(|value| self.precedes(file, value, *latest) && !self.values.is_edit(value.write.operation))
         };
         let missed = read.floors.iter().find(lacks).copied().or(read.latest.filter(is_behind));
         self.operations.get_mut(operation)?.missed = missed.map(|(_, version)| version);

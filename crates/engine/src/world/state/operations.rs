@@ -81,6 +81,10 @@ pub(crate) struct Operation {
 pub(crate) struct Trail {
     /// The server to which its client sent it last.
     pub asked: Option<ServerId>,
+    /// Whether its client has sent it more than once.
+    pub is_resent: bool,
+    /// For a change, the first operation that began after its ack.
+    pub acknowledged_before: Option<OperationId>,
     /// The server that received it last.
     pub received: Option<(ServerId, Incarnation)>,
     /// The last answer that a server sent, or the first one with a result.
@@ -162,8 +166,11 @@ impl OperationRecords {
             if let Some(trail) = trail {
                 trail.reply = Some((server, answer.into()));
             }
-        } else if let (Some((operation, ..)), NodeId::Server(server)) = (message.request(), to) {
-            self.trail(operation).into_iter().for_each(|trail| trail.asked = Some(server));
+        } else if let (Some((operation, ..)), NodeId::Server(server)) = (message.request(), to)
+            && let Some(trail) = self.trail(operation)
+        {
+            trail.is_resent = trail.asked.is_some();
+            trail.asked = Some(server);
         }
     }
 

@@ -1,7 +1,7 @@
 //! What clients wrote, edited and read of the files whose version numbers don't tell that: those that were edited, and
 //! those whose changes are merged. The ledger, the metrics and the judge's history all read this record.
 
-use crate::replication::{Edit, Revision, Version};
+use crate::replication::{Copy, Edit, Revision, Version};
 use crate::sim::{Content, OperationId, SharedMap};
 
 /// One operation.
@@ -61,7 +61,16 @@ impl Values {
     }
 
     fn result(&self, revision: Revision) -> Option<&EditResult> {
-        self.results(revision.write.operation).iter().rfind(|result| result.revision == revision)
+        self.results_at(revision).next_back()
+    }
+
+    fn results_at(&self, revision: Revision) -> impl DoubleEndedIterator<Item = &EditResult> {
+        self.results(revision.write.operation).iter().filter(move |result| result.revision == revision)
+    }
+
+    /// The results that a copy may contain.
+    fn results_in<'a>(&'a self, copy: &'a Copy) -> impl Iterator<Item = &'a EditResult> {
+        self.results_at(copy.revision()).filter(|result| copy.is_corrupt() || result.content == copy.content)
     }
 
     fn results(&self, operation: OperationId) -> &[EditResult] {
@@ -95,6 +104,11 @@ impl Values {
         self.result(revision)?.doubled
     }
 
+    /// Like `doubled_in`, for the result that a copy contains.
+    pub fn doubled_in_copy(&self, copy: &Copy) -> Option<OperationId> {
+        self.results_in(copy).find_map(|result| result.doubled)
+    }
+
     /// A state of a file, and those that it was computed from. `result` is the edit's result that the state is, if any.
     fn line<'a>(&'a self, revision: Revision, result: Option<&'a EditResult>) -> impl Iterator<Item = Revision> {
         let before = |(revision, result): &(Revision, Option<&'a EditResult>)| {
@@ -113,19 +127,40 @@ impl Values {
     }
 
     /// Whether a state of a file is right about an acknowledged change: it includes it, or starts from a whole write
-    /// that may have come after it. A retried edit has several results, and `keeps_all` tells whether they all remain.
-    pub fn accounts_for(&self, state: Revision, (change, version): (OperationId, Version), keeps_all: bool) -> bool {
+    /// that may have come after it. Of the several results of a retried edit, this judges the last.
+    pub fn accounts_for(&self, state: Revision, change: (OperationId, Version)) -> bool {
+        self.result_accounts_for(state, self.result(state), change)
+    }
+
+    /// Like `accounts_for`, for every result that has this revision.
+    pub fn always_accounts_for(&self, state: Revision, change: (OperationId, Version)) -> bool {
+        self.accounts_for(state, change)
+            && self.results_at(state).all(|result| self.result_accounts_for(state, Some(result), change))
+    }
+
+    /// Like `accounts_for`, for the result that a copy contains.
+    pub fn copy_accounts_for(&self, copy: &Copy, change: (OperationId, Version)) -> bool {
+        let state = copy.revision();
+        let mut same = self.results_in(copy).peekable();
+        if same.peek().is_none() {
+            return self.accounts_for(state, change);
+        }
+        same.any(|result| self.result_accounts_for(state, Some(result), change))
+    }
+
+    fn result_accounts_for(
+        &self,
+        state: Revision,
+        result: Option<&EditResult>,
+        (change, version): (OperationId, Version),
+    ) -> bool {
         let may_follow = |root: OperationId| {
             root >= change || self.get(root).and_then(|root| root.ended_before).is_some_and(|end| end > change)
         };
         // A retry may have been applied before the one that was acknowledged.
         let first = self.results(change).iter().map(|result| result.revision.version).fold(version, Version::min);
-        let accounts = |result: Option<&EditResult>| {
-            result.map_or(Some(state.write.operation), |result| result.root).is_some_and(may_follow)
-                || includes(self.line(state, result), change, first)
-        };
-        let mut all = self.results(state.write.operation).iter().filter(|result| keeps_all && result.revision == state);
-        accounts(self.result(state)) || all.any(|result| accounts(Some(result)))
+        result.map_or(Some(state.write.operation), |result| result.root).is_some_and(may_follow)
+            || includes(self.line(state, result), change, first)
     }
 }
 

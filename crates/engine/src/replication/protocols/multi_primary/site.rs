@@ -8,7 +8,7 @@ use super::replica::{Record, Report};
 use super::update::SiteUpdate;
 use super::vector::Dot;
 use super::{Deferred, Fact, Message, MultiPrimary, Resolution};
-use crate::replication::{Answer, Change, Note, Out, Sibling, SiteTopology, Version, VersionVector};
+use crate::replication::{Answer, Change, Copy, Note, Out, Sibling, SiteTopology, Version, VersionVector};
 use crate::sim::{Content, FileId, NodeId, OperationId, ServerId, Time};
 
 impl MultiPrimary {
@@ -82,8 +82,12 @@ impl MultiPrimary {
             return Vec::new();
         }
         let newest = self.replica.newest.get(&file);
+        // An edit that was retried through another site has two results with one revision.
+        let is_edited = |head: &SiteUpdate, newest: &Copy| {
+            newest.revision() == head.revision() && (newest.is_corrupt() || newest.content == head.content)
+        };
         let is_kept = |head: &&Arc<SiteUpdate>| match change {
-            Change::Edit(_) => newest.is_some_and(|newest| newest.revision() != head.revision()),
+            Change::Edit(_) => newest.is_some_and(|newest| !is_edited(head, newest)),
             Change::Put(_) | Change::Delete => !read.has_seen(&client_vector(head)),
         };
         heads.iter().filter(is_kept).map(|head| head.dot).collect()
