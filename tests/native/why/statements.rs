@@ -2,13 +2,13 @@
 
 use replicarium::check::{LedgerRow, Verdict};
 use replicarium::replication::Version;
-use replicarium::session::{Causality, Session};
+use replicarium::session::{Causality, RemedyChange, Session};
 use replicarium::sim::Span;
 use replicarium::world::{Command, EventKind};
 
 use super::incidents::played;
 use super::texts::remedy_with_caveat;
-use super::{S1, S2, S3};
+use super::{S1, S2, S3, changes};
 
 fn row(session: &Session) -> LedgerRow {
     session.ledger().rows.remove(0)
@@ -88,6 +88,36 @@ fn every_application_of_a_retried_edit_is_listed() {
     let steps = session.why("a").expect("the edit counts five times").steps;
     let events = steps.iter().filter_map(|step| session.events().find(step.event));
     assert_eq!(events.filter(|event| matches!(event.kind, EventKind::UpdateLogged { .. })).count(), 5);
+}
+
+const KEYLESS: &str = "clients = [{ attempts = 5, idempotency_key = false, time_out = '2 s' }, {}]";
+
+#[test]
+fn a_key_cures_a_double_count_even_if_the_file_stays_unavailable() {
+    let plan = "0.1 s: write = { file = 'a', text = '0' }; 1 s: cut_one_way = ['S1', 'C1']; \
+                1 s: cut_one_way = ['S1', 'C2']; 1 s: edit = { file = 'a', increment = 1 }; 4 s";
+    let session = played(KEYLESS, plan);
+    assert_eq!(row(&session).verdict, Verdict::Unavailable);
+    assert_eq!(changes(&session, "a"), [RemedyChange::IdempotencyKey]);
+}
+
+#[test]
+fn a_read_of_a_repeated_write_is_blamed_on_the_delayed_request() {
+    let plan = "0.9 s: link = { from = 'C1', to = 'S1', slow_factor = 150, reorder_percent = 100 }; 1 s: WRITE; \
+                1.05 s: heal_all = true; 1.4 s: write = { file = 'a', text = 'later' }; 14 s: read = 'a'; 15 s";
+    let session = played(KEYLESS, plan);
+    assert_eq!(
+        session.why("a").expect("the read is stale").summary,
+        "The read of a missed v3 because a delayed request had repeated an earlier write, which replaced it."
+    );
+    assert_eq!(changes(&session, "a"), [RemedyChange::IdempotencyKey]);
+}
+
+#[test]
+fn a_retry_that_is_acknowledged_after_another_write_is_the_acknowledged_version() {
+    let plan = "1 s: WRITE; 1.02 s: cut_one_way = ['S1', 'C1']; \
+                1.06 s: write = { file = 'a', text = 'between', client = 'C2' }; 1.14 s: heal_all = true; 3 s";
+    assert_eq!(row(&played(KEYLESS, plan)).reason, "v4 is on S1, S2 and S3.");
 }
 
 #[test]

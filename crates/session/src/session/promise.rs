@@ -73,7 +73,9 @@ impl Session {
             && self.world.description(group).data_type().is_none()
             && self.world.files().any(|one| self.file_name(one) == file && self.world.records_values(one))
         {
-            return Some("at all, only eventual consistency. Of a read with siblings, only the newest one is judged");
+            return Some(
+                "at all, only eventual consistency. If a read returns siblings, only the newest one is judged",
+            );
         }
         if consistency == Consistency::Eventual {
             return Some("at all, only eventual consistency");
@@ -128,7 +130,8 @@ impl Session {
         if after_fault.is_none() && has_quorums && self.events().iter().any(is_retry) {
             return Some("for writes that are retried through another server");
         }
-        after_fault.or_else(|| self.repeats_writes(file).then_some("for writes that are retried without a request ID"))
+        after_fault
+            .or_else(|| self.repeats_writes(file).then_some("for writes that are retried without an idempotency key"))
     }
 
     fn has_weaker_operations(&self, file: &str, contract: &Contract) -> bool {

@@ -28,8 +28,9 @@ pub(crate) fn helpful(
     let commands = session.commands_since_entry();
     let policy = weakest_since(session, file, since);
     let mut singles = RemedyChange::candidates(scenario, &policy, copies, edited_as(session));
-    let lost =
-        session.world.files().find(|id| session.file_name(*id) == file).and_then(|id| session.world.lost_write(id));
+    let id = session.world.files().find(|id| session.file_name(*id) == file);
+    let undone = || session.world.undone_write(id?).filter(|_| trouble == Trouble::Stale);
+    let lost = id.and_then(|id| session.world.lost_write(id)).or_else(undone);
     let is_undone = lost.is_some_and(|lost| lost.undone_by.is_some());
     singles.retain(|change| {
         change.can_help(trouble, session.events().incidents())

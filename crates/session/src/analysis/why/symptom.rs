@@ -26,7 +26,7 @@ pub(super) enum Symptom {
     Failed(Failed),
     Anomaly(Anomaly),
     Divergence,
-    Doubling,
+    Doubling(Doubling),
     Probed(Probed),
 }
 
@@ -48,7 +48,7 @@ impl Symptom {
         Lost::acknowledged(session, row)
             .map(Self::Lost)
             .or_else(|| Divergence::holds(session, row).then_some(Self::Divergence))
-            .or_else(|| Doubling::holds(session, row).then_some(Self::Doubling))
+            .or_else(|| Doubling::of(session, row).map(Self::Doubling))
             .or_else(|| Lost::unacknowledged(session, row).map(Self::Lost))
             .or_else(|| outage(Outage::Unreadable))
             .or_else(|| Self::of_operation(session, last_ending(session, row.file)?).ok())
@@ -76,7 +76,7 @@ impl Symptom {
             Self::Read(kind) => kind,
             Self::Failed(kind) => kind,
             Self::Anomaly(kind) => kind,
-            Self::Doubling => &Doubling,
+            Self::Doubling(kind) => kind,
             Self::Probed(kind) => kind,
             Self::Divergence => &Divergence,
         }

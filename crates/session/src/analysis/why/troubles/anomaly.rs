@@ -119,6 +119,7 @@ pub(super) fn list_operation(steps: &mut Steps<'_>, session: &Session, operation
     let is_step = |event: &Event| {
         ended(&event.kind).is_some()
             || matches!(event.kind, EventKind::UpdateLogged { .. } | EventKind::UpdateNotConfirmed { .. })
+            || matches!(event.kind, EventKind::OperationRetried { with_key: false, attempt: 1, .. })
     };
     let own: Vec<EventId> = events.about(Subject::Operation(id)).filter(is_step).map(|event| event.id).collect();
     // What the protocol reported about the file meanwhile, such as a conflict. Each server reports the same.

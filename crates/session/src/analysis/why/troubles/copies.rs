@@ -167,11 +167,32 @@ fn explain_read(steps: &mut Steps<'_>, session: &Session, read: &Ending) -> Opti
             say!["a concurrent write keeps the file, despite that deletion"]
         }
         _ => {
-            let lag = lag(steps, events, &trace, &sources).map(|lag| say![", and ", lag]);
-            say!["the answer came from ", from(sources), lag]
+            if let Some(repetition) = repetition(events, read, &trace, &sources) {
+                steps.list_all(repetition);
+                say!["a delayed request had repeated an earlier write, which replaced it"]
+            } else {
+                let lag = lag(steps, events, &trace, &sources).map(|lag| say![", and ", lag]);
+                say!["the answer came from ", from(sources), lag]
+            }
         }
     };
     Some(say!["The read of ", name, " missed ", Claim::Written(missed), " because ", why, "."])
+}
+
+/// If a read returned an acknowledged write that was logged again on top of the missed one: that write's ack, and the
+/// second logging.
+fn repetition(events: EventList<'_>, read: &Ending, missed: &Trace, sources: &[ServerId]) -> Option<[EventId; 2]> {
+    let EventKind::OperationFound { file, version: Some(found), .. } = read.ended.kind else { return None };
+    if found <= missed.version || !sources.iter().any(|server| missed.holders.contains_key(server)) {
+        return None;
+    }
+    let (logged, write) = events.about(Subject::File(file)).rev().find_map(|event| match event.kind {
+        EventKind::UpdateLogged { version, operation, .. } if version == found => Some((event.id, operation)),
+        _ => None,
+    })?;
+    let is_ack = |event: &Event| matches!(event.kind, EventKind::OperationDone { .. });
+    let done = events.before(logged).about(Subject::Operation(write)).find(is_ack)?;
+    Some([done.id, logged])
 }
 
 /// The event at which a read was answered, and the servers whose copies made the answer.

@@ -16,10 +16,18 @@ use crate::session::{Session, Subject};
 /// The maximum number of applications that are listed.
 const APPLICATIONS_LIMIT: usize = 20;
 
-pub(crate) struct Doubling;
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Doubling {
+    /// A remedy must not make the file unreadable, but it need not end an outage too.
+    is_readable: bool,
+}
 
 impl Doubling {
-    pub fn holds(session: &Session, row: &LedgerRow) -> bool {
+    pub fn of(session: &Session, row: &LedgerRow) -> Option<Self> {
+        Self::holds(session, row).then(|| Self { is_readable: is_readable(row) })
+    }
+
+    fn holds(session: &Session, row: &LedgerRow) -> bool {
         row.verdict != Verdict::Deleted && session.world.applied_twice(row.file).is_some()
     }
 }
@@ -38,7 +46,8 @@ impl Kind for Doubling {
     }
 
     fn is_cured(&self, run: &Session, row: &LedgerRow) -> bool {
-        is_readable(row) && !Self::holds(run, row)
+        let is_no_worse = is_readable(row) || (!self.is_readable && row.verdict == Verdict::Unavailable);
+        is_no_worse && !Self::holds(run, row)
     }
 
     fn explain(&self, steps: &mut Steps<'_>, session: &Session, name: &str, _: &Attribution) -> Option<Statement> {
