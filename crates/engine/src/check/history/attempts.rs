@@ -33,6 +33,8 @@ pub(super) struct Attempts {
     built_on: SharedMap<OperationId, ()>,
     /// The lost writes that another attempt can bring back.
     discarded: SharedMap<OperationId, Revision>,
+    /// For a write that was lost together with later ones of its log, the next of those.
+    lost_successors: SharedMap<OperationId, OperationId>,
 }
 
 impl WriteHistory {
@@ -135,8 +137,17 @@ impl FileHistory {
         }
         match lacked {
             _ if is_kept => {}
-            Some(writes) => writes.into_iter().for_each(|write| self.discard(write)),
+            Some(writes) => self.discard_together(&writes),
             None => self.lose(last, None),
+        }
+    }
+
+    fn discard_together(&mut self, newest_first: &[Revision]) {
+        for write in newest_first {
+            self.discard(*write);
+        }
+        for pair in newest_first.windows(2) {
+            self.attempts.lost_successors.insert(pair[1].write.operation, pair[0].write.operation);
         }
     }
 
@@ -148,9 +159,22 @@ impl FileHistory {
     }
 
     fn logged_again(&self, state: Revision) -> Vec<Revision> {
-        let discarded =
-            |member: Revision| self.attempts.discarded.get(&member.write.operation).filter(|write| **write != member);
-        self.log(state).filter_map(discarded).copied().collect()
+        self.log(state).filter_map(|member| self.attempts.discarded.get(&member.write.operation)).copied().collect()
+    }
+
+    /// A restore has brought these writes back, and with each of them the writes before it.
+    pub(super) fn restore(&mut self, operations: &[OperationId]) {
+        let mut restored: BTreeSet<OperationId> = operations.iter().copied().collect();
+        // A write is recorded as lost before its predecessor is.
+        for lost in &self.losses {
+            if self.attempts.lost_successors.get(&lost.operation).is_some_and(|later| restored.contains(later)) {
+                restored.insert(lost.operation);
+            }
+        }
+        self.losses.retain(|lost| !restored.contains(&lost.operation));
+        for operation in &restored {
+            self.attempts.discarded.remove(operation);
+        }
     }
 
     fn take_back_loss(&mut self, write: Revision) {
@@ -242,7 +266,10 @@ impl FileHistory {
 
     /// Like `lineage`, with the pruned ancestors that are remembered.
     fn log(&self, last: Revision) -> impl Iterator<Item = Revision> + '_ {
-        core::iter::successors(Some(last), |member| self.entry(*member)?.replaces.as_slice().first().copied())
+        core::iter::successors(Some(last), |member| match self.entry(*member)?.replaces.as_slice() {
+            [parent] => Some(*parent),
+            _ => None,
+        })
     }
 
     pub(super) fn entry(&self, revision: Revision) -> Option<&LoggedWrite> {

@@ -232,7 +232,7 @@ impl WriteHistory {
 
     /// A restore has brought back what these operations wrote.
     pub(crate) fn on_restored(&mut self, file: FileId, operations: &[OperationId]) {
-        self.file(file).losses.retain(|lost| !operations.contains(&lost.operation));
+        self.file(file).restore(operations);
     }
 
     /// A restore has replaced this write with an earlier state.
