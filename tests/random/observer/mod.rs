@@ -70,6 +70,7 @@ fn seeds_that_once_failed() {
     for seed in [340, 381, 481, 749, 1_120, 1_172, 1_272, 1_276, 1_404, 1_884, 2_214, 4_504, 4_943, 7_213, 11_044] {
         passed(&Observer::Retries.draw(seed));
     }
+    passed(&Observer::ChangingCopies.draw(128));
     for seed in [141, 2_370] {
         passed(&Observer::Backups.draw(seed));
     }

@@ -7,7 +7,7 @@ use crate::check::{CopyHealth, Obstacle, Oracle as _};
 use crate::client::Client;
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Coordinator, Instance, ReadsForward};
-use crate::sim::{FileId, GroupId, NodeId, ServerId};
+use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
 use crate::world::command::Placement;
 use crate::world::engine::World;
 
@@ -197,6 +197,17 @@ impl World {
         }
         // Without a coordinator a client tries the members in turn.
         !self.is_appointed(group) || self.coordinators_of(client).any(|node| node.reader(group) == Some(primary))
+    }
+
+    /// Whether a client can't find the server through which another client still reads some file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn lacks_route_of(&self, client: ClientId, other: ClientId) -> bool {
+        let Some((client, other)) = self.clients.get(client).zip(self.clients.get(other)) else { return false };
+        self.files().filter_map(|file| self.catalogue.group(file)).any(|group| {
+            let known = other.taken_for_reader(group);
+            known.is_some_and(|server| self.asks(other, group, server) && !self.asks(client, group, server))
+        })
     }
 
     /// Whether a client that asks any member of a group can get an answer from this one.

@@ -12,7 +12,8 @@ pub(super) const SEPARATE_LIMIT: usize = 10;
 #[derive(Clone, Debug)]
 pub(crate) struct ProbeClient {
     pub(super) client: ClientId,
-    /// Whether its results apply to no other client, because one of its links is cut or it has a site of its own.
+    /// Whether its results apply to no other client, because one of its links is cut, it has a site of its own, or it
+    /// can't find a primary that the others remember.
     pub(super) is_separate: bool,
 }
 
@@ -36,6 +37,12 @@ pub(super) fn probe_clients(world: &World, hit: &[ClientId]) -> Vec<ProbeClient>
     let (mut separate, alike): (Vec<ProbeClient>, Vec<ProbeClient>) =
         world.clients().map(|client| ProbeClient::new(world, client)).partition(|prober| prober.is_separate);
     separate.sort_by_key(|prober| !hit.contains(&prober.client));
+    if let Some((first, others)) = alike.split_first() {
+        let uninformed = others.iter().filter(|prober| world.lacks_route_of(prober.client, first.client));
+        separate.extend(
+            uninformed.take(SEPARATE_LIMIT).map(|prober| ProbeClient { client: prober.client, is_separate: true }),
+        );
+    }
     separate.truncate(SEPARATE_LIMIT);
     alike.into_iter().take(1).chain(separate).collect()
 }
