@@ -7,6 +7,7 @@ import type * as fda7da14 from "./released/fda7da14/types.js";
 import type * as eab82651 from "./released/eab82651/types.js";
 import type * as r15777d78 from "./released/15777d78/types.js";
 import type * as r444882f7 from "./released/444882f7/types.js";
+import type * as r410fba06 from "./released/410fba06/types.js";
 
 type None<Names extends never> = Names;
 
@@ -80,6 +81,10 @@ export type Checked = [
   None<NarrowedValues<r444882f7.Values>>,
   None<ChangedExports<r444882f7.Module>>,
   None<ChangedCluster<r444882f7.Module["Cluster"]>>,
+  None<ChangedReports<r410fba06.Reports>>,
+  None<NarrowedValues<r410fba06.Values>>,
+  None<ChangedExports<r410fba06.Module>>,
+  None<ChangedCluster<r410fba06.Module["Cluster"]>>,
 ];
 
 // Each comparison notices a break.

@@ -17,7 +17,8 @@ const UPGRADES: [(&str, &str); 3] = [
     ("AckCounted.data.by: number", "AckCounted.data.by: string"),
 ];
 
-const RELEASES: [&str; 7] = ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7"];
+const RELEASES: [&str; 8] =
+    ["f00cbcb", "fa610d4f", "44d605f6", "fda7da14", "eab82651", "15777d78", "444882f7", "410fba06"];
 
 fn folder(release: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/released").join(release)
@@ -136,6 +137,12 @@ fn the_exit_codes_and_json_fields_of_444882f7_are_kept() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn the_exit_codes_and_json_fields_of_410fba06_are_kept() {
+    check_outputs("410fba06", &[]);
+}
+
+#[test]
 fn a_gradebook_keeps_its_columns_and_its_marks() {
     let recorded = fs::read_to_string(folder("444882f7").join("grades.csv")).expect("the fixture is there");
     let graded = call("444882f7", &["grade", "course", "class", "--roster", "roster.csv", "--format", "csv"]);
@@ -162,7 +169,8 @@ fn parts_of_a_search_and_of_a_durability_estimate_give_the_same_results() {
 #[ignore = "slow"]
 fn every_released_title_still_picks_its_variation() {
     let mut checked = BTreeSet::new();
-    for release in RELEASES {
+    // 410fba06 changed no built-in scenario.
+    for release in RELEASES.into_iter().filter(|release| *release != "410fba06") {
         for entry in fs::read_dir(folder(release).join("scenarios")).expect("the folder is there") {
             let path = entry.expect("it can be read").path();
             let text = fs::read_to_string(&path).expect("it is text");

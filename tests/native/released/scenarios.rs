@@ -63,6 +63,7 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
     check("fda7da14/own-scenarios", 15, false);
     check("eab82651/own-scenarios", 12, false);
     check("15777d78/own-scenarios", 11, false);
+    check("410fba06/own-scenarios", 2, false);
     let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
     for number in 1..=3 {
         scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));
