@@ -3,11 +3,11 @@
 import { hasSavedRun, showPlaceholder } from "./placeholder/placeholder.js";
 import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
+import { showPanicDialog } from "./site/panic-dialog.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
 
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
 const COMPILING = "The lab is still being compiled. It opens here when it is ready.";
-const STOPPED = "Replicarium stopped because of a bug in the page. Reload the page to start again.";
 const SANDBOXED =
   'This frame may not load the simulation. Give it sandbox="allow-scripts allow-same-origin", or open the page in a tab of its own.';
 
@@ -79,8 +79,8 @@ function showFront(bindings) {
   shadow.append(root);
   keepFocus(shadow);
   bindings.onPanic(() => {
-    const message = Object.assign(document.createElement("p"), { textContent: STOPPED, role: "alert" });
-    root.replaceWith(message);
+    showPanicDialog();
+    root.remove();
   });
   bindings.mountFront(root);
   void placeholder?.handOver(shadow);
@@ -125,5 +125,8 @@ if (isLab) {
   document.querySelector("#app")?.remove();
 }
 interpretOnDemand(() => import("./workshop/interpreter.js"));
+addEventListener("replicarium-panic", (event) => showPanicDialog(JSON.parse(/** @type {CustomEvent} */ (event).detail)));
+// A program that runs out of memory traps without calling its panic hook.
+addEventListener("error", ({ error }) => error instanceof WebAssembly.RuntimeError && showPanicDialog());
 retry.addEventListener("click", () => location.reload());
 load().catch(showFailure);

@@ -3,6 +3,7 @@
 import { keepFocus } from "../site/focus.js";
 import { unlessLeaving } from "../site/leaving.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
+import { panicMessage } from "../workshop/panic-message.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
 import { containKeys } from "./keys.js";
 import { findOwnSite } from "./own-site.js";
@@ -100,7 +101,12 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
   });
   #onPanic = () => {
     this.#figure = undefined;
-    this.#fail(STOPPED);
+    this.#stop();
+    const advice = "The figure starts again when you reload the page.";
+    this.#shadow.replaceChildren(panicMessage(advice, { "Reload the page": () => location.reload() }));
+    this.#emit("error", { message: STOPPED });
+    // The site's own pages answer this with their own buttons.
+    this.#emit("panic", {});
   };
 
   constructor() {
@@ -303,7 +309,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
       return;
     }
     if (hasStopped) {
-      this.#fail(STOPPED);
+      this.#onPanic();
       return;
     }
     if (!this.#applyHeight()) {
@@ -330,7 +336,11 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
         this.#setPlaying(this.#isPlaying);
       }
     } catch (error) {
-      this.#fail(typeof error === "string" ? error : STOPPED);
+      if (typeof error === "string") {
+        this.#fail(error);
+      } else if (!hasStopped) {
+        this.#onPanic();
+      }
     }
   }
 

@@ -6,8 +6,11 @@ export class Model {
   #worker;
   /** @type {string | undefined} */
   #loader;
+  #onPanic;
 
-  constructor() {
+  /** @param {() => void} onPanic called in place of an answer */
+  constructor(onPanic) {
+    this.#onPanic = onPanic;
     const script = new URL("./worker.js", import.meta.url);
     // A worker must start from the page's own origin.
     if (script.origin !== origin) {
@@ -27,6 +30,10 @@ export class Model {
       const { port1, port2 } = new MessageChannel();
       port1.onmessage = ({ data }) => {
         port1.close();
+        if (data.isPanic) {
+          console.error(data.error);
+          return this.#onPanic();
+        }
         return "error" in data ? reject(data.error) : resolve(data.result);
       };
       this.#worker.onerror = () => reject(new Error("the worker could not be started"));

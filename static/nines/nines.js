@@ -4,6 +4,7 @@ import { GLOBAL, unknownName } from "../figure/attributes.js";
 import { followTheme } from "../figure/theme.js";
 import { Calculator } from "./calculator.js";
 import { unlessLeaving } from "../site/leaving.js";
+import { panicMessage } from "../workshop/panic-message.js";
 import { button, element } from "./dom.js";
 import { Model } from "./model.js";
 import { STYLES } from "./styles.js";
@@ -52,6 +53,10 @@ export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
     this.#stopFollowingTheme?.();
     this.#approach.disconnect();
     this.#mutations.disconnect();
+    this.#stop();
+  }
+
+  #stop() {
     this.#calculator?.stop();
     this.#model?.stop();
     this.#calculator = this.#model = undefined;
@@ -71,27 +76,44 @@ export class ReplicariumNines extends (globalThis.HTMLElement ?? Object) {
   async #start() {
     this.#approach.disconnect();
     try {
-      const model = (this.#model ??= new Model());
+      const model = (this.#model ??= new Model(() => this.#showPanic()));
       const fields = await model.ask("fields");
       if (model !== this.#model) {
         return;
       }
-      this.#calculator = new Calculator(model, fields, this.#root, (inputs) => {
-        this.#inputs = inputs;
-        this.dispatchEvent(new CustomEvent("replicarium-change", { detail: { inputs: this.inputs }, bubbles: true, composed: true }));
-      });
+      this.#calculator = new Calculator(model, fields, this.#root, (inputs) => this.#onEdit(inputs));
       this.inputs = this.#inputs ?? this.#attributes();
     } catch (error) {
       await unlessLeaving();
       console.error(error);
       this.#model?.stop();
       this.#model = undefined;
-      const retry = button("Try again", () => {
-        this.#root.replaceChildren(loading());
-        void this.#start();
-      });
+      const retry = button("Try again", () => this.#restart());
       this.#root.replaceChildren(element("div", { class: "status" }, element("p", { role: "alert" }, NOT_LOADED), retry));
     }
+  }
+
+  #restart() {
+    this.#root.replaceChildren(loading());
+    void this.#start();
+  }
+
+  /** @param {Record<string, string>} inputs */
+  #onEdit(inputs) {
+    this.#inputs = inputs;
+    this.dispatchEvent(new CustomEvent("replicarium-change", { detail: { inputs: this.inputs }, bubbles: true, composed: true }));
+  }
+
+  #showPanic() {
+    this.#stop();
+    const message = panicMessage("Reload the calculator with your inputs. If it stops again, start over with the default inputs.", {
+      Reload: () => this.#restart(),
+      "Start over": () => {
+        this.#onEdit({});
+        this.#restart();
+      },
+    });
+    this.#root.replaceChildren(message);
   }
 
   /** @returns {Record<string, string>} */

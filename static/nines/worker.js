@@ -41,6 +41,9 @@ export const requests = {
 addEventListener("message", ({ data: [name, ...values], ports: [port] }) => {
   ready.then(() => Reflect.get(requests, name)(...values)).then(
     (result) => port.postMessage({ result }),
-    (error) => port.postMessage({ error: typeof error === "string" ? error : new Error(error.message) }),
+    (error) => port.postMessage({
+      error: typeof error === "string" ? error : new Error(error.message),
+      isPanic: error instanceof WebAssembly.RuntimeError,
+    }),
   );
 });

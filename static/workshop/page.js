@@ -4,6 +4,7 @@ import { grade, isAssessment, repeatTests, showResults, showUntried } from "./ch
 import { reportCheck, showOnlyTask, task } from "./course.js";
 import { Editor } from "./editor.js";
 import { byId, element, withCode } from "./elements.js";
+import { showPanic, takeStartOver } from "./recovery.js";
 import { ask } from "./runner.js";
 import * as saved from "./saved.js";
 import { currentLink, show } from "./stage.js";
@@ -203,6 +204,9 @@ async function open(isCurrent) {
     history.replaceState(null, "", `#${id}`);
     return openLink(link);
   }
+  if (takeStartOver()) {
+    return say("Your code has not been run. Change it or choose “Other code…”, then press Run.");
+  }
   await run(isCurrent);
   if (name && !known) {
     say(`There is no exercise “${name}”, so this is the first one.`, "failed");
@@ -262,6 +266,7 @@ byId("show-types").onclick = () => /** @type {HTMLDialogElement} */ (byId("types
 ladder.onchange = () => (location.hash = ladder.value);
 replacements.onfocus = listReplacements;
 replacements.onchange = () => replacements.value && replaceCode(replacements.value);
+addEventListener("replicarium-panic", showPanic);
 addEventListener("hashchange", () => perform(open));
 addEventListener("beforeunload", (event) => saved.hasUnsaved() && event.preventDefault());
 // Without this, the next key here would overwrite what was typed in another tab.

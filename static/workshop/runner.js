@@ -1,6 +1,7 @@
 // Talks to `worker.js`, and replaces it when it doesn't answer.
 
 import { task } from "./course.js";
+import { showPanic } from "./recovery.js";
 
 /** @typedef {typeof import("./worker.js").requests} Requests */
 
@@ -49,9 +50,12 @@ export async function ask(name, ...values) {
   const answer = new Promise((resolve, reject) => {
     const timer = setTimeout(() => current?.worker === worker && stop(name === "describe" ? NOT_LOADED : TOO_SLOW), PATIENCE_MS);
     waiting.add(reject);
-    port1.onmessage = ({ data: { result, error, isFatal } }) => {
+    port1.onmessage = ({ data: { result, error, isFatal, isPanic } }) => {
       clearTimeout(timer);
       port1.close();
+      if (isPanic) {
+        showPanic();
+      }
       if (isFatal) {
         stop(`The simulator has stopped (${error}). Your code is safe; try again.`);
       }

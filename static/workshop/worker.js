@@ -77,6 +77,6 @@ addEventListener("message", async ({ data: [name, ...values], ports: [port] }) =
     port.postMessage({ result: await Reflect.get(requests, name)(...values) });
   } catch (error) {
     // The program throws sentences. Anything else may have left it broken.
-    port.postMessage({ error: String(error), isFatal: typeof error !== "string" });
+    port.postMessage({ error: String(error), isFatal: typeof error !== "string", isPanic: error instanceof WebAssembly.RuntimeError });
   }
 });
