@@ -5,6 +5,7 @@ import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { showPanicDialog } from "./site/panic-dialog.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
+import { requestPersistence } from "./workshop/persistence.js";
 
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
 const COMPILING = "The lab is still being compiled. It opens here when it is ready.";
@@ -118,6 +119,7 @@ async function load() {
 
 if (isLab) {
   front.remove();
+  addEventListener("replicarium-work-stored", requestPersistence);
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
 } else {

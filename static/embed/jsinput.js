@@ -37,6 +37,7 @@
     isRestoring = false;
     page = show(record, {
       student: record.anonymousId,
+      isAnonymous: true,
       onChange() {
         saving = saving.then(async () => {
           const text = await next.text(STATE_LIMIT);

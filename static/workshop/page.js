@@ -36,6 +36,15 @@ function say(text, kind = "") {
   byId("status").className = kind;
   byId("status").textContent = text;
   byId("unsaved").hidden = !saved.hasUnsaved();
+  byId("storage-note").textContent = storageNote();
+}
+
+/** @returns {string} */
+function storageNote() {
+  if (saved.read(id).source === undefined) {
+    return saved.otherDrafts(id).length > 0 ? "This browser has an earlier draft. If it is yours, open it under “Other code…”." : "";
+  }
+  return saved.hasUnsaved() ? "" : "Browsers can erase saved code. Keep a copy with “Share or hand in”.";
 }
 
 /** @param {boolean} is */
@@ -171,6 +180,7 @@ function listReplacements() {
     ["The starter code", exercise.starter],
     ...others.map(({ value, text }) => [`My code from “${text}”`, saved.read(value).source]),
     ...saved.read(id).earlier.map((text, index) => [`My replaced code ${index + 1} (${counted(text.split("\n").length)})`, text]),
+    ...saved.otherDrafts(id).map((text, index) => [`Earlier draft ${index + 1} in this browser (${counted(text.split("\n").length)})`, text]),
   ];
   const options = choices.flatMap(([label, source]) => (source ? [new Option(label, source)] : []));
   replacements.replaceChildren(new Option("Other code…", ""), ...options);

@@ -1,6 +1,9 @@
 // What the browser keeps for each exercise. Format version 1.
 
-import { platformFrame, student } from "./student.js";
+import { task } from "./course.js";
+import { requestPersistence } from "./persistence.js";
+import { canOffer, draftKey } from "./storage-keys.js";
+import { ensureStudentId, isAnonymous, platformFrame, studentId } from "./student.js";
 
 /**
  * @typedef {object} Saved
@@ -10,7 +13,7 @@ import { platformFrame, student } from "./student.js";
  */
 
 /** An unknown student's code is not stored, because the next student would get it. */
-const canStore = !platformFrame || Boolean(student);
+const canStore = () => !platformFrame || Boolean(studentId());
 
 /** The course's frame outlives the page of one task. @type {Window & { replicariumUnsaved?: Map<string, string> }} */
 const owner = platformFrame ?? window;
@@ -18,18 +21,68 @@ const owner = platformFrame ?? window;
 const unsaved = (owner.replicariumUnsaved ??= new Map());
 
 /** @type {(id: string) => string} */
-export const keyOf = (id) => `replicarium.workshop.1.${id}${student ? `:${student}` : ""}`;
+export const keyOf = (id) => draftKey(id, { course: task?.course, student: studentId() });
+
+/** In session storage, it lists the random IDs that have saved drafts in this tab. */
+const TAB_IDS_KEY = "replicarium-workshop-ids";
+
+/** @returns {string[]} */
+const idsOfTab = () => JSON.parse(sessionStorage.getItem(TAB_IDS_KEY) ?? "[]");
+
+/** Lets the tab offer a draft whose random ID doesn't survive a reload. */
+function rememberId() {
+  const ids = new Set([...idsOfTab(), studentId()]);
+  sessionStorage.setItem(TAB_IDS_KEY, JSON.stringify([...ids]));
+}
+
+/**
+ * @param {string | null} text
+ * @returns {Saved}
+ */
+function parse(text) {
+  try {
+    return { earlier: [], tests: [], ...JSON.parse(text ?? "{}") };
+  } catch {
+    return { earlier: [], tests: [] };
+  }
+}
+
+/**
+ * @param {string} id
+ * @returns {string | null}
+ */
+function storedText(id) {
+  // Earlier releases stored a student's draft under one key for all courses.
+  const earlierKey = draftKey(id, { student: studentId() });
+  try {
+    return localStorage.getItem(keyOf(id)) ?? localStorage.getItem(earlierKey);
+  } catch {
+    return null;
+  }
+}
 
 /**
  * @param {string} id
  * @returns {Saved}
  */
 export function read(id) {
+  return parse(unsaved.get(id) ?? (canStore() ? storedText(id) : null));
+}
+
+/**
+ * @param {string} id
+ * @returns {string[]} other code for this task that may be the student's, and so must not open by itself
+ */
+export function otherDrafts(id) {
   try {
-    const text = unsaved.get(id) ?? (canStore ? localStorage.getItem(keyOf(id)) : null);
-    return { earlier: [], tests: [], ...JSON.parse(text ?? "{}") };
+    const own = read(id);
+    const students = isAnonymous ? [studentId(), ...idsOfTab()] : [studentId()];
+    const keys = Object.keys(localStorage).filter((key) => students.some((student) => canOffer(key, id, student)));
+    const drafts = keys.sort().map((key) => parse(localStorage.getItem(key)));
+    const sources = new Set(drafts.flatMap(({ source, earlier }) => (source ? [source, ...earlier] : earlier)));
+    return [...sources].filter((source) => source !== own.source && !own.earlier.includes(source));
   } catch {
-    return { earlier: [], tests: [] };
+    return [];
   }
 }
 
@@ -40,13 +93,18 @@ export function read(id) {
  */
 export function write(id, changes) {
   const text = JSON.stringify({ ...read(id), ...changes });
-  if (!canStore) {
+  ensureStudentId();
+  if (!canStore()) {
     unsaved.set(id, text);
     return false;
   }
   try {
     localStorage.setItem(keyOf(id), text);
+    if (isAnonymous) {
+      rememberId();
+    }
     unsaved.delete(id);
+    requestPersistence();
   } catch {
     unsaved.set(id, text);
   }

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { shortened } from "../../static/embed/progress.js";
+import { canOffer, draftKey } from "../../static/workshop/storage-keys.js";
 import { dist, folder, packages, serve, until, visit, within } from "./browser.mjs";
 import { readRecord, savedRecord } from "./records.mjs";
 import { says } from "./simple.mjs";
@@ -15,6 +16,7 @@ const TASK = "survive-a-restart";
 const { origin } = await serve({
   [`/site/exercises/${TASK}.toml`]: () => folder(dist)(`exercises/workshop/${TASK}.toml`),
   "/site/": folder(dist),
+  "/courses/": () => folder(dist)(`exercises/workshop/${TASK}.toml`),
   "/again/": folder(join(packages, "node_modules/scorm-again/dist")),
   "/xapi/": (request, response) => response.writeHead(request.method === "GET" ? 404 : 204).end(),
   "/school": () => `<!doctype html><title>School</title><style>iframe { width: 100%; height: 760px }</style>
@@ -54,15 +56,17 @@ const PLATFORMS = {
   "an embedding page": (page, student) => embed(page, `?student=${student}`),
 };
 
-async function embed(page, query) {
+async function embed(page, query, state = "") {
   await page.goto(`${origin}/school`);
   await page.evaluate(async (options) => {
-    (await import("/site/embed/replicarium.js")).embed(document.body, options);
-  }, { site: `/site/index.html${query}`, exercise: TASK, state: "" });
+    const onProgress = ({ state }) => (window.state = state);
+    (await import("/site/embed/replicarium.js")).embed(document.body, { ...options, onProgress });
+  }, { site: `/site/index.html${query}`, exercise: TASK, state });
   return page.frameLocator("iframe");
 }
 
 const editorOf = (course) => course.frameLocator("[data-testid=workshop]").locator(".cm-content");
+const offersOf = (course) => course.frameLocator("[data-testid=workshop]").locator("#replace").innerHTML();
 
 async function addToStarter(page, course, text) {
   await says(editorOf(course), /function/);
@@ -84,21 +88,90 @@ for (const [platform, open] of Object.entries(PLATFORMS)) {
     for (const student of ["A", "B"]) {
       await addToStarter(page, await open(page, student), `written by ${student}`);
     }
-    await says(editorOf(await open(page, "A")), /written by A/);
+    const course = await open(page, "A");
+    await says(editorOf(course), /written by A/);
+    assert.match(await offersOf(course), /written by a visitor/);
+    // Open edX gives no ID, so B could be A before the first Submit.
+    assert.equal(/written by B/.test(await offersOf(course)), platform === "Open edX");
     await page.context().close();
   });
 }
 
-test("an unknown student's code lasts only as long as the course's frame", async () => {
+test("without an ID, the state brings a student's draft back, and an earlier draft is only offered", async () => {
   const page = await sharedBrowser();
+  await addToStarter(page, await embed(page, ""), "written by A");
+  await page.waitForFunction(() => window.state.includes("# drafts: "));
+  const state = await page.evaluate(() => window.state);
+
+  // The next student has a new tab.
+  await page.evaluate(() => sessionStorage.clear());
   const course = await embed(page, "");
-  await addToStarter(page, course, "written by A");
-  await course.frameLocator("iframe").locator("#unsaved").waitFor();
-  await course.locator("body").evaluate(() => (location.hash = "#/course"));
-  await within(course)("workshop").waitFor({ state: "detached" });
-  await course.locator("body").evaluate(() => history.back());
-  await says(editorOf(course), /written by A/);
-  assert.doesNotMatch(await page.evaluate(() => JSON.stringify(localStorage)), /written by A/);
+  const workshop = course.frameLocator("iframe");
+  await says(workshop.locator("#storage-note"), /earlier draft/);
+  await addToStarter(page, course, "written by B");
+  assert.doesNotMatch(await offersOf(course), /written by A/);
+  await workshop.locator("#replace").selectOption({ label: "Earlier draft 1 in this browser (1 line)" });
+  await says(editorOf(course), /written by a visitor/);
+  await says(workshop.locator("#storage-note"), /Keep a copy/);
+
+  await says(editorOf(await embed(page, "", state)), /written by A/);
+  assert.match(await offersOf(course), /written by B/, "the tab offers a draft whose state was not stored");
+  await page.waitForFunction((expected) => window.state === expected, state);
+  await page.context().close();
+});
+
+/** Runs in each frame. */
+function countPersistenceRequests() {
+  window.persistenceRequests = 0;
+  navigator.storage.persist = async () => {
+    top.persistenceRequests += 1;
+    return false;
+  };
+}
+
+test("two courses continue a draft of an earlier release, and don't overwrite each other's", async () => {
+  const page = await sharedBrowser();
+  await page.addInitScript(countPersistenceRequests);
+  const open = (course) => page.goto(`${origin}/site/index.html?course=/courses/${course}/${TASK}.toml#/course/${TASK}`);
+  for (const course of ["first", "second"]) {
+    await open(course);
+    await says(editorOf(page), /written by a visitor$/);
+    assert.equal(await page.evaluate(() => window.persistenceRequests), 0);
+    await editorOf(page).click();
+    await page.keyboard.insertText(` in the ${course} course`);
+    await page.waitForFunction(() => window.persistenceRequests === 1);
+  }
+  await open("first");
+  await says(editorOf(page), /visitor in the first course$/);
+  await page.context().close();
+});
+
+test("a student is offered drafts from any course, but none of another student or task", () => {
+  const student = "mailto:a@example.org";
+  assert.equal(draftKey("task", { student }), `replicarium.workshop.1.task:${student}`);
+  for (const course of [undefined, "/term/", "https://example.org:8000/@a/course.toml"]) {
+    assert.ok(canOffer(draftKey("task", { course }), "task", student));
+    assert.ok(canOffer(draftKey("task", { course, student }), "task", student));
+    assert.ok(!canOffer(draftKey("task-2", { course, student }), "task", student));
+    for (const other of [undefined, "mailto:a", "mailto:a@example.com"]) {
+      assert.ok(!canOffer(draftKey("task", { course, student }), "task", other));
+    }
+  }
+});
+
+test("once there is progress, the course asks for persistent storage and suggests an export", async () => {
+  const page = await visit("about:blank");
+  await page.addInitScript(countPersistenceRequests);
+  await page.goto(`${origin}/site/index.html#/course`);
+  await says(page.getByTestId("storage-note"), /^Saved in this browser only\.$/);
+  assert.equal(await page.locator("input[accept]").count(), 0, "iOS would disable .toml files");
+  const choose = (id, name, content) => page.getByTestId(id).setInputFiles({ name, mimeType: "", buffer: Buffer.from(content) });
+  await choose("course-files", "photo.jpg", [0xff, 0xd8, 0]);
+  await page.getByTestId("toast").getByText("This course can't be opened").waitFor();
+  assert.equal(await page.evaluate(() => window.persistenceRequests), 0);
+  await choose("progress-import", "progress.toml.txt", 'progress = 1\n[exercise.one-copy]\nseed = 1\nstep = "why"\ndone = true\n');
+  await says(page.getByTestId("storage-note"), /Export a copy/);
+  assert.equal(await page.evaluate(() => window.persistenceRequests), 1);
   await page.context().close();
 });
 

@@ -138,7 +138,7 @@ impl Component for Header {
                     onclick={emit(|| Act::Import(ImportAct::ChooseScenario))}>
                     { icon("M1.5 12.5v-9h4l1.5 2h6v2M1.5 12.5l2-5h11l-2 5z") }<span>{ "Open a scenario file…" }</span>
                 </button>
-                <input key="file" id="scenario-file" class="hidden" type="file" accept=".toml" tabindex="-1" aria-label="Choose a scenario file"
+                <input key="file" id="scenario-file" class="hidden" type="file" tabindex="-1" aria-label="Choose a scenario file"
                     data-testid="scenario-file" onchange={files::on_chosen(act, |list| Act::Import(ImportAct::ScenarioChosen(list)))} />
                 { undo_redo_button("undo", "Undo", "Ctrl+Z", undo.as_deref(),
                     "M6.5 3 3 6.5 6.5 10M3 6.5h6a4 4 0 0 1 0 8H6", true, act) }

@@ -61,6 +61,8 @@ pub(crate) fn hex(content: &Content) -> String {
 
 /// The change handler of a file input. It sends the files as a message and clears the input, so that choosing the same
 /// file again fires another event.
+///
+/// Give the input no `accept`: iOS disables files with an extension that it doesn't know, such as `.toml`.
 pub(crate) fn on_chosen<M: 'static>(act: &Callback<M>, make: fn(Vec<web_sys::File>) -> M) -> Callback<Event> {
     chosen(&act.reform(make))
 }

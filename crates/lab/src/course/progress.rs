@@ -190,6 +190,11 @@ impl Progress {
         self
     }
 
+    /// Whether the student has finished or submitted anything.
+    pub(crate) fn has_work(&self) -> bool {
+        self.kept.values().any(|kept| kept.done || kept.tries > 0)
+    }
+
     /// How many of these exercises are done.
     pub(crate) fn done<'a>(&self, ids: impl Iterator<Item = &'a str>) -> usize {
         ids.filter(|id| self.kept.get(*id).is_some_and(|kept| kept.done)).count()

@@ -2,11 +2,13 @@
 
 use replicarium_course::Submission;
 
-use crate::browser::{dom, embedding};
+use crate::browser::{dom, embedding, persistence};
 use crate::course::progress::Progress;
 
 /// The prefix that identifies progress of any version in a frame's name.
 const HELD_PREFIX: &str = "progress = ";
+/// Starts the line with the random ID that `static/workshop/student.js` adds to such progress.
+const DRAFTS_PREFIX: &str = "# drafts: ";
 
 /// The progress of one course in the browser's storage, or in the frame if an embedding page holds it.
 #[derive(Clone, Default)]
@@ -69,11 +71,15 @@ impl ProgressStore {
 
     fn write(&mut self, progress: &Progress) {
         let Some(key) = &self.key else { return };
-        let text = progress.text();
-        if is_held() {
+        let mut text = progress.text();
+        if let Some(held) = embedding::held(HELD_PREFIX) {
+            text = with_drafts_id(text, &held);
             embedding::hold(&text);
         } else if let Some(storage) = storage() {
             storage.set_item(key, &text).ok();
+            if progress.has_work() {
+                persistence::request();
+            }
         }
         embedding::emit("replicarium-progress", &text);
         self.checked = Some(text);
@@ -119,6 +125,14 @@ impl ProgressStore {
 /// Whether an embedding page, such as a SCORM package, stores the progress instead of the browser.
 pub(crate) fn is_held() -> bool {
     embedding::held(HELD_PREFIX).is_some()
+}
+
+/// Carries the ID of the student's workshop drafts over from the previous text.
+fn with_drafts_id(text: String, previous: &str) -> String {
+    match previous.lines().find(|line| line.starts_with(DRAFTS_PREFIX)) {
+        Some(line) => text.replacen('\n', &format!("\n{line}\n"), 1),
+        None => text,
+    }
 }
 
 /// Whether reading a text and storing it again loses neither an exercise nor an attempt.

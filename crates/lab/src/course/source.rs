@@ -59,6 +59,12 @@ impl Source {
         }
     }
 
+    /// What keeps this course's workshop drafts apart from those of other courses; `None` for the built-in course.
+    pub(crate) fn drafts_scope(&self) -> Option<String> {
+        let Some(key) = self.progress_key() else { return Some("editor".to_owned()) };
+        key.split_once(':').map(|(_, course)| course.to_owned())
+    }
+
     /// A description of the source, unless it is built in.
     pub(crate) fn origin(&self) -> Option<String> {
         match self {

@@ -60,6 +60,7 @@ pub(crate) struct Props {
     pub(crate) exercise: Shared<Exercise>,
     /// The task's number in its course, as a label.
     pub(crate) position: Option<String>,
+    pub(crate) drafts_scope: Option<String>,
     pub(crate) best: Option<Best>,
     pub(crate) name: Option<String>,
     pub(crate) next_exercise: Option<Entry>,
@@ -69,7 +70,8 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn WorkshopTask(Props { exercise, position, best, name, next_exercise, notices, act }: &Props) -> Html {
+pub(crate) fn WorkshopTask(props: &Props) -> Html {
+    let Props { exercise, position, drafts_scope, best, name, next_exercise, notices, act } = props;
     use_effect_with(act.clone(), |act| {
         let act = act.clone();
         let report = move |event: &Event| {
@@ -105,7 +107,7 @@ pub(crate) fn WorkshopTask(Props { exercise, position, best, name, next_exercise
             </div>
             <iframe class="workshop-frame" title={exercise.title.clone()} data-testid="workshop" allow="clipboard-write"
                 data-id={exercise.id.clone()} data-exercise={exercise.source.to_string()} data-code={code} data-name={name.clone()}
-                src={format!("workshop/index.html{query}#{}", exercise.id)} />
+                data-course={drafts_scope.clone()} src={format!("workshop/index.html{query}#{}", exercise.id)} />
         </div>
     }
 }

@@ -32,7 +32,7 @@ pub(super) fn draw(form: &Form<'_>) -> Html {
             { findings(form) }
             <div key="others" class="others">
                 <label key="open" class="button">{ "Open a file…" }
-                    <input class="hidden" type="file" accept=".toml" data-testid="editor-open" onchange={chosen} /></label>
+                    <input class="hidden" type="file" data-testid="editor-open" onchange={chosen} /></label>
                 { form.button("Start over", "editor-fresh", "", || Message::Fresh) }
                 if editor.before.is_some() {
                     { form.button("Restore the previous draft", "editor-restore", "", || Message::Restore) }

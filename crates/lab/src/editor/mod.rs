@@ -28,7 +28,7 @@ use self::draft::{Draft, Reading};
 use self::fields::Form;
 use self::work::{AuditResults, Found, Known, Tried, Work};
 use crate::act::Act;
-use crate::browser::{dom, files, slice};
+use crate::browser::{dom, files, persistence, slice};
 use crate::names;
 use crate::notice::Notice;
 
@@ -282,7 +282,9 @@ impl Editor {
     /// Stores the draft, and parses it once typing pauses.
     fn changed(&mut self, ctx: &Context<Self>) {
         self.is_changed = true;
-        if !self.draft.store() {
+        if self.draft.store() {
+            persistence::request();
+        } else {
             self.status =
                 Some(Notice::error("This browser can’t store drafts. Save the file before you leave.".to_owned()));
         }

@@ -115,7 +115,7 @@ fn for_teachers(act: &Callback<Act>) -> Html {
             <span key="head">{ "For teachers" }</span>
             <a key="write" class="button" href={format!("#{}", editor::ADDRESS)} data-testid="write-exercise">{ "Write an exercise" }</a>
             <label key="open" class="button" title="Choose the course’s files, or drop its folder on this page">{ "Open a course…" }
-                <input class="hidden" type="file" accept=".toml" multiple=true data-testid="course-files" onchange={files::on_chosen(act, taken)} /></label>
+                <input class="hidden" type="file" multiple=true data-testid="course-files" onchange={files::on_chosen(act, taken)} /></label>
         </p>
     }
 }
@@ -253,11 +253,11 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
         <>
             <span key="count">if lessons > 0 { <b>{ format!("{of_lessons} of {lessons}") }</b>{ " lessons · " } }<b>{ format!("{} of {}", of_all - of_lessons, all - lessons) }</b>{ " challenges" }</span>
             <progress key="bar" max={all.to_string()} value={of_all.to_string()} aria-label="Progress"></progress>
-            <small key="where">{ if progress_store::is_held() { "" } else { "Saved in this browser only." } }</small>
+            <small key="where" data-testid="storage-note">{ storage_note(state) }</small>
             <span key="grow" class="grow"></span>
             <button key="export" data-testid="progress-export" onclick={emit(|| CourseAct::Export)}>{ "Export" }</button>
             <label key="import" class="button">{ "Import" }
-                <input class="hidden" type="file" accept=".toml" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
+                <input class="hidden" type="file" data-testid="progress-import" onchange={files::on_chosen(act, taken)} /></label>
             if state.confirms_erase {
                 <button key="sure" class="danger" data-testid="progress-erase-sure" onclick={emit(|| CourseAct::Erase(true))}>{ "Erase everything" }</button>
                 // It takes the place of the button just clicked, so that a double click does no harm.
@@ -266,6 +266,16 @@ fn foot(state: &CourseState, course: &Course, act: &Callback<Act>) -> Html {
                 <button key="erase" data-testid="progress-erase" onclick={emit(|| CourseAct::Erase(false))}>{ "Erase…" }</button>
             }
         </>
+    }
+}
+
+fn storage_note(state: &CourseState) -> &'static str {
+    if progress_store::is_held() {
+        ""
+    } else if state.progress.has_work() {
+        "Saved in this browser only, which may erase it after a week away. Export a copy."
+    } else {
+        "Saved in this browser only."
     }
 }
 

@@ -40,7 +40,7 @@ impl CourseMode {
         let position = course.map.as_ref().and_then(|map| steps::position_label(map, &task.id));
         Some(html! {
                         <WorkshopTask key={task.id.clone()} {position} exercise={task.clone()} {best} name={course.progress.name.clone()}
-                            next_exercise={course.next_exercise().cloned()} {notices} act={act.clone()} />
+                            drafts_scope={course.source.drafts_scope()} next_exercise={course.next_exercise().cloned()} {notices} act={act.clone()} />
         })
     }
 
