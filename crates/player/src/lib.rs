@@ -7,6 +7,7 @@
 #![cfg_attr(not(feature = "program"), allow(dead_code, reason = "much of it is reached only from `program`"))]
 
 pub mod action;
+mod board;
 mod demo;
 mod free_play;
 mod gallery;

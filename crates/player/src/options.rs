@@ -8,8 +8,8 @@ use replicarium_scenario::Scenario;
 use replicarium_session::{Opening, StoredBranches};
 
 use crate::action::Button;
+use crate::board::origin::is_before_backup;
 use crate::demo::snippet::TABLE_SUFFIX;
-use crate::free_play::is_before_backup;
 use crate::gallery::GALLERY;
 use crate::parts::{NOT_LOADED, part, with_protocols};
 use crate::run::Run;

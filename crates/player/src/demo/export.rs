@@ -15,7 +15,7 @@ use super::draft::{Draft, DraftStep};
 use super::fingerprint::Fingerprints;
 use super::omission::Omission;
 use super::{authored, is_own, outcome};
-use crate::free_play;
+use crate::board::origin;
 
 /// The longest text of a write that is kept. The first limit with which the scenario fits applies.
 const TEXT_LIMITS_BYTES: [u64; 3] = [64 * 1024, 8 * 1024, 200];
@@ -261,7 +261,7 @@ fn file_name(title: &str) -> String {
         title.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
     match words.join("-").to_lowercase().as_str() {
         // The front page would mistake free play's slug for its own run, and show no story.
-        "" | free_play::SLUG => "demo.toml".to_owned(),
+        "" | origin::SLUG => "demo.toml".to_owned(),
         slug => format!("{slug}.toml"),
     }
 }

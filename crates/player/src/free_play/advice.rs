@@ -4,12 +4,12 @@ use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Command, Intervention, OutcomeView, View};
 use replicarium_session::Session;
 
-use super::backup::{RESTORE, RestorePreview};
-use super::board::Board;
-use super::caption::receivers;
-use super::column::{Column, ServerState};
-use super::given;
-use super::row::{Row, Status};
+use crate::board::Board;
+use crate::board::backup::{RESTORE, RestorePreview};
+use crate::board::caption::receivers;
+use crate::board::column::{Column, ServerState};
+use crate::board::origin::given;
+use crate::board::row::{Row, Status};
 use crate::story::{list, short_name};
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.

@@ -10,12 +10,13 @@ use replicarium_session::{Session, Subject};
 
 use super::{AFTER_ACTION, AwaitedWrite, Run, planned_end};
 use crate::action::Action;
+use crate::board::backup;
+use crate::board::caption::{caption, is_writing_twice, receivers};
+use crate::board::origin::given;
+use crate::board::row::{Row, Status};
+use crate::board::{Board, carries_data, is_drawn};
 use crate::free_play::advice::{Advice, Rescue, Situation};
-use crate::free_play::board::{Board, carries_data, is_drawn};
-use crate::free_play::caption::{caption, is_writing_twice, receivers};
 use crate::free_play::guide::{Guide, LaterSteps};
-use crate::free_play::row::{Row, Status};
-use crate::free_play::{backup, given};
 use crate::pace::PaceInput;
 
 /// The run is checked for changes at this interval, which is shorter than a message's flight.

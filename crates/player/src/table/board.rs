@@ -12,9 +12,9 @@ use replicarium_stage::scene::partition::{CUT_OFF, partitions};
 use replicarium_stage::shard::shard_name;
 
 use super::is_free_play;
-use crate::free_play::board::{Board, CLIENT, lane};
-use crate::free_play::column::{Column, ServerRole, ServerState};
-use crate::free_play::row::{CellState, Flaw, Row, Status};
+use crate::board::column::{Column, ServerRole, ServerState};
+use crate::board::row::{CellState, Flaw, Row, Status};
+use crate::board::{Board, CLIENT, lane};
 use crate::story::list;
 
 pub(super) fn of(session: &Session, view: &View) -> Board {

@@ -10,9 +10,9 @@ use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, M
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
+use crate::board::Board;
+use crate::board::origin::{self, given};
 use crate::free_play::advice::{Situation, Step};
-use crate::free_play::board::Board;
-use crate::free_play::{self, given};
 use crate::run::{AFTER_ACTION, Table};
 use crate::story::Caption;
 
@@ -32,7 +32,7 @@ pub fn has_room(view: &View) -> bool {
 /// Whether this is the front page's scenario, perhaps with other settings.
 #[must_use]
 pub fn is_free_play(scenario: &Scenario) -> bool {
-    scenario.slug == free_play::SLUG && scenario.variation.is_none()
+    scenario.slug == origin::SLUG && scenario.variation.is_none()
 }
 
 /// One moment of a run, as a table with a caption.
@@ -64,7 +64,7 @@ impl Overview {
         advice.offer.take_if(|offer| !matches!(offer.step, Step::Give(_)));
         advice.meant = None;
         Self {
-            caption: free_play::caption::caption(session, &view, &board),
+            caption: crate::board::caption::caption(session, &view, &board),
             table: Table::new(session, board, advice, messages),
         }
     }
@@ -83,7 +83,7 @@ fn drawn(messages: &[MessageView]) -> impl Iterator<Item = &MessageView> {
         match message.kind {
             MessageKind::VoteRequest | MessageKind::VoteGranted | MessageKind::VoteRefused => is_between_servers,
             MessageKind::Control => is_between_servers && message.file.is_some(),
-            _ => free_play::board::is_drawn(message),
+            _ => crate::board::is_drawn(message),
         }
     };
     messages.iter().filter(is_drawn).take(MESSAGES_LIMIT)
@@ -108,7 +108,7 @@ fn is_as_on_front_page(session: &Session) -> bool {
         | Command::HealAll => true,
         _ => false,
     };
-    free_play::suits(session) && given(session).all(is_offered) && !has_workload(session)
+    origin::suits(session) && given(session).all(is_offered) && !has_workload(session)
 }
 
 fn has_workload(session: &Session) -> bool {

@@ -5,8 +5,8 @@ use replicarium_engine::world::Placement;
 
 use super::*;
 use crate::action::Action;
+use crate::board::row::{CellState, Flaw, Status};
 use crate::free_play::advice::Step;
-use crate::free_play::row::{CellState, Flaw, Status};
 use crate::run::Run;
 
 const FILES: [&str; 3] = ["a.txt", "b.txt", "c.txt"];

@@ -13,11 +13,11 @@ use replicarium_scenario::{PLAN_LIMIT, Scenario, StoryStep};
 use replicarium_session::{Fulfilment, Session};
 
 use super::claims::runs::Random;
+use crate::board::backup;
 use crate::demo::draft::{Draft, StepProblem, escaped};
 use crate::demo::export::{Export, ExportError, Exporter};
 use crate::demo::fingerprint::Fingerprints;
 use crate::demo::omission::Omission;
-use crate::free_play::backup;
 use crate::table::Overview;
 
 const KILL: Command = Command::Kill { server: ServerId(1) };

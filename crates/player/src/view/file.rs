@@ -14,7 +14,7 @@ use yew::prelude::*;
 use super::pictures::SCALED_SUFFIX;
 use super::shared_run::SharedRun;
 use crate::action::{Action, new_file};
-use crate::free_play::board::Board;
+use crate::board::Board;
 use crate::parts::part;
 use crate::run::Run;
 

@@ -20,8 +20,8 @@ use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::{loading, saved_run, share};
 use crate::action::Button;
+use crate::board::origin;
 use crate::demo::snippet::TABLE_SUFFIX;
-use crate::free_play;
 use crate::options::{Options, STORIES, Source};
 use crate::parts::{part, with_reader};
 use crate::run::Run;
@@ -273,7 +273,7 @@ impl Front {
     /// The scenario that was chosen from the gallery.
     fn example(&self) -> Option<&Arc<Scenario>> {
         match &self.source {
-            Some(Ok(Source::Scenario(scenario, _))) if scenario.slug != free_play::SLUG => Some(scenario),
+            Some(Ok(Source::Scenario(scenario, _))) if scenario.slug != origin::SLUG => Some(scenario),
             _ => None,
         }
     }

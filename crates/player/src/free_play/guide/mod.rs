@@ -8,8 +8,8 @@ use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
 use super::advice::{Advice, Situation};
-use super::caption::receivers;
-use super::row::{Row, Status};
+use crate::board::caption::receivers;
+use crate::board::row::{Row, Status};
 use crate::story::short_name;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

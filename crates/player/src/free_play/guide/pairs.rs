@@ -5,8 +5,8 @@ use replicarium_engine::sim::{FileId, ServerId, Span};
 use replicarium_engine::world::{Command, World};
 use replicarium_session::Session;
 
-use crate::free_play::board::Board;
-use crate::free_play::column::ServerState;
+use crate::board::Board;
+use crate::board::column::ServerState;
 
 /// Long enough for a failover.
 const TRIAL_TIME: Span = Span::from_millis(1_000);

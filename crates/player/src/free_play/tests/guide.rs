@@ -6,8 +6,8 @@ use replicarium_engine::world::Command;
 
 use super::random::{KINDS, act, below, check_page};
 use super::{FRAME_MS, S1, S2, S3, S4, Visitor};
+use crate::board::backup::{RESTORE, RestorePreview};
 use crate::free_play::advice::Step;
-use crate::free_play::backup::{RESTORE, RestorePreview};
 use crate::free_play::guide::{Guide, Topic, later, pairs};
 
 impl Visitor {
@@ -149,7 +149,7 @@ fn whatever_the_visitor_does_in_between_the_prompts_lead_to_the_last_step() {
         let mut visitor = Visitor::guided();
         let error = stray(&mut visitor, seed).err()?;
         let actions: Vec<String> =
-            crate::free_play::given(visitor.0.session()).map(replicarium_session::command_label).collect();
+            crate::board::origin::given(visitor.0.session()).map(replicarium_session::command_label).collect();
         Some(format!("seed {seed}, {:?}: {error}\n    after {}", visitor.topic(), actions.join(", ")))
     };
     let failures: Vec<String> = (1..=seeds).filter_map(failure).collect();

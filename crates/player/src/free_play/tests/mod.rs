@@ -11,10 +11,10 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 use super::advice::{Advice, Step};
-use super::backup::RESTORE;
-use super::board::{Board, FILES_LIMIT};
-use super::row::{CellState, Flaw, Row, Status};
 use crate::action::{Action, new_file};
+use crate::board::backup::RESTORE;
+use crate::board::row::{CellState, Flaw, Row, Status};
+use crate::board::{Board, FILES_LIMIT};
 use crate::run::Run;
 
 const FRAME_MS: f64 = 50.0;
@@ -31,7 +31,7 @@ impl Visitor {
     }
 
     fn of(session: Session) -> Self {
-        assert!(super::suits(&session));
+        assert!(crate::board::origin::suits(&session));
         Self(Run::new(session).into_free_play())
     }
 

@@ -13,9 +13,9 @@ use replicarium_session::Session;
 
 use super::{FRAME_MS, Visitor};
 use crate::action::Action;
+use crate::board::backup::RESTORE;
+use crate::board::origin::given;
 use crate::free_play::advice::Step;
-use crate::free_play::backup::RESTORE;
-use crate::free_play::given;
 use crate::run::Run;
 use crate::settings;
 

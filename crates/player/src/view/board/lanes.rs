@@ -8,8 +8,8 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::styled::Styled;
-use crate::free_play::board::{Board, lane};
-use crate::free_play::column::Column;
+use crate::board::column::Column;
+use crate::board::{Board, lane};
 use crate::pace::milliseconds;
 use crate::run::Table;
 

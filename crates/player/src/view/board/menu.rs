@@ -4,7 +4,7 @@ use replicarium_engine::world::{Command, Direction};
 use yew::prelude::*;
 
 use super::Request;
-use crate::free_play::column::{Column, ServerState};
+use crate::board::column::{Column, ServerState};
 
 /// Every action is always listed. One that is not possible now is disabled.
 pub(crate) fn draw(column: &Column, request: &Callback<Request>) -> Html {

@@ -12,9 +12,9 @@ use yew::prelude::*;
 
 use self::row::FileRow;
 use self::styled::Styled;
+use crate::board::Board;
+use crate::board::column::{Column, ServerState};
 use crate::free_play::advice::{Advice, Offer, Step};
-use crate::free_play::board::Board;
-use crate::free_play::column::{Column, ServerState};
 use crate::run::Table;
 
 /// With more servers or files than this, everything is drawn smaller.

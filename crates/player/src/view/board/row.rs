@@ -14,7 +14,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{BackupRequest, DRAGGED_COPY, MEANT, Request};
-use crate::free_play::row::{Cell, CellState, Flaw, Row, Status};
+use crate::board::row::{Cell, CellState, Flaw, Row, Status};
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {

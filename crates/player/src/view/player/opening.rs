@@ -7,12 +7,13 @@ use replicarium_stage::snippet::FIGURE_SERVERS_LIMIT;
 use yew::prelude::*;
 
 use super::{Message, Notice, Player, Props};
+use crate::board::origin;
 use crate::options::{STORY_SERVERS_LIMIT, Source};
 use crate::parts::NOT_LOADED;
 use crate::run::Run;
+use crate::settings;
 use crate::view::history::HISTORY;
 use crate::view::time_slice::{NextSlice, time_slice};
-use crate::{free_play, settings};
 
 impl Player {
     /// Starts over with a changed scenario.
@@ -85,7 +86,7 @@ impl Player {
                 if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
                     self.show_notice(ctx, notice);
                 }
-                if ctx.props().is_front && free_play::suits(&session) {
+                if ctx.props().is_front && origin::suits(&session) {
                     return self.show_free_play(ctx, session);
                 }
                 let judge = if has_history { HISTORY.get().map(|history| history.judge) } else { None };

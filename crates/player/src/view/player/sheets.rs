@@ -5,8 +5,8 @@ use yew::prelude::*;
 
 use super::{Message, Player};
 use crate::action::Action;
+use crate::board::backup::{RESTORE, RestorePreview};
 use crate::free_play::advice::{Rescue, Step};
-use crate::free_play::backup::{RESTORE, RestorePreview};
 use crate::free_play::guide::pairs::Trial;
 use crate::story::list;
 use crate::view::dialog::Dialog;

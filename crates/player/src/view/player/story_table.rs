@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::{Message, Player};
-use crate::free_play::has_visitors_backup;
+use crate::board::origin::has_visitors_backup;
 use crate::parts::part;
 use crate::run::{Run, Table};
 use crate::table::{self, Overview};

@@ -1,5 +1,11 @@
 //! The table of a cluster: a column for each server, and a row for each file.
 
+pub(crate) mod backup;
+pub(crate) mod caption;
+pub(crate) mod column;
+pub(crate) mod origin;
+pub(crate) mod row;
+
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -11,9 +17,9 @@ use replicarium_engine::world::ledger::{LedgerRow, Verdict};
 use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind, View};
 use replicarium_session::Session;
 
-use super::column::{Column, ServerState};
-use super::is_before_backup;
-use super::row::{Row, Status};
+use self::column::{Column, ServerState};
+use self::origin::is_before_backup;
+use self::row::{Row, Status};
 use crate::action::SERVERS_LIMIT;
 use crate::story::short_name;
 

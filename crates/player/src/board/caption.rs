@@ -10,9 +10,9 @@ use replicarium_engine::world::{
 use replicarium_session::Session;
 use replicarium_stage::scene::short_text;
 
-use super::board::Board;
+use super::Board;
 use super::column::Column;
-use super::given;
+use super::origin::given;
 use super::row::{Row, Status};
 use crate::story::{Caption, Tone, Topic, list, short_name};
 

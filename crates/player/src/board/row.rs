@@ -8,7 +8,7 @@ use replicarium_engine::world::{Command, CopyCount, CopyView, View};
 use replicarium_session::Session;
 
 use super::column::{Column, ServerState};
-use super::{given, has_visitors_backup};
+use super::origin::{given, has_visitors_backup};
 use crate::story::short_name;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,8 +6,8 @@ use replicarium_engine::world::{BackupAction, BackupStatus, Command, OperationKi
 use replicarium_scenario::Override;
 use replicarium_session::{Opening, Session};
 
-use super::BACKUP_NAME;
-use super::board::Board;
+use super::Board;
+use super::origin::BACKUP_NAME;
 use super::row::{Row, Status};
 use crate::settings;
 use crate::story::short_name;
@@ -54,7 +54,7 @@ pub(crate) fn prepared(session: &Session) -> Result<Session, String> {
 }
 
 /// A file that makes a snapshot fail.
-pub(super) fn unreadable(board: &Board) -> Option<&Row> {
+pub(crate) fn unreadable(board: &Board) -> Option<&Row> {
     let is_acknowledged = |row: &Row| matches!(row.status, Status::Lost | Status::WriteLost | Status::Unavailable);
     board.files().map(AsRef::as_ref).find(|row| is_acknowledged(row) && row.holders.is_empty())
 }

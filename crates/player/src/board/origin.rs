@@ -1,0 +1,40 @@
+//! What in a run comes from the front page: its scenario, the visitor's commands and the visitor's backup.
+
+use replicarium_engine::sim::Span;
+use replicarium_engine::world::Command;
+use replicarium_session::Session;
+
+use crate::action::SERVERS_LIMIT;
+
+/// The slug of the front page's scenario.
+pub(crate) const SLUG: &str = "free-play";
+
+/// Whether the table can show a run. A link from the lab may have another protocol, or more servers.
+pub(crate) fn suits(session: &Session) -> bool {
+    session.scenario().slug == SLUG
+        && session.scenario().variation.is_none()
+        && session.settings().policy.files == replicarium_engine::replication::Policy::default().files
+        && session.view().servers.len() <= SERVERS_LIMIT
+}
+
+/// The visitor's commands until now.
+pub(crate) fn given(session: &Session) -> impl DoubleEndedIterator<Item = &Command> {
+    let commands = session.commands()[..session.given()].iter().map(|timed| &timed.command);
+    commands.filter(|command| **command != Command::EndPlan)
+}
+
+pub(super) const BACKUP_NAME: &str = "backup";
+
+/// Whether the run's only backup is the one of free play, as it also is in a demo that was made there.
+pub(crate) fn has_visitors_backup(session: &Session) -> bool {
+    let scenario = session.scenario();
+    let is_made_by_hand =
+        scenario.slug == SLUG || scenario.plan.iter().any(|timed| matches!(timed.command, Command::Backup { .. }));
+    is_made_by_hand
+        && matches!(&session.backups()[..], [only] if only.settings.name == BACKUP_NAME && only.settings.keep == 1)
+}
+
+/// The engine's backups begin with a snapshot. The visitor's exists only once the visitor has made it.
+pub(crate) fn is_before_backup(session: &Session) -> bool {
+    has_visitors_backup(session) && session.backups().iter().all(|backup| backup.point == Some(Span::ZERO))
+}
