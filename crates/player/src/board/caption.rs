@@ -1,29 +1,25 @@
 //! The caption of free play: what the visitor's last action did, and what the cluster is doing about it.
 
-use replicarium_engine::client::Refusal;
 use replicarium_engine::replication::Acks;
 use replicarium_engine::sim::{NodeId, ServerId, Time};
-use replicarium_engine::text::listed;
 use replicarium_engine::world::{
     BackupAction, Command, EventKind, MessageKind, OperationKind, OperationView, OutcomeView, View,
 };
 use replicarium_session::Session;
-use replicarium_stage::scene::short_text;
 
 use super::Board;
+use super::claim::{Claim, ClusterFact, Fate, FileFact, RequestFact, ServerFact, WritePhase};
 use super::column::Column;
 use super::origin::given;
 use super::row::{Row, Status};
-use crate::story::{Caption, Tone, Topic, list, short_name};
 
-pub(crate) fn caption(session: &Session, view: &View, board: &Board) -> Caption {
-    let mut writer = Writer { session, view, board, caption: Caption::plain(Topic::Summary, "") };
-    writer.caption.parts.clear();
+pub(crate) fn claims(session: &Session, view: &View, board: &Board) -> Vec<Claim> {
+    let mut writer = Writer { session, view, board, claims: Vec::new() };
     match given(session).next_back() {
         Some(command) => writer.action(command),
         None => writer.opening(),
     }
-    writer.caption
+    writer.claims
 }
 
 /// The running servers that a file's primary is bringing up to date.
@@ -48,27 +44,30 @@ fn running_places<'a>(row: &'a Row, board: &'a Board) -> impl Iterator<Item = Se
     running.map(|column| column.id).filter(|server| row.placed.contains(server))
 }
 
-fn names(rows: &[&Row]) -> String {
-    list(&rows.iter().map(|row| short_name(&row.name)).collect::<Vec<_>>(), 2, "files")
-}
-
-fn servers(all: &[ServerId]) -> String {
-    list(all, 4, "servers")
+fn names(rows: &[&Row]) -> Vec<String> {
+    rows.iter().map(|row| row.name.clone()).collect()
 }
 
 struct Writer<'a> {
     session: &'a Session,
     view: &'a View,
     board: &'a Board,
-    caption: Caption,
+    claims: Vec<Claim>,
 }
 
 impl<'a> Writer<'a> {
-    fn say(&mut self, tone: Tone, sentence: impl Into<String>) {
-        if !self.caption.parts.is_empty() {
-            self.caption.parts.push((Tone::Plain, " ".to_owned()));
+    fn say(&mut self, fact: ClusterFact) {
+        self.claims.push(Claim::Cluster(fact));
+    }
+
+    fn say_of(&mut self, row: &Row, fact: FileFact) {
+        self.claims.push(Claim::File(row.name.clone(), fact));
+    }
+
+    fn say_of_all(&mut self, rows: &[&Row], fate: Fate) {
+        if !rows.is_empty() {
+            self.claims.push(Claim::Files(names(rows), fate));
         }
-        self.caption.parts.push((tone, sentence.into()));
     }
 
     fn files(&self, is_wanted: impl Fn(&Row) -> bool) -> Vec<&'a Row> {
@@ -93,31 +92,31 @@ impl<'a> Writer<'a> {
             return self.summary();
         };
         let mut events = self.session.events().within(self.action_time(), self.view.now).iter();
-        let sentence = if events.any(|event| matches!(event.kind, EventKind::UpdateAnswered { .. })) {
-            format!("The acks have arrived, so {primary} answers the client and sends the next update.")
+        let phase = if events.any(|event| matches!(event.kind, EventKind::UpdateAnswered { .. })) {
+            WritePhase::Answered
         } else if self.board.columns.iter().all(|column| column.queue.is_none()) {
-            format!("A client writes {} twice. Both writes go to {primary}, the primary.", short_name(file))
+            WritePhase::Requested
         } else if self.view.messages.iter().any(|message| message.kind == MessageKind::Update) {
-            format!("{primary} sends the first update to its replicas. The second waits in a queue.")
+            WritePhase::Replicating
         } else {
-            "Each replica stores the update and sends an ack. The next update waits for those acks.".to_owned()
+            WritePhase::AwaitingAcks
         };
-        self.say(Tone::Plain, sentence);
+        self.claims.push(Claim::File(file.to_owned(), FileFact::WrittenTwice { primary, phase }));
     }
 
     fn action(&mut self, command: &Command) {
         match command {
-            Command::Kill { server } => self.fault(*server, "is gone, and so is its disk"),
-            Command::Crash { server } => self.fault(*server, "has crashed, but its disk is intact"),
+            Command::Kill { server } => self.fault(*server, ServerFact::Killed),
+            Command::Crash { server } => self.fault(*server, ServerFact::Crashed),
             Command::Partition { side, .. } => match side[..] {
-                [NodeId::Server(server)] => self.fault(server, "is cut off from the network"),
-                _ => self.change("The network is split.".to_owned()),
+                [NodeId::Server(server)] => self.fault(server, ServerFact::CutOff),
+                _ => self.change(Claim::Cluster(ClusterFact::Split)),
             },
             Command::Write { file, .. } if is_writing_twice(self.session, self.view) => self.two_writes(file),
             Command::Backup { action: BackupAction::Snapshot, .. }
                 if self.has_happened(|kind| matches!(kind, EventKind::BackupTaken { .. })) =>
             {
-                self.say(Tone::Plain, "The backup is made. Changes that are acknowledged later don't reach it.");
+                self.say(ClusterFact::BackedUp);
             }
             Command::Restore { .. } => self.restore(),
             Command::Write { .. } | Command::Read { .. } | Command::Delete { .. } => {
@@ -132,26 +131,22 @@ impl<'a> Writer<'a> {
             },
             Command::AddServer { .. } => {
                 let newest = self.board.columns.last().map_or(ServerId(1), |column| column.id);
-                self.change(format!("{newest} has joined."));
+                self.change(Claim::Server(newest, ServerFact::Joined));
             }
             Command::RemoveServer { server } if self.board.column(*server).is_some() => {
-                self.change(format!("{server} is leaving."));
+                self.change(Claim::Server(*server, ServerFact::Leaving));
             }
-            Command::RemoveServer { server } => self.change(format!("{server} has been removed.")),
+            Command::RemoveServer { server } => self.change(Claim::Server(*server, ServerFact::Removed)),
             Command::Restart { server } => {
                 let is_empty =
                     self.has_happened(|kind| matches!(kind, EventKind::ServerRestarted { with_empty_disk: true, .. }));
-                let disk = if is_empty { "an empty disk" } else { "its old disk" };
-                self.change(format!("{server} restarted with {disk}."));
+                self.change(Claim::Server(*server, ServerFact::Restarted { is_empty }));
             }
-            Command::HealAll => self.change("The network is restored.".to_owned()),
+            Command::HealAll => self.change(Claim::Cluster(ClusterFact::Healed)),
             Command::Promote { server } => {
                 let led = self.files(|row| row.exists() && row.primary == Some(*server));
-                self.change(if led.is_empty() {
-                    format!("{server} was asked to take over as primary.")
-                } else {
-                    format!("{server} is the primary of {}.", names(&led))
-                });
+                let fact = if led.is_empty() { ServerFact::AskedToLead } else { ServerFact::Leads(names(&led)) };
+                self.change(Claim::Server(*server, fact));
             }
             _ => self.summary(),
         }
@@ -170,23 +165,23 @@ impl<'a> Writer<'a> {
 
     fn restore(&mut self) {
         if self.session.world().is_restoring() {
-            self.say(Tone::Plain, "The client writes the files of the backup to the cluster.");
+            self.say(ClusterFact::Restoring);
         } else if self.has_happened(|kind| matches!(kind, EventKind::RestoreFinished { .. })) {
-            self.say(Tone::Good, "Every file is back as it was in the backup.");
+            self.say(ClusterFact::Restored);
         } else {
-            self.say(Tone::Bad, "The restore failed, because a file could not be written.");
+            self.say(ClusterFact::RestoreFailed);
         }
     }
 
-    fn change(&mut self, sentence: String) {
-        self.say(Tone::Plain, sentence);
+    fn change(&mut self, claim: Claim) {
+        self.claims.push(claim);
         if !self.copying() {
             self.summary();
         }
     }
 
-    fn fault(&mut self, server: ServerId, predicate: &str) {
-        self.say(Tone::Plain, format!("{server} {predicate}."));
+    fn fault(&mut self, server: ServerId, fact: ServerFact) {
+        self.claims.push(Claim::Server(server, fact));
         let has_taken_over = |column: &&Column| {
             self.board.is_primary(column.id)
                 && self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if *server == column.id))
@@ -194,14 +189,13 @@ impl<'a> Writer<'a> {
         let successors: Vec<ServerId> =
             self.board.columns.iter().filter(has_taken_over).map(|column| column.id).collect();
         if successors.is_empty() && self.board.files().any(|row| row.is_failing_over) {
-            self.say(Tone::Plain, "A new primary is being chosen.");
+            self.say(ClusterFact::Electing);
         }
         if !successors.is_empty() {
             let led =
                 self.files(|row| row.exists() && row.primary.is_some_and(|primary| successors.contains(&primary)));
-            let scope =
-                if led.len() < self.files(Row::exists).len() { format!(" of {}", names(&led)) } else { String::new() };
-            self.say(Tone::Plain, format!("{} took over as primary{scope}.", listed(&successors)));
+            let files = (led.len() < self.files(Row::exists).len()).then(|| names(&led));
+            self.say(ClusterFact::TookOver { servers: successors, files });
         }
         if !self.copying() {
             self.survivors();
@@ -215,55 +209,39 @@ impl<'a> Writer<'a> {
         if self.view.operations.iter().any(was_cut_short)
             && self.files(|row| row.status == Status::NotAcknowledged).is_empty()
         {
-            self.say(Tone::Plain, "A write got no ack.");
+            self.say(ClusterFact::WriteUnanswered);
         }
     }
 
     fn survivors(&mut self) {
         let survivors = self.files(|row| row.exists() && row.status != Status::WriteLost && !row.holders.is_empty());
         if let Some(row) = survivors.iter().rfind(|row| row.status == Status::NotAcknowledged) {
-            let sentence = format!(
-                "{} survives on {}, but the client was never told.",
-                short_name(&row.name),
-                servers(&row.holders)
-            );
-            return self.say(Tone::Good, sentence);
+            return self.say_of(row, FileFact::SurvivesUnacknowledged(row.holders.clone()));
         }
         match survivors[..] {
-            [] => {}
-            [row] => self.say(Tone::Good, format!("{} survives on {}.", short_name(&row.name), servers(&row.holders))),
-            _ => self.say(Tone::Good, format!("{} survive on other servers.", names(&survivors))),
+            [row] => self.say_of(row, FileFact::SurvivesOn(row.holders.clone())),
+            _ => self.say_of_all(&survivors, Fate::Survived),
         }
     }
 
     fn losses(&mut self) {
-        let lost = self.files(|row| row.status == Status::Lost);
-        let outdated = self.files(|row| row.status == Status::WriteLost);
         let unavailable = self.files(|row| row.status == Status::Unavailable && row.holders.is_empty());
-        let verb = |rows: &[&Row]| if rows.len() == 1 { "is" } else { "are" };
-        if !lost.is_empty() {
-            self.say(Tone::Bad, format!("{} {} lost.", names(&lost), verb(&lost)));
-        }
-        if !outdated.is_empty() {
-            self.say(Tone::Bad, format!("An acknowledged write of {} was lost.", names(&outdated)));
-        }
-        if !unavailable.is_empty() {
-            self.say(Tone::Strong, format!("{} {} unavailable.", names(&unavailable), verb(&unavailable)));
-        }
+        self.say_of_all(&self.files(|row| row.status == Status::Lost), Fate::Lost);
+        self.say_of_all(&self.files(|row| row.status == Status::WriteLost), Fate::WriteLost);
+        self.say_of_all(&unavailable, Fate::Unavailable);
     }
 
     /// Describes the copies that are being made. Returns whether there are any.
     fn copying(&mut self) -> bool {
         let rows = self.files(|row| !receivers(row, self.board).is_empty());
-        let sentence = match rows[..] {
+        match rows[..] {
             [] => return false,
             [row @ Row { primary: Some(primary), .. }] => {
-                format!("{primary} is copying {} to {}.", short_name(&row.name), servers(&receivers(row, self.board)))
+                self.say_of(row, FileFact::Copying { from: *primary, to: receivers(row, self.board) });
             }
             // Their number changes too quickly to be read.
-            _ => "Several files are being copied.".to_owned(),
-        };
-        self.say(Tone::Plain, sentence);
+            _ => self.say(ClusterFact::CopyingSeveral),
+        }
         true
     }
 
@@ -275,84 +253,50 @@ impl<'a> Writer<'a> {
             }
         } else {
             let safe = stored.iter().filter(|row| row.status == Status::Safe).count();
-            self.say(
-                Tone::Plain,
-                format!("{safe} of {} files would survive one more failure.", self.board.files().count()),
-            );
+            self.say(ClusterFact::SafeFiles { safe, total: self.board.files().count() });
         }
         self.losses();
         if self.board.has_several_primaries() {
-            self.say(Tone::Plain, "Each file has its own primary.");
+            self.say(ClusterFact::SeveralPrimaries);
         }
-        if self.caption.parts.is_empty() {
-            self.say(Tone::Plain, "No running server has a file.");
+        if self.claims.is_empty() {
+            self.say(ClusterFact::NoFiles);
         }
     }
 
     fn location(&mut self, row: &Row) {
-        let name = short_name(&row.name);
-        let copies = row.cells.iter().filter(|cell| row.has_copy_on(cell.server)).count();
-        let sentence = match row.holders[..] {
-            [] => format!("No running server has the latest version of {name}."),
-            [only] if copies == 1 => format!("{name} is only on {only}."),
-            _ => format!("{name} is on {}.", servers(&row.holders)),
-        };
-        self.say(Tone::Plain, sentence);
+        match row.holders[..] {
+            [only] if row.contents().count() == 1 => self.say_of(row, FileFact::OnlyOn(only)),
+            _ => self.say_of(row, FileFact::StoredOn(row.holders.clone())),
+        }
     }
 
     fn request(&mut self, operation: &OperationView) {
         let Some(row) = self.board.row(&operation.name) else { return self.summary() };
-        let name = short_name(&row.name);
-        let noun = match operation.kind {
-            OperationKind::Write => "write",
-            OperationKind::Delete => "deletion",
-            _ => "read",
-        };
+        let kind = operation.kind;
+        let running = running_places(row, self.board).count();
+        let mut say = |fact| self.claims.push(Claim::Request(row.name.clone(), kind, fact));
         match &operation.outcome {
-            OutcomeView::Pending => self.pending(operation.kind, row),
-            OutcomeView::Ok { content, .. } if operation.kind == OperationKind::Read => {
-                let sentence = match content.as_ref().map(short_text) {
-                    Some(Some(text)) => format!("The client read “{text}” from {name}."),
-                    Some(None) => format!("The client read {name}."),
-                    None => format!("The client found no file named {name}."),
-                };
-                self.say(Tone::Plain, sentence);
+            OutcomeView::Pending => {
+                say(RequestFact::Pending);
+                if running == 0 {
+                    say(RequestFact::NoServerAnswers);
+                } else if running > 1 && kind != OperationKind::Read {
+                    say(RequestFact::GoesToReplicas);
+                }
             }
-            OutcomeView::Ok { .. } if operation.kind == OperationKind::Delete => {
-                let lesson = if row.backup.is_some() {
-                    "The deletion is replicated like any write."
-                } else {
-                    "A deletion is replicated too, so only a backup protects against it."
-                };
-                self.say(Tone::Plain, format!("{name} is deleted. {lesson}"));
+            OutcomeView::Ok { content, .. } if kind == OperationKind::Read => {
+                say(RequestFact::Returned(content.clone()))
+            }
+            OutcomeView::Ok { .. } if kind == OperationKind::Delete => {
+                say(RequestFact::Deleted { has_backup: row.backup.is_some() });
             }
             OutcomeView::Ok { .. } => {
-                self.say(Tone::Good, "The write is acknowledged.");
+                say(RequestFact::Acknowledged);
                 self.location(row);
             }
-            OutcomeView::Refused(Refusal::TooFewInSync) => {
-                self.say(Tone::Bad, format!("The {noun} of {name} was refused, because too few servers are in sync."));
-            }
-            OutcomeView::Refused(Refusal::Restoring) => {
-                self.say(Tone::Bad, format!("The {noun} of {name} was refused during the restore."));
-            }
-            OutcomeView::Refused(_) => self.say(Tone::Bad, format!("The {noun} of {name} failed.")),
-            OutcomeView::Unknown => self.say(Tone::Bad, format!("The {noun} of {name} timed out.")),
-        }
-    }
-
-    fn pending(&mut self, kind: OperationKind, row: &Row) {
-        let verb = match kind {
-            OperationKind::Write => "writes",
-            OperationKind::Delete => "deletes",
-            _ => "reads",
-        };
-        self.say(Tone::Plain, format!("The client {verb} {}.", short_name(&row.name)));
-        let running = running_places(row, self.board).count();
-        if running == 0 {
-            self.say(Tone::Plain, "None of its servers can answer.");
-        } else if running > 1 && kind != OperationKind::Read {
-            self.say(Tone::Plain, "The change goes to the primary first, and from there to the replicas.");
+            OutcomeView::Refused(refusal) => say(RequestFact::Refused(*refusal)),
+            OutcomeView::Unknown => say(RequestFact::TimedOut),
         }
     }
 }

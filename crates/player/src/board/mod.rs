@@ -2,6 +2,7 @@
 
 pub(crate) mod backup;
 pub(crate) mod caption;
+pub(crate) mod claim;
 pub(crate) mod column;
 pub(crate) mod origin;
 pub(crate) mod row;

@@ -11,7 +11,8 @@ use replicarium_session::{Session, Subject};
 use super::{AFTER_ACTION, AwaitedWrite, Run, planned_end};
 use crate::action::Action;
 use crate::board::backup;
-use crate::board::caption::{caption, is_writing_twice, receivers};
+use crate::board::caption::{claims, is_writing_twice, receivers};
+use crate::board::claim::caption;
 use crate::board::origin::given;
 use crate::board::row::{Row, Status};
 use crate::board::{Board, carries_data, is_drawn};
@@ -269,7 +270,7 @@ impl Run {
     fn update_table(&mut self) {
         self.view = self.session.view();
         let board = Board::of(&self.session, &self.view);
-        let caption = caption(&self.session, &self.view, &board);
+        let caption = caption(&claims(&self.session, &self.view, &board));
         let is_following = self.is_following_writes();
         let Some(state) = &mut self.free_play else { return };
         state.is_waiting = caption != self.caption && self.unread_ms > 0.0;

@@ -10,8 +10,9 @@ use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, M
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
-use crate::board::Board;
+use crate::board::caption::claims;
 use crate::board::origin::{self, given};
+use crate::board::{Board, claim};
 use crate::free_play::advice::{Situation, Step};
 use crate::run::{AFTER_ACTION, Table};
 use crate::story::Caption;
@@ -64,7 +65,7 @@ impl Overview {
         advice.offer.take_if(|offer| !matches!(offer.step, Step::Give(_)));
         advice.meant = None;
         Self {
-            caption: crate::board::caption::caption(session, &view, &board),
+            caption: claim::caption(&claims(session, &view, &board)),
             table: Table::new(session, board, advice, messages),
         }
     }

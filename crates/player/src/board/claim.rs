@@ -1,0 +1,276 @@
+//! What the page says about a table, as data. Each claim prints its own sentence, so a test judges the claim and never
+//! parses English.
+
+use replicarium_engine::client::Refusal;
+use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::text::listed;
+use replicarium_engine::world::OperationKind;
+use replicarium_stage::scene::short_text;
+
+use crate::story::{Caption, Tone, Topic, list, short_name};
+
+/// One sentence. Files are named in full.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Claim {
+    Server(ServerId, ServerFact),
+    File(String, FileFact),
+    /// Something that is true of each of these files.
+    Files(Vec<String>, Fate),
+    /// About the visitor's last request, which was for this file.
+    Request(String, OperationKind, RequestFact),
+    Cluster(ClusterFact),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ServerFact {
+    Killed,
+    Crashed,
+    CutOff,
+    Joined,
+    Leaving,
+    Removed,
+    Restarted { is_empty: bool },
+    AskedToLead,
+    Leads(Vec<String>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum FileFact {
+    /// Exactly these running servers have its latest version. There may be none.
+    StoredOn(Vec<ServerId>),
+    OnlyOn(ServerId),
+    SurvivesOn(Vec<ServerId>),
+    SurvivesUnacknowledged(Vec<ServerId>),
+    Copying {
+        from: ServerId,
+        to: Vec<ServerId>,
+    },
+    WrittenTwice {
+        primary: ServerId,
+        phase: WritePhase,
+    },
+}
+
+/// How far the first of two writes has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WritePhase {
+    Requested,
+    Replicating,
+    AwaitingAcks,
+    Answered,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Fate {
+    Survived,
+    Lost,
+    WriteLost,
+    Unavailable,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RequestFact {
+    Pending,
+    NoServerAnswers,
+    GoesToReplicas,
+    /// None if there is no such file.
+    Returned(Option<Content>),
+    Deleted {
+        has_backup: bool,
+    },
+    Acknowledged,
+    Refused(Refusal),
+    TimedOut,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ClusterFact {
+    Split,
+    Healed,
+    Electing,
+    /// Without `files`, the servers lead every file.
+    TookOver {
+        servers: Vec<ServerId>,
+        files: Option<Vec<String>>,
+    },
+    SeveralPrimaries,
+    CopyingSeveral,
+    SafeFiles {
+        safe: usize,
+        total: usize,
+    },
+    NoFiles,
+    WriteUnanswered,
+    BackedUp,
+    Restoring,
+    Restored,
+    RestoreFailed,
+}
+
+/// The claims' sentences, each with its emphasis.
+pub(crate) fn caption(claims: &[Claim]) -> Caption {
+    let mut caption = Caption::plain(Topic::Summary, "");
+    caption.parts.clear();
+    for claim in claims {
+        if !caption.parts.is_empty() {
+            caption.parts.push((Tone::Plain, " ".to_owned()));
+        }
+        caption.parts.push((claim.tone(), claim.sentence()));
+    }
+    caption
+}
+
+fn file_names(files: &[String]) -> String {
+    list(&files.iter().map(|name| short_name(name)).collect::<Vec<_>>(), 2, "files")
+}
+
+fn server_names(servers: &[ServerId]) -> String {
+    list(servers, 4, "servers")
+}
+
+impl Claim {
+    pub(crate) fn sentence(&self) -> String {
+        match self {
+            Self::Server(server, fact) => fact.sentence(*server),
+            Self::File(file, fact) => fact.sentence(&short_name(file)),
+            Self::Files(files, fate) => fate.sentence(files),
+            Self::Request(file, kind, fact) => fact.sentence(&short_name(file), *kind),
+            Self::Cluster(fact) => fact.sentence(),
+        }
+    }
+
+    fn tone(&self) -> Tone {
+        match self {
+            Self::File(_, FileFact::SurvivesOn(_) | FileFact::SurvivesUnacknowledged(_))
+            | Self::Files(_, Fate::Survived)
+            | Self::Request(.., RequestFact::Acknowledged)
+            | Self::Cluster(ClusterFact::Restored) => Tone::Good,
+            Self::Files(_, Fate::Lost | Fate::WriteLost)
+            | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
+            | Self::Cluster(ClusterFact::RestoreFailed) => Tone::Bad,
+            Self::Files(_, Fate::Unavailable) => Tone::Strong,
+            _ => Tone::Plain,
+        }
+    }
+}
+
+impl ServerFact {
+    fn sentence(&self, server: ServerId) -> String {
+        match self {
+            Self::Killed => format!("{server} is gone, and so is its disk."),
+            Self::Crashed => format!("{server} has crashed, but its disk is intact."),
+            Self::CutOff => format!("{server} is cut off from the network."),
+            Self::Joined => format!("{server} has joined."),
+            Self::Leaving => format!("{server} is leaving."),
+            Self::Removed => format!("{server} has been removed."),
+            Self::Restarted { is_empty: true } => format!("{server} restarted with an empty disk."),
+            Self::Restarted { is_empty: false } => format!("{server} restarted with its old disk."),
+            Self::AskedToLead => format!("{server} was asked to take over as primary."),
+            Self::Leads(files) => format!("{server} is the primary of {}.", file_names(files)),
+        }
+    }
+}
+
+impl FileFact {
+    fn sentence(&self, name: &str) -> String {
+        match self {
+            Self::StoredOn(servers) if servers.is_empty() => {
+                format!("No running server has the latest version of {name}.")
+            }
+            Self::StoredOn(servers) => format!("{name} is on {}.", server_names(servers)),
+            Self::OnlyOn(server) => format!("{name} is only on {server}."),
+            Self::SurvivesOn(servers) => format!("{name} survives on {}.", server_names(servers)),
+            Self::SurvivesUnacknowledged(servers) => {
+                format!("{name} survives on {}, but the client was never told.", server_names(servers))
+            }
+            Self::Copying { from, to } => format!("{from} is copying {name} to {}.", server_names(to)),
+            Self::WrittenTwice { primary, phase } => phase.sentence(name, *primary),
+        }
+    }
+}
+
+impl WritePhase {
+    fn sentence(self, name: &str, primary: ServerId) -> String {
+        match self {
+            Self::Requested => format!("A client writes {name} twice. Both writes go to {primary}, the primary."),
+            Self::Replicating => {
+                format!("{primary} sends the first update to its replicas. The second waits in a queue.")
+            }
+            Self::AwaitingAcks => {
+                "Each replica stores the update and sends an ack. The next update waits for those acks.".to_owned()
+            }
+            Self::Answered => {
+                format!("The acks have arrived, so {primary} answers the client and sends the next update.")
+            }
+        }
+    }
+}
+
+impl Fate {
+    fn sentence(self, files: &[String]) -> String {
+        let names = file_names(files);
+        let verb = if files.len() == 1 { "is" } else { "are" };
+        match self {
+            Self::Survived => format!("{names} survive on other servers."),
+            Self::Lost => format!("{names} {verb} lost."),
+            Self::WriteLost => format!("An acknowledged write of {names} was lost."),
+            Self::Unavailable => format!("{names} {verb} unavailable."),
+        }
+    }
+}
+
+impl RequestFact {
+    fn sentence(&self, name: &str, kind: OperationKind) -> String {
+        let (noun, verb) = match kind {
+            OperationKind::Write => ("write", "writes"),
+            OperationKind::Delete => ("deletion", "deletes"),
+            _ => ("read", "reads"),
+        };
+        match self {
+            Self::Pending => format!("The client {verb} {name}."),
+            Self::NoServerAnswers => "None of its servers can answer.".to_owned(),
+            Self::GoesToReplicas => "The change goes to the primary first, and from there to the replicas.".to_owned(),
+            Self::Returned(Some(content)) => match short_text(content) {
+                Some(text) => format!("The client read “{text}” from {name}."),
+                None => format!("The client read {name}."),
+            },
+            Self::Returned(None) => format!("The client found no file named {name}."),
+            Self::Deleted { has_backup: true } => {
+                format!("{name} is deleted. The deletion is replicated like any write.")
+            }
+            Self::Deleted { has_backup: false } => {
+                format!("{name} is deleted. A deletion is replicated too, so only a backup protects against it.")
+            }
+            Self::Acknowledged => "The write is acknowledged.".to_owned(),
+            Self::Refused(Refusal::TooFewInSync) => {
+                format!("The {noun} of {name} was refused, because too few servers are in sync.")
+            }
+            Self::Refused(Refusal::Restoring) => format!("The {noun} of {name} was refused during the restore."),
+            Self::Refused(_) => format!("The {noun} of {name} failed."),
+            Self::TimedOut => format!("The {noun} of {name} timed out."),
+        }
+    }
+}
+
+impl ClusterFact {
+    fn sentence(&self) -> String {
+        match self {
+            Self::Split => "The network is split.".to_owned(),
+            Self::Healed => "The network is restored.".to_owned(),
+            Self::Electing => "A new primary is being chosen.".to_owned(),
+            Self::TookOver { servers, files: None } => format!("{} took over as primary.", listed(servers)),
+            Self::TookOver { servers, files: Some(files) } => {
+                format!("{} took over as primary of {}.", listed(servers), file_names(files))
+            }
+            Self::SeveralPrimaries => "Each file has its own primary.".to_owned(),
+            Self::CopyingSeveral => "Several files are being copied.".to_owned(),
+            Self::SafeFiles { safe, total } => format!("{safe} of {total} files would survive one more failure."),
+            Self::NoFiles => "No running server has a file.".to_owned(),
+            Self::WriteUnanswered => "A write got no ack.".to_owned(),
+            Self::BackedUp => "The backup is made. Changes that are acknowledged later don't reach it.".to_owned(),
+            Self::Restoring => "The client writes the files of the backup to the cluster.".to_owned(),
+            Self::Restored => "Every file is back as it was in the backup.".to_owned(),
+            Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
+        }
+    }
+}
