@@ -128,6 +128,10 @@ impl Action {
         }
     }
 
+    pub(crate) fn is_write(&self) -> bool {
+        ["write", "merge", "picture"].contains(&self.name())
+    }
+
     /// Loses a message in flight, preferably not a heartbeat, or else the leader's next one.
     pub(crate) fn drop_any(messages: &[MessageView], view: &View) -> Option<Self> {
         let flying = messages.iter().filter(|message| message.lost.is_none() && !message.doomed);
@@ -222,6 +226,11 @@ impl Action {
             Self::Restore => session.suggested_restore().unwrap_or(Command::Restore { backup: None, to: None }),
         }
     }
+}
+
+/// The sentence for an action that can't be carried out.
+pub(crate) fn refusal(reason: &dyn std::fmt::Display) -> String {
+    format!("That isn't possible: {reason}.")
 }
 
 fn clients_at(site: ServerId, view: &View) -> impl Iterator<Item = ClientId> {

@@ -7,6 +7,7 @@
 #![cfg_attr(not(feature = "program"), allow(dead_code, reason = "much of it is reached only from `program`"))]
 
 pub mod action;
+mod advice;
 mod board;
 mod demo;
 mod free_play;
@@ -20,16 +21,21 @@ mod pace;
 #[cfg(test)]
 mod parallel;
 mod parts;
+mod player;
 #[cfg(feature = "program")]
 pub mod program;
 pub mod related;
 pub mod run;
+mod searched;
 mod settings;
+mod source;
 pub mod story;
 mod suggestion;
 pub mod table;
 mod tally;
 #[cfg(test)]
 mod tests;
+mod timeline;
+mod undo;
 pub mod view;
 pub mod walkthrough;

@@ -5,16 +5,13 @@ use std::sync::Arc;
 use replicarium_engine::replication::Property;
 use replicarium_engine::text::quoted;
 use replicarium_scenario::Scenario;
-use replicarium_session::{Opening, StoredBranches};
 
 use crate::action::Button;
 use crate::board::origin::is_before_backup;
 use crate::demo::snippet::TABLE_SUFFIX;
-use crate::gallery::GALLERY;
-use crate::parts::{NOT_LOADED, part, with_protocols};
 use crate::run::Run;
+use crate::source::{Source, loaded_stories, varied};
 use replicarium_stage::scene::Topology;
-use replicarium_stage::view::diagrams::{self, Diagrams};
 
 const BUTTONS: [(&str, Button); 22] = [
     ("write", Button::Write),
@@ -45,25 +42,6 @@ const USUAL_BUTTONS: &str = "write add kill search steps play timeline replay op
 pub(crate) const STORY_SERVERS_LIMIT: usize = 48;
 const PAGE_THEME: &str = "inherited";
 
-/// Where a run comes from.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Source {
-    Scenario(Arc<Scenario>, u64),
-    Link(String),
-    /// The run that the tab has kept, in the format of saved runs.
-    Saved(Arc<[u8]>),
-}
-
-impl Source {
-    pub(crate) fn opening(&self) -> Result<Opening, String> {
-        match self {
-            Self::Scenario(scenario, seed) => Ok(Opening::new(scenario, *seed)),
-            Self::Link(link) => (loaded_stories()?.of_link)(link),
-            Self::Saved(bytes) => (loaded_stories()?.of_saved)(bytes),
-        }
-    }
-}
-
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Captions {
     Narrated,
@@ -75,6 +53,8 @@ pub(crate) enum Captions {
 #[allow(clippy::struct_excessive_bools, reason = "they are independent attributes")]
 pub(crate) struct Options {
     pub(crate) source: Source,
+    /// Whether it is the front page, and so has free play and takes the files that are dropped anywhere.
+    pub(crate) is_front: bool,
     pub(crate) buttons: Vec<Button>,
     /// Whether the author left the buttons at their default, which depends on the protocol.
     pub(crate) has_usual_buttons: bool,
@@ -103,6 +83,7 @@ impl Options {
     pub(crate) fn in_page(source: Source, buttons: Vec<Button>) -> Self {
         Self {
             source,
+            is_front: false,
             buttons,
             has_usual_buttons: false,
             captions: Captions::Narrated,
@@ -154,6 +135,7 @@ impl Options {
         let loops = switch("loop", false)?;
         Ok(Self {
             step: step.or(has_story.then_some(0)),
+            is_front: false,
             requires_steps: step.is_some(),
             plays_steps: switch("autoplay", loops)?,
             loops,
@@ -205,7 +187,7 @@ impl Options {
             let store = if topology == Topology::Row { Button::Picture } else { Button::Write };
             buttons.extend([store, Button::Read, Button::Settings]);
         }
-        if run.table().is_some() || run.session().backups().is_empty() {
+        if run.session().backups().is_empty() {
             buttons.retain(|button| *button != Button::Restore);
         } else if self.has_usual_buttons && !is_before_backup(run.session()) {
             buttons.retain(|button| *button != Button::Add);
@@ -213,51 +195,6 @@ impl Options {
         }
         buttons
     }
-}
-
-/// The built-in scenarios, and what may name one.
-#[derive(Clone, Copy)]
-pub(crate) struct Stories {
-    pub(crate) built_in: fn(&str) -> Result<Arc<Scenario>, String>,
-    of_link: fn(&str) -> Result<Opening, String>,
-    of_saved: fn(&[u8]) -> Result<Opening, String>,
-    /// The next example in the gallery.
-    pub(crate) after: fn(&str) -> Option<&'static Arc<Scenario>>,
-    /// Most stories need these too, so they come in the same download.
-    pub(crate) diagrams: Diagrams,
-}
-
-part!(pub(crate) STORIES: Stories in stories = with_protocols(Stories {
-    built_in,
-    of_link: |link| Opening::of_link(link).map_err(|error| format!("This link can't be opened: {error}.")),
-    of_saved: |bytes| match StoredBranches::read(bytes) {
-        Ok(stored) => Ok(stored.opening()),
-        Err(error) => Err(format!("The run that this tab kept can't be opened: {error}.")),
-    },
-    after: |slug| Scenario::by_slug(GALLERY.after(slug)?),
-    diagrams: diagrams::ALL,
-}));
-
-/// The part that reads stories. It must be loaded before a link or a built-in scenario is opened.
-fn loaded_stories() -> Result<Stories, String> {
-    STORIES.get().ok_or_else(|| NOT_LOADED.to_owned())
-}
-
-/// The built-in scenario with this slug.
-pub(crate) fn built_in(slug: &str) -> Result<Arc<Scenario>, String> {
-    Scenario::by_slug(slug).cloned().ok_or_else(|| {
-        let shared =
-            |known: &str| known.bytes().zip(slug.to_ascii_lowercase().bytes()).take_while(|(a, b)| a == b).count();
-        let nearest = Scenario::listed().iter().rev().map(|(known, _)| *known).max_by_key(|known| shared(known));
-        format!("There is no scenario {}. Did you mean “{}”?", quoted(slug), nearest.unwrap_or_default())
-    })
-}
-
-/// A scenario with one of its variations, or with none, under the variation's seed or else this one.
-pub(crate) fn varied(scenario: &Scenario, variation: Option<usize>, seed: u64) -> Result<Source, String> {
-    let varied = scenario.varied(variation).map_err(|error| format!("The variation can't be used: {error}"))?;
-    let seed = varied.tried().and_then(|tried| tried.seed).unwrap_or(seed);
-    Ok(Source::Scenario(Arc::new(varied), seed))
 }
 
 /// The attributes that can give a figure its run. Exactly one must be set.
@@ -319,6 +256,7 @@ fn buttons(names: &str) -> Result<Vec<Button>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::source::STORIES;
 
     fn parse(attributes: &[(&str, &str)]) -> Result<Options, String> {
         let owned: Vec<_> = attributes.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();

@@ -38,6 +38,7 @@ pub(crate) struct PaceInput<'a> {
 }
 
 /// Virtual time per time on the wall clock.
+#[derive(Clone)]
 pub(crate) struct Pace {
     rate: f64,
     idle_rate: f64,

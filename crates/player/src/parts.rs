@@ -34,6 +34,11 @@ impl<T: Copy> Part<T> {
         self.table.get().copied()
     }
 
+    /// Starts the download beside that of another part. Whoever needs this one reports a failure.
+    pub(crate) fn prefetch(&'static self) {
+        wasm_bindgen_futures::spawn_local(async { drop(self.load().await) });
+    }
+
     pub(crate) async fn load(&self) -> Result<T, NotLoaded> {
         let table = (self.download)().await?;
         Ok(*self.table.get_or_init(|| table))

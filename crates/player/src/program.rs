@@ -1,14 +1,19 @@
 //! What `static/figure/figure.js` and the front page's loader call. `static/figure/program.d.ts` has the types.
 
 use js_sys::{Array, Function, Promise};
+use replicarium_session::Session;
 use wasm_bindgen::prelude::*;
 use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
-use crate::options::{Options, STORIES};
-use crate::parts::{part, with_protocols};
+use crate::options::Options;
+use crate::parts::{Part, part, with_protocols};
+use crate::player::effect::Report;
+use crate::player::message::{Message, Move};
+use crate::source::STORIES;
 use crate::view::front::Front;
-use crate::view::player::{Message, Move, Notice, Player, Props};
+use crate::view::player::story::STAGE;
+use crate::view::player::{Input, PlayerView, Props};
 use crate::view::shared_run::SharedRun;
 use crate::view::{save, style};
 
@@ -36,7 +41,7 @@ pub fn mount_front(root: Element) {
 /// Downloads what a figure needs if it names a built-in scenario or has a link. Returns whether that has arrived.
 #[wasm_bindgen(js_name = loadStories)]
 pub async fn load_stories() -> bool {
-    STORIES.load().await.is_ok()
+    load_with_stage(&STORIES).await
 }
 
 // The reader checks a scenario in a scratch world, which starts the servers of its protocol.
@@ -46,13 +51,18 @@ type Nothing = ();
 /// Downloads what a figure needs if it has a scenario of its own. Returns whether that has arrived.
 #[wasm_bindgen(js_name = loadReader)]
 pub async fn load_reader() -> bool {
-    READER.load().await.is_ok()
+    load_with_stage(&READER).await
+}
+
+async fn load_with_stage<T: Copy>(part: &Part<T>) -> bool {
+    STAGE.prefetch();
+    part.load().await.is_ok() && STAGE.load().await.is_ok()
 }
 
 /// A figure in an element of a shadow tree.
 #[wasm_bindgen]
 pub struct Figure {
-    app: AppHandle<Player>,
+    app: AppHandle<PlayerView>,
     run: SharedRun,
 }
 
@@ -71,32 +81,26 @@ impl Figure {
         let options =
             Options::parse(&pairs.map(|pair| (text(&pair, 0), text(&pair, 1))).collect::<Vec<_>>(), toml.as_deref())?;
         let notify: Function = notify.unchecked_into();
-        let notify = Callback::from(move |notice: Notice| {
-            let (name, first, second) = match notice {
-                Notice::Ready => ("ready", None, None),
-                Notice::Caption(caption) => ("caption", Some(caption.text()), Some(caption.topic.name().to_owned())),
-                Notice::Action(name, server) => ("action", Some(name.to_owned()), server.map(|id| id.to_string())),
-                Notice::Step { index, count, text } => {
+        let report = Callback::from(move |report: Report| {
+            let (name, first, second) = match report {
+                Report::Ready => ("ready", None, None),
+                Report::Caption(caption) => ("caption", Some(caption.text()), Some(caption.topic.name().to_owned())),
+                Report::Action(name, server) => ("action", Some(name.to_owned()), server.map(|id| id.to_string())),
+                Report::Step { index, count, text } => {
                     let details: [JsValue; 4] = ["step".into(), (index + 1).into(), count.into(), text.into()];
                     return drop(notify.apply(&JsValue::NULL, &details.iter().collect()));
                 }
-                Notice::Ended => ("end", None, None),
-                Notice::Error(message) => ("error", Some(message), None),
+                Report::MakeDemo => return,
+                Report::Ended => ("end", None, None),
+                Report::Error(message) => ("error", Some(message), None),
             };
             notify.call3(&JsValue::NULL, &name.into(), &first.into(), &second.into()).ok();
         });
         let root = root.unchecked_into::<Element>();
         let run = SharedRun::default();
         style::adopt(&root);
-        let props = Props {
-            options,
-            run: run.clone(),
-            is_front: false,
-            is_covered: false,
-            notify,
-            make_demo: Callback::noop(),
-        };
-        Ok(Self { app: Renderer::<Player>::with_root_and_props(root, props).render(), run })
+        let props = Props { options, run: run.clone(), is_covered: false, report };
+        Ok(Self { app: Renderer::<PlayerView>::with_root_and_props(root, props).render(), run })
     }
 
     /// Plays or pauses.
@@ -131,14 +135,15 @@ impl Figure {
     /// The link to the present moment, without `#`.
     #[must_use]
     pub fn link(&self) -> Option<String> {
-        self.run.read(|run| run.session().to_link())
+        self.run.session(Session::to_link)
     }
 
     /// Each server's name, followed by what its protocol reports about its state now.
     #[must_use]
     pub fn states(&self) -> Array {
         let states = Array::new();
-        self.run.read(|run| {
+        self.run.story(|story| {
+            let run = story.run();
             for card in &run.scene().cards {
                 let lines = run.session().server_lines(card.id);
                 states.push(&Array::of2(
@@ -152,7 +157,7 @@ impl Figure {
 
     /// Reads the page's colours and font again.
     pub fn restyle(&self) {
-        self.app.send_message(Message::Resized);
+        self.app.send_message(Input::Resized);
     }
 
     /// The present picture as a blob. `format` is `svg` or `png`.

@@ -3,20 +3,32 @@
 use std::sync::Arc;
 
 use replicarium_engine::world::{BackupAction, BackupStatus, Command, OperationKind, View};
-use replicarium_scenario::Override;
+use replicarium_scenario::{Override, Scenario};
 use replicarium_session::{Opening, Session};
 
 use super::Board;
 use super::origin::BACKUP_NAME;
 use super::row::{Row, Status};
-use crate::settings;
+use crate::action::refusal;
 use crate::story::short_name;
+use crate::{settings, source};
 
 pub(crate) const RESTORE: Command = Command::Restore { backup: None, to: None };
 
 /// Free play gets its backup when the visitor first asks for it. Until then, nothing may claim that a file has one.
 pub(crate) fn setting() -> Override {
     Override { key: "backups".to_owned(), value: format!("[{{ name = \"{BACKUP_NAME}\", keep = 1 }}]") }
+}
+
+/// The scenario as it was before the visitor's first backup.
+pub(crate) fn removed_from(scenario: &Arc<Scenario>) -> Result<Arc<Scenario>, String> {
+    let others: Vec<Override> = scenario.overrides.iter().filter(|one| **one != setting()).cloned().collect();
+    if others.len() == scenario.overrides.len() {
+        return Ok(Arc::clone(scenario));
+    }
+    Scenario::parse_with(&scenario.file_name(), &scenario.source, &others)
+        .map(Arc::new)
+        .map_err(|error| refusal(&error))
 }
 
 pub(crate) fn snapshot(session: &Session) -> Command {
@@ -27,18 +39,12 @@ pub(crate) fn snapshot(session: &Session) -> Command {
 
 /// The same run, with a backup that can take a snapshot now. The error is a sentence for the visitor.
 pub(crate) fn prepared(session: &Session) -> Result<Session, String> {
-    let refusal = |reason: &dyn std::fmt::Display| format!("That isn't possible: {reason}.");
     let mut prepared = session.clone();
     if session.backups().is_empty() {
         let scenario = settings::with(session.scenario(), &[setting()]).map_err(|error| refusal(&error))?;
         let clock = session.now().since(session.start());
-        let mut opening =
-            Opening::like_until(&Arc::new(scenario), session.seed(), session.commands_since_entry(), clock);
-        prepared = loop {
-            if let Some(opened) = opening.go_on(|| true).map_err(|error| refusal(&error))? {
-                break opened.session;
-            }
-        };
+        let opening = Opening::like_until(&Arc::new(scenario), session.seed(), session.commands_since_entry(), clock);
+        prepared = source::finish(opening)?;
     }
     let mut trial = prepared.copy_of_world();
     trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
@@ -60,7 +66,7 @@ pub(crate) fn unreadable(board: &Board) -> Option<&Row> {
 }
 
 /// The names of the files that a restore would change. It takes every file back to the backup.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct RestorePreview {
     /// These are deleted or lost.
     pub(crate) recovered: Vec<String>,

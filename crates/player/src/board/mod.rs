@@ -5,6 +5,7 @@ pub(crate) mod caption;
 pub(crate) mod claim;
 pub(crate) mod column;
 pub(crate) mod origin;
+pub(crate) mod request;
 pub(crate) mod row;
 
 use std::collections::BTreeSet;
@@ -68,6 +69,10 @@ fn entries(view: &View) -> Vec<LedgerRow> {
 }
 
 impl Board {
+    pub(crate) fn now(session: &Session) -> Self {
+        Self::of(session, &session.view())
+    }
+
     pub(crate) fn of(session: &Session, view: &View) -> Self {
         Self::with_columns(view.servers.iter().map(|server| Column::of(server, session, view)).collect(), session, view)
     }

@@ -17,6 +17,11 @@ pub(crate) fn suits(session: &Session) -> bool {
         && session.view().servers.len() <= SERVERS_LIMIT
 }
 
+/// Whether the visitor has changed nothing.
+pub(crate) fn is_untouched(session: &Session) -> bool {
+    session.commands().is_empty() && session.scenario().overrides.is_empty()
+}
+
 /// The visitor's commands until now.
 pub(crate) fn given(session: &Session) -> impl DoubleEndedIterator<Item = &Command> {
     let commands = session.commands()[..session.given()].iter().map(|timed| &timed.command);

@@ -1,8 +1,270 @@
 //! The front page's own run: a table of servers and files, a caption, and advice on what to do next.
 //!
 //! All three are computed from the present state and the visitor's commands, so they stay true after any undo or seek.
+//! They stay on the screen until the caption has been read, so the world can be one change ahead of its [`Picture`].
 
-pub(crate) mod advice;
 pub(crate) mod guide;
-#[cfg(test)]
-mod tests;
+mod motion;
+pub(crate) mod saved;
+mod undo;
+
+use replicarium_engine::sim::{Content, OperationId, Span, Time};
+use replicarium_engine::world::{Command, Placement};
+use replicarium_session::Session;
+use serde::{Deserialize, Serialize};
+
+use self::guide::{Guide, LaterSteps, Topic};
+use self::motion::Motion;
+use self::undo::UndoStep;
+use crate::action::{Action, refusal};
+use crate::advice::{Advice, Rescue, Situation};
+use crate::board::caption::{claims, is_writing_twice};
+use crate::board::claim::{self, Claim};
+use crate::board::row::Status;
+use crate::board::{Board, backup, is_drawn};
+use crate::story::{Caption, takeover_time};
+use crate::table::Table;
+use crate::timeline::{JUMPS_LIMIT, Timeline};
+use crate::undo::UndoStack;
+
+/// What is on the screen. It is for drawing, and no decision may read it before [`FreePlay::catch_up`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Picture {
+    pub(crate) claims: Vec<Claim>,
+    pub(crate) table: Table,
+    pub(crate) topic: Topic,
+    pub(crate) is_at_rest: bool,
+}
+
+impl Picture {
+    pub(crate) fn caption(&self) -> Caption {
+        claim::caption(&self.claims)
+    }
+}
+
+/// What the advice knows of the visit beyond the run itself. An undo takes it back with the run.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct Progress {
+    guide: Guide,
+    /// A file whose last copy the last action has destroyed.
+    loss: Option<Rescue>,
+    /// The rescue that the visitor has begun.
+    rescue: Option<Rescue>,
+}
+
+#[derive(Clone)]
+pub(crate) struct FreePlay {
+    session: Session,
+    progress: Progress,
+    undo: UndoStack<UndoStep>,
+    motion: Motion,
+    picture: Picture,
+    later: Option<LaterSteps>,
+    needs_save: bool,
+}
+
+impl FreePlay {
+    pub(crate) fn new(session: Session, guide: Guide) -> Self {
+        Self::with(session, Progress { guide, ..Progress::default() }, UndoStack::default())
+    }
+
+    fn with(session: Session, progress: Progress, undo: UndoStack<UndoStep>) -> Self {
+        let table = Table::new(&session, Board::now(&session), Advice::default(), Vec::new());
+        let picture = Picture { claims: Vec::new(), table, topic: progress.guide.topic, is_at_rest: false };
+        let motion = Motion::new(&session);
+        let mut free_play = Self { session, progress, undo, motion, picture, later: None, needs_save: false };
+        free_play.show_jump();
+        free_play
+    }
+
+    pub(crate) fn session(&self) -> &Session {
+        &self.session
+    }
+
+    pub(crate) fn picture(&self) -> &Picture {
+        &self.picture
+    }
+
+    pub(crate) fn timeline(&self) -> Timeline<'_> {
+        Timeline { session: &self.session, horizon: self.motion.horizon() }
+    }
+
+    /// Whether the world has changed, and the picture waits for its caption to be read.
+    pub(crate) fn is_picture_behind(&self) -> bool {
+        self.motion.is_waiting()
+    }
+
+    /// Whether nothing is left to see.
+    pub(crate) fn is_over(&self) -> bool {
+        !self.is_picture_behind() && self.timeline().is_at_end()
+    }
+
+    pub(crate) fn lacks_later_steps(&self) -> bool {
+        self.progress.guide.needs_later_steps() && self.later.is_none()
+    }
+
+    pub(crate) fn set_later_steps(&mut self, later: LaterSteps) {
+        if self.later.replace(later).is_none() {
+            self.show_change();
+        }
+    }
+
+    pub(crate) fn finish_guide(&mut self) {
+        self.set_guide(Guide::at(Topic::Finished, self.session.given()));
+    }
+
+    fn set_guide(&mut self, guide: Guide) {
+        self.progress.guide = guide;
+        self.needs_save = true;
+        self.show_jump();
+    }
+
+    /// Carries out an action. The error is a sentence for the visitor, and nothing changes then.
+    pub(crate) fn act(&mut self, action: Action) -> Result<(), String> {
+        let is_write = action.is_write();
+        let command = action.command(&self.session, &self.session.view());
+        let operation = self.apply(self.session.clone(), vec![command])?;
+        if is_write && let Some(write) = operation {
+            self.motion.hurry(write);
+        }
+        Ok(())
+    }
+
+    /// Sends two writes at once, so that the second has to wait.
+    pub(crate) fn write_twice(&mut self, file: &str) -> Result<(), String> {
+        let write = |text: &str| Command::Write {
+            file: file.to_owned(),
+            content: Content::new(text.as_bytes()),
+            placement: Placement::EveryServer,
+        };
+        self.apply(self.session.clone(), vec![write("Meet at 8\n"), write("Meet at 9\n")]).map(drop)
+    }
+
+    /// Takes a snapshot in the session that [`backup::prepared`] has returned.
+    pub(crate) fn back_up(&mut self, prepared: Session) -> Result<(), String> {
+        let snapshot = backup::snapshot(&prepared);
+        self.apply(prepared, vec![snapshot]).map(drop)
+    }
+
+    /// Applies commands as one action to a copy of the session, and continues with that copy.
+    fn apply(&mut self, mut next: Session, commands: Vec<Command>) -> Result<Option<OperationId>, String> {
+        let before = Board::now(&self.session);
+        if let Some(limit) = commands.iter().find_map(|command| before.limit(command)) {
+            return Err(limit);
+        }
+        // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
+        next.advance(next.now() + Span::from_micros(1));
+        let end = takeover_time(&next).is_none().then_some(Command::EndPlan);
+        let mut operation = None;
+        for command in end.into_iter().chain(commands) {
+            operation = next.apply(command).map_err(|error| refusal(&error))?;
+        }
+        let mut progress = self.progress_at_playhead();
+        progress.loss = last_loss(&before, &next);
+        progress.rescue.take_if(|rescue| !before.row(&rescue.file).is_some_and(|row| row.has_copy_on(rescue.server)));
+        self.continue_with(next, progress);
+        Ok(operation)
+    }
+
+    /// Replaces the session, after an action or an undo.
+    fn show_session(&mut self, session: Session, progress: Progress) {
+        self.session = session;
+        self.progress = progress;
+        self.needs_save = true;
+        self.motion.restart(&self.session);
+        self.show_jump();
+    }
+
+    /// Goes to a place on the timeline, from 0 to 1.
+    pub(crate) fn seek_share(&mut self, share: f64) {
+        self.seek(self.timeline().time_at(share));
+        for _ in 0..JUMPS_LIMIT {
+            if share < 1.0 || self.is_over() {
+                break;
+            }
+            self.seek(self.motion.horizon());
+        }
+    }
+
+    fn seek(&mut self, to: Time) {
+        self.session.seek(to);
+        self.session.advance(to);
+        self.motion.jump(self.session.now());
+        self.show_jump();
+    }
+
+    /// Moves past a moment that the visitor has captioned, so that the next action comes after it.
+    pub(crate) fn pass_caption(&mut self, to: Time) {
+        self.seek(to);
+        self.undo.mark_captioned(to);
+        self.needs_save = true;
+    }
+
+    /// Lets a frame pass. Returns whether the picture may have changed.
+    pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
+        let has_changed = self.motion.tick(&mut self.session, &self.picture.table.messages, frame_ms);
+        let is_new = has_changed && self.show_change();
+        self.needs_save |= has_changed && self.is_over();
+        is_new
+    }
+
+    /// Shows the world as it is, whether the caption has been read or not.
+    pub(crate) fn catch_up(&mut self) {
+        if self.is_picture_behind() {
+            self.motion.skip_reading();
+            self.show_change();
+        }
+    }
+
+    fn show_change(&mut self) -> bool {
+        self.update_picture(false)
+    }
+
+    fn show_jump(&mut self) {
+        self.motion.skip_reading();
+        self.update_picture(true);
+    }
+
+    /// Returns whether there is a new picture. A jump is no change within the run, so it doesn't move the run's end.
+    fn update_picture(&mut self, is_jump: bool) -> bool {
+        let session = &self.session;
+        let view = session.view();
+        let board = Board::of(session, &view);
+        let claims = claims(session, &view, &board);
+        let caption = claim::caption(&claims);
+        let new_caption = (caption != self.picture.caption()).then_some(&caption);
+        let is_following = session.given() == 0 || is_writing_twice(session, &view);
+        if !self.motion.admit(new_caption, is_following) {
+            return false;
+        }
+        let is_busy = session.world().is_restoring() || view.operations.iter().any(|one| one.ended.is_none());
+        if is_busy || (!is_jump && board != self.picture.table.board) {
+            self.motion.prolong(session.now());
+        }
+        let is_at_rest = session.now() >= self.motion.horizon();
+        // A primary may keep resending to a server that is away.
+        let messages = view.messages.iter().filter(|message| !is_at_rest && is_drawn(message)).cloned().collect();
+
+        let Progress { guide, loss, rescue } = &mut self.progress;
+        let is_lost = |loss: &&Rescue| board.row(&loss.file).is_some_and(|row| row.status == Status::Lost);
+        let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
+        let situation = Situation { session, view: &view, board: &board, is_at_rest, loss, rescue: rescue.as_ref() };
+        guide.observe(&situation, self.later);
+        let advice = situation.advice(|| guide.prompt(&situation, self.later));
+        self.needs_save |= guide.topic != self.picture.topic;
+
+        let table = Table::new(session, board, advice, messages);
+        let picture = Picture { claims, table, topic: guide.topic, is_at_rest };
+        std::mem::replace(&mut self.picture, picture) != self.picture
+    }
+}
+
+/// A file whose only copy was on the server that the last command has killed.
+fn last_loss(before: &Board, session: &Session) -> Option<Rescue> {
+    let Command::Kill { server } = session.commands().last()?.command else { return None };
+    let after = Board::now(session);
+    let hit = before.files().filter(|row| row.has_copy_on(server) && row.contents().count() == 1);
+    // A copy that is still on its way delays the verdict.
+    let row = hit.min_by_key(|row| after.row(&row.name).is_none_or(|row| row.status != Status::Lost))?;
+    Some(Rescue { file: row.name.clone(), server })
+}

@@ -1,11 +1,9 @@
 //! A session as the simple view plays it: paced by its messages and captions, and at rest when nothing is left to see.
 
-mod free_play;
 mod motion;
 mod takeover;
 
 use std::mem::{Discriminant, discriminant};
-use std::rc::Rc;
 
 use replicarium_engine::sim::{OperationId, Span, Time};
 use replicarium_engine::world::{Command, CommandError, MessageKind, MessageView, Traffic, View};
@@ -13,21 +11,17 @@ use replicarium_scenario::{Highlight, Scenario};
 use replicarium_session::{ExpectationResult, Fulfilment, Session};
 use replicarium_stage::scene::{Detail, Scene};
 
-use self::free_play::FreePlay;
-pub(crate) use self::free_play::Table;
 use crate::action::Action;
-use crate::free_play::guide::Guide;
 use crate::history::{HistoryPanel, Judge};
-use crate::pace::{Pace, milliseconds};
+use crate::pace::Pace;
 use crate::settings;
 use crate::story::{Beat, Caption, Narrator, Topic, caption};
 use crate::tally::{Tally, tally};
+use crate::timeline::{JUMPS_LIMIT, Timeline, planned_end};
+use crate::undo::UndoStack;
 
-/// The run continues for at least this long after an action.
-pub(crate) const AFTER_ACTION: Span = Span::from_millis(1_000);
 /// A caption of a kind that was shown before stays for half its reading time, but at least this long.
 const REPEATED_MS: f64 = 1_500.0;
-const UNDO_LIMIT: usize = 30;
 
 /// What a lesson leaves out, because it has its own captions or hasn't introduced it yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -46,8 +40,6 @@ pub(crate) struct Shown {
     pub(crate) scene: Scene,
     pub(crate) tallies: Vec<Tally>,
     pub(crate) history: Option<HistoryPanel>,
-    /// In free play, this is shown in place of the rest.
-    pub(crate) table: Option<Rc<Table>>,
 }
 
 /// A time that a run is moving to.
@@ -63,15 +55,6 @@ struct Target {
 struct AwaitedWrite {
     operation: OperationId,
     elapsed_ms: f64,
-}
-
-/// The run before an action.
-struct UndoStep {
-    session: Session,
-    /// Where the guide was, if the action has replaced the whole run.
-    guide: Option<Guide>,
-    /// Whether the author has captioned what the action led to.
-    is_captioned: bool,
 }
 
 /// A run that is being watched.
@@ -92,7 +75,7 @@ pub struct Run {
     pace: Pace,
     /// Where the run comes to rest, as far as is known.
     horizon: Time,
-    before_actions: Vec<UndoStep>,
+    before_actions: UndoStack<Session>,
     hidden: Hidden,
     hides_anomalies: bool,
     has_left_story: bool,
@@ -105,7 +88,6 @@ pub struct Run {
     target: Option<Target>,
     /// The visitor's write, until it reaches a server.
     awaited: Option<AwaitedWrite>,
-    free_play: Option<FreePlay>,
 }
 
 impl Run {
@@ -122,7 +104,7 @@ impl Run {
         let view = session.view();
         let scene = Scene::of(&session, &view, Detail::default(), None);
         let mut run = Self {
-            shown: Shown { scene, tallies: Vec::new(), history: None, table: None },
+            shown: Shown { scene, tallies: Vec::new(), history: None },
             messages: Vec::new(),
             caption: Caption::plain(Topic::Opening, ""),
             beat: 0,
@@ -131,7 +113,7 @@ impl Run {
             seen: Vec::new(),
             pace: Pace::new(session.scenario().until),
             horizon: planned_end(&session),
-            before_actions: Vec::new(),
+            before_actions: UndoStack::default(),
             hidden,
             hides_anomalies: false,
             has_left_story: false,
@@ -140,7 +122,6 @@ impl Run {
             highlight: None,
             target: None,
             awaited: None,
-            free_play: None,
             session,
             narrator,
             view,
@@ -257,13 +238,13 @@ impl Run {
 
     /// Whether the caption reports the latest beat. If not, time waits until the caption has been read.
     pub(crate) fn is_caption_current(&self) -> bool {
-        self.free_play.as_ref().map_or(self.beat == self.narrator.number(), |state| !state.is_waiting)
+        self.beat == self.narrator.number()
     }
 
     /// Whether nothing is left to see.
     #[must_use]
     pub fn is_over(&self) -> bool {
-        self.is_caption_current() && (self.session.now() >= self.horizon || self.session.check_room().is_err())
+        self.is_caption_current() && self.timeline().is_at_end()
     }
 
     /// Whether there is an action to take back.
@@ -271,21 +252,8 @@ impl Run {
         !self.before_actions.is_empty()
     }
 
-    /// The place of a time on the timeline, from 0 to 1.
-    pub(crate) fn share(&self, at: Time) -> f64 {
-        let start = self.session.start();
-        (milliseconds(at.since(start)) / milliseconds(self.horizon.since(start)).max(0.001)).min(1.0)
-    }
-
-    /// The times of the planned faults and of the visitor's.
-    pub(crate) fn faults(&self) -> Vec<Time> {
-        let plan = &self.session.scenario().plan;
-        let start = self.session.start();
-        let end = self.session.commands().iter().find(|timed| timed.command == Command::EndPlan);
-        let planned = plan.iter().map(|timed| (start + timed.at.since(Time::ZERO), &timed.command));
-        let planned = planned.filter(|(at, _)| end.is_none_or(|end| *at <= end.at));
-        let given = self.session.commands().iter().map(|timed| (timed.at, &timed.command));
-        planned.chain(given).filter(|(_, command)| command.is_fault()).map(|(at, _)| at).collect()
+    pub(crate) fn timeline(&self) -> Timeline<'_> {
+        Timeline { session: &self.session, horizon: self.horizon }
     }
 
     /// The time since the start.
@@ -318,7 +286,6 @@ impl Run {
             scene,
             tallies: view.ledger.rows.iter().map(|row| tally(row, session, view)).collect(),
             history: self.judge.map(|judge| judge(session, view, self.shown.history.take())),
-            table: None,
         };
         self.keep_drawn(self.view.messages.clone());
     }
@@ -390,9 +357,6 @@ impl Run {
 
     /// Shows the present at once, whether the last caption has been read or not.
     fn show_now(&mut self) {
-        if self.free_play.is_some() {
-            return self.show_table();
-        }
         if self.unread_ms > 0.0 {
             self.seen.pop();
         }
@@ -422,7 +386,7 @@ impl Run {
     fn apply_all(&mut self, commands: impl IntoIterator<Item = Command>) -> Result<Option<OperationId>, CommandError> {
         let before = self.session.clone();
         // Each action has a moment of its own, so that the caption reports the last one even while the run is paused.
-        if self.free_play.is_some() || (self.narrator.at() == self.session.now() && self.narrator.number() > 0) {
+        if self.narrator.at() == self.session.now() && self.narrator.number() > 0 {
             self.session.advance(self.session.now() + Span::from_micros(1));
         }
         let applied = commands.into_iter().try_fold(None, |_, command| self.session.apply(command));
@@ -434,38 +398,25 @@ impl Run {
             }
             return applied;
         }
-        self.keep_for_undo(before);
+        self.before_actions.push(before.now(), before);
         self.horizon = planned_end(&self.session);
         self.show_now();
         applied
     }
 
-    fn keep_for_undo(&mut self, before: Session) {
-        if self.before_actions.len() == UNDO_LIMIT {
-            self.before_actions.remove(0);
-        }
-        self.before_actions.push(UndoStep { session: before, guide: None, is_captioned: false });
-    }
-
     pub(crate) fn mark_captioned(&mut self) {
-        let now = self.session.now();
-        if let Some(step) = self.before_actions.iter_mut().rfind(|step| step.session.now() < now) {
-            step.is_captioned = true;
-        }
+        self.before_actions.mark_captioned(self.session.now());
     }
 
     /// Whether an undo would take back something that a caption describes.
     pub(crate) fn is_last_action_captioned(&self) -> bool {
-        self.before_actions.last().is_some_and(|step| step.is_captioned)
+        self.before_actions.is_last_captioned()
     }
 
     /// Takes back the last action.
     pub fn undo(&mut self) {
         if let Some(before) = self.before_actions.pop() {
-            self.session = before.session;
-            if let Some((state, guide)) = self.free_play.as_mut().zip(before.guide) {
-                state.guide = guide;
-            }
+            self.session = before;
             self.awaited = None;
             self.horizon = planned_end(&self.session);
             self.show_now();
@@ -474,12 +425,8 @@ impl Run {
 
     /// Goes to a place on the timeline, from 0 to 1.
     pub(crate) fn seek_share(&mut self, share: f64) {
-        let start = self.session.start();
-        #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is within the run")]
-        let clock = (milliseconds(self.horizon.since(start)) * share.clamp(0.0, 1.0) * 1_000.0).round() as u64;
-        self.seek(start + Span::from_micros(clock));
-        // The end moves away as events on the way there are found.
-        for _ in 0..100 {
+        self.seek(self.timeline().time_at(share));
+        for _ in 0..JUMPS_LIMIT {
             if share < 1.0 || self.is_over() {
                 break;
             }
@@ -510,10 +457,4 @@ fn highlight(scene: &mut Scene, all: &[Highlight], view: &View) {
         }
     }
     scene.highlight(nodes, &files);
-}
-
-/// The end of the scenario, or of what was recorded or done since.
-fn planned_end(session: &Session) -> Time {
-    let after_action = session.commands().last().map_or(Time::ZERO, |last| last.at + AFTER_ACTION);
-    (session.start() + session.scenario().until).max(session.end()).max(after_action)
 }

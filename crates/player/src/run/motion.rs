@@ -18,7 +18,6 @@ impl Run {
     /// Advances by one frame, at the usual speed.
     pub fn tick(&mut self, frame_ms: f64) {
         match self.awaited {
-            _ if self.free_play.is_some() => self.tick_table(frame_ms),
             Some(write) => self.hurry_write(write.operation, write.elapsed_ms, frame_ms),
             None => self.tick_until(frame_ms, Time::from_micros(u64::MAX)),
         }

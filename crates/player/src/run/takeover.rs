@@ -22,7 +22,7 @@ impl Run {
     /// # Errors
     /// If the engine refuses it; nothing changes then.
     pub(crate) fn take_over(&mut self, action: Action) -> Result<(), CommandError> {
-        let is_write = ["write", "merge", "picture"].contains(&action.name()) && !is_service(&self.view);
+        let is_write = action.is_write() && !is_service(&self.view);
         let command = action.command(&self.session, &self.view);
         let end = takeover_time(&self.session).is_none().then_some(Command::EndPlan);
         let is_idle = !self.narrator.is_following() && !self.session.is_followed_by_commands();

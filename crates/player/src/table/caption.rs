@@ -5,10 +5,10 @@ use replicarium_engine::world::{Command, OperationKind, OutcomeView, View};
 use replicarium_session::Session;
 
 use super::has_workload;
+use crate::advice::{Advice, Offer, Step};
 use crate::board::Board;
 use crate::board::column::ServerState;
 use crate::board::origin::given;
-use crate::free_play::advice::{Advice, Offer, Step};
 use crate::hint;
 use crate::story::{self, Beat, Caption, Tone, Topic, list, short_name};
 

@@ -5,17 +5,18 @@ mod caption;
 #[cfg(test)]
 mod tests;
 
-use replicarium_engine::sim::NodeId;
+use replicarium_engine::sim::{FileId, NodeId};
 use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, MessageView, View};
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
-use crate::board::caption::claims;
+use crate::advice::{Advice, Situation, Step};
+use crate::board::caption::{claims, receivers};
 use crate::board::origin::{self, given};
+use crate::board::row::Row;
 use crate::board::{Board, claim};
-use crate::free_play::advice::{Situation, Step};
-use crate::run::{AFTER_ACTION, Table};
 use crate::story::Caption;
+use crate::timeline::AFTER_ACTION;
 
 /// The table has room for so many servers.
 pub const SERVERS_LIMIT: usize = 12;
@@ -34,6 +35,50 @@ pub fn has_room(view: &View) -> bool {
 #[must_use]
 pub fn is_free_play(scenario: &Scenario) -> bool {
     scenario.slug == origin::SLUG && scenario.variation.is_none()
+}
+
+/// A table at one moment, with its advice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Table {
+    pub(crate) board: Board,
+    pub(crate) advice: Advice,
+    pub(crate) messages: Vec<MessageView>,
+    /// The backup's age in whole seconds.
+    pub(crate) backup_age: Option<u64>,
+    /// The row that has to be in sight.
+    pub(crate) watched: Option<FileId>,
+    /// The number of commands so far. With each, that row is scrolled to again.
+    pub(crate) actions: usize,
+}
+
+impl Table {
+    pub(crate) fn new(session: &Session, board: Board, advice: Advice, messages: Vec<MessageView>) -> Self {
+        let backup_age =
+            board.backup_time.map(|time| session.now().since(session.start() + time).as_micros() / 1_000_000);
+        let row_of = |command: &Command| match command {
+            Command::Write { file, .. }
+            | Command::Read { file, .. }
+            | Command::Delete { file }
+            | Command::SetCopies { file, .. } => board.row(file),
+            _ => None,
+        };
+        let first = |is_it: &dyn Fn(&Row) -> bool| board.shown_rows().map(AsRef::as_ref).find(|row| is_it(row));
+        let last_action = given(session).next_back();
+        let is_hit = |row: &Row| match last_action {
+            Some(Command::Kill { server } | Command::Crash { server }) => {
+                row.placed.contains(server) && row.holders.is_empty()
+            }
+            Some(Command::Restore { .. }) => !row.exists(),
+            _ => false,
+        };
+        let watched = last_action
+            .and_then(row_of)
+            .or_else(|| first(&is_hit))
+            .or_else(|| first(&|row| !receivers(row, &board).is_empty()))
+            .or_else(|| advice.meant.as_ref().and_then(row_of))
+            .map(|row| row.file);
+        Self { board, advice, messages, backup_age, watched, actions: session.given() }
+    }
 }
 
 /// One moment of a run, as a table with a caption.

@@ -5,9 +5,10 @@ use replicarium_engine::world::Placement;
 
 use super::*;
 use crate::action::Action;
+use crate::advice::Step;
 use crate::board::row::{CellState, Flaw, Status};
-use crate::free_play::advice::Step;
-use crate::run::Run;
+use crate::free_play::FreePlay;
+use crate::free_play::guide::Guide;
 
 const FILES: [&str; 3] = ["a.txt", "b.txt", "c.txt"];
 
@@ -108,10 +109,10 @@ fn after_the_loss_of_a_primary_the_advice_is_never_to_restart_it_empty() {
 
 #[test]
 fn a_run_from_the_front_page_keeps_its_table_and_its_caption() {
-    let mut run = Run::new(Session::new(&Arc::new(Scenario::free_play()), 61)).into_free_play();
-    run.take_over(Action::Kill(ServerId(1))).unwrap();
+    let mut run = FreePlay::new(Session::new(&Arc::new(Scenario::free_play()), 61), Guide::START);
+    run.act(Action::Kill(ServerId(1))).unwrap();
     let overview = Overview::of(run.session());
-    assert_eq!(overview.table.board, run.table().unwrap().board);
-    assert_eq!(overview.caption, *run.caption());
+    assert_eq!(overview.table.board, run.picture().table.board);
+    assert_eq!(overview.caption, run.picture().caption());
     assert!(!overview.table.advice.text.contains("Kill S1"));
 }

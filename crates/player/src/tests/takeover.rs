@@ -177,7 +177,7 @@ fn the_script_neither_overwrites_the_visitors_edits_nor_reconnects_the_sites() {
     let view = visit.run.view();
     let texts: Vec<&[u8]> = view.servers.iter().map(|server| server.copies[0].content.bytes()).collect();
     assert_eq!(texts, [b"MINE-A", b"MINE-B"]);
-    assert!(view.links.iter().any(|link| link.cut) && visit.run.faults().len() == 1);
+    assert!(view.links.iter().any(|link| link.cut) && visit.run.timeline().faults().len() == 1);
 }
 
 #[test]

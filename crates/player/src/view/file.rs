@@ -12,11 +12,10 @@ use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
 use super::pictures::SCALED_SUFFIX;
-use super::shared_run::SharedRun;
 use crate::action::{Action, new_file};
 use crate::board::Board;
 use crate::parts::part;
-use crate::run::Run;
+use crate::player::mode::Mode;
 
 /// A bigger text can be downloaded, but not edited.
 const EDITABLE_BYTES: usize = 20_000;
@@ -25,23 +24,11 @@ const EDITABLE_BYTES: usize = 20_000;
 const PREVIEW_BYTES: usize = 2_000;
 
 /// Draws the form for a server's copy, or for a new file.
-pub(super) type Form = fn(SharedRun, Option<(ServerId, FileId)>, Callback<Action>) -> Html;
+pub(super) type Form = fn(&Mode, Option<(ServerId, FileId)>, Callback<Action>) -> Html;
 
-part!(pub(super) FORM: Form in file = |run, copy, act| run.read(|run| of_run(run, copy, act)).unwrap_or_default());
-
-fn of_run(run: &Run, copy: Option<(ServerId, FileId)>, act: Callback<Action>) -> Html {
-    let session = run.session();
-    let view = run.view();
-    let opened = match copy {
-        Some((server, file)) => Opened::of(session, view, run.table().map(|table| &table.board), server, file),
-        // Where a story is about one file, a visitor's write goes to that file.
-        None if run.scene().protocol.has(Property::AnyMemberServes) => Opened::next_write(session, view),
-        None => Opened::new_file(session, view),
-    };
-    let new_file = Action::WriteFile(String::new(), Content::new(&[])).command(session, view);
-    let opened = Opened { no_room: run.table().and_then(|table| table.board.limit(&new_file)), ..opened };
-    html! { <FileForm {opened} {act} /> }
-}
+part!(pub(super) FORM: Form in file = |mode, copy, act| {
+    Opened::in_player(mode, copy).map(|opened| html! { <FileForm {opened} {act} /> }).unwrap_or_default()
+});
 
 /// The properties of a [`FileForm`].
 #[derive(PartialEq, Properties)]
@@ -94,6 +81,22 @@ impl Opened {
     #[must_use]
     pub fn copy(session: &Session, view: &View, server: ServerId, file: FileId) -> Self {
         Self::of(session, view, Some(&Board::of(session, view)), server, file)
+    }
+
+    fn in_player(mode: &Mode, copy: Option<(ServerId, FileId)>) -> Option<Self> {
+        let session = mode.session()?;
+        let view = &session.view();
+        let board = mode.free_play().map(|_| Board::of(session, view));
+        // Where a story is about one file, a visitor's write goes to that file.
+        let has_one_file =
+            mode.story().is_some_and(|story| story.run().scene().protocol.has(Property::AnyMemberServes));
+        let opened = match copy {
+            Some((server, file)) => Self::of(session, view, board.as_ref(), server, file),
+            None if has_one_file => Self::next_write(session, view),
+            None => Self::new_file(session, view),
+        };
+        let new_file = Action::WriteFile(String::new(), Content::new(&[])).command(session, view);
+        Some(Self { no_room: board.and_then(|board| board.limit(&new_file)), ..opened })
     }
 
     /// Why a new file can't have this name. The form says so before it closes, which would lose the text.

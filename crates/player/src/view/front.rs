@@ -5,6 +5,7 @@ use std::sync::Arc;
 use gloo::events::EventListener;
 use replicarium_engine::sim::Time;
 use replicarium_scenario::Scenario;
+use replicarium_session::Session;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
@@ -14,17 +15,22 @@ use super::database::{self, address};
 use super::dialog::Dialog;
 use super::examples::{self, EXAMPLES};
 use super::lab_link::LabLink;
-use super::player::{Notice, Player};
+use super::player::PlayerView;
+use super::player::story::STAGE;
 use super::save::Save;
+use super::saved_run::TabStorage;
 use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::{loading, saved_run, share};
 use crate::action::Button;
 use crate::board::origin;
 use crate::demo::snippet::TABLE_SUFFIX;
-use crate::options::{Options, STORIES, Source};
+use crate::free_play::saved::Record;
+use crate::options::Options;
 use crate::parts::{part, with_reader};
-use crate::run::Run;
+use crate::player::effect::Report;
+use crate::player::message::Message as PlayerMessage;
+use crate::source::{STORIES, Source};
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
 pub(crate) const BUTTONS: [Button; 11] = [
@@ -99,7 +105,7 @@ fn fragment() -> String {
 
 /// The run of a fragment; `static/route.js` sends all other fragments to the lab.
 fn source(fragment: &str) -> Option<Result<Source, String>> {
-    if let Some(bytes) = saved_run::load() {
+    if let Some(bytes) = Record::read(&TabStorage::of_address()).run() {
         return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
     }
     if let Some(link) = fragment.strip_prefix("#/view/") {
@@ -109,7 +115,7 @@ fn source(fragment: &str) -> Option<Result<Source, String>> {
         Some(slug) => (EXAMPLES.get().and(STORIES.get())?.built_in)(slug),
         None => Ok(Arc::new(Scenario::free_play())),
     };
-    Some(scenario.map(|scenario| Source::Scenario(Arc::clone(&scenario), scenario.seed)))
+    Some(scenario.map(Source::of))
 }
 
 impl Component for Front {
@@ -148,32 +154,23 @@ impl Component for Front {
             }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Ready => {
-                let title =
-                    |run: &Run| (!run.session().steps().is_empty()).then(|| run.session().scenario().title.clone());
-                self.story_title = self.run.read(title).flatten();
+                let title = |session: &Session| (!session.steps().is_empty()).then(|| session.scenario().title.clone());
+                self.story_title = self.run.session(title).flatten();
             }
             Message::Open(sheet) => self.sheet = sheet,
             Message::Share(page) => {
-                let snapshot = self.run.change(|run| {
-                    // The caption may be about an earlier moment, if it is still being read.
-                    if page == Page::Caption && !run.is_caption_current() {
-                        run.seek(run.session().now());
-                    }
-                    let is_table = run.table().is_some() || self.fragment.ends_with(TABLE_SUFFIX);
-                    RunSnapshot::new(run.session(), run.caption().text(), is_table)
+                // The caption may be about an earlier moment, if it is still being read.
+                if page == Page::Caption {
+                    self.run.send(PlayerMessage::CatchUp);
+                }
+                let snapshot = self.run.read(|player| {
+                    let mode = player.mode();
+                    let is_table = mode.free_play().is_some() || self.fragment.ends_with(TABLE_SUFFIX);
+                    Some(RunSnapshot::new(mode.session()?, mode.caption()?.text(), is_table))
                 });
-                self.sheet = Some(Sheet::Share(page, snapshot));
+                self.sheet = Some(Sheet::Share(page, snapshot.flatten()));
             }
-            Message::Advance(to) => {
-                self.run.change(|run| {
-                    run.seek(to);
-                    run.mark_captioned();
-                    // After a reload, the next action must still come after the caption.
-                    if run.table().is_some() {
-                        saved_run::save(run.session());
-                    }
-                });
-            }
+            Message::Advance(to) => self.run.send(PlayerMessage::Captioned(to)),
             Message::Failed(error) => {
                 saved_run::set_aside();
                 self.source = Some(Err(error));
@@ -241,6 +238,9 @@ impl Front {
             self.has_content &= !address::is_route(&self.fragment);
             self.examples = Some(fragment);
         } else if !is_back {
+            if fragment.starts_with("#/example/") {
+                STAGE.prefetch();
+            }
             self.source = source(&fragment);
             self.run = SharedRun::default();
             self.fragment = fragment;
@@ -301,14 +301,15 @@ impl Front {
         }
         let step = (self.example().is_some() || matches!(source, Source::Link(_))).then_some(0);
         let table = self.fragment.ends_with(TABLE_SUFFIX);
-        let options = Options { has_usual_buttons: true, step, table, ..Options::in_page(source, buttons) };
-        let notify = ctx.link().batch_callback(|notice| match notice {
-            Notice::Ready => Some(Message::Ready),
-            Notice::Error(error) => Some(Message::Failed(error)),
+        let options =
+            Options { is_front: true, has_usual_buttons: true, step, table, ..Options::in_page(source, buttons) };
+        let report = ctx.link().batch_callback(|report| match report {
+            Report::MakeDemo => Some(Message::Share(Page::Caption)),
+            Report::Ready => Some(Message::Ready),
+            Report::Error(error) => Some(Message::Failed(error)),
             _ => None,
         });
-        let make_demo = ctx.link().callback(|()| Message::Share(Page::Caption));
-        html! { <Player {make_demo} key={self.visits} {options} run={self.run.clone()} is_front=true is_covered={self.sheet.is_some() || self.examples.is_some()} {notify} /> }
+        html! { <PlayerView key={self.visits} {options} run={self.run.clone()} is_covered={self.sheet.is_some() || self.examples.is_some()} {report} /> }
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {

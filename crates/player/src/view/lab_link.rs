@@ -1,11 +1,12 @@
 //! The link that opens the present run in the lab.
 
-use replicarium_session::Branches;
+use replicarium_session::Session;
 use replicarium_stage::handover;
 use web_sys::HtmlAnchorElement;
 use yew::prelude::*;
 
 use super::shared_run::SharedRun;
+use crate::source;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
@@ -31,7 +32,7 @@ pub(super) fn LabLink(Props { run, site, warn, ask, children }: &Props) -> Html 
         let anchor = anchor.clone();
         let lab = lab.clone();
         move || {
-            let link = run.read(|run| run.session().to_link())?;
+            let link = run.session(Session::to_link)?;
             anchor.cast::<HtmlAnchorElement>()?.set_href(&format!("{lab}#{link}"));
             Some(link)
         }
@@ -46,9 +47,8 @@ pub(super) fn LabLink(Props { run, site, warn, ask, children }: &Props) -> Html 
     let is_same_tab = site.is_none();
     let onclick = Callback::from(move |event: MouseEvent| {
         let Some(link) = refresh() else { return };
-        let is_whole = run.read(|run| {
-            let runs = || Branches::new(run.session().clone(), "original").to_bytes();
-            run.session().stand_ins().is_empty() || (is_same_tab && handover::put(&link, &runs()))
+        let is_whole = run.session(|session| {
+            session.stand_ins().is_empty() || (is_same_tab && handover::put(&link, &source::saved(session)))
         });
         let is_answered = is_whole == Some(false) && *has_warned.borrow();
         if let Some((ask, fragment)) = ask.as_ref().zip(handover::fragment_of_lab_run()).filter(|_| !is_answered) {

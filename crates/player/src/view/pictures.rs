@@ -7,6 +7,7 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, ImageBitmap, ImageEncodeOptions, OffscreenCanvas, OffscreenCanvasRenderingContext2d};
 
+use crate::player::message::Upload;
 use crate::story::short_name;
 
 /// A bigger picture is scaled down, so that the browser has room to keep the run.
@@ -14,12 +15,19 @@ const BYTES_LIMIT: f64 = 1024.0 * 1024.0;
 const PICTURE_BYTES_LIMIT: f64 = 50.0 * BYTES_LIMIT;
 pub(super) const SCALED_SUFFIX: &str = "-scaled.jpg";
 const SCALED_SIDE: f64 = 1_024.0;
+/// The most files of one drop.
+const FILES_LIMIT: usize = 8;
 
-/// A file that is ready to be written, and what the visitor should know about it.
-pub(crate) struct Upload {
-    pub(crate) name: String,
-    pub(crate) content: Content,
-    pub(crate) notice: Option<String>,
+/// Refuses files that should not be read at all. An erasure code stores one file, exactly as it is.
+pub(super) fn check_drop(files: &[File], is_exact: bool) -> Result<(), String> {
+    let max = if is_exact { 1 } else { FILES_LIMIT };
+    if files.len() > max {
+        return Err(format!("That is {} files. Drop at most {max} at a time.", files.len()));
+    }
+    if !is_exact && files.iter().any(|file| matches!(file.name().rsplit('.').next(), Some("edn" | "jsonl"))) {
+        return Err("That looks like a history. To check it, open the lab and drop it there.".to_owned());
+    }
+    Ok(())
 }
 
 /// Reads a file exactly as it is.

@@ -23,7 +23,7 @@ fn buttons(run: &SharedRun, done: &Callback<String>) -> Html {
         let run = run.clone();
         let done = done.clone();
         let onclick = Callback::from(move |_| {
-            let slug = run.read(|run| run.session().scenario().slug.clone()).unwrap_or_default();
+            let slug = run.session(|session| session.scenario().slug.clone()).unwrap_or_default();
             let name = format!("{slug}.{format}");
             let run = run.clone();
             let done = done.clone();

@@ -1,23 +1,29 @@
 //! A run that several components can reach.
 
-use std::cell::{Ref, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
 
+use replicarium_session::Session;
 use replicarium_stage::export::Drawing;
+use yew::Callback;
 
 use crate::parts::{Download, NotLoaded};
-use crate::run::Run;
+use crate::player::effect::Effect;
+use crate::player::message::Message;
+use crate::player::story::Story;
+use crate::player::{Environment, Player};
 
 /// Draws a run as its player shows it.
 type Exporter = Box<dyn Fn(SharedRun) -> Download<Option<Drawing>>>;
 
 #[derive(Default)]
 struct Shared {
-    run: RefCell<Option<Run>>,
+    player: RefCell<Option<Player>>,
+    perform: RefCell<Callback<Vec<Effect>>>,
     exporter: RefCell<Option<Exporter>>,
 }
 
-/// The run of a player, which its owner can read too.
+/// The state of a player, which its owner can read too.
 #[derive(Clone, Default)]
 pub(crate) struct SharedRun(Rc<Shared>);
 
@@ -28,17 +34,40 @@ impl PartialEq for SharedRun {
 }
 
 impl SharedRun {
-    pub(crate) fn read<T>(&self, read: impl FnOnce(&Run) -> T) -> Option<T> {
-        self.0.run.borrow().as_ref().map(read)
+    pub(crate) fn read<T>(&self, read: impl FnOnce(&Player) -> T) -> Option<T> {
+        self.0.player.borrow().as_ref().map(read)
     }
 
-    pub(super) fn change<T>(&self, change: impl FnOnce(&mut Run) -> T) -> Option<T> {
-        self.0.run.borrow_mut().as_mut().map(change)
+    pub(crate) fn session<T>(&self, read: impl FnOnce(&Session) -> T) -> Option<T> {
+        self.read(|player| player.mode().session().map(read))?
     }
 
-    /// Puts another run in its place; returns the one before.
-    pub(super) fn replace(&self, run: Option<Run>) -> Option<Run> {
-        self.0.run.replace(run)
+    pub(crate) fn story<T>(&self, read: impl FnOnce(&Story) -> T) -> Option<T> {
+        self.read(|player| player.mode().story().map(read))?
+    }
+
+    /// `perform` gets the effects of the owner's messages.
+    pub(super) fn attach(&self, player: Player, perform: Callback<Vec<Effect>>) {
+        self.0.player.replace(Some(player));
+        self.0.perform.replace(perform);
+    }
+
+    pub(super) fn clear(&self) {
+        self.0.player.take();
+    }
+
+    /// Updates the player for its own component.
+    pub(super) fn update(&self, message: Message, environment: Environment) -> Vec<Effect> {
+        let mut player = self.0.player.borrow_mut();
+        let Some(player) = player.as_mut() else { return Vec::new() };
+        player.set_environment(environment);
+        player.update(message)
+    }
+
+    /// Updates the player for its owner, who can read the result at once.
+    pub(super) fn send(&self, message: Message) {
+        let effects = self.0.player.borrow_mut().as_mut().map(|player| player.update(message));
+        self.0.perform.borrow().emit(effects.unwrap_or_default());
     }
 
     pub(super) fn set_exporter(&self, exporter: Exporter) {
@@ -50,9 +79,5 @@ impl SharedRun {
         let picture = self.0.exporter.borrow().as_ref().map(|exporter| exporter(self.clone()));
         let Some(picture) = picture else { return Ok(None) };
         picture.await
-    }
-
-    pub(super) fn borrow(&self) -> Ref<'_, Option<Run>> {
-        self.0.run.borrow()
     }
 }

@@ -4,9 +4,10 @@ use replicarium_engine::sim::Time;
 use yew::prelude::*;
 
 use super::board;
-pub use super::board::{DRAGGED_COPY, Request};
+pub use super::board::DRAGGED_COPY;
 use super::caption::parts;
-use crate::free_play::advice::Step;
+use crate::advice::Step;
+pub use crate::board::request::Request;
 use crate::table::Overview;
 
 /// Draws the caption and the table. `root` gets the element that [`move_messages`] needs.

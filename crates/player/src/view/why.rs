@@ -33,7 +33,7 @@ impl Component for Why {
 
     fn create(ctx: &Context<Self>) -> Self {
         let Props { run, file } = ctx.props();
-        let search = run.read(|run| CauseSearch::new(run.session(), file).map_err(|error| error.to_string()));
+        let search = run.session(|session| CauseSearch::new(session, file).map_err(|error| error.to_string()));
         let search = search.unwrap_or_else(|| Err("there is no run".to_owned()));
         let explanation = search.as_ref().ok().map(|search| search.explanation().clone());
         Self { search, explanation, next: Some(next_slice(ctx)) }
@@ -56,7 +56,7 @@ impl Component for Why {
         let causes = causes.as_ref().map_or("Repeating the run with fewer faults…", |causes| &causes.sentence);
         let plain = |text: &str| {
             let words = |run: &Run| run.narrator().text_with_texts(&in_plain_words(text, run.view()), run.session());
-            ctx.props().run.read(words)
+            ctx.props().run.story(|story| words(story.run()))
         };
         html! {
             <>

@@ -3,11 +3,11 @@
 use replicarium_engine::world::{Command, EventKind};
 
 use super::{Guide, LaterSteps, Topic, stored};
+use crate::advice::{Advice, Situation, Step};
 use crate::board::backup;
 use crate::board::caption::receivers;
 use crate::board::column::ServerState;
 use crate::board::row::Row;
-use crate::free_play::advice::{Advice, Situation, Step};
 use crate::story::short_name;
 
 pub(crate) const STEPS: LaterSteps = LaterSteps { prompt, is_done };

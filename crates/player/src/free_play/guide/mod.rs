@@ -6,13 +6,14 @@ pub(crate) mod pairs;
 
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
+use serde::{Deserialize, Serialize};
 
-use super::advice::{Advice, Situation};
+use crate::advice::{Advice, Situation};
 use crate::board::caption::receivers;
 use crate::board::row::{Row, Status};
 use crate::story::short_name;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Topic {
     FirstLoss,
     Failover,
@@ -58,7 +59,7 @@ pub(crate) struct LaterSteps {
     is_done: fn(&Guide, &Situation<'_>) -> bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Guide {
     pub(crate) topic: Topic,
     /// How many commands came before this step.

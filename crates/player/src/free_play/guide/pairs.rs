@@ -20,7 +20,22 @@ pub(crate) struct Trial {
     pub(crate) lost: Vec<String>,
 }
 
-pub(crate) fn try_all(session: &Session, board: &Board) -> Vec<Trial> {
+#[derive(Clone, Debug)]
+pub(crate) struct Trials {
+    pub(crate) all: Vec<Trial>,
+}
+
+impl Trials {
+    pub(crate) fn of(session: &Session) -> Self {
+        Self { all: try_all(session, &Board::now(session)) }
+    }
+
+    pub(crate) fn failure(&self) -> Option<&Trial> {
+        self.all.iter().find(|trial| !trial.lost.is_empty())
+    }
+}
+
+fn try_all(session: &Session, board: &Board) -> Vec<Trial> {
     let alive = board.columns.iter().filter(|column| column.state != ServerState::Killed);
     let servers: Vec<ServerId> = alive.map(|column| column.id).collect();
     let mut pairs = Vec::new();

@@ -11,7 +11,7 @@ use super::styled::Styled;
 use crate::board::column::Column;
 use crate::board::{Board, lane};
 use crate::pace::milliseconds;
-use crate::run::Table;
+use crate::table::Table;
 
 /// With more messages than this, their labels would cover each other.
 const LABELS_LIMIT: usize = 4;

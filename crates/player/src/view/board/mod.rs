@@ -6,16 +6,16 @@ pub(super) mod menu;
 mod row;
 mod styled;
 
-use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use self::row::FileRow;
 use self::styled::Styled;
+use crate::advice::{Advice, Offer, Step};
 use crate::board::Board;
 use crate::board::column::{Column, ServerState};
-use crate::free_play::advice::{Advice, Offer, Step};
-use crate::run::Table;
+use crate::board::request::{ADD_SERVER, MainButton, Request};
+use crate::table::Table;
 
 /// With more servers or files than this, everything is drawn smaller.
 const FEW_SERVERS: usize = 4;
@@ -26,19 +26,6 @@ const READABLE_COLUMNS: usize = 6;
 const MEANT: &str = "is-meant";
 /// The type of the data in a drag of a copy.
 pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
-
-/// What a visitor asks of the table.
-#[derive(Clone)]
-pub enum Request {
-    /// Applies a command.
-    Give(Command),
-    /// A control that can do nothing now says why.
-    Explain(String),
-    /// Shows a server's copy of a file.
-    OpenCopy(ServerId, FileId),
-    /// Opens a server's menu.
-    OpenMenu(ServerId),
-}
 
 /// What a visitor asks of the backup's column.
 #[derive(Clone, Copy)]
@@ -79,7 +66,7 @@ pub(super) fn draw(
         }
     });
     let add_class = classes!("board-add", matches!(meant, Some(Command::AddServer { .. })).then_some(MEANT));
-    let add = request.reform(|_| Request::Give(Command::AddServer { zone: None }));
+    let add = request.reform(|_| Request::Give(ADD_SERVER));
     html! {
         <>
             <Styled {class} property="--servers" value={board.width().to_string()} test_id="stage">
@@ -131,25 +118,16 @@ fn server(board: &Board, column: &Column, meant: Option<&Command>, request: &Cal
     let name = board.names.label(server);
     let role = board.role(column);
     let status = if matches!(column.state, ServerState::Running | ServerState::CutOff) { "up" } else { role };
-    let button = |label: &'static str, command: Command| {
-        let class = classes!("board-kill", (meant == Some(&command)).then_some(MEANT));
-        let onclick = request.reform(move |_| Request::Give(command.clone()));
-        html! {
-            <button type="button" {class} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
-        }
-    };
-    let main = match column.state {
-        ServerState::Killed | ServerState::Crashed => button("Restart", Command::Restart { server }),
-        ServerState::Paused => button("Resume", Command::Resume { server }),
-        ServerState::Running | ServerState::CutOff => button("Kill", Command::Kill { server }),
-    };
+    let MainButton { label, command } = column.main_button();
+    let class = classes!("board-kill", (meant == Some(&command)).then_some(MEANT));
+    let onclick = request.reform(move |_| Request::Give(command.clone()));
     html! {
         <div key={server.0} class={classes!("board-server", column_class(board, column))} role="group" aria-label={format!("Server {name} {role}")}
             data-testid={format!("server-{server}")} data-status={status} data-role={role}>
             <b>{ name.clone() }</b>
             <small>{ role }</small>
             if let Some(zone) = column.zone { <small class="board-zone">{ zone.to_string() }</small> }
-            { main }
+            <button type="button" {class} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
             <button type="button" class="board-more" aria-label={format!("More for {name}")} aria-haspopup="dialog"
                 data-target={format!("server-{server}")} data-server={server.0.to_string()}
                 data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))} />

@@ -46,7 +46,7 @@ pub(super) fn FileRow(props: &Props) -> Html {
     let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
         html! {
             <button type="button" class={command.is_err().then_some("at-limit")} aria-label={format!("{label} copies of {name}")}
-                data-testid={format!("{label}-{name}")} onclick={ask(command.map_or_else(Request::Explain, Request::Give))}>{ sign }</button>
+                data-testid={format!("{label}-{name}")} onclick={ask(command.into())}>{ sign }</button>
         }
     };
     let tone = match row.status {
@@ -60,10 +60,7 @@ pub(super) fn FileRow(props: &Props) -> Html {
         Some(CopyCount::Exactly(count)) => count.to_string(),
         None => row.placed.len().to_string(),
     };
-    let servers = row.cells.iter().map(|cell| cell.server);
-    let best = servers
-        .min_by_key(|server| (!row.holders.contains(server), !row.has_copy_on(*server), !row.placed.contains(server)));
-    let open = best.map(|server| ask(Request::OpenCopy(server, row.file)));
+    let open = row.request_of_name().map(ask);
     let ondragstart = {
         let is_dragging = is_dragging.clone();
         move |event: DragEvent| {
@@ -120,13 +117,12 @@ fn cell(Props { meant, row, primary_mark, names, request, .. }: &Props, cell: &C
     let preview = |content| cell.label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
     let name = visible(&row.name);
     let id = format!("copy-{server}-{name}");
-    let open = Request::OpenCopy(*server, row.file);
+    let press = row.request_of_cell(cell).map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
     let button = |class: &'static str, content: Html| {
-        let open = open.clone();
         let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
         html! {
             <button key={server.0} type="button" class={classes!("board-cell", class)} {draggable} data-testid={id.clone()}
-                onclick={request.reform(move |_| open.clone())}>
+                onclick={press.reform(drop)}>
                 <span class="unseen">{ format!("On {place}: ") }</span>{ content }
             </button>
         }
@@ -146,12 +142,11 @@ fn cell(Props { meant, row, primary_mark, names, request, .. }: &Props, cell: &C
             button("is-flawed", html! { <>{ preview(content) }<small>{ label(*flaw) }</small></> })
         }
         CellState::Free => {
-            let command = row.copy_to(*server);
-            let class = classes!("board-cell", "is-free", (meant.as_ref() == Some(&command)).then_some(MEANT));
-            let copy = request.reform(move |()| Request::Give(command.clone()));
+            let is_meant = meant.clone().map(Request::Give) == row.request_of_cell(cell);
+            let class = classes!("board-cell", "is-free", is_meant.then_some(MEANT));
             html! {
                 <button key={server.0} type="button" {class} aria-label={format!("Copy {name} to {place}")} data-testid={id}
-                    onclick={copy.reform(drop)} ondrop={is_dragging.then(|| copy.reform(drop))} />
+                    onclick={press.reform(drop)} ondrop={is_dragging.then(|| press.reform(drop))} />
             }
         }
     }

@@ -23,12 +23,13 @@ use self::paste::Paste;
 use self::text::with_code;
 use super::copy_field::Field;
 use super::dialog::Dialog;
-use super::player::Player;
+use super::player::PlayerView;
 use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
 use crate::action::Button;
-use crate::options::{Options, Source};
+use crate::options::Options;
 use crate::parts::part;
+use crate::source::Source;
 
 pub(super) const TITLE: &str = "What would my database lose?";
 
@@ -284,7 +285,7 @@ impl Database {
         self.slice = Some(next_slice(ctx));
         self.selected = None;
         self.story_starts = 0;
-        ctx.props().run.replace(None);
+        ctx.props().run.clear();
         if let Some(history) = history() {
             history.replace_state_with_url(&JsValue::NULL, "", Some(&address::write(&self.reading.configuration))).ok();
         }
@@ -315,7 +316,7 @@ impl Database {
 
     fn player(&self, ctx: &Context<Self>) -> Option<Html> {
         let scenario = &self.selected_row()?.scenario;
-        let source = Source::Scenario(Arc::clone(scenario), scenario.seed);
+        let source = Source::of(Arc::clone(scenario));
         let options = Options {
             step: Some(0),
             plays_steps: self.story_starts > 0,
@@ -323,9 +324,7 @@ impl Database {
         };
         let run = ctx.props().run.clone();
         let is_covered = self.sheet.is_some();
-        Some(
-            html! { <Player key={self.story_starts} {options} {run} is_front=false {is_covered} notify={Callback::noop()} /> },
-        )
+        Some(html! { <PlayerView key={self.story_starts} {options} {run} {is_covered} report={Callback::noop()} /> })
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: Sheet) -> Html {

@@ -9,101 +9,23 @@ mod rerun;
 mod tests;
 mod verdict;
 
-use std::any::Any;
-use std::cell::{Cell, OnceCell, RefCell};
-use std::fmt;
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use replicarium_engine::sim::Time;
-use replicarium_scenario::{Override, Scenario, TimedCommand};
-use replicarium_session::Session;
+use replicarium_scenario::{Override, Scenario};
 use replicarium_session::analysis::Progress;
 use yew::prelude::*;
 
 use self::form::Change;
 use self::game::{Game, Work};
 use super::time_slice::{NextSlice, time_slice};
+pub use crate::searched::Searched;
+use crate::searched::{RERUN, Shared, given};
 
 /// The title of its dialog.
 pub const TITLE: &str = "Try to break it";
 pub(crate) const FIX: &str = "Fix it and try again";
-/// The end of the slug of a story in which a fixed design survives.
-const RERUN: &str = "-fixed";
-
-pub(crate) fn is_rerun(scenario: &Scenario) -> bool {
-    scenario.slug.strip_suffix(RERUN).is_some_and(|slug| slug.ends_with("-failure"))
-}
-
-/// A run as it was when the panel opened. Reopening the panel resumes its search.
-#[derive(Clone)]
-pub struct Searched(Rc<Shared>);
-
-struct Shared {
-    session: Session,
-    is_game: bool,
-    /// The [`Game`]. Its type is hidden, so that its code stays in the part of the program that has the panel.
-    game: OnceCell<Rc<dyn Any>>,
-    wants_fix: Cell<bool>,
-    /// The commands that the run was given, as the adopted fixes change them.
-    commands: RefCell<Vec<TimedCommand>>,
-}
-
-impl Searched {
-    /// Keeps a copy of the session.
-    #[must_use]
-    pub fn new(session: &Session) -> Self {
-        Self::of(session, false)
-    }
-
-    /// Prepares a search that starts from a healthy cluster.
-    pub(crate) fn as_game(session: &Session) -> Self {
-        Self::of(session, true)
-    }
-
-    fn of(session: &Session, is_game: bool) -> Self {
-        Self(Rc::new(Shared {
-            session: session.clone(),
-            is_game,
-            game: OnceCell::new(),
-            wants_fix: Cell::new(false),
-            commands: RefCell::new(given(session).collect()),
-        }))
-    }
-
-    /// The next panel applies the remedy at once.
-    pub(crate) fn ask_for_fix(&self) {
-        self.0.wants_fix.set(true);
-    }
-
-    /// The commands for a rerun with the fixes.
-    pub(crate) fn commands(&self) -> Vec<TimedCommand> {
-        self.0.commands.borrow().clone()
-    }
-
-    pub(crate) fn session(&self) -> &Session {
-        &self.0.session
-    }
-}
-
-/// The commands that a run was given, with their times since its start.
-pub(crate) fn given(session: &Session) -> impl Iterator<Item = TimedCommand> {
-    let since_start = |timed: &TimedCommand| Time::ZERO + timed.at.since(session.start());
-    let given = session.commands()[..session.given()].iter();
-    given.map(move |timed| TimedCommand { at: since_start(timed), command: timed.command.clone() })
-}
-
-impl PartialEq for Searched {
-    fn eq(&self, other: &Self) -> bool {
-        Rc::ptr_eq(&self.0, &other.0)
-    }
-}
-
-impl fmt::Debug for Searched {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.session.fmt(formatter)
-    }
-}
 
 /// The properties of [`SearchPanel`].
 #[derive(PartialEq, Properties)]

@@ -1,112 +1,19 @@
-//! Free play as a visitor meets it.
+//! The table of free play, its caption and its advice.
 
-mod guide;
-mod random;
-
-use std::sync::Arc;
-
-use replicarium_engine::sim::{Content, ServerId};
+use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
-use replicarium_scenario::Scenario;
-use replicarium_session::Session;
 
-use super::advice::{Advice, Step};
+use super::visitor::{FRAME_MS, Visitor};
+use super::{S1, S2, S3, S4};
 use crate::action::{Action, new_file};
-use crate::board::backup::RESTORE;
-use crate::board::row::{CellState, Flaw, Row, Status};
-use crate::board::{Board, FILES_LIMIT};
-use crate::run::Run;
-
-const FRAME_MS: f64 = 50.0;
-const S1: ServerId = ServerId(1);
-const S2: ServerId = ServerId(2);
-const S3: ServerId = ServerId(3);
-const S4: ServerId = ServerId(4);
-
-struct Visitor(Run);
-
-impl Visitor {
-    fn new() -> Self {
-        Self::of(Session::new(&Arc::new(Scenario::free_play()), 61))
-    }
-
-    fn of(session: Session) -> Self {
-        assert!(crate::board::origin::suits(&session));
-        Self(Run::new(session).into_free_play())
-    }
-
-    fn after_opening() -> Self {
-        let mut visitor = Self::new();
-        visitor.wait();
-        visitor
-    }
-
-    fn board(&self) -> &Board {
-        &self.0.table().unwrap().board
-    }
-
-    fn advice(&self) -> &Advice {
-        &self.0.table().unwrap().advice
-    }
-
-    fn row(&self, name: &str) -> &Row {
-        self.board().row(name).unwrap()
-    }
-
-    fn caption(&self) -> String {
-        self.0.caption().text()
-    }
-
-    fn give(&mut self, command: Command) {
-        self.0.take_over(Action::Give(command)).unwrap();
-    }
-
-    fn write(&mut self, name: &str) {
-        self.0.take_over(Action::WriteFile(name.to_owned(), Content::new(b"Mine"))).unwrap();
-    }
-
-    /// Plays until a condition holds, and returns the captions on the way.
-    fn wait_until(&mut self, is_done: impl Fn(&Self) -> bool) -> Vec<String> {
-        let mut captions = vec![self.caption()];
-        for _ in 0..2_000 {
-            if is_done(self) {
-                captions.dedup();
-                return captions;
-            }
-            self.0.tick(FRAME_MS);
-            captions.push(self.caption());
-        }
-        panic!("it still says: {} {}", self.caption(), self.advice().text);
-    }
-
-    fn wait(&mut self) -> Vec<String> {
-        self.wait_until(|visitor| visitor.0.is_over())
-    }
-
-    /// Presses the button beside the advice, and waits.
-    #[track_caller]
-    fn accept(&mut self, label: &str) {
-        let offer = self.advice().offer.clone().unwrap_or_else(|| panic!("no offer: {}", self.advice().text));
-        assert_eq!(offer.label, label, "{}", self.advice().text);
-        self.follow(offer.step).unwrap();
-        self.wait();
-    }
-
-    fn follow(&mut self, step: Step) -> Result<(), String> {
-        let result = match step {
-            Step::Give(command) => self.0.take_over(Action::Give(command)),
-            Step::Restore => self.0.take_over(Action::Give(RESTORE)),
-            Step::WriteTwice(file) => self.0.write_twice(&file),
-            Step::BackUp | Step::ReplaceBackup => return self.0.back_up(),
-            Step::Rescue(rescue) => {
-                self.0.begin_rescue(rescue);
-                Ok(())
-            }
-            Step::BackToNow | Step::TryPairs => return Err(format!("{step:?} is no action")),
-        };
-        result.map_err(|error| error.to_string())
-    }
-}
+use crate::advice::Step;
+use crate::board::FILES_LIMIT;
+use crate::board::backup::RestorePreview;
+use crate::board::request::Request;
+use crate::board::row::{CellState, Flaw, Status};
+use crate::player::dialog::Sheet;
+use crate::player::free_play::OUTDATED;
+use crate::player::message::Message;
 
 #[test]
 fn the_opening_shows_an_update_its_acks_and_the_next_update_in_a_queue() {
@@ -263,12 +170,81 @@ fn limits_are_explained_and_a_dead_server_makes_room() {
     assert_eq!(visitor.board().limit(&add), None);
 
     for _ in 2..FILES_LIMIT {
-        visitor.write(&new_file(visitor.0.view()));
+        visitor.write(&new_file(&visitor.session().view()));
     }
     let limit = |name: &str| {
         let write = Action::WriteFile(name.to_owned(), Content::new(b""));
-        visitor.board().limit(&write.command(visitor.0.session(), visitor.0.view()))
+        visitor.board().limit(&write.command(visitor.session(), &visitor.session().view()))
     };
     assert!(limit("one more").is_some_and(|text| text.contains("20 files")));
     assert_eq!(limit("notes.txt"), None);
+}
+
+#[test]
+fn a_write_shows_on_a_server_within_a_second_and_a_half_even_during_the_opening() {
+    for mut visitor in [Visitor::new(), Visitor::after_opening()] {
+        for name in ["notes.txt", "mine.txt"] {
+            visitor.write(name);
+            for _ in 0..30 {
+                visitor.frame(FRAME_MS);
+            }
+            assert!(visitor.row(name).contents().any(|content| content.bytes() == b"Mine"), "{name}");
+        }
+    }
+}
+
+#[test]
+fn a_replay_names_the_files_that_an_action_would_discard() {
+    let mut visitor = Visitor::after_opening();
+    visitor.write("mine.txt");
+    visitor.wait();
+    visitor.send(Message::Seek(0.0));
+    assert!(visitor.advice().text.ends_with("including your writes of mine.txt."));
+    assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::BackToNow));
+}
+
+#[test]
+fn a_restore_changes_the_files_that_its_preview_names() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(Message::BackUp);
+    visitor.give(Command::Kill { server: S1 });
+    visitor.wait();
+    assert!(visitor.try_send(Message::BackUp).unwrap_err().contains("draft.txt"));
+    visitor.write("notes.txt");
+    visitor.write("mine.txt");
+    visitor.wait();
+    visitor.press_offer("Restore all files");
+    let Some(Sheet::Restore(RestorePreview { recovered, reverted, removed })) = visitor.sheet().cloned() else {
+        panic!("it doesn't ask");
+    };
+    assert_eq!([recovered, reverted, removed], [["draft.txt"], ["notes.txt"], ["mine.txt"]]);
+    visitor.send(Message::Confirm);
+    visitor.wait();
+    visitor.send(Message::PreviewRestore);
+    assert!(matches!(visitor.sheet(), Some(Sheet::Restore(preview)) if *preview == RestorePreview::default()));
+}
+
+#[test]
+fn a_second_backup_first_names_the_files_that_only_the_first_has() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(Message::BackUp);
+    visitor.give(Command::Delete { file: "notes.txt".to_owned() });
+    visitor.wait();
+    visitor.send(Message::BackUp);
+    assert!(matches!(visitor.sheet(), Some(Sheet::Replace(files)) if *files == ["notes.txt"]));
+    assert!(visitor.row("notes.txt").backup.is_some());
+    visitor.send(Message::Confirm);
+    assert_eq!(visitor.row("notes.txt").backup, None);
+}
+
+#[test]
+fn a_control_that_only_the_delayed_picture_has_is_answered_with_a_sentence() {
+    for request in [Request::Give(Command::Kill { server: S3 }), Request::OpenMenu(S3)] {
+        let mut visitor = Visitor::after_opening();
+        visitor.give(Command::RemoveServer { server: S3 });
+        visitor.wait_until(|visitor| visitor.session().world().servers().count() == 2);
+        assert!(visitor.board().requests().contains(&request));
+        assert_eq!(visitor.try_send(Message::Request(request)).unwrap_err(), OUTDATED);
+        assert_eq!(visitor.board().columns.len(), 2);
+    }
 }

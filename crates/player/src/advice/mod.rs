@@ -3,6 +3,7 @@
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::{Command, Intervention, OutcomeView, View};
 use replicarium_session::Session;
+use serde::{Deserialize, Serialize};
 
 use crate::board::Board;
 use crate::board::backup::{RESTORE, RestorePreview};
@@ -13,7 +14,7 @@ use crate::board::row::{Row, Status};
 use crate::story::{list, short_name};
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Rescue {
     pub(crate) file: String,
     pub(crate) server: ServerId,
@@ -28,7 +29,6 @@ pub(crate) enum Step {
     WriteTwice(String),
     /// Makes a backup, after asking if the old one has the last copy of a file.
     BackUp,
-    ReplaceBackup,
     /// Restores the backup, after asking if that would undo writes.
     Restore,
     TryPairs,
@@ -52,19 +52,19 @@ pub(crate) struct Advice {
 }
 
 impl Advice {
-    pub(super) fn hint(text: impl Into<String>) -> Self {
+    pub(crate) fn hint(text: impl Into<String>) -> Self {
         Self { text: text.into(), ..Self::default() }
     }
 
-    pub(super) fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
+    pub(crate) fn offer(text: impl Into<String>, label: impl Into<String>, command: Command) -> Self {
         Self::with_step(text, label, Step::Give(command.clone())).pointing_at(command)
     }
 
-    pub(super) fn with_step(text: impl Into<String>, label: impl Into<String>, step: Step) -> Self {
+    pub(crate) fn with_step(text: impl Into<String>, label: impl Into<String>, step: Step) -> Self {
         Self { offer: Some(Offer { label: label.into(), step }), ..Self::hint(text) }
     }
 
-    pub(super) fn pointing_at(self, command: Command) -> Self {
+    pub(crate) fn pointing_at(self, command: Command) -> Self {
         Self { meant: Some(command), ..self }
     }
 }
@@ -101,7 +101,7 @@ impl Situation<'_> {
             .unwrap_or_else(|| self.next_idea())
     }
 
-    pub(super) fn is_replay(&self) -> bool {
+    pub(crate) fn is_replay(&self) -> bool {
         self.session.given() < self.session.commands().len()
     }
 
@@ -191,7 +191,7 @@ impl Situation<'_> {
     }
 
     /// Offers to add a server, or to bring one back if there is no room for more.
-    pub(super) fn another_server(&self, reason: &str) -> Advice {
+    pub(crate) fn another_server(&self, reason: &str) -> Advice {
         let add = Command::AddServer { zone: None };
         match self.board.columns.iter().find(|column| !column.is_running()) {
             Some(away) if self.board.limit(&add).is_some() => bring_back(away, reason),
@@ -218,7 +218,7 @@ impl Situation<'_> {
     }
 
     /// The name of the rescued file, if the visitor's last action was the kill that it has now survived.
-    pub(super) fn saved_file(&self) -> Option<String> {
+    pub(crate) fn saved_file(&self) -> Option<String> {
         let Rescue { file, server } = self.rescue?;
         let row = self.board.row(file).filter(|row| row.exists())?;
         let is_killed = given(self.session).next_back() == Some(&Command::Kill { server: *server });
@@ -229,7 +229,7 @@ impl Situation<'_> {
         Some(Advice::hint(format!("The second copy saved {}. Now write a file of your own.", self.saved_file()?)))
     }
 
-    pub(super) fn continue_rescue(&self) -> Option<Advice> {
+    pub(crate) fn continue_rescue(&self) -> Option<Advice> {
         let Rescue { file, server } = self.rescue?;
         let row = self.board.row(file).filter(|row| row.exists())?;
         let has_standby = row.holders.iter().any(|holder| holder != server && row.in_sync.contains(holder));
@@ -250,7 +250,7 @@ impl Situation<'_> {
         Some(self.second_copy(row))
     }
 
-    pub(super) fn second_copy(&self, row: &Row) -> Advice {
+    pub(crate) fn second_copy(&self, row: &Row) -> Advice {
         let name = short_name(&row.name);
         match row.free_servers().next() {
             Some(server) => Advice::offer(
@@ -262,7 +262,7 @@ impl Situation<'_> {
         }
     }
 
-    pub(super) fn restore_missing_file(&self) -> Option<Advice> {
+    pub(crate) fn restore_missing_file(&self) -> Option<Advice> {
         let row = self.board.rows.iter().find(|row| row.backup.is_some() && !row.exists())?;
         let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too. " } else { "" };
         let text = format!("{lesson}The backup still has {}.", short_name(&row.name));

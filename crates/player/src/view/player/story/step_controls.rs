@@ -3,12 +3,14 @@
 use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
-use super::{Message, Move, Props};
 use crate::action::Button;
-use crate::options::STORIES;
+use crate::player::message::{Message, Move};
+use crate::searched::is_rerun;
+use crate::source::STORIES;
 use crate::view::caption;
+use crate::view::player::screen::Screen;
 use crate::view::save::Save;
-use crate::view::search::{FIX, is_rerun};
+use crate::view::search::FIX;
 use crate::walkthrough::{Step, Walkthrough};
 
 /// With more steps than this, only their count is shown.
@@ -31,11 +33,9 @@ pub(super) fn caption(story: &Walkthrough, is_announced: bool) -> Html {
 }
 
 pub(super) struct StepControls<'a> {
-    pub(super) props: &'a Props,
+    pub(super) screen: &'a Screen<'a>,
     pub(super) story: &'a Walkthrough,
     pub(super) scenario: &'a Scenario,
-    pub(super) send: Callback<Message>,
-    pub(super) is_playing: bool,
     /// Whether a search has found this run.
     pub(super) is_failure: bool,
 }
@@ -44,18 +44,17 @@ impl StepControls<'_> {
     pub(super) fn draw(&self) -> Html {
         let index = self.story.index();
         let count = self.story.steps().len();
-        let is_playing = self.is_playing;
-        let go = |to: Move| self.send.reform(move |_| Message::Story(to));
+        let is_playing = self.screen.player.playback().is_playing;
+        let go = |to: Move| self.screen.sends(Message::Story(to));
         let is_last = index + 1 == count;
         let dot = |dot| html! { <i class={(dot <= index).then_some("done")} /> };
-        let options = &self.props.options;
+        let options = self.screen.player.options();
         let can_try =
             options.buttons.iter().any(|button| ![Button::Steps, Button::Open, Button::Save].contains(button));
         let try_it = can_try.then(|| {
             html! { <button type="button" class="try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button> }
         });
-        let onclick =
-            self.send.reform(move |_| if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) });
+        let onclick = self.screen.sends(if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) });
         let play_all = html! {
             <button type="button" class="play-all" data-testid="play-all" {onclick}>{ if is_playing { "Pause" } else { "Play all" } }</button>
         };
@@ -64,7 +63,7 @@ impl StepControls<'_> {
             <div class="story-controls" data-testid="story" data-step={(index + 1).to_string()}
                 data-moving={self.story.is_moving().to_string()}>
                 if options.buttons.contains(&Button::Save) {
-                    <div class="story-save"><Save run={self.props.run.clone()} notify={self.send.reform(Message::Notice)} /></div>
+                    <div class="story-save"><Save run={self.screen.run.clone()} notify={self.screen.callback(Message::Notice)} /></div>
                 }
                 { self.fix().or_else(|| self.variation()).unwrap_or(play_all) }
                 <div class="stepper">
@@ -85,35 +84,35 @@ impl StepControls<'_> {
     }
 
     fn variation(&self) -> Option<Html> {
-        let options = &self.props.options;
+        let options = self.screen.player.options();
         let can_vary = options.has_usual_buttons || options.buttons.contains(&Button::Variations);
-        if !can_vary || !self.story.is_over() || self.is_playing {
+        if !can_vary || !self.story.is_over() || self.screen.player.playback().is_playing {
             return None;
         }
         let (number, title, is_in_story) = self.story.variation()?;
         Some(html! {
             <button type="button" class="offer" data-testid="offer-variation" title={title.to_owned()}
-                onclick={self.send.reform(move |_| Message::Vary(Some(number)))}>
+                onclick={self.screen.sends(Message::Vary(Some(number)))}>
                 <span><b>{ if is_in_story { "Watch in full: " } else { "Variation: " } }</b>{ title.to_owned() }</span>
             </button>
         })
     }
 
     fn fix(&self) -> Option<Html> {
-        let onclick = self.send.reform(|_| Message::Fix);
+        let onclick = self.screen.sends(Message::Fix);
         let label = if is_rerun(self.scenario) { "Back to the result" } else { FIX };
-        (self.is_failure && self.story.is_over() && !self.is_playing).then(|| {
+        (self.is_failure && self.story.is_over() && !self.screen.player.playback().is_playing).then(|| {
             html! { <button type="button" class="next offer" data-testid="fix" {onclick}><span>{ label }</span></button> }
         })
     }
 
     fn back_button(&self) -> Option<Html> {
-        let onclick = self.send.reform(|_| Message::LeaveFailure);
+        let onclick = self.screen.sends(Message::LeaveFailure);
         self.is_failure.then(|| html! { <button type="button" class="try" data-testid="leave-failure" {onclick}>{ "Back to the cluster" }</button> })
     }
 
     fn next_example(&self) -> Option<Html> {
-        if !self.props.is_front || !self.story.is_over() {
+        if !self.screen.player.options().is_front || !self.story.is_over() {
             return None;
         }
         let stories = STORIES.get()?;

@@ -1,0 +1,169 @@
+//! How time passes in free play: slowly while a message travels, and not at all while a new caption waits for its turn.
+
+use replicarium_engine::replication::Importance;
+use replicarium_engine::sim::{OperationId, Span, Time};
+use replicarium_engine::world::{Event, EventKind, MessageView};
+use replicarium_session::{Session, Subject};
+
+use crate::board::carries_data;
+use crate::pace::{Pace, PaceInput};
+use crate::story::Caption;
+use crate::timeline::{AFTER_ACTION, Timeline, planned_end};
+
+/// The run is checked for changes at this interval, which is shorter than a message's flight.
+const STEP: Span = Span::from_micros(250);
+/// A visitor's write starts at this pace, which doubles every `DOUBLING_MS`.
+const HURRIED_STEPS_PER_MS: f64 = 0.06;
+const DOUBLING_MS: f64 = 250.0;
+/// A caption holds up a visitor's action for at most this long.
+const READING_MS_LIMIT: f64 = 2_000.0;
+
+/// A write by the visitor that no disk has yet.
+#[derive(Clone, Copy)]
+struct HurriedWrite {
+    operation: OperationId,
+    elapsed_ms: f64,
+}
+
+#[derive(Clone)]
+pub(super) struct Motion {
+    pace: Pace,
+    /// Where the run comes to rest, as far as is known.
+    horizon: Time,
+    hurried: Option<HurriedWrite>,
+    unread_ms: f64,
+    /// Whether the caption follows two writes, message by message.
+    is_following: bool,
+    /// Whether the run has stopped because its caption is out of date and has not been read yet.
+    is_waiting: bool,
+}
+
+impl Motion {
+    pub(super) fn new(session: &Session) -> Self {
+        Self {
+            pace: Pace::new(session.scenario().until),
+            horizon: planned_end(session),
+            hurried: None,
+            unread_ms: 0.0,
+            is_following: false,
+            is_waiting: false,
+        }
+    }
+
+    pub(super) fn horizon(&self) -> Time {
+        self.horizon
+    }
+
+    pub(super) fn is_waiting(&self) -> bool {
+        self.is_waiting
+    }
+
+    pub(super) fn restart(&mut self, session: &Session) {
+        self.hurried = None;
+        self.horizon = planned_end(session);
+    }
+
+    pub(super) fn jump(&mut self, now: Time) {
+        self.hurried = None;
+        self.horizon = self.horizon.max(now);
+    }
+
+    /// Something has happened, so more may follow.
+    pub(super) fn prolong(&mut self, now: Time) {
+        self.horizon = self.horizon.max(now + AFTER_ACTION);
+    }
+
+    pub(super) fn hurry(&mut self, write: OperationId) {
+        self.hurried = Some(HurriedWrite { operation: write, elapsed_ms: 0.0 });
+    }
+
+    pub(super) fn skip_reading(&mut self) {
+        self.unread_ms = 0.0;
+    }
+
+    /// Returns whether a picture may be shown now. One with a new caption waits until the last has been read.
+    pub(super) fn admit(&mut self, new_caption: Option<&Caption>, is_following: bool) -> bool {
+        self.is_following = is_following;
+        self.is_waiting = new_caption.is_some() && self.unread_ms > 0.0 && self.hurried.is_none();
+        if !self.is_waiting
+            && let Some(caption) = new_caption
+        {
+            let longest_ms = if is_following { f64::MAX } else { READING_MS_LIMIT };
+            self.unread_ms = caption.reading_ms().min(longest_ms);
+        }
+        !self.is_waiting
+    }
+
+    /// Advances the session by one frame, in which `messages` are drawn. Returns whether a new picture is due.
+    pub(super) fn tick(&mut self, session: &mut Session, messages: &[MessageView], frame_ms: f64) -> bool {
+        self.unread_ms -= frame_ms;
+        self.hurried.take_if(|write| !is_on_its_way(session, write.operation));
+        if let Some(write) = &mut self.hurried {
+            write.tick(session, frame_ms);
+            return true;
+        }
+        if self.is_waiting {
+            return self.unread_ms <= 0.0;
+        }
+        let now = session.now();
+        let input = PaceInput {
+            now,
+            messages,
+            unread_ms: self.unread_ms,
+            is_following: self.is_following,
+            shows_heartbeats: false,
+            timeout: None,
+        };
+        let until = (now + self.pace.step(frame_ms, input)).min(self.horizon);
+        let has_changed = advance_to_change(session, until);
+        // A lost message fades without any further event.
+        let has_arrived = messages.iter().any(|message| message.arrives <= session.now());
+        has_changed || has_arrived || Timeline { session, horizon: self.horizon }.is_at_end()
+    }
+}
+
+impl HurriedWrite {
+    /// Lets time pass ever faster.
+    fn tick(&mut self, session: &mut Session, frame_ms: f64) {
+        self.elapsed_ms += frame_ms;
+        let mut steps = frame_ms * HURRIED_STEPS_PER_MS * (self.elapsed_ms / DOUBLING_MS).exp2();
+        while steps > 0.0 && is_on_its_way(session, self.operation) {
+            session.advance(session.now() + STEP);
+            steps -= 1.0;
+        }
+    }
+}
+
+fn is_on_its_way(session: &Session, write: OperationId) -> bool {
+    let events = session.events();
+    let is_stored = |logged: Event| match logged.kind {
+        EventKind::UpdateLogged { file, version, .. } => {
+            let mut later = events.after(logged.id).about(Subject::Version(file, version));
+            later.any(|event| matches!(event.kind, EventKind::UpdateOnDisk { .. }))
+        }
+        _ => false,
+    };
+    session.world().outcome_of(write).is_none()
+        && session.check_room().is_ok()
+        && !events.about(Subject::Operation(write)).any(is_stored)
+}
+
+/// Runs until a time, or until something happens that the table may show. Returns whether that was so.
+fn advance_to_change(session: &mut Session, until: Time) -> bool {
+    while session.now() < until && session.check_room().is_ok() {
+        let seen = session.events().len();
+        session.advance((session.now() + STEP).min(until));
+        if session.events().skip(seen).iter().any(|event| may_show(&event)) {
+            return true;
+        }
+    }
+    false
+}
+
+fn may_show(event: &Event) -> bool {
+    match &event.kind {
+        EventKind::MessageSent { cargo, .. } => carries_data(cargo.kind, cargo.file),
+        EventKind::DiskSynced { .. } => true,
+        _ => event.importance() != Importance::Routine,
+    }
+}

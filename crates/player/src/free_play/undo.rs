@@ -1,0 +1,143 @@
+//! Takes an action back, together with the guide's step.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::{Span, Time};
+use replicarium_scenario::TimedCommand;
+use replicarium_session::{Opening, Session};
+use serde::{Deserialize, Serialize};
+
+use super::guide::{Guide, Topic};
+use super::{FreePlay, Progress};
+use crate::advice::Rescue;
+use crate::board::backup;
+use crate::board::origin::is_untouched;
+use crate::source::{self, Source};
+
+/// Free play before an action.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct UndoStep {
+    /// None after a reload. The run is then rebuilt when the step is needed.
+    #[serde(skip)]
+    session: Option<Session>,
+    stored: StoredRun,
+    /// The number of commands that the run had been given.
+    given: usize,
+    progress: Progress,
+}
+
+/// Most steps share the commands of the run that follows them, so a visitor's files are stored only once.
+#[derive(Clone, Serialize, Deserialize)]
+enum StoredRun {
+    /// The following run, up to this time since its start.
+    Prefix { clock: Span, has_backup: bool },
+    /// A replay whose later commands the action discarded, in the format of saved runs.
+    Discarded(Arc<[u8]>),
+    /// A run that another one replaced, in the same format.
+    Replaced(Arc<[u8]>),
+}
+
+impl StoredRun {
+    fn open(self, following: &Session) -> Result<Session, String> {
+        let opening = match self {
+            Self::Discarded(bytes) | Self::Replaced(bytes) => Source::Saved(bytes).opening()?,
+            Self::Prefix { clock, has_backup } => {
+                let scenario = following.scenario();
+                let scenario = if has_backup { Arc::clone(scenario) } else { backup::removed_from(scenario)? };
+                let since_start = |timed: &TimedCommand| TimedCommand {
+                    at: Time::ZERO + timed.at.since(following.start()),
+                    command: timed.command.clone(),
+                };
+                let commands = following.commands().iter().map(since_start);
+                let earlier = commands.take_while(|timed| timed.at <= Time::ZERO + clock).collect();
+                Opening::like_until(&scenario, following.seed(), earlier, clock)
+            }
+        };
+        source::finish(opening)
+    }
+}
+
+impl FreePlay {
+    pub(crate) fn can_undo(&self) -> bool {
+        !self.undo.is_empty()
+    }
+
+    pub(crate) fn is_last_action_captioned(&self) -> bool {
+        self.undo.is_last_captioned()
+    }
+
+    /// Continues with the session that an action has led to.
+    pub(super) fn continue_with(&mut self, next: Session, progress: Progress) {
+        let session = &self.session;
+        self.keep_for_undo(if session.is_followed_by_commands() {
+            StoredRun::Discarded(source::saved(session))
+        } else {
+            StoredRun::Prefix { clock: session.now().since(session.start()), has_backup: !session.backups().is_empty() }
+        });
+        self.show_session(next, progress);
+    }
+
+    /// Continues with another run. An untouched one begins the guide again.
+    pub(crate) fn switch_to(&mut self, next: Session) {
+        let guide = match self.progress.guide {
+            _ if is_untouched(&next) => Guide::START,
+            // The last step's test was passed by another cluster.
+            Guide { topic: Topic::Finished, .. } => Guide::default(),
+            guide => guide,
+        };
+        if !is_untouched(&self.session) || !is_untouched(&next) || guide.topic != self.progress.guide.topic {
+            self.keep_for_undo(StoredRun::Replaced(source::saved(&self.session)));
+        }
+        self.show_session(next, Progress { guide, ..Progress::default() });
+    }
+
+    fn keep_for_undo(&mut self, stored: StoredRun) {
+        let session = Some(self.session.clone());
+        let step = UndoStep { session, stored, given: self.session.given(), progress: self.progress.clone() };
+        self.undo.push(self.session.now(), step);
+    }
+
+    /// Takes back the last action. With a rescue, the advice then leads to a second copy, and to the same kill.
+    pub(crate) fn undo(&mut self, rescue: Option<Rescue>) -> Result<(), String> {
+        let Some(step) = self.undo.newest_first().next() else { return Ok(()) };
+        let session = step.session.take().map_or_else(|| step.stored.clone().open(&self.session), Ok)?;
+        let mut progress = step.progress.clone();
+        self.undo.pop();
+        let skips_opening = rescue.is_some() && session.given() == 0;
+        if rescue.is_some() {
+            // This undo is the second step's task.
+            if progress.guide.topic == Topic::FirstLoss {
+                progress.guide = self.progress.guide;
+            }
+            progress.rescue = rescue;
+            progress.loss = None;
+        }
+        self.show_session(session, progress);
+        if skips_opening {
+            // The rest of the opening would distract from the rescue.
+            self.seek_share(1.0);
+        }
+        Ok(())
+    }
+
+    /// Ends the guide, so that no undo within this run brings it back.
+    pub(crate) fn skip_guide(&mut self) {
+        self.steps_of_this_run().for_each(|step| step.progress.guide = Guide::default());
+        self.set_guide(Guide::default());
+    }
+
+    /// An action in a replay discards the later actions, and so the steps of the guide that they completed.
+    pub(super) fn progress_at_playhead(&mut self) -> Progress {
+        let given = self.session.given();
+        let present = self.progress.clone();
+        if !self.session.is_followed_by_commands() {
+            return present;
+        }
+        let mut steps = self.steps_of_this_run().filter(|step| matches!(step.stored, StoredRun::Prefix { .. }));
+        steps.find(|step| step.given <= given).map_or(present, |step| step.progress.clone())
+    }
+
+    fn steps_of_this_run(&mut self) -> impl Iterator<Item = &mut UndoStep> {
+        self.undo.newest_first().take_while(|step| !matches!(step.stored, StoredRun::Replaced(_)))
+    }
+}

@@ -1,0 +1,74 @@
+//! What all parts of the player share: its options, whether time passes, the notice and the effects.
+
+use super::effect::{Effect, Report};
+use crate::options::Options;
+
+pub(crate) struct Speed {
+    pub(crate) label: &'static str,
+    factor: f64,
+}
+
+pub(crate) const SPEEDS: [Speed; 3] = [
+    Speed { label: "Slow", factor: 0.5 },
+    Speed { label: "Normal", factor: 1.0 },
+    Speed { label: "Fast", factor: 4.0 },
+];
+const NORMAL_SPEED: usize = 1;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Playback {
+    pub(crate) is_playing: bool,
+    pub(crate) is_visible: bool,
+    /// Screen readers hear the caption only of a figure that is in use.
+    pub(crate) is_announced: bool,
+    /// An index of [`SPEEDS`].
+    pub(crate) speed: usize,
+}
+
+impl Playback {
+    pub(super) fn speed_factor(self) -> f64 {
+        SPEEDS[self.speed].factor
+    }
+
+    /// Plays or pauses because the visitor has done something.
+    pub(super) fn set_playing(&mut self, is_playing: bool) {
+        self.is_playing = is_playing;
+        self.is_announced = true;
+    }
+}
+
+pub(super) struct Context {
+    pub(super) options: Options,
+    pub(super) playback: Playback,
+    pub(super) reduces_motion: bool,
+    pub(super) notice: Option<String>,
+    pub(super) effects: Vec<Effect>,
+}
+
+impl Context {
+    pub(super) fn new(options: Options, reduces_motion: bool) -> Self {
+        let playback = Playback {
+            is_playing: options.autoplay && !reduces_motion,
+            is_visible: options.is_in_page(),
+            is_announced: options.is_in_page(),
+            speed: NORMAL_SPEED,
+        };
+        Self { options, playback, reduces_motion, notice: None, effects: Vec::new() }
+    }
+
+    pub(super) fn show_notice(&mut self, text: String) {
+        self.notice = Some(text);
+        self.effects.push(Effect::StartNoticeTimer);
+    }
+
+    pub(super) fn report(&mut self, report: Report) {
+        self.effects.push(Effect::Report(report));
+    }
+
+    pub(super) fn set_speed(&mut self, index: usize) {
+        self.playback.speed = index.min(SPEEDS.len() - 1);
+        if self.options.is_front {
+            self.effects.push(Effect::SaveSpeed(self.playback.speed));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! The player's dialogs. At most one is open, and the run waits behind it.
+
+use replicarium_engine::sim::{FileId, ServerId};
+
+use super::message::{Control, Message};
+use crate::advice::Rescue;
+use crate::board::backup::RestorePreview;
+use crate::free_play::guide::pairs::Trials;
+use crate::searched::Searched;
+
+#[derive(Clone, Debug)]
+pub(crate) enum Dialog {
+    NewFile,
+    Copy(ServerId, FileId),
+    Menu(ServerId),
+    /// Why the file with this name is lost.
+    Why(String),
+    Search(Searched),
+    Sheet(Sheet),
+}
+
+/// The dialogs that ask before work is lost, and the one that ends the guide.
+#[derive(Clone, Debug)]
+pub(crate) enum Sheet {
+    Restore(RestorePreview),
+    /// A new backup would drop these files, which no server has.
+    Replace(Vec<String>),
+    Pairs(Trials),
+    /// The action has a caption.
+    Undo(Option<Rescue>),
+}
+
+impl Dialog {
+    /// Whether it describes the cluster as it was, so that an action ends it. A form has the visitor's text, and stays.
+    pub(super) fn ends_with_action(&self) -> bool {
+        matches!(self, Self::Menu(_) | Self::Sheet(_))
+    }
+}
+
+impl Sheet {
+    /// Its buttons, beside *Close*.
+    pub(crate) fn controls(&self) -> Vec<Control> {
+        match self {
+            Self::Restore(preview) => vec![Control::new("restore-confirm", &preview.label(), Message::Confirm)],
+            Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
+            Self::Undo(_) => vec![Control::new("undo-confirm", "Undo anyway", Message::Confirm)],
+            Self::Pairs(trials) if trials.failure().is_some() => Vec::new(),
+            Self::Pairs(_) => vec![
+                Control::new("guide-search", "Try to break it", Message::Search),
+                Control::new("guide-demo", "Make a demo", Message::MakeDemo),
+            ],
+        }
+    }
+}

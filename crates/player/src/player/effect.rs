@@ -1,0 +1,42 @@
+//! What the player asks the browser to do.
+
+use replicarium_engine::sim::ServerId;
+
+use crate::free_play::saved::Record;
+use crate::story::Caption;
+
+#[derive(Debug)]
+pub(crate) enum Effect {
+    /// More than the messages and the playhead has changed.
+    Draw,
+    /// Sends `Slice` once the browser has had its turn.
+    NextSlice,
+    /// Sends `NoticeRead` after a while.
+    StartNoticeTimer,
+    /// The offer's button comes and goes. If it has the focus, its place takes it, so one Tab leads to the next offer.
+    FocusOfferPlace,
+    /// Stores free play, and answers with `Saved`.
+    Save(Record),
+    SaveSpeed(usize),
+    /// Lets the browser's Back send `LeaveFailure`, instead of leaving the site.
+    AddHistoryEntry,
+    Report(Report),
+}
+
+/// What a player tells its owner.
+#[derive(Debug)]
+pub(crate) enum Report {
+    Ready,
+    Caption(Caption),
+    Action(&'static str, Option<ServerId>),
+    /// The story has gone to the step with this index.
+    Step {
+        index: usize,
+        count: usize,
+        text: String,
+    },
+    Ended,
+    Error(String),
+    /// The visitor wants to make a demo of the run.
+    MakeDemo,
+}

@@ -1,0 +1,94 @@
+//! The messages of free play.
+
+use std::sync::Arc;
+
+use replicarium_scenario::Scenario;
+
+use super::context::Context;
+use super::dialog::{Dialog, Sheet};
+use super::effect::Effect;
+use super::message::{Control, Message};
+use super::response::{Outcome, Response};
+use super::task::Task;
+use crate::action::Action;
+use crate::advice::{Rescue, Step};
+use crate::free_play::FreePlay;
+use crate::source::Source;
+
+/// The answer to a control that only an earlier picture had.
+pub(super) const OUTDATED: &str = "The cluster has just changed, so nothing was done. Look again, and choose anew.";
+
+/// The buttons below the table.
+pub(crate) fn toolbar() -> [Control; 3] {
+    [
+        Control::new("write", "Write a file", Message::NewFile),
+        Control::new("back-up", "Back up", Message::BackUp),
+        Control::new("search", "Try to break it", Message::Search),
+    ]
+}
+
+pub(super) fn update(free_play: &mut FreePlay, message: Message, context: &mut Context) -> Outcome {
+    match message {
+        Message::Frame(frame_ms) => {
+            let has_changed = free_play.tick(frame_ms * context.playback.speed_factor());
+            context.effects.extend((has_changed || free_play.is_over()).then_some(Effect::Draw));
+        }
+        Message::Play(is_playing) => {
+            if is_playing && free_play.is_over() {
+                free_play.seek_share(0.0);
+            }
+            context.playback.set_playing(is_playing);
+        }
+        Message::Seek(share) => {
+            context.playback.is_playing = false;
+            free_play.seek_share(share);
+        }
+        Message::CatchUp => free_play.catch_up(),
+        Message::Captioned(to) => free_play.pass_caption(to),
+        Message::SkipGuide => free_play.skip_guide(),
+        Message::Act(action) => return act(free_play, action),
+        Message::Uploaded(upload) => return act(free_play, Action::Store(upload.name, upload.content)),
+        Message::Follow(step) => {
+            context.effects.push(Effect::FocusOfferPlace);
+            return follow(free_play, step);
+        }
+        Message::Undo => return undo(free_play, None),
+        Message::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
+        _ => {}
+    }
+    Ok(Response::Nothing)
+}
+
+fn act(free_play: &mut FreePlay, action: Action) -> Outcome {
+    // If the action is refused, the picture shows why.
+    free_play.catch_up();
+    free_play.act(action)?;
+    Ok(Response::Acted)
+}
+
+fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
+    free_play.catch_up();
+    if free_play.picture().table.advice.offer.as_ref().is_none_or(|offer| offer.step != step) {
+        return Err(OUTDATED.to_owned());
+    }
+    match step {
+        Step::Give(command) => act(free_play, Action::Give(command)),
+        Step::WriteTwice(file) => free_play.write_twice(&file).map(|()| Response::Acted),
+        Step::Rescue(rescue) => undo(free_play, Some(rescue)),
+        Step::BackToNow => {
+            free_play.seek_share(1.0);
+            Ok(Response::Nothing)
+        }
+        Step::BackUp => Ok(Response::Start(Task::BackUp)),
+        Step::Restore => Ok(Response::Start(Task::Restore)),
+        Step::TryPairs => Ok(Response::Start(Task::TryPairs)),
+    }
+}
+
+fn undo(free_play: &mut FreePlay, rescue: Option<Rescue>) -> Outcome {
+    if free_play.is_last_action_captioned() {
+        return Ok(Response::Show(Dialog::Sheet(Sheet::Undo(rescue))));
+    }
+    free_play.undo(rescue)?;
+    Ok(Response::Nothing)
+}

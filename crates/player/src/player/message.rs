@@ -1,0 +1,126 @@
+//! Everything that can happen to the player.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::{Content, Time};
+use replicarium_scenario::{Override, Scenario};
+
+use crate::action::Action;
+use crate::advice::Step;
+use crate::board::request::Request;
+use crate::free_play::saved::Saved;
+
+#[derive(Clone, Debug)]
+pub(crate) enum Message {
+    /// So many milliseconds have passed since the last frame.
+    Frame(f64),
+    /// The run that is being opened may continue.
+    Slice,
+    /// The environment has changed. For example, a part of the program has arrived.
+    Refresh,
+    Visible(bool),
+    Saved(Saved),
+    Notice(String),
+    NoticeRead,
+
+    Play(bool),
+    /// Goes to a place on the timeline, from 0 to 1.
+    Seek(f64),
+    /// Goes to a time on the run's clock, in microseconds.
+    SeekTime(u64),
+    Speed(usize),
+    /// Shows the present at once, although the caption has not been read.
+    CatchUp,
+    /// The visitor has captioned the moment before this time.
+    Captioned(Time),
+
+    Act(Action),
+    Request(Request),
+    Uploaded(Upload),
+    /// Follows the advice.
+    Follow(Step),
+    BackUp,
+    Undo,
+    /// Starts over.
+    Replay,
+    SkipGuide,
+    ToggleControls,
+
+    Story(Move),
+    /// An arrow key was pressed.
+    Key(Move),
+    Vary(Option<usize>),
+    /// Replays the run with other settings.
+    Set(Vec<Override>),
+
+    /// Opens the form for a new file.
+    NewFile,
+    /// Says what a restore would change.
+    PreviewRestore,
+    /// Explains the loss of a file.
+    Why(String),
+    /// Says yes to the open question.
+    Confirm,
+    Close,
+    MakeDemo,
+
+    Search,
+    /// Plays the story of a failure that the search has found.
+    Watch(Arc<Scenario>),
+    /// Applies the remedy for that failure, and searches again.
+    Fix,
+    /// Plays the design that the search's remedies have led to.
+    Adopt(Vec<Override>),
+    /// Returns to what was shown before the failure, by its button or by the browser's Back.
+    LeaveFailure,
+}
+
+/// Where to go in a story.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Move {
+    /// To the step with this index.
+    To(usize),
+    Next,
+    Back,
+    /// On to the next step, and from there through all the others.
+    PlayAll,
+    /// Back to the step that the reader left.
+    Return,
+    /// Out of the story, to the narrator.
+    Leave,
+}
+
+impl Move {
+    /// The index of the step that it leads to from `current`. Before a story has begun, its next step is the first.
+    pub(super) fn target(self, current: Option<usize>) -> Option<usize> {
+        match self {
+            Self::To(index) => Some(index),
+            Self::Next | Self::PlayAll => Some(current.map_or(0, |index| index + 1)),
+            Self::Back => Some(current.unwrap_or(0).saturating_sub(1)),
+            Self::Return => Some(current.unwrap_or(0)),
+            Self::Leave => None,
+        }
+    }
+}
+
+/// A file that is ready to be written, and what the visitor should know about it.
+#[derive(Clone, Debug)]
+pub(crate) struct Upload {
+    pub(crate) name: String,
+    pub(crate) content: Content,
+    pub(crate) notice: Option<String>,
+}
+
+/// A button.
+#[derive(Clone, Debug)]
+pub(crate) struct Control {
+    pub(crate) id: &'static str,
+    pub(crate) label: String,
+    pub(crate) message: Message,
+}
+
+impl Control {
+    pub(crate) fn new(id: &'static str, label: &str, message: Message) -> Self {
+        Self { id, label: label.to_owned(), message }
+    }
+}

@@ -1,0 +1,349 @@
+//! The state of the simple view. It needs no browser: a [`Message`] changes it, and returns [`Effect`]s.
+//!
+//! Free play, a story and the search are parts with private state. The root says which of them is shown and which
+//! dialog is open, and passes each message on.
+
+pub(crate) mod clicks;
+pub(crate) mod context;
+pub(crate) mod dialog;
+pub(crate) mod effect;
+pub(crate) mod free_play;
+pub(crate) mod message;
+pub(crate) mod mode;
+mod opener;
+mod response;
+mod search;
+pub(crate) mod story;
+mod switch;
+pub(crate) mod task;
+#[cfg(test)]
+mod tests;
+
+use self::context::{Context, Playback};
+use self::dialog::{Dialog, Sheet};
+use self::effect::{Effect, Report};
+use self::message::{Control, Message};
+use self::mode::Mode;
+use self::opener::{Opener, Purpose};
+use self::response::{Outcome, Response};
+use self::search::Search;
+use self::story::{MakeTable, Narration, Story};
+use self::task::{Decision, Task, Tasks};
+use crate::action::Action;
+use crate::board::backup::{self, RESTORE};
+use crate::board::request::Request;
+use crate::free_play::FreePlay;
+use crate::free_play::saved::{Record, Saved};
+use crate::history::Judge;
+use crate::options::Options;
+use crate::source::Source;
+
+/// What the player knows of the browser. Each optional table of functions is None until it has been downloaded.
+#[derive(Clone, Copy)]
+pub(crate) struct Environment {
+    pub(crate) reduces_motion: bool,
+    /// Whether a dialog of the page covers the player.
+    pub(crate) is_covered: bool,
+    /// Begins a slice of time. The result says whether any of it is left.
+    pub(crate) time_slice: fn() -> Box<dyn FnMut() -> bool>,
+    pub(crate) tasks: Option<Tasks>,
+    pub(crate) narration: Option<Narration>,
+    pub(crate) make_table: Option<MakeTable>,
+    pub(crate) judge: Option<Judge>,
+}
+
+pub(crate) struct Player {
+    context: Context,
+    environment: Environment,
+    mode: Mode,
+    dialog: Option<Dialog>,
+    search: Search,
+    /// The run that will replace the one that is shown.
+    opener: Option<Opener>,
+    /// What the visitor has asked for, until the part of the program for it has arrived.
+    awaited: Option<Task>,
+    saved: Saved,
+    /// Whether a narrow page shows its rare controls too.
+    shows_all_controls: bool,
+}
+
+impl Player {
+    /// Its run opens with the first [`Message::Slice`].
+    pub(crate) fn new(options: Options, record: Record, environment: Environment) -> Self {
+        Self {
+            opener: Some(Opener::new(options.source.clone(), Purpose::First { step: options.step, record })),
+            context: Context::new(options, environment.reduces_motion),
+            environment,
+            mode: Mode::Empty,
+            dialog: None,
+            search: Search::default(),
+            awaited: None,
+            saved: Saved::Everything,
+            shows_all_controls: false,
+        }
+    }
+
+    pub(crate) fn options(&self) -> &Options {
+        &self.context.options
+    }
+
+    pub(crate) fn playback(&self) -> Playback {
+        self.context.playback
+    }
+
+    pub(crate) fn notice(&self) -> Option<&str> {
+        self.context.notice.as_deref()
+    }
+
+    pub(crate) fn mode(&self) -> &Mode {
+        &self.mode
+    }
+
+    pub(crate) fn dialog(&self) -> Option<&Dialog> {
+        self.dialog.as_ref()
+    }
+
+    pub(crate) fn saved(&self) -> Saved {
+        self.saved
+    }
+
+    pub(crate) fn shows_all_controls(&self) -> bool {
+        self.shows_all_controls
+    }
+
+    /// A story is shown in the table if its cluster began there.
+    pub(crate) fn wants_story_table(&self) -> bool {
+        (self.options().table || self.search.began_in_free_play()) && self.mode.story().is_some_and(Story::fits_table)
+    }
+
+    pub(crate) fn awaits_narration(&self) -> bool {
+        self.environment.narration.is_none() && self.opener.as_ref().is_some_and(Opener::is_open)
+    }
+
+    pub(crate) fn awaits_tasks(&self) -> bool {
+        let is_needed = self.awaited.is_some()
+            || matches!(self.dialog, Some(Dialog::Sheet(_)))
+            || self.mode.free_play().is_some_and(FreePlay::lacks_later_steps);
+        is_needed && self.environment.tasks.is_none()
+    }
+
+    /// Whether it wants the next [`Message::Frame`].
+    pub(crate) fn is_moving(&self) -> bool {
+        let moves = self.is_playing() || self.mode.story().is_some_and(Story::is_between_steps);
+        moves && self.playback().is_visible && !self.is_covered()
+    }
+
+    fn is_playing(&self) -> bool {
+        let loops = self.options().loops && self.mode.story().is_some() && !self.mode.can_undo();
+        self.playback().is_playing && (loops || !self.mode.is_over())
+    }
+
+    fn is_covered(&self) -> bool {
+        self.environment.is_covered || self.dialog.is_some()
+    }
+
+    pub(crate) fn play_button(&self) -> Control {
+        let label = match self.is_playing() {
+            true => "Pause",
+            false if self.mode.is_over() => "Replay",
+            false => "Play",
+        };
+        Control::new("play", label, Message::Play(!self.is_playing()))
+    }
+
+    /// It takes effect with the next message.
+    pub(crate) fn set_environment(&mut self, environment: Environment) {
+        self.environment = environment;
+        self.context.reduces_motion = environment.reduces_motion;
+    }
+
+    pub(crate) fn update(&mut self, message: Message) -> Vec<Effect> {
+        if !matches!(message, Message::Frame(_)) {
+            self.context.effects.push(Effect::Draw);
+        }
+        if matches!(
+            message,
+            Message::Act(_) | Message::Request(Request::Give(_)) | Message::Follow(_) | Message::BackUp | Message::Undo
+        ) {
+            self.context.notice = None;
+        }
+        let outcome = self.handle(message);
+        self.respond(outcome);
+        self.continue_after_download();
+        self.refresh();
+        std::mem::take(&mut self.context.effects)
+    }
+
+    fn handle(&mut self, message: Message) -> Outcome {
+        match message {
+            Message::Slice => self.continue_opening(),
+            Message::Refresh => {}
+            Message::Visible(is_visible) => self.context.playback.is_visible = is_visible,
+            Message::Speed(index) => self.context.set_speed(index),
+            Message::Saved(saved) => self.saved = saved,
+            Message::Notice(text) => self.context.show_notice(text),
+            Message::NoticeRead => self.context.notice = None,
+            Message::ToggleControls => self.shows_all_controls = !self.shows_all_controls,
+            Message::Key(_) | Message::Frame(_) if self.is_covered() => {}
+            Message::Request(request) => return self.request(request),
+            Message::Uploaded(mut upload) => {
+                if let Some(notice) = upload.notice.take() {
+                    self.context.show_notice(notice);
+                }
+                return self.pass_on(Message::Uploaded(upload));
+            }
+            Message::BackUp => return Ok(Response::Start(Task::BackUp)),
+            Message::PreviewRestore => return Ok(Response::Start(Task::PreviewRestore)),
+            Message::NewFile => return Ok(Response::Show(Dialog::NewFile)),
+            Message::Why(file) => return Ok(Response::Show(Dialog::Why(file))),
+            Message::Confirm => return self.confirm(),
+            Message::Close => self.dialog = None,
+            Message::MakeDemo => {
+                self.dialog = None;
+                self.context.report(Report::MakeDemo);
+            }
+            Message::Search => {
+                self.dialog = self.mode.session().map(|session| self.search.begin(session));
+                self.context.report(Report::Action("search", None));
+            }
+            Message::Watch(scenario) => {
+                self.context.effects.extend(self.context.options.is_front.then_some(Effect::AddHistoryEntry));
+                self.open(Opener::new(Source::of(scenario), Purpose::Failure));
+            }
+            Message::Fix => self.dialog = self.search.fix(),
+            Message::Adopt(fixes) => {
+                self.dialog = None;
+                if let Some(opener) = self.search.adopt(&fixes)? {
+                    self.open(opener);
+                    self.context.report(Report::Action("settings", None));
+                }
+            }
+            Message::LeaveFailure => self.leave_failure(),
+            message => return self.pass_on(message),
+        }
+        Ok(Response::Nothing)
+    }
+
+    /// Gives a message to the part that is shown.
+    fn pass_on(&mut self, message: Message) -> Outcome {
+        match &mut self.mode {
+            Mode::FreePlay(free_play) => free_play::update(free_play, message, &mut self.context),
+            Mode::Story(story) | Mode::Failure(story) => {
+                let outcome = story.update(message, &mut self.context);
+                if story.walkthrough().is_some() {
+                    // The reader has returned to the steps, which have their own run.
+                    self.opener.take_if(|opener| matches!(opener.purpose, Purpose::Rerun));
+                    self.dialog.take_if(|dialog| matches!(dialog, Dialog::Why(_)));
+                }
+                outcome
+            }
+            Mode::Empty => {
+                match (message, self.opener.as_mut().map(|opener| &mut opener.purpose)) {
+                    (Message::Story(to), Some(Purpose::First { step, .. })) => *step = to.target(*step),
+                    (Message::Play(is_playing), _) => self.context.playback.set_playing(is_playing),
+                    (Message::Replay, _) => self.context.playback.set_playing(true),
+                    (Message::Uploaded(_), _) => {
+                        return Err("The cluster is not ready yet. Add the file again.".to_owned());
+                    }
+                    _ => {}
+                }
+                Ok(Response::Nothing)
+            }
+        }
+    }
+
+    fn respond(&mut self, outcome: Outcome) {
+        match outcome {
+            Ok(Response::Nothing) => {}
+            Ok(Response::Acted) => {
+                self.dialog.take_if(|dialog| dialog.ends_with_action());
+                self.context.playback.set_playing(true);
+            }
+            Ok(Response::Show(dialog)) => {
+                self.catch_up();
+                self.dialog = Some(dialog);
+            }
+            Ok(Response::Start(task)) => self.awaited = Some(task),
+            Ok(Response::Rerun(source)) => self.open(Opener::new(source, Purpose::Rerun)),
+            Err(sentence) => {
+                self.dialog.take_if(|dialog| dialog.ends_with_action());
+                self.context.show_notice(sentence);
+            }
+        }
+    }
+
+    fn catch_up(&mut self) {
+        if let Mode::FreePlay(free_play) = &mut self.mode {
+            free_play.catch_up();
+        }
+    }
+
+    fn request(&mut self, request: Request) -> Outcome {
+        self.catch_up();
+        if self.mode.table().is_some_and(|table| !table.board.offers(&request)) {
+            return Err(free_play::OUTDATED.to_owned());
+        }
+        match request {
+            Request::Give(command) => self.pass_on(Message::Act(Action::Give(command))),
+            Request::Explain(sentence) => Err(sentence),
+            Request::OpenCopy(server, file) => Ok(Response::Show(Dialog::Copy(server, file))),
+            Request::OpenMenu(server) => Ok(Response::Show(Dialog::Menu(server))),
+        }
+    }
+
+    fn confirm(&mut self) -> Outcome {
+        let Some(Dialog::Sheet(sheet)) = self.dialog.take() else { return Ok(Response::Nothing) };
+        match (sheet, &mut self.mode) {
+            (Sheet::Restore(_), _) => self.carry_out(Decision::Restore),
+            (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
+            (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
+            (Sheet::Undo(_), _) => self.pass_on(Message::Confirm),
+            (Sheet::Pairs(_), _) => Ok(Response::Nothing),
+        }
+    }
+
+    /// Continues with whatever has waited for a part of the program.
+    fn continue_after_download(&mut self) {
+        if self.environment.narration.is_some() && self.opener.as_ref().is_some_and(Opener::is_open) {
+            self.continue_opening();
+        }
+        let Some(tasks) = self.environment.tasks else { return };
+        if let Mode::FreePlay(free_play) = &mut self.mode {
+            free_play.set_later_steps(tasks.steps);
+        }
+        if !self.is_covered()
+            && let Some(session) = self.mode.session()
+            && let Some(task) = self.awaited.take()
+        {
+            let decision = (tasks.decide)(task, session);
+            self.catch_up();
+            let outcome = decision.and_then(|decision| self.carry_out(decision));
+            self.respond(outcome);
+        }
+    }
+
+    fn carry_out(&mut self, decision: Decision) -> Outcome {
+        match (decision, &mut self.mode) {
+            (Decision::Show(Sheet::Pairs(trials)), Mode::FreePlay(free_play)) if trials.failure().is_none() => {
+                free_play.finish_guide();
+                Ok(Response::Show(Dialog::Sheet(Sheet::Pairs(trials))))
+            }
+            (Decision::Show(sheet), _) => Ok(Response::Show(Dialog::Sheet(sheet))),
+            (Decision::BackUp(prepared), Mode::FreePlay(free_play)) => {
+                free_play.back_up(*prepared).map(|()| Response::Acted)
+            }
+            (Decision::BackUp(prepared), _) => self.pass_on(Message::Act(Action::Give(backup::snapshot(&prepared)))),
+            (Decision::Restore, _) => self.pass_on(Message::Act(Action::Give(RESTORE))),
+        }
+    }
+
+    /// Adds the effects that follow from the new state.
+    fn refresh(&mut self) {
+        let make_table = self.environment.make_table.filter(|_| self.wants_story_table());
+        match &mut self.mode {
+            Mode::FreePlay(free_play) => self.context.effects.extend(free_play.take_record().map(Effect::Save)),
+            Mode::Story(story) | Mode::Failure(story) => story.refresh(make_table, &mut self.context),
+            Mode::Empty => {}
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! A run on the stage: told in its author's steps, or by the narrator once the reader takes over.
+//!
+//! Free play needs neither the stage nor the narrator, so the player reaches this code only through [`Narration`].
+
+mod report;
+mod steps;
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::Span;
+use replicarium_scenario::{Scenario, ScenarioError};
+use replicarium_session::Session;
+use replicarium_stage::scene::Topology;
+
+use self::report::Drawn;
+use super::context::Context;
+use super::dialog::{Dialog, Sheet};
+use super::effect::Report;
+use super::message::{Message, Move};
+use super::response::{Outcome, Response};
+use super::task::Task;
+use crate::action::{Action, refusal};
+use crate::board::origin::has_visitors_backup;
+use crate::history::Judge;
+use crate::run::Run;
+use crate::settings::{self, Selector};
+use crate::source::{Source, varied};
+use crate::table::{self, Table};
+use crate::walkthrough::Walkthrough;
+
+pub(crate) type MakeTable = fn(&Session) -> Table;
+
+#[derive(Clone, Copy)]
+pub(crate) struct Narration {
+    pub(super) begin: fn(Session, Source, Option<Judge>, Beginning, &mut Context) -> Box<Story>,
+    pub(super) rerun: fn(&mut Story, Session, Source, &mut Context),
+    update: fn(&mut Story, Message, &mut Context) -> Outcome,
+    refresh: fn(&mut Story, Option<MakeTable>, &mut Context),
+}
+
+pub(crate) const NARRATION: Narration =
+    Narration { begin: Story::begin, rerun: Story::rerun, update: Story::handle, refresh: Story::report_changes };
+
+#[derive(Clone, Copy)]
+pub(super) enum Beginning {
+    /// The player's own story, at this step or else with the narrator.
+    First(Option<usize>),
+    /// The same, after a failure.
+    Again,
+    Failure,
+    WithoutSteps,
+}
+
+pub(crate) struct Story {
+    narration: Narration,
+    run: Run,
+    /// What *Start over* opens.
+    source: Source,
+    /// The run that the steps belong to.
+    source_of_steps: Source,
+    steps: Option<Walkthrough>,
+    /// Whether a step has been shown.
+    has_begun: bool,
+    selectors: Vec<Selector>,
+    /// The write of the visitor's own file, with which each replay of an erasure code begins.
+    own_file: Option<Action>,
+    /// How long a narrated run that loops has rested at its end.
+    rested_ms: f64,
+    table: Option<Table>,
+    drawn: Option<Drawn>,
+}
+
+impl Story {
+    pub(crate) fn run(&self) -> &Run {
+        &self.run
+    }
+
+    pub(crate) fn table(&self) -> Option<&Table> {
+        self.table.as_ref()
+    }
+
+    pub(crate) fn selectors(&self) -> &[Selector] {
+        &self.selectors
+    }
+
+    pub(crate) fn is_erasure_coded(&self) -> bool {
+        self.run.scene().topology == Topology::Row
+    }
+
+    pub(crate) fn has_backup_controls(&self) -> bool {
+        self.table.is_some() && has_visitors_backup(self.run.session())
+    }
+
+    pub(super) fn fits_table(&self) -> bool {
+        table::has_room(self.run.view())
+    }
+
+    pub(super) fn update(&mut self, message: Message, context: &mut Context) -> Outcome {
+        (self.narration.update)(self, message, context)
+    }
+
+    pub(super) fn refresh(&mut self, make_table: Option<MakeTable>, context: &mut Context) {
+        (self.narration.refresh)(self, make_table, context);
+    }
+
+    #[allow(clippy::unnecessary_box_returns, reason = "the mode keeps it boxed")]
+    fn begin(
+        session: Session,
+        source: Source,
+        judge: Option<Judge>,
+        beginning: Beginning,
+        context: &mut Context,
+    ) -> Box<Self> {
+        let mut story = Box::new(Self {
+            narration: NARRATION,
+            selectors: settings::selectors(session.scenario()),
+            run: Run::new(session).judged_by(judge),
+            source_of_steps: source.clone(),
+            source,
+            steps: None,
+            has_begun: false,
+            own_file: None,
+            rested_ms: 0.0,
+            table: None,
+            drawn: None,
+        });
+        match (beginning, story.open_steps(beginning, context)) {
+            (Beginning::First(_), result) => context.report(result.map_or_else(Report::Error, |()| Report::Ready)),
+            (_, Err(error)) => context.show_notice(error),
+            (_, Ok(())) => {}
+        }
+        story
+    }
+
+    fn rerun(&mut self, session: Session, source: Source, context: &mut Context) {
+        self.leave_steps();
+        self.source = source;
+        self.selectors = settings::selectors(session.scenario());
+        self.run = Run::new(session).judged_by(self.run.judge());
+        if let Some(write) = self.own_file.clone()
+            && let Err(sentence) = self.act(write, context)
+        {
+            context.show_notice(sentence);
+        }
+    }
+
+    fn handle(&mut self, message: Message, context: &mut Context) -> Outcome {
+        match message {
+            Message::Frame(frame_ms) => self.tick(frame_ms, context),
+            Message::Play(is_playing) => self.play(is_playing, context),
+            Message::Story(to) => self.go(to, context),
+            Message::Key(to) if self.walkthrough().is_some() => self.go(to, context),
+            Message::Seek(share) => {
+                context.playback.is_playing = false;
+                self.run.seek_share(share);
+            }
+            Message::SeekTime(micros) => {
+                self.go(Move::Leave, context);
+                self.run.seek(self.run.session().start() + Span::from_micros(micros));
+            }
+            Message::CatchUp if !self.run.is_caption_current() => self.run.seek(self.run.session().now()),
+            Message::Captioned(to) => {
+                self.run.seek(to);
+                self.run.mark_captioned();
+            }
+            Message::Act(Action::Restore) if self.has_backup_controls() => return Ok(Response::Start(Task::Restore)),
+            Message::Act(action) => return self.act(action, context),
+            Message::Uploaded(upload) if self.is_erasure_coded() => {
+                self.own_file = Some(Action::Store(upload.name, upload.content));
+                return self.replay_as(settings::emptied);
+            }
+            Message::Uploaded(upload) => return self.act(Action::Store(upload.name, upload.content), context),
+            Message::Undo if self.run.is_last_action_captioned() => {
+                return Ok(Response::Show(Dialog::Sheet(Sheet::Undo(None))));
+            }
+            Message::Undo | Message::Confirm => {
+                self.run.undo();
+                context.report(Report::Action("undo", None));
+            }
+            Message::Replay => {
+                context.report(Report::Action("replay", None));
+                if self.walkthrough().is_none() {
+                    return Ok(self.replay(self.source.clone()));
+                }
+                self.go(Move::To(0), context);
+            }
+            Message::Vary(number) => return self.vary(number, context),
+            Message::Set(values) => {
+                context.report(Report::Action("settings", None));
+                return self.replay_as(|scenario| settings::with(scenario, &values));
+            }
+            _ => {}
+        }
+        Ok(Response::Nothing)
+    }
+
+    fn act(&mut self, action: Action, context: &mut Context) -> Outcome {
+        let report = Report::Action(action.name(), action.server());
+        self.run.take_over(action).map_err(|error| refusal(&self.run.session().named(error.to_string())))?;
+        self.leave_steps();
+        context.report(report);
+        Ok(Response::Acted)
+    }
+
+    fn vary(&mut self, number: Option<usize>, context: &Context) -> Outcome {
+        // An earlier variation may have replaced the seed that the figure was given.
+        let seed = match context.options.source {
+            Source::Scenario(_, seed) => seed,
+            Source::Link(_) | Source::Saved(_) => self.run.session().seed(),
+        };
+        let source = varied(self.run.session().scenario(), number, seed)?;
+        Ok(self.replay(source))
+    }
+
+    /// Starts over with a changed scenario.
+    fn replay_as(&mut self, change: impl FnOnce(&Scenario) -> Result<Scenario, ScenarioError>) -> Outcome {
+        let session = self.run.session();
+        let scenario = change(session.scenario()).map_err(|error| format!("That isn't possible: {error}"))?;
+        let source = Source::Scenario(Arc::new(scenario), session.seed());
+        Ok(self.replay(source))
+    }
+
+    fn replay(&mut self, source: Source) -> Response {
+        self.leave_steps();
+        Response::Rerun(source)
+    }
+}

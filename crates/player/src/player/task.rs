@@ -1,0 +1,53 @@
+//! What the visitor can ask for once the guide's later steps have been downloaded. Each decision reads only the world.
+
+use replicarium_session::Session;
+
+use super::dialog::Sheet;
+use crate::board::Board;
+use crate::board::backup::{self, RestorePreview};
+use crate::free_play::guide::pairs::Trials;
+use crate::free_play::guide::{LaterSteps, later};
+
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Task {
+    /// Makes a backup, after asking if the old one has the last copy of a file.
+    BackUp,
+    ReplaceBackup,
+    /// Restores the backup, after asking if that would undo writes.
+    Restore,
+    PreviewRestore,
+    TryPairs,
+}
+
+pub(super) enum Decision {
+    Show(Sheet),
+    /// Takes a snapshot in this copy of the session.
+    BackUp(Box<Session>),
+    Restore,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Tasks {
+    pub(super) steps: LaterSteps,
+    pub(super) decide: fn(Task, &Session) -> Result<Decision, String>,
+}
+
+pub(crate) const TASKS: Tasks = Tasks { steps: later::STEPS, decide };
+
+fn decide(task: Task, session: &Session) -> Result<Decision, String> {
+    let view = session.view();
+    let preview = RestorePreview::of(&view, &Board::of(session, &view));
+    Ok(match task {
+        Task::BackUp | Task::ReplaceBackup => {
+            let prepared = backup::prepared(session)?;
+            if matches!(task, Task::BackUp) && !preview.recovered.is_empty() {
+                Decision::Show(Sheet::Replace(preview.recovered))
+            } else {
+                Decision::BackUp(Box::new(prepared))
+            }
+        }
+        Task::Restore if !preview.undoes_writes() => Decision::Restore,
+        Task::Restore | Task::PreviewRestore => Decision::Show(Sheet::Restore(preview)),
+        Task::TryPairs => Decision::Show(Sheet::Pairs(Trials::of(session))),
+    })
+}

@@ -1,0 +1,13 @@
+//! The front page as a visitor meets it, driven by its real messages.
+
+mod guide;
+mod saved;
+mod table;
+mod visitor;
+
+use replicarium_engine::sim::ServerId;
+
+const S1: ServerId = ServerId(1);
+const S2: ServerId = ServerId(2);
+const S3: ServerId = ServerId(3);
+const S4: ServerId = ServerId(4);

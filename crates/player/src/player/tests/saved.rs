@@ -1,0 +1,107 @@
+//! Undo, reloads, and a tab without room.
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::Command;
+
+use super::visitor::{LOADED, Tab, Visitor};
+use super::{S1, S3};
+use crate::board::column::ServerState;
+use crate::free_play::guide::Topic;
+use crate::free_play::saved::Saved;
+use crate::player::message::{Message, Upload};
+
+/// The guide's step after each undo, until there is none.
+fn undo_all(visitor: &mut Visitor) -> Vec<Option<usize>> {
+    let mut steps = Vec::new();
+    while visitor.free_play().can_undo() {
+        visitor.try_send(Message::Undo).unwrap();
+        steps.push(visitor.topic().number());
+    }
+    steps
+}
+
+#[test]
+fn undo_takes_the_step_back_also_after_a_reload() {
+    let visitor = Visitor::at(Topic::Challenge);
+    for mut visitor in [visitor.reloaded(), visitor] {
+        assert_eq!(undo_all(&mut visitor), [5, 5, 5, 4, 3, 2, 2].map(Some));
+        assert!(visitor.session().backups().is_empty());
+        visitor.accept("Copy it to S2");
+    }
+}
+
+#[test]
+fn the_draft_can_be_saved_with_a_reload_after_each_click() {
+    let mut visitor = Visitor::guided();
+    visitor.give(Command::Kill { server: S1 });
+    assert_eq!(undo_all(&mut visitor.fork()), [Some(1)]);
+    for label in ["Undo, and save it", "Copy it to S2", "Kill S1 again"] {
+        visitor = visitor.reloaded();
+        visitor.accept(label);
+    }
+    assert_eq!(visitor.topic(), Topic::Repair);
+}
+
+#[test]
+fn undo_does_not_bring_a_skipped_guide_back() {
+    let mut visitor = Visitor::at(Topic::Repair);
+    visitor.send(Message::SkipGuide);
+    assert_eq!(undo_all(&mut visitor), [None, None]);
+}
+
+#[test]
+fn starting_over_and_acting_in_a_replay_can_be_undone_after_a_reload() {
+    let mut visitor = Visitor::at(Topic::Acks);
+    let commands = visitor.session().commands().to_vec();
+    visitor.send(Message::Seek(0.0));
+    visitor.give(Command::Kill { server: S3 });
+    assert_eq!(visitor.topic(), Topic::Failover, "the later steps are discarded with their actions");
+    visitor.send(Message::Replay);
+    assert_eq!(visitor.topic(), Topic::FirstLoss);
+
+    let mut visitor = visitor.reloaded();
+    visitor.send(Message::Undo);
+    assert_eq!(visitor.board().columns[2].state, ServerState::Killed);
+    visitor.send(Message::Undo);
+    assert_eq!(visitor.session().commands(), commands);
+    assert_eq!(visitor.topic(), Topic::Acks);
+}
+
+/// Stored, it takes 200,000 characters.
+fn upload(visitor: &mut Visitor, name: &str) {
+    let content = Content::new(&name.as_bytes().repeat(150_000));
+    visitor.send(Message::Uploaded(Upload { name: name.to_owned(), content, notice: None }));
+    visitor.wait();
+}
+
+#[test]
+fn the_page_says_what_is_not_saved_for_as_long_as_that_is_true() {
+    let mut visitor = Visitor::open(Tab { quota: 300_000, ..Tab::default() }, LOADED);
+    upload(&mut visitor, "a");
+    visitor.send(Message::BackUp);
+    assert_eq!(visitor.player.saved(), Saved::Everything, "Undo stores no second copy of a file");
+    upload(&mut visitor, "b");
+    visitor.send(Message::NoticeRead);
+    assert_eq!(visitor.player.saved(), Saved::EarlierRun);
+
+    let mut reloaded = visitor.reloaded();
+    assert!(reloaded.player.notice().unwrap().contains("no room for your latest actions"));
+    assert!(reloaded.board().row("a").is_some() && reloaded.board().row("b").is_none());
+    assert_eq!(reloaded.reloaded().player.notice(), None);
+    assert_eq!(undo_all(&mut reloaded).len(), 2);
+
+    visitor.send(Message::Replay);
+    assert_eq!(visitor.player.saved(), Saved::WithoutUndo);
+    visitor.send(Message::Undo);
+    visitor.send(Message::Undo);
+    assert_eq!(visitor.player.saved(), Saved::Everything);
+}
+
+#[test]
+fn a_run_opens_although_its_undo_steps_are_damaged() {
+    let mut visitor = Visitor::at(Topic::Repair);
+    visitor.tab.texts.insert("-undo".to_owned(), "damaged".to_owned());
+    let visitor = visitor.reloaded();
+    assert_eq!(visitor.topic(), Topic::Repair);
+    assert!(visitor.player.notice().unwrap().contains("can't be read"));
+}

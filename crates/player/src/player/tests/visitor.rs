@@ -1,0 +1,229 @@
+//! A tab with the front page. It performs the player's effects, as the component does in a browser.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::Command;
+use replicarium_scenario::Scenario;
+use replicarium_session::Session;
+
+use crate::action::Action;
+use crate::advice::Advice;
+use crate::board::Board;
+use crate::board::row::Row;
+use crate::free_play::FreePlay;
+use crate::free_play::guide::Topic;
+use crate::free_play::saved::{Record, Storage};
+use crate::options::Options;
+use crate::player::dialog::{Dialog, Sheet};
+use crate::player::effect::{Effect, Report};
+use crate::player::message::Message;
+use crate::player::mode::Mode;
+use crate::player::story::NARRATION;
+use crate::player::task::TASKS;
+use crate::player::{Environment, Player};
+use crate::source::{STORIES, Source};
+use crate::table::Overview;
+use crate::view::front::BUTTONS;
+
+pub(super) const FRAME_MS: f64 = 50.0;
+
+/// A browser that has downloaded every part.
+pub(super) const LOADED: Environment = Environment {
+    reduces_motion: false,
+    is_covered: false,
+    time_slice: || Box::new(|| true),
+    tasks: Some(TASKS),
+    narration: Some(NARRATION),
+    make_table: Some(|session| Overview::of(session).table),
+    judge: None,
+};
+
+/// Like `sessionStorage`, it counts keys and texts against its quota.
+#[derive(Clone)]
+pub(super) struct Tab {
+    pub(super) texts: BTreeMap<String, String>,
+    pub(super) quota: usize,
+}
+
+impl Default for Tab {
+    fn default() -> Self {
+        Self { texts: BTreeMap::new(), quota: 5 << 20 }
+    }
+}
+
+impl Storage for Tab {
+    fn get(&self, key: &str) -> Option<String> {
+        self.texts.get(key).cloned()
+    }
+
+    fn set(&mut self, key: &str, text: &str) -> bool {
+        let others = self.texts.iter().filter(|(other, _)| *other != key);
+        let used: usize = others.map(|(key, text)| key.len() + text.len()).sum();
+        let has_room = used + key.len() + text.len() <= self.quota;
+        if has_room {
+            self.texts.insert(key.to_owned(), text.to_owned());
+        }
+        has_room
+    }
+
+    fn remove(&mut self, key: &str) {
+        self.texts.remove(key);
+    }
+}
+
+pub(super) struct Visitor {
+    pub(super) player: Player,
+    pub(super) tab: Tab,
+    pub(super) can_go_back: bool,
+}
+
+impl Visitor {
+    pub(super) fn guided() -> Self {
+        Self::open(Tab::default(), LOADED)
+    }
+
+    pub(super) fn new() -> Self {
+        let mut visitor = Self::guided();
+        visitor.send(Message::SkipGuide);
+        visitor
+    }
+
+    pub(super) fn after_opening() -> Self {
+        let mut visitor = Self::new();
+        visitor.wait();
+        visitor
+    }
+
+    pub(super) fn open(tab: Tab, environment: Environment) -> Self {
+        let mut context = std::task::Context::from_waker(std::task::Waker::noop());
+        assert!(std::pin::pin!(STORIES.load()).poll(&mut context).is_ready());
+        let record = Record::read(&tab);
+        let source = record.run().map_or_else(|| Source::of(Arc::new(Scenario::free_play())), Source::Saved);
+        let options = Options { is_front: true, has_usual_buttons: true, ..Options::in_page(source, BUTTONS.to_vec()) };
+        let mut visitor = Self { player: Player::new(options, record, environment), tab, can_go_back: false };
+        visitor.send(Message::Slice);
+        visitor
+    }
+
+    pub(super) fn reloaded(&self) -> Self {
+        Self::open(self.tab.clone(), LOADED)
+    }
+
+    /// Another tab at the same frame of free play, without its dialog.
+    pub(super) fn fork(&self) -> Self {
+        let mut player = Player::new(self.player.options().clone(), Record::default(), LOADED);
+        player.opener = None;
+        player.mode = Mode::FreePlay(Box::new(self.free_play().clone()));
+        player.update(Message::Refresh);
+        Self { player, tab: self.tab.clone(), can_go_back: false }
+    }
+
+    /// Returns whether the page is drawn again.
+    pub(super) fn send(&mut self, message: Message) -> bool {
+        let mut is_drawn = false;
+        for effect in self.player.update(message) {
+            match effect {
+                Effect::Draw => is_drawn = true,
+                Effect::NextSlice => is_drawn |= self.send(Message::Slice),
+                Effect::Save(record) => {
+                    let saved = record.write(&mut self.tab);
+                    is_drawn |= self.send(Message::Saved(saved));
+                }
+                Effect::AddHistoryEntry => self.can_go_back = true,
+                Effect::Report(Report::Error(error)) => panic!("{error}"),
+                Effect::Report(_) | Effect::StartNoticeTimer | Effect::FocusOfferPlace | Effect::SaveSpeed(_) => {}
+            }
+        }
+        is_drawn
+    }
+
+    /// The error is the notice with which the page answers.
+    pub(super) fn try_send(&mut self, message: Message) -> Result<(), String> {
+        self.send(Message::NoticeRead);
+        self.send(message);
+        self.player.notice().map_or(Ok(()), |notice| Err(notice.to_owned()))
+    }
+
+    /// Lets a frame pass, if the player has asked for one. Returns whether the page is drawn again.
+    pub(super) fn frame(&mut self, frame_ms: f64) -> bool {
+        self.player.is_moving() && self.send(Message::Frame(frame_ms))
+    }
+
+    pub(super) fn free_play(&self) -> &FreePlay {
+        self.player.mode().free_play().expect("free play is shown")
+    }
+
+    pub(super) fn session(&self) -> &Session {
+        self.free_play().session()
+    }
+
+    pub(super) fn topic(&self) -> Topic {
+        self.free_play().picture().topic
+    }
+
+    pub(super) fn board(&self) -> &Board {
+        &self.free_play().picture().table.board
+    }
+
+    pub(super) fn advice(&self) -> &Advice {
+        &self.free_play().picture().table.advice
+    }
+
+    pub(super) fn row(&self, name: &str) -> &Row {
+        self.board().row(name).unwrap()
+    }
+
+    pub(super) fn caption(&self) -> String {
+        self.free_play().picture().caption().text()
+    }
+
+    pub(super) fn sheet(&self) -> Option<&Sheet> {
+        if let Some(Dialog::Sheet(sheet)) = self.player.dialog() { Some(sheet) } else { None }
+    }
+
+    #[track_caller]
+    pub(super) fn give(&mut self, command: Command) {
+        self.try_send(Message::Act(Action::Give(command))).unwrap();
+    }
+
+    #[track_caller]
+    pub(super) fn write(&mut self, name: &str) {
+        self.try_send(Message::Act(Action::WriteFile(name.to_owned(), Content::new(b"Mine")))).unwrap();
+    }
+
+    /// Plays until a condition holds, and returns the captions on the way.
+    #[track_caller]
+    pub(super) fn wait_until(&mut self, is_done: impl Fn(&Self) -> bool) -> Vec<String> {
+        let mut captions = vec![self.caption()];
+        for _ in 0..2_000 {
+            if is_done(self) {
+                captions.dedup();
+                return captions;
+            }
+            self.frame(FRAME_MS);
+            captions.push(self.caption());
+        }
+        panic!("it still says: {} {}", self.caption(), self.advice().text);
+    }
+
+    #[track_caller]
+    pub(super) fn wait(&mut self) -> Vec<String> {
+        self.wait_until(|visitor| !visitor.player.is_moving())
+    }
+
+    /// Presses the button beside the advice.
+    #[track_caller]
+    pub(super) fn press_offer(&mut self, label: &str) {
+        let offer = self.advice().offer.clone().expect(&self.advice().text);
+        assert_eq!(offer.label, label, "{}", self.advice().text);
+        self.try_send(Message::Follow(offer.step)).unwrap();
+    }
+
+    #[track_caller]
+    pub(super) fn accept(&mut self, label: &str) {
+        self.press_offer(label);
+        self.wait();
+    }
+}

@@ -1,0 +1,69 @@
+//! Draws the open dialog. The content of most is downloaded on demand.
+
+use replicarium_engine::text::visible;
+use yew::prelude::*;
+
+use super::screen::Screen;
+use super::sheets;
+use crate::action::Action;
+use crate::parts::{part, with_reader};
+use crate::player::dialog::Dialog;
+use crate::player::message::Message;
+use crate::view::search::{SearchPanel, Searched, TITLE};
+use crate::view::why::Why;
+use crate::view::{board, dialog, file};
+
+#[derive(Clone, Copy)]
+struct Analyses {
+    search: fn(&Screen<'_>, Searched) -> Html,
+    why: fn(&Screen<'_>, String) -> Html,
+}
+
+part!(ANALYSES: Analyses in analyses = with_reader(Analyses {
+    search: |screen, searched| html! {
+        <SearchPanel {searched} watch={screen.callback(Message::Watch)} fix={screen.callback(Message::Adopt)} />
+    },
+    why: |screen, file| html! { <Why run={screen.run.clone()} {file} /> },
+}));
+
+pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
+    let mode = screen.player.mode();
+    let open = screen.player.dialog()?;
+    let frame = |key: &'static str, title: String, content: Html| {
+        let class = classes!(matches!(open, Dialog::Why(_)).then_some("why"));
+        html! { <dialog::Dialog {key} {title} {class} closed={screen.sends(Message::Close)}>{ content }</dialog::Dialog> }
+    };
+    let form = |copy| match file::FORM.get() {
+        Some(form) => form(mode, copy, screen.callback(Message::Act)),
+        None => screen.wait_for(&file::FORM),
+    };
+    let analysis = |draw: &dyn Fn(Analyses) -> Html| ANALYSES.get().map_or_else(|| screen.wait_for(&ANALYSES), draw);
+    Some(match open {
+        Dialog::NewFile => frame("new-file", "Write a file".to_owned(), form(None)),
+        Dialog::Copy(server, file) => {
+            let place =
+                mode.story().map_or_else(|| server.to_string(), |story| story.run().scene().names.label(*server));
+            let title = format!("{} on {place}", visible(mode.session()?.file_name(*file)));
+            frame("copy", title, form(Some((*server, *file))))
+        }
+        Dialog::Menu(server) => {
+            let board = &mode.table()?.board;
+            let column = board.column(*server)?;
+            let title = format!("{} ({})", board.names.label(*server), board.role(column));
+            frame(
+                "menu",
+                title,
+                board::menu::draw(column, &screen.callback(|command| Message::Act(Action::Give(command)))),
+            )
+        }
+        Dialog::Why(file) => {
+            frame("why", "Why it is lost".to_owned(), analysis(&|part| (part.why)(screen, file.clone())))
+        }
+        Dialog::Search(searched) => {
+            frame("search", TITLE.to_owned(), analysis(&|part| (part.search)(screen, searched.clone())))
+        }
+        Dialog::Sheet(sheet) => {
+            frame("sheet", sheets::title(sheet).to_owned(), (sheets::GUIDE.get()?.draw)(screen, sheet))
+        }
+    })
+}

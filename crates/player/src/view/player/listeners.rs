@@ -1,0 +1,115 @@
+//! Turns the browser's events into the player's input.
+
+use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
+use replicarium_stage::geometry::Point;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::{Element, Node};
+use yew::prelude::*;
+
+use super::{Input, PlayerView};
+use crate::player::clicks::{Click, ClickGuard};
+use crate::player::message::{Message, Move};
+
+const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
+/// A click on a dialog itself is one on its backdrop, which closes it.
+const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";
+
+fn media(query: &str) -> Option<web_sys::MediaQueryList> {
+    web_sys::window()?.match_media(query).ok()?
+}
+
+pub(super) fn prefers_reduced_motion() -> bool {
+    media(REDUCED_MOTION).is_some_and(|query| query.matches())
+}
+
+/// Follows the visitor's preferences, and on the front page takes dropped files and the arrow keys.
+pub(super) fn of_window(ctx: &Context<PlayerView>) -> Vec<EventListener> {
+    let mut listeners = Vec::new();
+    for query in ["(prefers-color-scheme: dark)", REDUCED_MOTION].into_iter().filter_map(media) {
+        let link = ctx.link().clone();
+        listeners.push(EventListener::new(&query, "change", move |_| link.send_message(Input::Resized)));
+    }
+    let Some(window) = web_sys::window().filter(|_| ctx.props().options.is_front) else { return listeners };
+    let options = EventListenerOptions::enable_prevent_default();
+    listeners.push(EventListener::new_with_options(&window, "dragover", options, Event::prevent_default));
+    let link = ctx.link().clone();
+    listeners.push(EventListener::new_with_options(&window, "drop", options, move |event| {
+        event.prevent_default();
+        link.send_message(Input::files(
+            event.unchecked_ref::<DragEvent>().data_transfer().and_then(|data| data.files()),
+        ));
+    }));
+    let link = ctx.link().clone();
+    listeners.push(EventListener::new(&window, "keydown", move |event| {
+        if let Some(to) = move_of_key(event.unchecked_ref()) {
+            link.send_message(Message::Key(to));
+        }
+    }));
+    listeners
+}
+
+/// What an arrow key asks for, unless it belongs to a field or to the browser.
+fn move_of_key(event: &KeyboardEvent) -> Option<Move> {
+    let target = event.composed_path().get(0).dyn_into::<Element>().ok();
+    let is_field = target.is_some_and(|target| ["INPUT", "SELECT", "TEXTAREA"].contains(&target.tag_name().as_str()));
+    if is_field || event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key() {
+        return None;
+    }
+    match event.key().as_str() {
+        "ArrowRight" => Some(Move::Next),
+        "ArrowLeft" => Some(Move::Back),
+        _ => None,
+    }
+}
+
+/// Cancels each arrow key that moves the story, so that the element can keep it from a deck of slides.
+pub(super) fn figure_keys(ctx: &Context<PlayerView>) -> Callback<KeyboardEvent> {
+    let run = ctx.props().run.clone();
+    ctx.link().batch_callback(move |event: KeyboardEvent| {
+        let to = move_of_key(&event)?;
+        let moves = run.story(|story| {
+            story
+                .walkthrough()
+                .is_some_and(|steps| if matches!(to, Move::Next) { !steps.is_over() } else { steps.index() > 0 })
+        });
+        if moves == Some(true) {
+            event.prevent_default();
+        }
+        Some(Input::from(Message::Key(to)))
+    })
+}
+
+/// Adds an entry to the browser's history, and listens for the return from it.
+pub(super) fn add_history_entry(ctx: &Context<PlayerView>) -> Option<EventListener> {
+    let window = web_sys::window()?;
+    window.history().ok()?.push_state(&JsValue::NULL, "").ok()?;
+    let link = ctx.link().clone();
+    Some(EventListener::new(&window, "popstate", move |_| link.send_message(Input::Back)))
+}
+
+/// Lets a [`ClickGuard`] see each click in this node's shadow tree, before Yew does.
+pub(super) fn guard_clicks(node: &Node) -> EventListener {
+    let mut guard = ClickGuard::default();
+    let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+    EventListener::new_with_options(&node.get_root_node(), "click", options, move |event| {
+        if event.dyn_ref().is_some_and(|event| !guard.admits(click(event))) {
+            event.prevent_default();
+            event.stop_immediate_propagation();
+        }
+    })
+}
+
+fn click(event: &MouseEvent) -> Click {
+    let control = event.target_dyn_into::<Element>().and_then(|target| target.closest(CONTROLS).ok()?);
+    let name = |control: Element| {
+        let id = control.get_attribute("data-testid").unwrap_or_else(|| control.tag_name());
+        id + &control.text_content().unwrap_or_default()
+    };
+    Click {
+        control: control.map(name).unwrap_or_default(),
+        count: event.detail(),
+        is_tap: media("(pointer: coarse)").is_some_and(|query| query.matches()),
+        at_ms: event.time_stamp(),
+        point: Point { x: event.client_x().into(), y: event.client_y().into() },
+    }
+}

@@ -1,0 +1,111 @@
+//! What the player's views draw from, and the pieces that they share.
+
+use web_sys::{HtmlInputElement, HtmlSelectElement};
+use yew::prelude::*;
+
+use super::Input;
+use crate::board::request::Request;
+use crate::parts::Part;
+use crate::player::Player;
+use crate::player::message::{Control, Message};
+use crate::table::Table;
+use crate::view::board::{self, BackupRequest};
+use crate::view::loading;
+use crate::view::shared_run::SharedRun;
+
+#[derive(Default)]
+pub(super) struct Nodes {
+    pub(super) root: NodeRef,
+    pub(super) board: NodeRef,
+    pub(super) offer_place: NodeRef,
+    pub(super) timeline: NodeRef,
+}
+
+/// Created once, so that the properties of unchanged rows compare equal.
+pub(super) struct Callbacks {
+    pub(super) input: Callback<Input>,
+    request: Callback<Request>,
+    backup: Callback<BackupRequest>,
+}
+
+impl Callbacks {
+    pub(super) fn new(input: Callback<Input>) -> Self {
+        let backup = input.reform(|request| match request {
+            BackupRequest::Snapshot => Message::BackUp.into(),
+            BackupRequest::Restore => Message::PreviewRestore.into(),
+        });
+        Self { request: input.reform(|request| Message::Request(request).into()), backup, input }
+    }
+}
+
+pub(super) struct Screen<'a> {
+    pub(super) player: &'a Player,
+    pub(super) run: &'a SharedRun,
+    pub(super) nodes: &'a Nodes,
+    pub(super) callbacks: &'a Callbacks,
+}
+
+/// A list from which one option is chosen.
+pub(super) struct Choice<'a> {
+    pub(super) id: &'static str,
+    pub(super) label: &'static str,
+    pub(super) options: Vec<&'a str>,
+    pub(super) chosen: usize,
+    pub(super) message: fn(usize) -> Message,
+}
+
+impl Screen<'_> {
+    pub(super) fn callback<T>(&self, message: impl Fn(T) -> Message + 'static) -> Callback<T> {
+        self.callbacks.input.reform(move |value| message(value).into())
+    }
+
+    pub(super) fn sends<T>(&self, message: Message) -> Callback<T> {
+        self.callback(move |_| message.clone())
+    }
+
+    pub(super) fn wait_for<T: Copy>(&self, part: &'static Part<T>) -> Html {
+        loading::wait_for(part, self.sends(Message::Refresh))
+    }
+
+    pub(super) fn table(&self, table: &Table, has_backup_controls: bool) -> Html {
+        let backup = has_backup_controls.then_some(&self.callbacks.backup);
+        board::draw(table, &self.nodes.board, &self.callbacks.request, backup)
+    }
+
+    pub(super) fn notice(&self) -> Option<Html> {
+        self.player.notice().map(|text| html! { <p data-testid="notice">{ text.to_owned() }</p> })
+    }
+
+    /// `is_next` marks the control that the caption suggests.
+    pub(super) fn button(&self, Control { id, label, message }: Control, is_next: bool) -> Html {
+        let class = classes!(id, is_next.then_some("next"));
+        html! { <button type="button" {class} data-testid={id} onclick={self.sends(message)}>{ label }</button> }
+    }
+
+    pub(super) fn upload_button(&self, label: &'static str, is_next: bool) -> Html {
+        let onchange = self.callbacks.input.reform(|event: Event| {
+            let field: HtmlInputElement = event.target_unchecked_into();
+            let input = Input::files(field.files());
+            field.set_value("");
+            input
+        });
+        html! {
+            <label class={classes!("button", "picture", is_next.then_some("next"))}>
+                { label }<input class="unseen" type="file" data-testid="picture" {onchange} />
+            </label>
+        }
+    }
+
+    pub(super) fn select(&self, Choice { id, label, options, chosen, message }: Choice<'_>, is_next: bool) -> Html {
+        let onchange = self.callback(move |event: Event| {
+            message(usize::try_from(event.target_unchecked_into::<HtmlSelectElement>().selected_index()).unwrap_or(0))
+        });
+        let option =
+            |(index, text): (usize, &str)| html! { <option selected={index == chosen}>{ text.to_owned() }</option> };
+        html! {
+            <select class={classes!(id, is_next.then_some("next"))} aria-label={label} data-testid={id} {onchange}>
+                { for options.into_iter().enumerate().map(option) }
+            </select>
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! The controls that move a run through time, or take it elsewhere.
+
+use replicarium_stage::view::placed;
+use web_sys::HtmlInputElement;
+use yew::prelude::*;
+
+use super::screen::{Choice, Screen};
+use crate::action::Button;
+use crate::player::context::SPEEDS;
+use crate::player::message::{Control, Message};
+use crate::timeline::Timeline;
+use crate::view::lab_link::LabLink;
+use crate::view::save::Save;
+
+const TIMELINE_STEPS: f64 = 200.0;
+const MARKS_LIMIT: usize = 40;
+
+pub(super) fn draw(screen: &Screen<'_>, buttons: &[Button], suggests_replay: bool) -> Html {
+    let player = screen.player;
+    let has = |button| buttons.contains(&button);
+    let site = player.options().site.clone().filter(|_| has(Button::Open));
+    html! {
+        <div class="transport">
+            if has(Button::Play) { { screen.button(player.play_button(), false) } }
+            if has(Button::Timeline) { { timeline(screen) } }
+            if has(Button::Speed) { { speed(screen) } }
+            if has(Button::Undo) {
+                <button type="button" class="undo" data-testid="undo" disabled={!player.mode().can_undo()} onclick={screen.sends(Message::Undo)}>{ "Undo" }</button>
+            }
+            if has(Button::Replay) { { screen.button(Control::new("replay", "Start over", Message::Replay), suggests_replay) } }
+            if player.mode().free_play().is_some() {
+                <button type="button" class="all-controls" aria-label="More controls" aria-expanded={player.shows_all_controls().to_string()}
+                    data-testid="all-controls" onclick={screen.sends(Message::ToggleControls)} />
+            }
+            if has(Button::Save) { <Save run={screen.run.clone()} notify={screen.callback(Message::Notice)} /> }
+            if site.is_some() {
+                <LabLink run={screen.run.clone()} {site} warn={screen.callback(Message::Notice)}>
+                    { "Open" }<span class="unseen">{ " in the lab" }</span><span aria-hidden="true">{ " ↗" }</span>
+                </LabLink>
+            }
+        </div>
+    }
+}
+
+fn speed(screen: &Screen<'_>) -> Html {
+    let options = SPEEDS.iter().map(|speed| speed.label).collect();
+    let chosen = screen.player.playback().speed;
+    screen.select(Choice { id: "speed", label: "Speed", options, chosen, message: Message::Speed }, false)
+}
+
+fn timeline(screen: &Screen<'_>) -> Option<Html> {
+    let timeline = screen.player.mode().timeline()?;
+    let oninput = screen.callback(|event: InputEvent| {
+        Message::Seek(event.target_unchecked_into::<HtmlInputElement>().value_as_number() / TIMELINE_STEPS)
+    });
+    let mark = |at| html! { <circle cx={format!("{:.1}%", timeline.share(at) * 100.0)} cy="50%" r="5" /> };
+    Some(html! {
+        <div class="timeline">
+            <input type="range" min="0" max={TIMELINE_STEPS.to_string()} aria-label="Time" data-testid="timeline"
+                ref={&screen.nodes.timeline} {oninput} />
+            <svg aria-hidden="true">{ for timeline.faults().into_iter().take(MARKS_LIMIT).map(mark) }</svg>
+        </div>
+    })
+}
+
+pub(super) fn move_playhead(input: &NodeRef, timeline: Timeline<'_>) {
+    if let Some(input) = input.cast::<HtmlInputElement>() {
+        let share = timeline.share(timeline.session.now());
+        input.set_value_as_number((share * TIMELINE_STEPS).round());
+        placed::set(&input, "--done", &format!("{:.1}%", share * 100.0));
+    }
+}
