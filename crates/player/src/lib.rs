@@ -12,7 +12,6 @@ mod board;
 mod demo;
 mod free_play;
 mod gallery;
-pub mod hint;
 mod history;
 pub mod moments;
 mod options;
@@ -30,7 +29,6 @@ mod searched;
 mod settings;
 mod source;
 pub mod story;
-mod suggestion;
 pub mod table;
 mod tally;
 #[cfg(test)]
@@ -39,3 +37,5 @@ mod timeline;
 mod undo;
 pub mod view;
 pub mod walkthrough;
+
+pub use advice::hint;

@@ -5,11 +5,9 @@ use replicarium_engine::world::{Command, OperationKind, OutcomeView, View};
 use replicarium_session::Session;
 
 use super::has_workload;
-use crate::advice::{Advice, Offer, Step};
 use crate::board::Board;
 use crate::board::column::ServerState;
 use crate::board::origin::given;
-use crate::hint;
 use crate::story::{self, Beat, Caption, Tone, Topic, list, short_name};
 
 pub(super) fn of(session: &Session, view: &View, board: &Board) -> Caption {
@@ -20,20 +18,6 @@ pub(super) fn of(session: &Session, view: &View, board: &Board) -> Caption {
     }
     caption.parts.extend(story::caption(&Beat::Summary, session, view).parts);
     caption
-}
-
-pub(super) fn advice(session: &Session, view: &View, board: &Board) -> Advice {
-    let mut button = hint::next_action(session, view);
-    // The column has that button. As advice it could mislead: some replicas copy a primary that comes back empty.
-    let restart = button.take_if(|(_, command)| matches!(command, Command::Restart { .. }));
-    let text = match hint::outage(session, view) {
-        Some(outage) => outage,
-        None if button.is_some() || restart.is_some() => String::new(),
-        None if board.files().next().is_none() => "Write a file, and watch where it goes.".to_owned(),
-        None => "Kill a server: which files survive?".to_owned(),
-    };
-    let offer = button.map(|(label, command)| Offer { label, step: Step::Give(command) });
-    Advice { text, offer, ..Advice::default() }
 }
 
 fn faults(view: &View, board: &Board) -> Vec<String> {

@@ -10,7 +10,7 @@ use replicarium_engine::world::{BackupAction, Command, Direction, MessageKind, M
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
-use crate::advice::{Advice, Situation, Step};
+use crate::advice::{Advice, Situation, Step, hint};
 use crate::board::caption::{claims, receivers};
 use crate::board::origin::{self, given};
 use crate::board::row::Row;
@@ -97,7 +97,7 @@ impl Overview {
         let messages = drawn(&view.messages).cloned().collect();
         if !is_as_on_front_page(session) {
             let board = board::of(session, &view);
-            let advice = caption::advice(session, &view, &board);
+            let advice = hint::beside_table(session, &view, &board);
             return Self {
                 caption: caption::of(session, &view, &board),
                 table: Table::new(session, board, advice, messages),

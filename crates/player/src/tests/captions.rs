@@ -114,7 +114,7 @@ fn a_lost_file_is_said_to_be_in_the_backup_and_comes_back_from_it() {
         visit.watch_to_the_end();
     }
     assert_says(&visit, "A backup has", "no copy is left");
-    let next = crate::suggestion::suggest(&visit.run, &[crate::action::Button::Restore]).expect("a suggestion");
+    let next = crate::advice::stage::suggest(&visit.run, &[crate::action::Button::Restore]).expect("a suggestion");
     visit.follow(next.step);
     visit.watch_to_the_end();
     assert_says(&visit, "The restore from nightly has finished.", "because");

@@ -24,9 +24,9 @@ use replicarium_session::Session;
 use replicarium_stage::logs::Cell;
 
 use crate::action::{Action, Button, SERVERS_LIMIT};
+use crate::advice::stage::{NextPress, OPENING, suggest};
 use crate::run::Run;
 use crate::story::{Tone, Topic};
-use crate::suggestion::{NextPress, OPENING, suggest};
 use crate::view::front::BUTTONS;
 
 const FRAME_MS: f64 = 1_000.0 / 60.0;

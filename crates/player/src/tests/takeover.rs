@@ -11,9 +11,9 @@ use replicarium_stage::scene::Topology;
 
 use super::{FRAME_MS, Visit};
 use crate::action::{Action, is_service};
+use crate::advice::stage::OPENING;
 use crate::gallery::GALLERY;
 use crate::story::takeover_time;
-use crate::suggestion::OPENING;
 use crate::walkthrough::Walkthrough;
 
 fn write(file: &str, text: &str) -> Action {

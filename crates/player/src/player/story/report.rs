@@ -1,11 +1,11 @@
 //! Finds out what has changed in a story, to draw it again and to tell the player's owner.
 
 use super::{MakeTable, Story};
+use crate::advice::stage::{Suggestion, suggest};
 use crate::player::context::Context;
 use crate::player::effect::{Effect, Report};
 use crate::run::Shown;
 use crate::story::Caption;
-use crate::suggestion::{Suggestion, suggest};
 use crate::walkthrough::Walkthrough;
 
 /// What was drawn last, apart from messages and the playhead.

@@ -8,10 +8,10 @@ use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
 use crate::action::{Action, Button, SERVERS_LIMIT, is_service, new_file};
+use crate::advice::stage::NextPress;
 use crate::player::message::{Control, Message};
 use crate::player::story::Story;
 use crate::settings::Selector;
-use crate::suggestion::NextPress;
 use crate::tally::Tally;
 use crate::view::player::screen::{Choice, Screen};
 use crate::view::player::{Input, transport};

@@ -4,6 +4,7 @@ use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ServerId, Time};
 use replicarium_engine::world::{Command, ServerStatus, ServerView};
 
+use super::remedy;
 use crate::action::{Action, Button, SERVERS_LIMIT, is_service};
 use crate::run::Run;
 use crate::story::{Topic, has_siblings, live_copies};
@@ -30,7 +31,7 @@ pub(crate) struct Suggestion {
 
 /// The next step; none while the visitor should just watch.
 pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
-    let guide = Guide { run, buttons };
+    let adviser = Adviser { run, buttons };
     let session = run.session();
     let scenario = run.session().scenario();
     let is_untouched = session.given() == 0;
@@ -44,41 +45,41 @@ pub(crate) fn suggest(run: &Run, buttons: &[Button]) -> Option<Suggestion> {
     if session.is_restoring() {
         return None;
     }
-    if let Some(restore) = guide.restore() {
+    if let Some(restore) = adviser.restore() {
         return Some(restore);
     }
     if run.scene().protocol.waits_for_quorums() && !is_service(run.view()) {
-        return guide.for_featured_file();
+        return adviser.for_featured_file();
     }
     if buttons.contains(&Button::Offline) {
-        return guide.for_sites();
+        return adviser.for_sites();
     }
     if run.scene().protocol.has(Property::Opaque) {
         return None;
     }
     if is_untouched && (has_script || scenario.variation.is_some()) {
-        return guide.variation().or_else(|| guide.press(Button::Replay, "Replay it, and step in yourself."));
+        return adviser.variation().or_else(|| adviser.press(Button::Replay, "Replay it, and step in yourself."));
     }
-    if guide.running().next().is_none() {
-        return guide.revive();
+    if adviser.running().next().is_none() {
+        return adviser.revive();
     }
     if is_untouched {
-        return guide.first_failure();
+        return adviser.first_failure();
     }
     let is_busy = run.narrator().is_following() || matches!(run.caption().topic, Topic::Failure | Topic::Request);
     let is_repairing = run.narrator().is_catching_up() && run.caption().topic != Topic::Summary;
-    if !run.is_over() && (is_busy || is_repairing || !guide.has_leader()) {
+    if !run.is_over() && (is_busy || is_repairing || !adviser.has_leader()) {
         return None;
     }
-    guide.next()
+    adviser.next()
 }
 
-struct Guide<'a> {
+struct Adviser<'a> {
     run: &'a Run,
     buttons: &'a [Button],
 }
 
-impl Guide<'_> {
+impl Adviser<'_> {
     fn offer(&self, button: Button, step: NextPress, text: &str) -> Option<Suggestion> {
         self.buttons.contains(&button).then(|| Suggestion { text: self.run.session().named(text.to_owned()), step })
     }
@@ -173,12 +174,13 @@ impl Guide<'_> {
 
     /// Suggests how to revive a cluster that can't recover by itself.
     fn revive(&self) -> Option<Suggestion> {
-        let stopped = self.run.view().servers.iter().find_map(|server| match server.status {
-            ServerStatus::Crashed => Some((Action::Restart(server.id), format!("Restart {}.", server.id))),
-            ServerStatus::Paused => Some((Action::Resume(server.id), format!("Resume {}.", server.id))),
-            ServerStatus::Up | ServerStatus::Killed => None,
-        });
-        let on_card = stopped.and_then(|(action, text)| {
+        let on_card = remedy::start_server(self.run.view()).and_then(|remedy| {
+            let action = match remedy.command {
+                Command::Restart { server } => Action::Restart(server),
+                Command::Resume { server } => Action::Resume(server),
+                command => Action::Give(command),
+            };
+            let text = format!("{}.", remedy.label);
             let offer = |button| self.offer(button, NextPress::Act(action.clone()), &text);
             offer(Button::Kill).or_else(|| offer(Button::Crash))
         });

@@ -1,0 +1,256 @@
+//! The advice beside the table of free play.
+
+use replicarium_engine::world::{Command, OutcomeView, View};
+use replicarium_session::Session;
+
+use super::remedy::{self, Remedy};
+use super::{Advice, Rescue, Step};
+use crate::board::Board;
+use crate::board::backup::{RESTORE, RestorePreview};
+use crate::board::caption::receivers;
+use crate::board::column::{Column, ServerState};
+use crate::board::origin::given;
+use crate::board::request::ADD_SERVER;
+use crate::board::row::{Row, Status};
+use crate::story::{list, short_name};
+
+/// What advice depends on.
+pub(crate) struct Situation<'a> {
+    pub(crate) session: &'a Session,
+    pub(crate) view: &'a View,
+    pub(crate) board: &'a Board,
+    /// Whether the cluster has done all that it does by itself.
+    pub(crate) is_at_rest: bool,
+    /// A loss that one undo would take back.
+    pub(crate) loss: Option<&'a Rescue>,
+    /// The rescue that the visitor has begun.
+    pub(crate) rescue: Option<&'a Rescue>,
+}
+
+impl Situation<'_> {
+    /// `prompt` asks the guide.
+    pub(crate) fn advice(&self, prompt: impl FnOnce() -> Option<Advice>) -> Advice {
+        if self.is_replay() {
+            return self.leave_replay();
+        }
+        if self.is_at_rest
+            && let Some(remedy) = self.remedy()
+        {
+            return Advice { is_remedy: true, ..remedy };
+        }
+        self.undo_loss()
+            .or_else(|| self.while_copying())
+            .or_else(prompt)
+            .or_else(|| self.after_rescue())
+            .or_else(|| self.continue_rescue())
+            .unwrap_or_else(|| self.next_idea())
+    }
+
+    pub(crate) fn is_replay(&self) -> bool {
+        self.session.given() < self.session.commands().len()
+    }
+
+    fn leave_replay(&self) -> Advice {
+        let mut files: Vec<String> = Vec::new();
+        for timed in &self.session.commands()[self.session.given()..] {
+            if let Command::Write { file, .. } = &timed.command
+                && !files.contains(&short_name(file))
+            {
+                files.push(short_name(file));
+            }
+        }
+        let writes = if files.is_empty() {
+            String::new()
+        } else {
+            format!(", including your writes of {}", list(&files, 3, "files"))
+        };
+        let text = format!("This is a replay. An action now discards what you did later{writes}.");
+        Advice::with_step(text, "Back to now", Step::BackToNow)
+    }
+
+    fn remedy(&self) -> Option<Advice> {
+        if let Some((row, request)) = self.failed_request() {
+            if !self.takes_writes(row) {
+                let is_read = matches!(request, Command::Read { .. });
+                let advice = self.restore_service(row);
+                // A write brings a file without copies to running servers by itself.
+                if advice.is_some() || row.exists() || is_read {
+                    return advice;
+                }
+            }
+            let text = format!("The servers of {} are ready now.", short_name(&row.name));
+            return Some(Advice::offer(text, "Retry the request", request.clone()));
+        }
+        if let Some(row) = self.board.files().find(|row| row.exists() && !self.takes_writes(row)) {
+            return self.restore_service(row);
+        }
+        self.finish_removal()
+    }
+
+    /// The last request with its file, if it failed and the visitor has only repaired things since.
+    fn failed_request(&self) -> Option<(&Row, &Command)> {
+        let operation = self.view.operations.last()?;
+        if !matches!(operation.outcome, OutcomeView::Refused(_) | OutcomeView::Unknown) {
+            return None;
+        }
+        let is_request = |command: &Command| {
+            matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
+        };
+        let last =
+            given(self.session).rfind(|command| is_request(command) || command.is_fault() || **command == RESTORE)?;
+        is_request(last).then_some((self.board.row(&operation.name)?, last))
+    }
+
+    fn takes_writes(&self, row: &Row) -> bool {
+        let running =
+            self.board.columns.iter().filter(|column| column.is_running() && row.in_sync.contains(&column.id));
+        match row.wanted {
+            Some(_) => row.primary.is_some() && running.count() >= row.fewest,
+            None => row.status != Status::Unavailable,
+        }
+    }
+
+    /// The least risky step towards a file that can be read and written.
+    fn restore_service(&self, row: &Row) -> Option<Advice> {
+        if row.protocol.has_leader() {
+            return self.advice_of_engine(row);
+        }
+        let away = self.board.columns.iter().find(|column| row.has_copy_on(column.id) && !column.is_running())?;
+        Some(bring_back(away, &format!("{} is unavailable.", short_name(&row.name))))
+    }
+
+    fn advice_of_engine(&self, row: &Row) -> Option<Advice> {
+        let Remedy { reason, label, command } = remedy::of_file(self.session, row.file)?;
+        Some(if command == ADD_SERVER { self.another_server(&reason) } else { Advice::offer(reason, label, command) })
+    }
+
+    fn finish_removal(&self) -> Option<Advice> {
+        let leaving = self.board.columns.iter().find(|column| column.is_leaving)?.id;
+        let mut held = self.board.rows.iter().filter(|row| row.has_copy_on(leaving) || row.in_sync.contains(&leaving));
+        held.find_map(|row| self.advice_of_engine(row))
+    }
+
+    /// Offers to add a server, or to bring one back if there is no room for more.
+    pub(crate) fn another_server(&self, reason: &str) -> Advice {
+        let Some(limit) = self.board.limit(&ADD_SERVER) else {
+            return Advice::offer(reason, "Add a server", ADD_SERVER);
+        };
+        match remedy::end_fault(self.view) {
+            Some(remedy) => because(reason, remedy),
+            None => Advice::hint(format!("{reason} {limit}")),
+        }
+    }
+
+    fn undo_loss(&self) -> Option<Advice> {
+        let loss = self.loss?;
+        let text = format!("{} had the only copy of {}.", loss.server, short_name(&loss.file));
+        Some(Advice::with_step(text, "Undo, and save it", Step::Rescue(loss.clone())))
+    }
+
+    fn while_copying(&self) -> Option<Advice> {
+        let is_exposed = |row: &Row| {
+            let copies = row.cells.iter().filter(|cell| row.has_copy_on(cell.server)).count();
+            row.status == Status::AtRisk && copies == 1 && !receivers(row, self.board).is_empty()
+        };
+        let row = self.board.files().find(|row| is_exposed(row))?;
+        Some(Advice::hint(format!(
+            "Until the new copy is on disk, one failure can still lose {}.",
+            short_name(&row.name)
+        )))
+    }
+
+    /// The name of the rescued file, if the visitor's last action was the kill that it has now survived.
+    pub(crate) fn saved_file(&self) -> Option<String> {
+        let Rescue { file, server } = self.rescue?;
+        let row = self.board.row(file).filter(|row| row.exists())?;
+        let is_killed = given(self.session).next_back() == Some(&Command::Kill { server: *server });
+        (is_killed && row.holders.iter().any(|holder| row.in_sync.contains(holder))).then(|| short_name(file))
+    }
+
+    fn after_rescue(&self) -> Option<Advice> {
+        Some(Advice::hint(format!("The second copy saved {}. Now write a file of your own.", self.saved_file()?)))
+    }
+
+    pub(crate) fn continue_rescue(&self) -> Option<Advice> {
+        let Rescue { file, server } = self.rescue?;
+        let row = self.board.row(file).filter(|row| row.exists())?;
+        let has_standby = row.holders.iter().any(|holder| holder != server && row.in_sync.contains(holder));
+        let kill = Command::Kill { server: *server };
+        if self.board.column(*server)?.state == ServerState::Killed {
+            return None;
+        }
+        if has_standby {
+            return Some(Advice::offer(
+                format!("Does {} survive the same failure now?", short_name(file)),
+                format!("Kill {server} again"),
+                kill,
+            ));
+        }
+        if !receivers(row, self.board).is_empty() {
+            return Some(Advice::default());
+        }
+        Some(self.second_copy(row))
+    }
+
+    pub(crate) fn second_copy(&self, row: &Row) -> Advice {
+        let name = short_name(&row.name);
+        match row.free_servers().next() {
+            Some(server) => Advice::offer(
+                format!("Give {name} a second copy."),
+                format!("Copy it to {server}"),
+                row.copy_to(server),
+            ),
+            None => self.another_server(&format!("Another copy of {name} needs another running server.")),
+        }
+    }
+
+    pub(crate) fn restore_missing_file(&self) -> Option<Advice> {
+        let row = self.board.rows.iter().find(|row| row.backup.is_some() && !row.exists())?;
+        let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too. " } else { "" };
+        let text = format!("{lesson}The backup still has {}.", short_name(&row.name));
+        let label = RestorePreview::of(self.view, self.board).label();
+        (!self.session.world().is_restoring())
+            .then(|| Advice::with_step(text, label, Step::Restore).pointing_at(RESTORE))
+    }
+
+    fn next_idea(&self) -> Advice {
+        if !self.board.columns.iter().any(Column::is_running)
+            && let Some(remedy) = remedy::end_fault(self.view)
+        {
+            return because("No server can be reached.", remedy);
+        }
+        if self.is_at_rest
+            && let Some(advice) =
+                self.board.files().filter(|row| row.exists()).find_map(|row| self.advice_of_engine(row))
+        {
+            return advice;
+        }
+        if let Some(advice) = self.restore_missing_file() {
+            return advice;
+        }
+        let primary = self.board.files().find_map(|row| row.primary);
+        if let Some(server) = primary
+            && !given(self.session).any(Command::is_fault)
+        {
+            return Advice::hint(format!("Kill {server}: which files survive?"));
+        }
+        if !self.is_at_rest {
+            return Advice::default();
+        }
+        match self.board.files().find(|row| row.status == Status::AtRisk && row.holders.len() == 1) {
+            Some(row) => match self.board.columns.iter().find(|column| row.is_offline_on(column.id)) {
+                Some(away) => bring_back(away, &format!("A copy of {} is offline.", short_name(&row.name))),
+                None => self.second_copy(row),
+            },
+            None => Advice::hint("Write a file, change its copies with − and +, or break another server."),
+        }
+    }
+}
+
+fn bring_back(column: &Column, reason: &str) -> Advice {
+    because(reason, remedy::bring_back(column.id, column.state))
+}
+
+fn because(problem: &str, Remedy { reason, label, command }: Remedy) -> Advice {
+    Advice::offer(format!("{problem} {reason}"), label, command)
+}
