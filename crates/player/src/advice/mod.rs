@@ -13,6 +13,7 @@ use replicarium_engine::world::Command;
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::table::Situation;
+use crate::board::claim::Claim;
 
 /// A loss that the visitor takes back, to give the file a second copy and kill the same server again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,6 +46,8 @@ pub(crate) struct Offer {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Advice {
     pub(crate) text: String,
+    /// What the text states about the files.
+    pub(crate) claims: Vec<Claim>,
     pub(crate) offer: Option<Offer>,
     /// Whether the advice repairs something that is broken.
     pub(crate) is_remedy: bool,
@@ -63,6 +66,18 @@ impl Advice {
 
     pub(crate) fn with_step(text: impl Into<String>, label: impl Into<String>, step: Step) -> Self {
         Self { offer: Some(Offer { label: label.into(), step }), ..Self::hint(text) }
+    }
+
+    /// Begins the text with a claim.
+    pub(crate) fn after_claim(mut self, claim: Claim) -> Self {
+        self = self.after(&claim.sentence());
+        self.claims.push(claim);
+        self
+    }
+
+    /// Begins the text with a sentence.
+    pub(crate) fn after(self, sentence: &str) -> Self {
+        Self { text: format!("{sentence} {}", self.text).trim().to_owned(), ..self }
     }
 
     pub(crate) fn pointing_at(self, command: Command) -> Self {

@@ -1,6 +1,6 @@
 //! The advice beside the table of free play.
 
-use replicarium_engine::world::{Command, OutcomeView, View};
+use replicarium_engine::world::{Command, OutcomeView, Placement, View};
 use replicarium_session::Session;
 
 use super::remedy::{self, Remedy};
@@ -8,6 +8,7 @@ use super::{Advice, Rescue, Step};
 use crate::board::Board;
 use crate::board::backup::{RESTORE, RestorePreview};
 use crate::board::caption::receivers;
+use crate::board::claim::{Claim, FileFact};
 use crate::board::column::{Column, ServerState};
 use crate::board::origin::given;
 use crate::board::request::ADD_SERVER;
@@ -27,7 +28,12 @@ pub(crate) struct Situation<'a> {
     pub(crate) rescue: Option<&'a Rescue>,
 }
 
-impl Situation<'_> {
+impl<'a> Situation<'a> {
+    /// A cluster without a loss that the visitor could take back.
+    pub(crate) fn of(session: &'a Session, view: &'a View, board: &'a Board, is_at_rest: bool) -> Self {
+        Self { session, view, board, is_at_rest, loss: None, rescue: None }
+    }
+
     /// `prompt` asks the guide.
     pub(crate) fn advice(&self, prompt: impl FnOnce() -> Option<Advice>) -> Advice {
         if self.is_replay() {
@@ -38,9 +44,12 @@ impl Situation<'_> {
         {
             return Advice { is_remedy: true, ..remedy };
         }
-        self.undo_loss()
+        let mut prompt = prompt();
+        self.recover_loss()
+            // An offer stays while the cluster repairs itself.
+            .or_else(|| prompt.take_if(|prompt| prompt.offer.is_some()))
             .or_else(|| self.while_copying())
-            .or_else(prompt)
+            .or(prompt)
             .or_else(|| self.after_rescue())
             .or_else(|| self.continue_rescue())
             .unwrap_or_else(|| self.next_idea())
@@ -141,10 +150,15 @@ impl Situation<'_> {
         }
     }
 
-    fn undo_loss(&self) -> Option<Advice> {
+    /// Offers the backup for the file that the last action has lost, or else to take that action back.
+    fn recover_loss(&self) -> Option<Advice> {
         let loss = self.loss?;
-        let text = format!("{} had the only copy of {}.", loss.server, short_name(&loss.file));
-        Some(Advice::with_step(text, "Undo, and save it", Step::Rescue(loss.clone())))
+        let row = self.board.row(&loss.file)?;
+        if row.backup.is_some() {
+            return self.restore(row);
+        }
+        let undo = Advice::with_step("", "Undo, and save it", Step::Rescue(loss.clone()));
+        Some(undo.after_claim(claim(row, FileFact::HadLastCopy(loss.server))))
     }
 
     fn while_copying(&self) -> Option<Advice> {
@@ -153,22 +167,20 @@ impl Situation<'_> {
             row.status == Status::AtRisk && copies == 1 && !receivers(row, self.board).is_empty()
         };
         let row = self.board.files().find(|row| is_exposed(row))?;
-        Some(Advice::hint(format!(
-            "Until the new copy is on disk, one failure can still lose {}.",
-            short_name(&row.name)
-        )))
+        Some(Advice::default().after_claim(claim(row, FileFact::Exposed)))
     }
 
-    /// The name of the rescued file, if the visitor's last action was the kill that it has now survived.
-    pub(crate) fn saved_file(&self) -> Option<String> {
+    /// Whether the visitor's last action was the kill that the rescued file has now survived.
+    pub(crate) fn saved_file(&self) -> Option<Claim> {
         let Rescue { file, server } = self.rescue?;
         let row = self.board.row(file).filter(|row| row.exists())?;
         let is_killed = given(self.session).next_back() == Some(&Command::Kill { server: *server });
-        (is_killed && row.holders.iter().any(|holder| row.in_sync.contains(holder))).then(|| short_name(file))
+        (is_killed && row.holders.iter().any(|holder| row.in_sync.contains(holder)))
+            .then(|| claim(row, FileFact::SavedByCopy))
     }
 
     fn after_rescue(&self) -> Option<Advice> {
-        Some(Advice::hint(format!("The second copy saved {}. Now write a file of your own.", self.saved_file()?)))
+        Some(Advice::hint("Now write a file of your own.").after_claim(self.saved_file()?))
     }
 
     pub(crate) fn continue_rescue(&self) -> Option<Advice> {
@@ -176,7 +188,7 @@ impl Situation<'_> {
         let row = self.board.row(file).filter(|row| row.exists())?;
         let has_standby = row.holders.iter().any(|holder| holder != server && row.in_sync.contains(holder));
         let kill = Command::Kill { server: *server };
-        if self.board.column(*server)?.state == ServerState::Killed {
+        if !row.has_copy_on(*server) || !row.placed.contains(server) || row.is_outdated() {
             return None;
         }
         if has_standby {
@@ -196,7 +208,7 @@ impl Situation<'_> {
         let name = short_name(&row.name);
         match row.free_servers().next() {
             Some(server) => Advice::offer(
-                format!("Give {name} a second copy."),
+                format!("Give {name} {} copy.", if row.contents().count() < 2 { "a second" } else { "another" }),
                 format!("Copy it to {server}"),
                 row.copy_to(server),
             ),
@@ -206,11 +218,73 @@ impl Situation<'_> {
 
     pub(crate) fn restore_missing_file(&self) -> Option<Advice> {
         let row = self.board.rows.iter().find(|row| row.backup.is_some() && !row.exists())?;
-        let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too. " } else { "" };
-        let text = format!("{lesson}The backup still has {}.", short_name(&row.name));
-        let label = RestorePreview::of(self.view, self.board).label();
-        (!self.session.world().is_restoring())
-            .then(|| Advice::with_step(text, label, Step::Restore).pointing_at(RESTORE))
+        self.restore(row)
+    }
+
+    fn restore(&self, row: &Row) -> Option<Advice> {
+        if self.session.world().is_restoring() {
+            return None;
+        }
+        let advice = if self.has_staying_server() {
+            let label = RestorePreview::of(self.view, self.board).label();
+            Advice::with_step("", label, Step::Restore).pointing_at(RESTORE)
+        } else {
+            self.another_server("A restore needs a running server.")
+        };
+        let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too." } else { "" };
+        Some(advice.after_claim(claim(row, FileFact::InBackup)).after(lesson))
+    }
+
+    pub(crate) fn has_staying_server(&self) -> bool {
+        self.board.columns.iter().any(|column| column.is_running() && !column.is_leaving)
+    }
+
+    /// What to do about a file whose latest version is on no disk. Nothing that a disk or the backup has is given up.
+    pub(crate) fn settle_loss(&self) -> Option<Advice> {
+        let is_gone = |row: &Row| !row.exists() || row.is_outdated();
+        let row = self.board.files().find(|row| is_gone(row))?;
+        let name = short_name(&row.name);
+        let file = row.name.clone();
+        if row.exists() {
+            let missing = claim(row, FileFact::StoredOn(Vec::new()));
+            let is_offline = self.board.columns.iter().any(|column| row.is_offline_on(column.id));
+            let Some(content) = row.primary.and_then(|primary| row.content_on(primary)).filter(|_| !is_offline) else {
+                return Some(self.reach(row).after_claim(missing));
+            };
+            let write = Command::Write { file, content: content.clone(), placement: Placement::EveryServer };
+            return Some(Advice::offer("", "Keep the older version", write).after_claim(missing));
+        }
+        if row.backup.is_some() {
+            return Some(self.restore(row).unwrap_or_default());
+        }
+        let reason = format!("Nothing is left of {name}.");
+        if !self.has_staying_server() {
+            return Some(self.another_server(&reason));
+        }
+        Some(Advice::offer(reason, format!("Delete {name}"), Command::Delete { file }))
+    }
+
+    /// What must happen before a backup can read every file. The advice has no offer if the cluster sees to it.
+    pub(crate) fn before_backup(&self) -> Option<Advice> {
+        let is_cut_off = |row: &Row| {
+            let states =
+                || row.placed.iter().filter_map(|server| self.board.column(*server)).map(|column| column.state);
+            states().any(|state| state == ServerState::CutOff) && row.primary.is_none()
+        };
+        let is_unreadable = |row: &Row| match row.status {
+            Status::Unavailable => row.holders.is_empty(),
+            Status::Deleted => is_cut_off(row),
+            _ => false,
+        };
+        let unreadable = self.board.rows.iter().find(|row| is_unreadable(row));
+        let advice = unreadable.map(|row| self.reach(row)).or_else(|| self.settle_loss())?;
+        Some(advice.after("A backup has to read every file."))
+    }
+
+    /// The step towards a file that no running server serves.
+    fn reach(&self, row: &Row) -> Advice {
+        let outage = || remedy::end_outage(self.view).map(|remedy| because("", remedy));
+        self.restore_service(row).or_else(outage).unwrap_or_default()
     }
 
     fn next_idea(&self) -> Advice {
@@ -247,10 +321,14 @@ impl Situation<'_> {
     }
 }
 
+fn claim(row: &Row, fact: FileFact) -> Claim {
+    Claim::File(row.name.clone(), fact)
+}
+
 fn bring_back(column: &Column, reason: &str) -> Advice {
     because(reason, remedy::bring_back(column.id, column.state))
 }
 
 fn because(problem: &str, Remedy { reason, label, command }: Remedy) -> Advice {
-    Advice::offer(format!("{problem} {reason}"), label, command)
+    Advice::offer(reason, label, command).after(problem)
 }

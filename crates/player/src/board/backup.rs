@@ -8,7 +8,6 @@ use replicarium_session::{Opening, Session};
 
 use super::Board;
 use super::origin::BACKUP_NAME;
-use super::row::{Row, Status};
 use crate::action::refusal;
 use crate::story::short_name;
 use crate::{settings, source};
@@ -37,8 +36,8 @@ pub(crate) fn snapshot(session: &Session) -> Command {
     Command::Backup { backup, action: BackupAction::Snapshot }
 }
 
-/// The same run, with a backup that can take a snapshot now. The error is a sentence for the visitor.
-pub(crate) fn prepared(session: &Session) -> Result<Session, String> {
+/// The same run, with a backup that can take a snapshot now. None if it can't read every file.
+pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
     let mut prepared = session.clone();
     if session.backups().is_empty() {
         let scenario = settings::with(session.scenario(), &[setting()]).map_err(|error| refusal(&error))?;
@@ -48,21 +47,8 @@ pub(crate) fn prepared(session: &Session) -> Result<Session, String> {
     }
     let mut trial = prepared.copy_of_world();
     trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
-    if trial.backups().first().is_some_and(|backup| backup.status == BackupStatus::Ready) {
-        return Ok(prepared);
-    }
-    Err(match unreadable(&Board::of(session, &session.view())) {
-        Some(row) => {
-            format!("A backup has to read every file. First bring {} back, or delete it.", short_name(&row.name))
-        }
-        None => "A backup has to reach the servers of every file. First bring them back.".to_owned(),
-    })
-}
-
-/// A file that makes a snapshot fail.
-pub(crate) fn unreadable(board: &Board) -> Option<&Row> {
-    let is_acknowledged = |row: &Row| matches!(row.status, Status::Lost | Status::WriteLost | Status::Unavailable);
-    board.files().map(AsRef::as_ref).find(|row| is_acknowledged(row) && row.holders.is_empty())
+    let is_taken = trial.backups().first().is_some_and(|backup| backup.status == BackupStatus::Ready);
+    Ok(is_taken.then_some(prepared))
 }
 
 /// The names of the files that a restore would change. It takes every file back to the backup.

@@ -181,6 +181,9 @@ impl<'a> Writer<'a> {
     }
 
     fn fault(&mut self, server: ServerId, fact: ServerFact) {
+        // A leaving server can leave after its fault.
+        let fact =
+            if fact == ServerFact::Killed || self.board.column(server).is_some() { fact } else { ServerFact::Removed };
         self.claims.push(Claim::Server(server, fact));
         let has_taken_over = |column: &&Column| {
             self.board.is_primary(column.id)
@@ -279,7 +282,7 @@ impl<'a> Writer<'a> {
         match &operation.outcome {
             OutcomeView::Pending => {
                 say(RequestFact::Pending);
-                if running == 0 {
+                if running == 0 && row.primary.is_none() {
                     say(RequestFact::NoServerAnswers);
                 } else if running > 1 && kind != OperationKind::Read {
                     say(RequestFact::GoesToReplicas);

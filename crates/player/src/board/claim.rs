@@ -41,6 +41,13 @@ pub(crate) enum FileFact {
     OnlyOn(ServerId),
     SurvivesOn(Vec<ServerId>),
     SurvivesUnacknowledged(Vec<ServerId>),
+    InBackup,
+    /// The last action has killed this server, and neither another nor the backup had the file.
+    HadLastCopy(ServerId),
+    /// The last action has killed a server that had the file, and another still has it.
+    SavedByCopy,
+    /// One server has it, and another is getting it.
+    Exposed,
     Copying {
         from: ServerId,
         to: Vec<ServerId>,
@@ -183,6 +190,10 @@ impl FileFact {
             Self::SurvivesUnacknowledged(servers) => {
                 format!("{name} survives on {}, but the client was never told.", server_names(servers))
             }
+            Self::InBackup => format!("The backup still has {name}."),
+            Self::HadLastCopy(server) => format!("{server} had the only copy of {name}."),
+            Self::SavedByCopy => format!("The second copy saved {name}."),
+            Self::Exposed => format!("Until the new copy is on disk, one failure can still lose {name}."),
             Self::Copying { from, to } => format!("{from} is copying {name} to {}.", server_names(to)),
             Self::WrittenTwice { primary, phase } => phase.sentence(name, *primary),
         }

@@ -111,7 +111,7 @@ impl Row {
         let mut row = Self {
             file: entry.file,
             name: entry.name.clone(),
-            status: status(entry, copies.iter().any(Option::is_some), session, view),
+            status: status(entry, &copies, session, view),
             cells: Vec::new(),
             wanted: description.wanted,
             places: placed.iter().filter(|server| state_of(server) != Some(ServerState::Killed)).count(),
@@ -187,8 +187,20 @@ impl Row {
         !matches!(self.status, Status::Lost | Status::NotStored | Status::Deleted)
     }
 
+    /// Whether its last acknowledged write was lost, and the running servers have only older versions.
+    pub(crate) fn is_outdated(&self) -> bool {
+        self.status == Status::WriteLost && self.holders.is_empty()
+    }
+
     pub(crate) fn has_copy_on(&self, server: ServerId) -> bool {
-        self.cells.iter().any(|cell| cell.server == server && matches!(cell.state, CellState::Copy { .. }))
+        self.content_on(server).is_some()
+    }
+
+    pub(crate) fn content_on(&self, server: ServerId) -> Option<&Content> {
+        match &self.cells.iter().find(|cell| cell.server == server)?.state {
+            CellState::Copy { content, .. } => Some(content),
+            _ => None,
+        }
     }
 
     /// What each copy contains.
@@ -300,8 +312,13 @@ fn is_restored(entry: &LedgerRow, session: &Session) -> bool {
         && entry.copies.iter().any(|(_, health)| *health == CopyHealth::Fresh)
 }
 
-fn status(entry: &LedgerRow, has_copy: bool, session: &Session, view: &View) -> Status {
+fn status(entry: &LedgerRow, copies: &[Option<&CopyView>], session: &Session, view: &View) -> Status {
     let is_under_way = || view.operations.iter().any(|one| one.file == entry.file && one.ended.is_none());
+    let has_copy = copies.iter().any(Option::is_some);
+    let is_deleted = session.world().acknowledged(entry.file).is_some_and(|last| last.deletes);
+    // A server that has missed the deletion still has a stale copy.
+    let has_tombstone = entry.copies.iter().any(|(_, health)| *health == CopyHealth::Fresh)
+        && copies.iter().flatten().all(|copy| copy.health != CopyHealth::Fresh);
     match entry.verdict {
         Verdict::Safe => Status::Safe,
         Verdict::AtRisk => Status::AtRisk,
@@ -309,10 +326,8 @@ fn status(entry: &LedgerRow, has_copy: bool, session: &Session, view: &View) -> 
         Verdict::Pending if is_under_way() => Status::BeingWritten,
         Verdict::Pending => Status::NotAcknowledged,
         Verdict::LostUnacknowledged => Status::NotStored,
+        Verdict::LostAcknowledged if is_deleted && (has_tombstone || !has_copy) => Status::Deleted,
         Verdict::LostAcknowledged if has_copy => Status::WriteLost,
-        Verdict::LostAcknowledged if session.world().acknowledged(entry.file).is_some_and(|last| last.deletes) => {
-            Status::Deleted
-        }
         Verdict::LostAcknowledged => Status::Lost,
         Verdict::Deleted => Status::Deleted,
     }

@@ -8,8 +8,8 @@ mod motion;
 pub(crate) mod saved;
 mod undo;
 
-use replicarium_engine::sim::{Content, OperationId, Span, Time};
-use replicarium_engine::world::{Command, Placement};
+use replicarium_engine::sim::{OperationId, Span, Time};
+use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use serde::{Deserialize, Serialize};
 
@@ -123,7 +123,7 @@ impl FreePlay {
     pub(crate) fn act(&mut self, action: Action) -> Result<(), String> {
         let is_write = action.is_write();
         let command = action.command(&self.session, &self.session.view());
-        let operation = self.apply(self.session.clone(), vec![command])?;
+        let operation = self.apply(self.session_at_playhead()?, vec![command])?;
         if is_write && let Some(write) = operation {
             self.motion.hurry(write);
         }
@@ -132,12 +132,7 @@ impl FreePlay {
 
     /// Sends two writes at once, so that the second has to wait.
     pub(crate) fn write_twice(&mut self, file: &str) -> Result<(), String> {
-        let write = |text: &str| Command::Write {
-            file: file.to_owned(),
-            content: Content::new(text.as_bytes()),
-            placement: Placement::EveryServer,
-        };
-        self.apply(self.session.clone(), vec![write("Meet at 8\n"), write("Meet at 9\n")]).map(drop)
+        self.apply(self.session_at_playhead()?, guide::sample::two_writes(file).into()).map(drop)
     }
 
     /// Takes a snapshot in the session that [`backup::prepared`] has returned.

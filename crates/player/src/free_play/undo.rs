@@ -11,7 +11,7 @@ use super::guide::{Guide, Topic};
 use super::{FreePlay, Progress};
 use crate::advice::Rescue;
 use crate::board::backup;
-use crate::board::origin::is_untouched;
+use crate::board::origin::{is_before_backup, is_untouched};
 use crate::source::{self, Source};
 
 /// Free play before an action.
@@ -124,6 +124,15 @@ impl FreePlay {
     pub(crate) fn skip_guide(&mut self) {
         self.steps_of_this_run().for_each(|step| step.progress.guide = Guide::default());
         self.set_guide(Guide::default());
+    }
+
+    /// An action in a replay may discard the first backup, and then nothing may claim that a file has one.
+    pub(super) fn session_at_playhead(&self) -> Result<Session, String> {
+        let session = &self.session;
+        if !session.is_followed_by_commands() || !is_before_backup(session) {
+            return Ok(session.clone());
+        }
+        StoredRun::Prefix { clock: session.now().since(session.start()), has_backup: false }.open(session)
     }
 
     /// An action in a replay discards the later actions, and so the steps of the guide that they completed.

@@ -3,6 +3,7 @@
 use replicarium_session::Session;
 
 use super::dialog::Sheet;
+use crate::advice::{Advice, Situation};
 use crate::board::Board;
 use crate::board::backup::{self, RestorePreview};
 use crate::free_play::guide::pairs::Trials;
@@ -36,10 +37,12 @@ pub(crate) const TASKS: Tasks = Tasks { steps: later::STEPS, decide };
 
 fn decide(task: Task, session: &Session) -> Result<Decision, String> {
     let view = session.view();
-    let preview = RestorePreview::of(&view, &Board::of(session, &view));
+    let board = Board::of(session, &view);
+    let preview = RestorePreview::of(&view, &board);
     Ok(match task {
         Task::BackUp | Task::ReplaceBackup => {
-            let prepared = backup::prepared(session)?;
+            let prepared = backup::prepared(session)?
+                .ok_or_else(|| backup_refusal(&Situation::of(session, &view, &board, true)))?;
             if matches!(task, Task::BackUp) && !preview.recovered.is_empty() {
                 Decision::Show(Sheet::Replace(preview.recovered))
             } else {
@@ -50,4 +53,11 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
         Task::Restore | Task::PreviewRestore => Decision::Show(Sheet::Restore(preview)),
         Task::TryPairs => Decision::Show(Sheet::Pairs(Trials::of(session))),
     })
+}
+
+fn backup_refusal(now: &Situation<'_>) -> String {
+    match now.before_backup() {
+        Some(Advice { text, offer: Some(offer), .. }) => format!("{text} {}, and then back up.", offer.label),
+        _ => "A backup has to read every file. Try again when the servers of each are running and in sync.".to_owned(),
+    }
 }

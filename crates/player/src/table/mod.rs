@@ -105,8 +105,7 @@ impl Overview {
         }
         let board = Board::of(session, &view);
         let is_at_rest = is_at_rest(session, &view);
-        let mut advice =
-            Situation { session, view: &view, board: &board, is_at_rest, loss: None, rescue: None }.advice(|| None);
+        let mut advice = Situation::of(session, &view, &board, is_at_rest).advice(|| None);
         advice.offer.take_if(|offer| !matches!(offer.step, Step::Give(_)));
         advice.meant = None;
         Self {

@@ -264,7 +264,7 @@ fn an_export_keeps_the_description_and_what_its_variations_do() {
 fn a_demo_shows_the_backup_only_once_its_author_has_made_it() {
     let mut session = free_play();
     wait(&mut session, 1_000);
-    let mut session = backup::prepared(&session).unwrap();
+    let mut session = backup::prepared(&session).unwrap().unwrap();
     session.apply(backup::snapshot(&session)).unwrap();
     wait(&mut session, 100);
     let mut demo = open(&round_trip(&session).session.scenario().source);

@@ -3,13 +3,15 @@
 
 pub(crate) mod later;
 pub(crate) mod pairs;
+pub(crate) mod sample;
 
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 use serde::{Deserialize, Serialize};
 
 use crate::advice::{Advice, Situation};
-use crate::board::caption::receivers;
+use crate::board::caption::{is_writing_twice, receivers};
+use crate::board::column::Column;
 use crate::board::row::{Row, Status};
 use crate::story::short_name;
 
@@ -90,9 +92,11 @@ impl Guide {
             return;
         }
         self.since = self.since.min(now.session.given());
-        self.has_seen_queue |= now.board.columns.iter().any(|column| column.queue.is_some());
+        self.has_seen_queue |=
+            is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.queue.is_some());
         let is_done = match self.topic {
-            Topic::FirstLoss => now.board.files().any(|row| row.status == Status::Lost),
+            // A fix from the search may have ruled out single copies.
+            Topic::FirstLoss => now.board.files().any(|row| row.status == Status::Lost || row.fewest > 1),
             Topic::Failover => self.has_failed_over(now),
             Topic::Off => false,
             _ => later.is_some_and(|later| (later.is_done)(self, now)),
@@ -121,13 +125,14 @@ impl Guide {
 
     /// None if the guide has nothing to say, so that the usual advice applies.
     pub(crate) fn prompt(&self, now: &Situation<'_>, later: Option<LaterSteps>) -> Option<Advice> {
-        if self.topic == Topic::Off || !now.board.columns.iter().any(|column| column.is_running() && !column.is_leaving)
-        {
+        if self.topic == Topic::Off || !now.board.columns.iter().any(Column::is_running) {
             return None;
         }
-        let can_restore = self.topic == Topic::Backups && now.board.rows.iter().any(|row| row.backup.is_some());
-        if stored(now).next().is_none() && !can_restore {
-            return Some(Advice::hint("Write a file to continue."));
+        if !now.has_staying_server() {
+            return Some(now.another_server("Every running server is leaving."));
+        }
+        if self.topic < Topic::Repair && least_copied(now).is_none() {
+            return Some(if has_requests(now) { Advice::default() } else { sample::create(now) });
         }
         match self.topic {
             Topic::FirstLoss => lose_a_file(now),
@@ -143,7 +148,19 @@ fn stored<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Row> {
 }
 
 fn least_copied<'a>(now: &Situation<'a>) -> Option<&'a Row> {
-    stored(now).rev().min_by_key(|row| row.contents().count())
+    stored(now).rev().filter(|row| !row.is_outdated()).min_by_key(|row| row.placed.len())
+}
+
+fn has_requests(now: &Situation<'_>) -> bool {
+    now.session.world().is_restoring() || now.view.operations.iter().any(|operation| operation.ended.is_none())
+}
+
+/// Whether a file's servers won't change by themselves, so that an offer about them will stay.
+fn is_settled(row: &Row, now: &Situation<'_>) -> bool {
+    // The cluster waits a while for a killed server, before it gives that place to a free one.
+    let awaits_replacement = row.places < row.placed.len() && row.free_servers().next().is_some();
+    let keeps_primary = row.primary.is_some_and(|primary| now.is_at_rest || row.placed.contains(&primary));
+    keeps_primary && !awaits_replacement && receivers(row, now.board).is_empty()
 }
 
 fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
@@ -159,7 +176,7 @@ fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
 
 fn survive_a_kill(now: &Situation<'_>) -> Option<Advice> {
     let row = least_copied(now)?;
-    let Some(server) = row.primary.filter(|_| receivers(row, now.board).is_empty()) else {
+    let Some(server) = row.primary.filter(|_| is_settled(row, now) && !has_requests(now)) else {
         return Some(Advice::default());
     };
     if !row.has_replica() {

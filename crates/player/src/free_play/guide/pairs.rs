@@ -1,16 +1,16 @@
 //! Kills each pair of servers in a copy of the world, and looks at the disks that are left.
 
 use replicarium_engine::check::CopyHealth;
-use replicarium_engine::sim::{FileId, ServerId, Span};
-use replicarium_engine::world::{Command, World};
+use replicarium_engine::sim::{ServerId, Span};
+use replicarium_engine::world::{Command, ServerStatus, World};
 use replicarium_session::Session;
 
 use crate::board::Board;
-use crate::board::column::ServerState;
-
-/// Long enough for a failover.
-const TRIAL_TIME: Span = Span::from_millis(1_000);
+use crate::board::row::Row;
 use crate::story::short_name;
+
+/// Long enough for a failover, or for a repair.
+const TRIAL_TIME: Span = Span::from_millis(1_000);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Trial {
@@ -27,7 +27,28 @@ pub(crate) struct Trials {
 
 impl Trials {
     pub(crate) fn of(session: &Session) -> Self {
-        Self { all: try_all(session, &Board::now(session)) }
+        let board = Board::now(session);
+        let mut world = session.copy_of_world();
+        let now = Self::in_world(&world, &board);
+        if now.failure().is_some() {
+            return now;
+        }
+        // A copy that is about to be dropped, or whose server is leaving, must not pass the test.
+        world.advance(world.now() + TRIAL_TIME);
+        Self::in_world(&world, &board)
+    }
+
+    fn in_world(world: &World, board: &Board) -> Self {
+        let alive = world.view().servers.into_iter().filter(|server| server.status != ServerStatus::Killed);
+        let servers: Vec<ServerId> = alive.map(|server| server.id).collect();
+        let mut pairs = Vec::new();
+        for (index, first) in servers.iter().enumerate() {
+            pairs.extend(servers[index + 1..].iter().map(|second| vec![*first, *second]));
+        }
+        if pairs.is_empty() {
+            pairs.push(servers);
+        }
+        Self { all: pairs.into_iter().map(|killed| try_one(world.clone(), board, killed)).collect() }
     }
 
     pub(crate) fn failure(&self) -> Option<&Trial> {
@@ -35,26 +56,17 @@ impl Trials {
     }
 }
 
-fn try_all(session: &Session, board: &Board) -> Vec<Trial> {
-    let alive = board.columns.iter().filter(|column| column.state != ServerState::Killed);
-    let servers: Vec<ServerId> = alive.map(|column| column.id).collect();
-    let mut pairs = Vec::new();
-    for (index, first) in servers.iter().enumerate() {
-        pairs.extend(servers[index + 1..].iter().map(|second| vec![*first, *second]));
-    }
-    if pairs.is_empty() {
-        pairs.push(servers);
-    }
-    pairs.into_iter().map(|killed| try_one(session.copy_of_world(), board, killed)).collect()
-}
-
 fn try_one(mut world: World, board: &Board, killed: Vec<ServerId>) -> Trial {
     for server in killed.iter().copied() {
-        world.apply(Command::Kill { server }).expect("the server is not dead yet");
+        // The first kill may end the removal of the second server, which is then gone too.
+        world.apply(Command::Kill { server }).ok();
     }
     // A failover can still discard a copy.
-    world.advance(world.now() + TRIAL_TIME);
-    let survives = |file: FileId| world.ledger_row(file).copies.iter().any(|(_, health)| *health == CopyHealth::Fresh);
-    let lost = board.files().filter(|row| row.exists() && !survives(row.file));
+    let mut later = world.clone();
+    later.advance(world.now() + TRIAL_TIME);
+    let has = |world: &World, row: &Row| {
+        world.ledger_row(row.file).copies.iter().any(|(_, health)| *health == CopyHealth::Fresh)
+    };
+    let lost = board.files().filter(|row| !row.exists() || !has(&world, row) || !has(&later, row));
     Trial { killed, lost: lost.map(|row| short_name(&row.name)).collect() }
 }

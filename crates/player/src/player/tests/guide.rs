@@ -1,9 +1,12 @@
 //! The six steps, for a visitor who obeys and for one who strays.
 
-use replicarium_engine::world::Command;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::world::{Command, Direction};
 
+use super::judge::check_page;
 use super::visitor::Visitor;
 use super::{S1, S2, S3, S4};
+use crate::board::request::ADD_SERVER;
 use crate::free_play::guide::{Topic, pairs};
 use crate::player::dialog::Sheet;
 use crate::player::message::Message;
@@ -68,4 +71,64 @@ fn each_step_ends_when_the_run_shows_its_result() {
     visitor.wait();
     assert_eq!(losses(&mut visitor), []);
     assert_eq!(visitor.topic(), Topic::Finished);
+}
+
+#[test]
+fn the_last_test_leaves_out_a_server_that_only_the_picture_still_has() {
+    let mut visitor = Visitor::at(Topic::Challenge);
+    visitor.give(Command::Restart { server: S1 });
+    visitor.give(ADD_SERVER);
+    visitor.wait();
+    visitor.give(Command::RemoveServer { server: ServerId(5) });
+    visitor.wait_until(|visitor| visitor.session().world().servers().count() == 4);
+    assert_eq!(visitor.board().columns.len(), 5);
+    visitor.press_offer("Try every pair");
+    assert!(matches!(visitor.sheet(), Some(Sheet::Pairs(trials)) if trials.all.len() == 6));
+}
+
+#[test]
+fn a_lost_file_fails_the_last_test_and_is_offered_from_the_backup() {
+    let mut visitor = Visitor::at(Topic::Challenge);
+    for command in [Command::Kill { server: S2 }, Command::Kill { server: S3 }, ADD_SERVER, ADD_SERVER] {
+        visitor.give(command);
+        check_page(&visitor).unwrap();
+    }
+    visitor.wait();
+    assert_eq!(pairs::Trials::of(visitor.session()).failure().unwrap().lost, ["draft.txt"]);
+    visitor.accept("Restore draft.txt");
+    assert_eq!(visitor.row("draft.txt").verdict(), "2 copies");
+}
+
+#[test]
+fn a_copy_that_is_about_to_be_dropped_fails_the_last_test() {
+    let mut visitor = Visitor::at(Topic::Challenge);
+    visitor.give(visitor.row("draft.txt").more().unwrap());
+    visitor.wait();
+    visitor.give(visitor.row("draft.txt").fewer().unwrap());
+    visitor.press_offer("Try every pair");
+    assert_eq!(visitor.topic(), Topic::Challenge);
+}
+
+#[test]
+fn the_guide_writes_and_deletes_only_a_sample_of_its_own() {
+    let mut visitor = Visitor::at(Topic::Acks);
+    visitor.write("notes.txt");
+    visitor.write("sample.txt");
+    visitor.wait();
+    for label in ["Write sample-2.txt", "Write twice", "Back up", "Delete sample-2.txt", "Restore sample-2.txt"] {
+        visitor.accept(label);
+    }
+    for name in ["notes.txt", "sample.txt"] {
+        assert_eq!(visitor.row(name).content_on(S2).unwrap().bytes(), b"Mine");
+    }
+}
+
+#[test]
+fn a_backup_that_cannot_reach_a_file_gets_advice_that_works() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Partition { side: vec![S1.into()], direction: Direction::Both });
+    assert!(visitor.try_send(Message::BackUp).unwrap_err().ends_with("Restore the links, and then back up."));
+    visitor.wait();
+    visitor.accept("Restore the links");
+    visitor.try_send(Message::BackUp).unwrap();
 }

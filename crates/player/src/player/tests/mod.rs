@@ -1,6 +1,10 @@
 //! The front page as a visitor meets it, driven by its real messages.
 
+mod controls;
 mod guide;
+mod judge;
+mod own_files;
+mod random;
 mod saved;
 mod table;
 mod visitor;

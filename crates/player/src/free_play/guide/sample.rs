@@ -1,0 +1,49 @@
+//! The guide overwrites and deletes only a file of its own, which the visitor has never written.
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::{Command, Placement};
+
+use crate::advice::{Advice, Situation};
+use crate::board::origin::given;
+use crate::board::row::{Row, Status};
+
+const FIRST_TEXT: &str = "Meet at 7\n";
+const LATER_TEXTS: [&str; 2] = ["Meet at 8\n", "Meet at 9\n"];
+
+/// The front page opens with the first. The others take its place once the visitor has changed or lost it.
+fn names(now: &Situation<'_>) -> impl Iterator<Item = String> + use<> {
+    let numbered = (2..=now.board.rows.len()).map(|number| format!("sample-{number}.txt"));
+    ["notes.txt", "sample.txt"].map(str::to_owned).into_iter().chain(numbered)
+}
+
+fn write(file: &str, text: &str, placement: Placement) -> Command {
+    Command::Write { file: file.to_owned(), content: Content::new(text.as_bytes()), placement }
+}
+
+pub(crate) fn two_writes(file: &str) -> [Command; 2] {
+    LATER_TEXTS.map(|text| write(file, text, Placement::EveryServer))
+}
+
+/// The sample, if the cluster has one.
+pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a Row> {
+    let is_sample_text =
+        |content: &Content| LATER_TEXTS.iter().chain([&FIRST_TEXT]).any(|text| content.bytes() == text.as_bytes());
+    let is_visitors = |row: &Row| {
+        given(now.session).any(|command| matches!(command, Command::Write { file, content, .. } if *file == row.name && !is_sample_text(content)))
+    };
+    let mut rows = names(now).filter_map(|name| now.board.row(&name));
+    rows.find(|row| {
+        row.exists() && !matches!(row.status, Status::WriteLost | Status::NotAcknowledged) && !is_visitors(row)
+    })
+}
+
+/// Offers to write a new sample.
+pub(super) fn create(now: &Situation<'_>) -> Advice {
+    let name = names(now).find(|name| now.board.row(name).is_none()).unwrap_or_default();
+    let command = write(&name, FIRST_TEXT, Placement::EveryServer.adjustable());
+    let reason = "This step needs a sample file.";
+    match now.board.limit(&command) {
+        Some(limit) => Advice::hint(format!("{reason} {limit}")),
+        None => Advice::offer(reason, format!("Write {name}"), command),
+    }
+}

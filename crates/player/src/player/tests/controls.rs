@@ -1,0 +1,106 @@
+//! The controls that are on the screen at one frame. The views draw the same lists.
+
+use std::sync::Arc;
+
+use replicarium_engine::sim::Content;
+use replicarium_engine::world::Command;
+use replicarium_scenario::{Override, Scenario};
+
+use super::visitor::Visitor;
+use crate::action::Action;
+use crate::board::Board;
+use crate::board::request::Request;
+use crate::player::dialog::Dialog;
+use crate::player::free_play::toolbar;
+use crate::player::message::{Control, Message, Move, Upload};
+
+/// What the visitor would enter in any field.
+pub(super) struct Entry {
+    pub(super) name: String,
+    pub(super) content: Content,
+    /// A place on the timeline.
+    pub(super) share: f64,
+}
+
+fn control(id: &'static str, message: Message) -> Control {
+    Control::new(id, "", message)
+}
+
+fn give(id: &'static str, command: Command) -> Control {
+    control(id, Message::Act(Action::Give(command)))
+}
+
+pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
+    let player = &visitor.player;
+    let board = &player.mode().table().expect("the front page shows a table").board;
+    if let Some(dialog) = player.dialog() {
+        let mut controls = of_dialog(dialog, board, entry);
+        controls.push(control("close", Message::Close));
+        return controls;
+    }
+    let mut controls: Vec<Control> = board.requests().into_iter().map(of_table).collect();
+    let Some(free_play) = player.mode().free_play() else {
+        controls
+            .extend([Move::Next, Move::Back, Move::PlayAll, Move::Leave].map(|to| control("step", Message::Story(to))));
+        controls.extend([control("fix", Message::Fix), control("leave-failure", Message::LeaveFailure)]);
+        return controls;
+    };
+    let offer = visitor.advice().offer.clone();
+    let upload = Upload { name: entry.name.clone(), content: entry.content.clone(), notice: None };
+    controls.extend(offer.map(|offer| Control::new("offer", &offer.label, Message::Follow(offer.step))));
+    controls.extend(visitor.topic().number().map(|_| control("guide-skip", Message::SkipGuide)));
+    controls.extend(
+        board.rows.iter().filter(|row| row.backup.is_some()).map(|_| control("backup", Message::PreviewRestore)),
+    );
+    controls.extend(toolbar());
+    controls.extend(free_play.can_undo().then(|| control("undo", Message::Undo)));
+    controls.extend([
+        player.play_button(),
+        control("picture", Message::Uploaded(upload)),
+        control("timeline", Message::Seek(entry.share)),
+        control("replay", Message::Replay),
+        control("caption", Message::Captioned(free_play.session().now())),
+    ]);
+    controls
+}
+
+fn of_table(request: Request) -> Control {
+    let id = match request {
+        Request::Give(Command::AddServer { .. }) => "add",
+        Request::Give(Command::SetCopies { .. }) | Request::Explain(_) => "copies",
+        Request::Give(_) => "server",
+        Request::OpenCopy(..) => "copy",
+        Request::OpenMenu(_) => "menu",
+    };
+    Control::new(id, &format!("{request:?}"), Message::Request(request))
+}
+
+fn of_dialog(dialog: &Dialog, board: &Board, entry: &Entry) -> Vec<Control> {
+    let write =
+        |name: &str| control("file-write", Message::Act(Action::WriteFile(name.to_owned(), entry.content.clone())));
+    match dialog {
+        Dialog::NewFile => vec![write(&entry.name)],
+        Dialog::Copy(server, file) => {
+            let row = board.rows.iter().find(|row| row.file == *file).expect("the file has a row");
+            let mut controls = vec![
+                write(&row.name),
+                control("file-read", Message::Act(Action::ReadFile(row.name.clone()))),
+                give("file-delete", Command::Delete { file: row.name.clone() }),
+            ];
+            controls.extend(row.drop_from(*server).map(|command| give("copy-remove", command)));
+            controls
+        }
+        Dialog::Menu(server) => {
+            let menu = board.column(*server).expect("the server has a column").menu();
+            menu.into_iter().filter_map(|item| Some(give(item.label, item.command?))).collect()
+        }
+        Dialog::Sheet(sheet) => sheet.controls(),
+        // The panel has its own tests, and its search is slow. A built-in story stands for its find.
+        Dialog::Search(_) => {
+            let fix = Override { key: "protocol.min_in_sync".to_owned(), value: "2".to_owned() };
+            let find = Arc::clone(Scenario::by_slug("three-copies").unwrap());
+            vec![control("search-watch", Message::Watch(find)), control("search-adopt", Message::Adopt(vec![fix]))]
+        }
+        Dialog::Why(_) => Vec::new(),
+    }
+}

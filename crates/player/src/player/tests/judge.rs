@@ -1,0 +1,339 @@
+//! Compares what the page shows and claims with the servers' disks, the clients' requests and trials on a clone.
+
+use replicarium_engine::check::CopyHealth;
+use replicarium_engine::sim::{Content, FileId, NodeId, ServerId, Span, Time};
+use replicarium_engine::world::{
+    Command, CopyView, EventKind, MessageKind, OperationKind, OutcomeView, ServerStatus, ServerView, View,
+};
+use replicarium_session::Session;
+
+use super::visitor::Visitor;
+use super::{S1, S2, S3};
+use crate::board::Board;
+use crate::board::claim::{Claim, ClusterFact, Fate, FileFact, RequestFact, ServerFact, WritePhase};
+use crate::board::row::CellState;
+use crate::free_play::guide::Topic;
+
+/// Checks the picture of free play. One that is behind the world was checked when it appeared.
+pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
+    let Some(free_play) = visitor.player.mode().free_play().filter(|free_play| !free_play.is_picture_behind()) else {
+        return Ok(());
+    };
+    let picture = free_play.picture();
+    let session = free_play.session();
+    let judge = Judge { is_at_rest: free_play.is_over(), ..Judge::of(session) };
+    if let Some(claim) = picture.claims.iter().chain(&picture.table.advice.claims).find(|claim| !judge.holds(claim)) {
+        return Err(format!("this is false: {}", claim.sentence()));
+    }
+    judge.check_table(&picture.table.board)?;
+    if picture.topic == Topic::Finished && !session.is_followed_by_commands() {
+        judge.check_congratulation()?;
+    }
+    session.violations().first().map_or(Ok(()), |violation| Err(format!("{violation:?}")))
+}
+
+struct Judge<'a> {
+    session: &'a Session,
+    view: View,
+    is_at_rest: bool,
+}
+
+fn copy_on<'a>(server: &'a ServerView, name: &str) -> Option<&'a CopyView> {
+    server.copies.iter().find(|copy| copy.name == name)
+}
+
+impl<'a> Judge<'a> {
+    fn of(session: &'a Session) -> Self {
+        Self { session, view: session.view(), is_at_rest: false }
+    }
+
+    fn server(&self, id: ServerId) -> Option<&ServerView> {
+        self.view.servers.iter().find(|server| server.id == id)
+    }
+
+    fn status(&self, server: ServerId) -> Option<ServerStatus> {
+        self.server(server).map(|server| server.status)
+    }
+
+    fn is_reachable(&self, server: ServerId) -> bool {
+        let mut cuts = self.view.links.iter().filter(|link| link.cut && link.first == server.into());
+        self.status(server) == Some(ServerStatus::Up) && !cuts.any(|link| matches!(link.second, NodeId::Coordinator(_)))
+    }
+
+    /// The servers whose copy of a file is like this.
+    fn with_copy(&self, name: &str, is_wanted: impl Fn(&CopyView) -> bool) -> Vec<ServerId> {
+        let servers = self.view.servers.iter().filter(|server| copy_on(server, name).is_some_and(&is_wanted));
+        servers.map(|server| server.id).collect()
+    }
+
+    fn anywhere(&self, name: &str) -> Vec<ServerId> {
+        self.with_copy(name, |_| true)
+    }
+
+    fn on_disk(&self, name: &str) -> Vec<ServerId> {
+        self.with_copy(name, |copy| copy.on_disk)
+    }
+
+    /// The servers with the acknowledged version or a later one.
+    fn current(&self, name: &str) -> Vec<ServerId> {
+        let acknowledged = self.view.ledger.rows.iter().find(|row| row.name == name).and_then(|row| row.acknowledged);
+        self.with_copy(name, |copy| Some(copy.version) >= acknowledged && copy.health == CopyHealth::Fresh)
+    }
+
+    fn usable(&self, name: &str) -> Vec<ServerId> {
+        self.current(name).into_iter().filter(|server| self.is_reachable(*server)).collect()
+    }
+
+    /// A server whose newest version is still in its memory may be named or not.
+    fn is_stored_on(&self, name: &str, servers: &[ServerId]) -> bool {
+        let usable = self.usable(name);
+        let mut certain = self.on_disk(name).into_iter().filter(|server| usable.contains(server));
+        servers.iter().all(|server| usable.contains(server)) && certain.all(|server| servers.contains(&server))
+    }
+
+    /// The files whose last acknowledged change is a write.
+    fn files(&self) -> impl Iterator<Item = &str> {
+        let is_written = |file| self.session.world().acknowledged(file).is_some_and(|last| !last.deletes);
+        self.view.ledger.rows.iter().filter(move |row| is_written(row.file)).map(|row| row.name.as_str())
+    }
+
+    /// Whether a deletion without an answer may have removed its copies.
+    fn may_be_deleted(&self, name: &str) -> bool {
+        let changes =
+            self.view.operations.iter().rev().filter(|one| *one.name == *name && one.kind != OperationKind::Read);
+        let mut unanswered = changes.take_while(|one| !matches!(one.outcome, OutcomeView::Ok { .. }));
+        unanswered.any(|one| one.kind == OperationKind::Delete)
+    }
+
+    /// These include the files whose first write has not reached a server.
+    fn all_files(&self) -> impl Iterator<Item = FileId> {
+        self.session.world().files().chain(self.view.operations.iter().map(|operation| operation.file))
+    }
+
+    fn leader(&self, name: &str) -> Option<ServerId> {
+        let file = self.all_files().find(|file| self.session.file_name(*file) == name)?;
+        self.session.describe(file)?.leader.filter(|server| self.is_reachable(*server))
+    }
+
+    fn in_backup(&self, name: &str) -> Option<Content> {
+        let mut files = self.session.backups().into_iter().flat_map(|backup| backup.files);
+        files.find(|(file, ..)| self.session.file_name(*file) == name).map(|(.., content)| content)
+    }
+
+    fn last_command(&self) -> Option<&Command> {
+        self.session.commands()[..self.session.given()].last().map(|timed| &timed.command)
+    }
+
+    fn action_time(&self) -> Time {
+        self.session.commands()[..self.session.given()].last().map_or(self.session.start(), |timed| timed.at)
+    }
+
+    fn before_action(&self) -> Session {
+        let mut before = self.session.clone();
+        before.seek(self.action_time() - Span::from_micros(1));
+        before
+    }
+
+    fn has_happened(&self, is_wanted: impl Fn(&EventKind) -> bool) -> bool {
+        let events = self.session.events().within(self.action_time(), self.view.now + Span::from_micros(1));
+        events.iter().any(|event| is_wanted(&event.kind))
+    }
+
+    fn holds(&self, claim: &Claim) -> bool {
+        match claim {
+            Claim::Server(server, fact) => self.of_server(*server, fact),
+            Claim::File(name, fact) => self.of_file(name, fact),
+            Claim::Files(names, fate) => names.iter().all(|name| self.has_fate(name, *fate)),
+            Claim::Request(name, kind, fact) => self.of_request(name, *kind, fact),
+            Claim::Cluster(fact) => self.of_cluster(fact),
+        }
+    }
+
+    fn of_server(&self, server: ServerId, fact: &ServerFact) -> bool {
+        let status = self.status(server);
+        let earlier_status = || Judge::of(&self.before_action()).status(server);
+        match fact {
+            ServerFact::Killed => status.is_none_or(|status| status == ServerStatus::Killed),
+            ServerFact::Crashed => status == Some(ServerStatus::Crashed),
+            ServerFact::CutOff => status == Some(ServerStatus::Up) && !self.is_reachable(server),
+            ServerFact::Joined => status.is_some() && earlier_status().is_none(),
+            ServerFact::Leaving => status.is_some() && !self.session.is_staying(server),
+            ServerFact::Removed => status.is_none(),
+            ServerFact::Restarted { is_empty } => {
+                earlier_status() == Some(if *is_empty { ServerStatus::Killed } else { ServerStatus::Crashed })
+            }
+            ServerFact::AskedToLead => self.last_command() == Some(&Command::Promote { server }),
+            ServerFact::Leads(files) => files.iter().all(|name| self.leader(name) == Some(server)),
+        }
+    }
+
+    fn of_file(&self, name: &str, fact: &FileFact) -> bool {
+        match fact {
+            FileFact::StoredOn(servers) | FileFact::SurvivesOn(servers) => self.is_stored_on(name, servers),
+            FileFact::OnlyOn(server) => {
+                self.is_stored_on(name, &[*server]) && self.on_disk(name).iter().all(|other| other == server)
+            }
+            FileFact::SurvivesUnacknowledged(servers) => {
+                self.is_stored_on(name, servers) && self.files().all(|file| file != name)
+            }
+            FileFact::InBackup => self.in_backup(name).is_some(),
+            FileFact::HadLastCopy(server) => {
+                let had_it = Judge::of(&self.before_action()).anywhere(name).contains(server);
+                had_it && self.anywhere(name).is_empty() && self.in_backup(name).is_none()
+            }
+            FileFact::SavedByCopy => {
+                let earlier = Judge::of(&self.before_action()).anywhere(name);
+                let was_hit = matches!(self.last_command(), Some(Command::Kill { server }) if earlier.contains(server));
+                was_hit && !self.usable(name).is_empty()
+            }
+            FileFact::Exposed => !self.is_at_rest && self.on_disk(name).len() <= 1,
+            FileFact::Copying { from, to } => {
+                let are_reachable = to.iter().chain([from]).all(|server| self.is_reachable(*server));
+                !self.is_at_rest && are_reachable && self.anywhere(name).contains(from)
+            }
+            FileFact::WrittenTwice { primary, phase } => {
+                let is_queued = self.server(*primary).is_some_and(|server| server.waiting.is_some());
+                let is_sending = self
+                    .view
+                    .messages
+                    .iter()
+                    .any(|one| one.kind == MessageKind::Update && one.from == (*primary).into());
+                let is_in_phase = match phase {
+                    WritePhase::Requested => !self.is_at_rest,
+                    WritePhase::Replicating => is_queued && is_sending,
+                    WritePhase::AwaitingAcks => is_queued,
+                    WritePhase::Answered => self.has_happened(|kind| matches!(kind, EventKind::UpdateAnswered { .. })),
+                };
+                is_in_phase && self.leader(name) == Some(*primary)
+            }
+        }
+    }
+
+    fn has_fate(&self, name: &str, fate: Fate) -> bool {
+        let world = self.session.world();
+        match fate {
+            Fate::Survived => !self.usable(name).is_empty(),
+            Fate::Lost => self.anywhere(name).is_empty(),
+            Fate::WriteLost => {
+                world.files().any(|file| world.file_name(file) == name && world.lost_write(file).is_some())
+            }
+            Fate::Unavailable => self.is_stored_on(name, &[]),
+        }
+    }
+
+    fn of_request(&self, name: &str, kind: OperationKind, fact: &RequestFact) -> bool {
+        let mut operations = self.view.operations.iter().filter(|one| one.started == self.action_time());
+        let Some(operation) = operations.rfind(|one| *one.name == *name && one.kind == kind) else { return false };
+        match (fact, &operation.outcome) {
+            (RequestFact::Pending | RequestFact::GoesToReplicas, OutcomeView::Pending)
+            | (RequestFact::Acknowledged, OutcomeView::Ok { .. })
+            | (RequestFact::TimedOut, OutcomeView::Unknown) => true,
+            (RequestFact::NoServerAnswers, OutcomeView::Pending) => self.leader(name).is_none(),
+            (RequestFact::Returned(claimed), OutcomeView::Ok { content, .. }) => claimed == content,
+            (RequestFact::Deleted { has_backup }, OutcomeView::Ok { .. }) => {
+                !has_backup || self.in_backup(name).is_some()
+            }
+            (RequestFact::Refused(claimed), OutcomeView::Refused(refusal)) => claimed == refusal,
+            _ => false,
+        }
+    }
+
+    fn of_cluster(&self, fact: &ClusterFact) -> bool {
+        let names = || self.view.ledger.rows.iter().map(|row| row.name.as_str());
+        let recovery = self.session.recoveries().last();
+        match fact {
+            ClusterFact::Split => self.view.links.iter().any(|link| link.cut),
+            ClusterFact::Healed => self.view.links.iter().all(|link| !link.cut),
+            ClusterFact::Electing => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
+            ClusterFact::TookOver { servers, files } => {
+                let was_promoted = |one: &ServerId| {
+                    self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if server == one))
+                };
+                let is_led = |name: &String| self.leader(name).is_some_and(|leader| servers.contains(&leader));
+                servers.iter().all(|server| self.is_reachable(*server) && was_promoted(server))
+                    && files.iter().flatten().all(is_led)
+            }
+            ClusterFact::SeveralPrimaries => {
+                let files = self.all_files().map(|file| self.session.file_name(file));
+                let leaders: Vec<ServerId> = files.filter_map(|name| self.leader(name)).collect();
+                leaders.iter().min() != leaders.iter().max()
+            }
+            ClusterFact::CopyingSeveral => !self.is_at_rest,
+            ClusterFact::SafeFiles { safe, .. } => {
+                *safe <= names().filter(|name| self.current(name).len() > 1 || self.may_be_deleted(name)).count()
+            }
+            ClusterFact::NoFiles => names().all(|name| self.is_stored_on(name, &[])),
+            ClusterFact::WriteUnanswered => self.view.operations.iter().any(|one| one.outcome == OutcomeView::Unknown),
+            ClusterFact::BackedUp => {
+                self.session.backups()[0].point == Some(self.action_time().since(self.session.start()))
+            }
+            ClusterFact::Restoring => recovery.is_some_and(|last| last.finished.is_none() && last.failure.is_none()),
+            ClusterFact::RestoreFailed => recovery.is_some_and(|last| last.failure.is_some()),
+            ClusterFact::Restored => names().all(|name| {
+                let served = self.leader(name).and_then(|leader| copy_on(self.server(leader)?, name));
+                self.leader(name).is_none() || served.map(|copy| copy.content.clone()) == self.in_backup(name)
+            }),
+        }
+    }
+
+    /// Each cell shows what its server has, and each file that one failure could lose is named below the table.
+    fn check_table(&self, board: &Board) -> Result<(), String> {
+        if !board.columns.iter().map(|column| column.id).eq(self.session.world().servers()) {
+            return Err("the columns are not the servers".to_owned());
+        }
+        for row in board.shown_rows() {
+            for (cell, server) in row.cells.iter().zip(&self.view.servers) {
+                let copy = copy_on(server, &row.name);
+                let is_right = match &cell.state {
+                    CellState::Copy { content, .. } => copy.is_some_and(|copy| copy.content == *content),
+                    _ => copy.is_none_or(|copy| !copy.on_disk),
+                };
+                if !is_right {
+                    return Err(format!("{} on {} is shown as {:?}", row.name, server.id, cell.state));
+                }
+            }
+        }
+        let warnings = board.warnings();
+        let mut exposed = self.files().filter(|name| self.current(name).len() < 2 && !self.may_be_deleted(name));
+        exposed
+            .find(|name| !warnings.contains(name))
+            .map_or(Ok(()), |name| Err(format!("{name} is not named in: {warnings}")))
+    }
+
+    /// Only a file on three servers survives any two kills.
+    fn check_congratulation(&self) -> Result<(), String> {
+        if self.view.servers.iter().all(|server| server.copies.is_empty()) {
+            return Err("the guide is finished without any file".to_owned());
+        }
+        match self.files().find(|name| self.current(name).len() < 3 && !self.may_be_deleted(name)) {
+            Some(name) => Err(format!("the guide is finished, but {name} is on {:?}", self.current(name))),
+            None => Ok(()),
+        }
+    }
+}
+
+#[test]
+fn the_judge_notices_false_claims() {
+    let visitor = Visitor::after_opening();
+    let judge = Judge::of(visitor.session());
+    let draft = || "draft.txt".to_owned();
+    let notes = || "notes.txt".to_owned();
+    for claim in [
+        Claim::File(draft(), FileFact::StoredOn(vec![S1, S2])),
+        Claim::File(notes(), FileFact::StoredOn(vec![S1, S2])),
+        Claim::File(notes(), FileFact::OnlyOn(S1)),
+        Claim::File(draft(), FileFact::Copying { from: S2, to: vec![S3] }),
+        Claim::Files(vec![notes()], Fate::Lost),
+        Claim::Files(vec![notes()], Fate::WriteLost),
+        Claim::Files(vec![draft()], Fate::Unavailable),
+        Claim::Server(S1, ServerFact::Killed),
+        Claim::Server(S2, ServerFact::Leads(vec![notes()])),
+        Claim::Request(notes(), OperationKind::Write, RequestFact::TimedOut),
+        Claim::Cluster(ClusterFact::SafeFiles { safe: 2, total: 2 }),
+        Claim::Cluster(ClusterFact::Electing),
+        Claim::Cluster(ClusterFact::Restored),
+    ] {
+        assert!(!judge.holds(&claim), "{claim:?}");
+    }
+    assert!(judge.check_congratulation().is_err());
+}

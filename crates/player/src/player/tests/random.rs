@@ -1,0 +1,359 @@
+//! A visitor who presses any control on the screen, at any frame, and who double-clicks, reloads and goes back.
+//!
+//! Every picture is judged. After each action, a copy of the tab follows the page's advice to the end of the guide, and
+//! then writes every file.
+
+use std::collections::BTreeSet;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use rand_core::{Rng as _, SeedableRng as _};
+use rand_pcg::Pcg64;
+use replicarium_engine::sim::{Content, Span};
+use replicarium_engine::world::{Command, OutcomeView, Placement};
+use replicarium_session::command_label;
+use replicarium_stage::geometry::Point;
+
+use super::controls::{Entry, on_screen};
+use super::judge::check_page;
+use super::own_files::{MARK, OwnFiles};
+use super::visitor::{FRAME_MS, LOADED, Visitor};
+use crate::action::Action;
+use crate::advice::Step;
+use crate::board::column::ServerState;
+use crate::board::origin::given;
+use crate::board::request::ADD_SERVER;
+use crate::free_play::guide::Topic;
+use crate::parallel;
+use crate::player::Environment;
+use crate::player::clicks::{Click, ClickGuard};
+use crate::player::dialog::{Dialog, Sheet};
+use crate::player::message::{Control, Message};
+
+const ACTIONS: usize = 24;
+const PROMPTS_LIMIT: usize = 60;
+/// The visitor also writes to the guide's own files.
+const NAMES: [&str; 5] = ["notes.txt", "draft.txt", "sample.txt", "mine.txt", "photo.png"];
+
+/// A tab, and what its visitor has agreed to.
+struct Checked {
+    visitor: Visitor,
+    own_files: OwnFiles,
+}
+
+impl Checked {
+    fn fork(&self) -> Self {
+        Self { visitor: self.visitor.fork(), own_files: self.own_files.clone() }
+    }
+
+    /// Adds the run's commands and the page's words to an error.
+    fn explain(&self, error: &str) -> String {
+        let visitor = &self.visitor;
+        let Some(free_play) = visitor.player.mode().free_play() else { return error.to_owned() };
+        let session = free_play.session();
+        let commands = session.commands_since_entry().into_iter().skip(1);
+        let labels: Vec<String> = commands
+            .map(|timed| format!("{} {}", timed.at.as_micros() / 1_000, command_label(&timed.command)))
+            .collect();
+        format!(
+            "{error}\n    {:?}: {} | {}\n    after {}",
+            visitor.topic(),
+            visitor.caption(),
+            visitor.advice().text,
+            labels.join(", ")
+        )
+    }
+
+    fn check(&self) -> Result<(), String> {
+        check_page(&self.visitor).map_err(|error| self.explain(&error))?;
+        let Some(free_play) = self.visitor.player.mode().free_play() else { return Ok(()) };
+        self.own_files.check(free_play.session()).map_err(|error| self.explain(&error))
+    }
+
+    fn press(&mut self, message: Message) -> Result<(), String> {
+        self.own_files.before(&self.visitor, &message);
+        let is_form = matches!(self.visitor.player.dialog(), Some(Dialog::NewFile | Dialog::Copy(..)));
+        self.visitor.send(message);
+        if is_form {
+            self.visitor.send(Message::Close);
+        }
+        self.check()
+    }
+
+    /// Presses a control that has to work.
+    fn obey(&mut self, message: Message) -> Result<(), String> {
+        self.visitor.send(Message::NoticeRead);
+        self.press(message)?;
+        self.visitor
+            .player
+            .notice()
+            .map_or(Ok(()), |notice| Err(self.explain(&format!("the advice is refused: {notice}"))))
+    }
+
+    /// Lets frames pass. An offer that has vanished must not come back meanwhile.
+    fn watch(&mut self, frames: usize, frame_ms: f64) -> Result<(), String> {
+        let offer = |visitor: &Visitor| {
+            visitor.player.mode().free_play().map(|_| (visitor.topic(), visitor.advice().offer.clone()))
+        };
+        let mut seen = vec![offer(&self.visitor)];
+        for _ in 0..frames {
+            if self.visitor.frame(frame_ms) {
+                self.check()?;
+                let now = offer(&self.visitor);
+                if matches!(now, Some((_, Some(_)))) && seen.last() != Some(&now) && seen.contains(&now) {
+                    seen.dedup();
+                    return Err(self.explain(&format!("the offer comes and goes: {seen:?}")));
+                }
+                seen.push(now);
+            }
+        }
+        Ok(())
+    }
+
+    /// Drags the timeline to its end, which is quicker than watching.
+    fn skip_to_end(&mut self) -> Result<(), String> {
+        self.press(Message::Seek(1.0))?;
+        if self.visitor.free_play().is_over() { Ok(()) } else { Err(self.explain("the run never comes to rest")) }
+    }
+
+    /// Does what the page says, until the guide has reached a step and nothing is broken.
+    fn follow_advice(&mut self, goal: Topic) -> Result<(), String> {
+        for _ in 0..PROMPTS_LIMIT {
+            self.skip_to_end()?;
+            let advice = self.visitor.advice().clone();
+            if self.visitor.topic() >= goal && !advice.is_remedy {
+                return Ok(());
+            }
+            let message = match (advice.offer, advice.meant) {
+                (Some(offer), _) => Message::Follow(offer.step),
+                (None, Some(command)) => Message::Act(Action::Give(command)),
+                (None, None) => return Err(self.explain("there is nothing to do")),
+            };
+            let is_to_be_watched = matches!(message, Message::Follow(Step::WriteTwice(_)));
+            self.obey(message)?;
+            if is_to_be_watched {
+                self.watch(40, 40.0 * FRAME_MS)?;
+            }
+            self.answer_sheet()?;
+        }
+        Err(self.explain("the advice never ends"))
+    }
+
+    fn answer_sheet(&mut self) -> Result<(), String> {
+        match self.visitor.sheet() {
+            Some(Sheet::Pairs(_)) => {
+                self.press(Message::Close)?;
+                if self.visitor.topic() == Topic::Challenge { self.add_redundancy() } else { Ok(()) }
+            }
+            Some(_) => self.obey(Message::Confirm),
+            None => Ok(()),
+        }
+    }
+
+    /// The last step's task: three running servers, and three copies of each file.
+    fn add_redundancy(&mut self) -> Result<(), String> {
+        let board = self.visitor.board().clone();
+        let staying = board.columns.iter().filter(|column| !column.is_leaving);
+        let commands = match board.columns.iter().find(|column| !column.is_running()) {
+            Some(away) if away.state == ServerState::CutOff => vec![Command::HealAll],
+            Some(away) => vec![away.main_button().command],
+            None if staying.count() < 3 => vec![ADD_SERVER],
+            None => board.files().filter(|row| row.holders.len() < 3).filter_map(|row| row.more().ok()).collect(),
+        };
+        commands.into_iter().try_for_each(|command| self.obey(Message::Act(Action::Give(command))))
+    }
+
+    fn write_every_file(&self) -> Result<(), String> {
+        let mut session = self.visitor.session().clone();
+        let mut writes = Vec::new();
+        for row in self.visitor.board().files().filter(|row| row.exists()) {
+            let write = Command::Write {
+                file: row.name.clone(),
+                content: Content::new(b"probe"),
+                placement: Placement::EveryServer,
+            };
+            writes.extend(session.apply(write).unwrap());
+        }
+        session.advance(session.now() + Span::from_millis(500));
+        let operations = session.view().operations;
+        let failed =
+            operations.iter().find(|one| writes.contains(&one.id) && !matches!(one.outcome, OutcomeView::Ok { .. }));
+        failed.map_or(Ok(()), |one| Err(self.explain(&format!("a write of {} gets {:?}", one.name, one.outcome))))
+    }
+
+    /// The offer of this very frame works. If the world has overtaken the picture, a sentence may answer it instead.
+    fn try_offer(&self) -> Result<(), String> {
+        let Some(offer) = self.visitor.advice().offer.clone() else { return Ok(()) };
+        let message = Message::Follow(offer.step);
+        if self.visitor.free_play().is_picture_behind() {
+            self.fork().press(message)
+        } else {
+            self.fork().obey(message)
+        }
+    }
+
+    /// A reload keeps the commands, the guide's step, and what each undo leads to.
+    fn reload(&mut self, environment: Environment) -> Result<(), String> {
+        if self.visitor.player.mode().free_play().is_some() {
+            let mut before = self.visitor.fork();
+            let mut after = self.visitor.reloaded();
+            let state = |visitor: &Visitor| {
+                let session = visitor.session();
+                (
+                    session.commands().to_vec(),
+                    session.scenario().overrides.clone(),
+                    visitor.topic(),
+                    visitor.free_play().can_undo(),
+                )
+            };
+            for undos in 0..3 {
+                if state(&before) != state(&after) {
+                    return Err(self.explain(&format!("a reload differs after {undos} undos: {:?}", state(&after))));
+                }
+                for message in [Message::Undo, Message::Confirm] {
+                    before.send(message.clone());
+                    after.send(message);
+                }
+            }
+        }
+        self.visitor = Visitor::open(self.visitor.tab.clone(), environment);
+        self.check()
+    }
+}
+
+struct RandomVisitor {
+    tab: Checked,
+    random: Pcg64,
+    guard: ClickGuard,
+    /// The IDs of the controls that it has pressed.
+    pressed: BTreeSet<&'static str>,
+}
+
+/// How often a kind of control is chosen. Those that end the guide or its run are rare.
+fn weight(id: &str) -> usize {
+    match id {
+        "guide-skip" | "replay" | "caption" | "search" | "close" => 1,
+        "play" | "timeline" => 2,
+        "offer" | "menu" | "leave-failure" => 16,
+        _ => 6,
+    }
+}
+
+impl RandomVisitor {
+    fn below(&mut self, count: usize) -> usize {
+        self.random.next_u32() as usize % count
+    }
+
+    fn controls(&mut self) -> Vec<Control> {
+        let entry = Entry {
+            name: NAMES[self.below(NAMES.len())].to_owned(),
+            content: Content::new(format!("{MARK}{}", self.random.next_u32()).as_bytes()),
+            share: [0.0, 0.3, 0.7, 0.95, 1.0][self.below(5)],
+        };
+        on_screen(&self.tab.visitor, &entry)
+    }
+
+    fn choose(&mut self) -> Control {
+        let mut controls = self.controls();
+        let ids: BTreeSet<&str> = controls.iter().map(|control| control.id).collect();
+        let lots: Vec<&str> = ids.into_iter().flat_map(|id| std::iter::repeat_n(id, weight(id))).collect();
+        let id = lots[self.below(lots.len())];
+        controls.retain(|control| control.id == id);
+        controls.swap_remove(self.below(controls.len()))
+    }
+
+    fn click(&mut self, Control { id, label, message }: Control, count: i32) -> Result<(), String> {
+        let click = Click {
+            control: format!("{id} {label}"),
+            count,
+            is_tap: false,
+            at_ms: 0.0,
+            point: Point { x: 0.0, y: 0.0 },
+        };
+        if !self.guard.admits(click) {
+            return Ok(());
+        }
+        self.pressed.insert(id);
+        self.tab.press(message)
+    }
+
+    fn act(&mut self) -> Result<(), String> {
+        if self.below(20) == 0 {
+            self.pressed.insert("reload");
+            // The parts arrive after the next action.
+            self.tab.reload(Environment { tasks: None, narration: None, ..LOADED })?;
+        } else if self.below(3) == 0 && std::mem::take(&mut self.tab.visitor.can_go_back) {
+            self.pressed.insert("back");
+            self.tab.press(Message::LeaveFailure)?;
+        }
+        loop {
+            let control = self.choose();
+            self.click(control.clone(), 1)?;
+            if self.below(5) == 0 {
+                self.tab.watch(3, FRAME_MS)?;
+                let in_place = self
+                    .controls()
+                    .into_iter()
+                    .filter(|other| other.id == control.id)
+                    .min_by_key(|other| other.label != control.label);
+                let second = in_place.unwrap_or_else(|| self.choose());
+                self.click(second, 2)?;
+            }
+            self.tab.visitor.player.set_environment(LOADED);
+            self.tab.visitor.send(Message::Refresh);
+            if self.tab.visitor.player.dialog().is_none() {
+                return Ok(());
+            }
+        }
+    }
+
+    fn visit(&mut self, first: Topic) -> Result<(), String> {
+        if first != Topic::FirstLoss {
+            self.tab.follow_advice(first)?;
+        }
+        let mut finished_from = Vec::new();
+        for _ in 0..ACTIONS {
+            self.act()?;
+            let frames = [0, 5, 15, 40, 200][self.below(5)];
+            self.tab.watch(frames, 2.0 * FRAME_MS)?;
+            let Some(free_play) = self.tab.visitor.player.mode().free_play() else { continue };
+            self.tab.try_offer()?;
+            let commands: Vec<Command> = given(free_play.session()).cloned().collect();
+            if std::mem::replace(&mut finished_from, commands) != finished_from {
+                let mut fork = self.tab.fork();
+                fork.follow_advice(Topic::Finished)?;
+                fork.write_every_file()?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The seed also says at which step the visitor begins to stray.
+fn visit(seed: usize) -> Result<BTreeSet<&'static str>, String> {
+    let mut visitor = RandomVisitor {
+        tab: Checked { visitor: Visitor::guided(), own_files: OwnFiles::default() },
+        random: Pcg64::seed_from_u64(seed as u64),
+        guard: ClickGuard::default(),
+        pressed: BTreeSet::new(),
+    };
+    let first = Topic::STEPS.get(seed % 7).copied().unwrap_or(Topic::Finished);
+    let result =
+        catch_unwind(AssertUnwindSafe(|| visitor.visit(first))).unwrap_or_else(|_| Err("the page panics".to_owned()));
+    result.map(|()| visitor.pressed).map_err(|error| format!("seed {seed}: {error}"))
+}
+
+#[test]
+#[ignore = "slow"]
+fn whatever_the_visitor_presses_the_page_is_true_keeps_their_files_and_leads_to_the_end() {
+    let number = |name| std::env::var(name).ok().map(|text| text.parse::<usize>().unwrap());
+    if let Some(seed) = number("REPLICARIUM_SEED") {
+        return visit(seed).map_or_else(|error| panic!("{error}"), drop);
+    }
+    let usual = if std::env::var_os("REPLICARIUM_DEEP").is_some() { 400 } else { 21 };
+    let results = parallel::map(0..number("REPLICARIUM_SEEDS").unwrap_or(usual), visit);
+    let failures: Vec<String> = results.iter().filter_map(|result| result.clone().err()).collect();
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    let pressed: BTreeSet<&str> = results.into_iter().flatten().flatten().collect();
+    let main = "offer server add copies Crash Promote Remove file-write file-delete picture back-up restore-confirm undo timeline reload";
+    assert!(main.split(' ').all(|id| pressed.contains(id)), "{pressed:?}");
+}
