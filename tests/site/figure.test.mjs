@@ -270,8 +270,8 @@ test("the figures of every protocol share one download, and play as they were to
   }, await linkOf(playing));
   await other.getByTestId("log-S5").waitFor();
   assert.deepEqual(requested, [...new Set(requested)]);
-  // The optimized site has the stories in a part of their own.
-  const fetched = requested.filter((path) => !/wasm_split|split_stories|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
+  // The optimized site has the stories and the stage in parts of their own.
+  const fetched = requested.filter((path) => !/wasm_split|split_stories|split_stage|chunk_/.test(path)).map((path) => path.replace(/-[0-9a-f]+/, "")).sort();
   assert.deepEqual(fetched, ["figure/figure.js", "figure/program.js", "figure/program_bg.wasm", "index.html"]);
   assert.deepEqual(await events(page, "error"), []);
   await close(page);

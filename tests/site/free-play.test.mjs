@@ -1,6 +1,7 @@
 // The controls of the front page's table. What it says and advises is tested in crates/player.
 
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
@@ -43,16 +44,17 @@ test("copies are dragged, counted up and down by keyboard, and deleted", async (
   await close(page);
 });
 
-test("a reload keeps the run, and Start over can be undone", async () => {
+test("a reload keeps the run and Undo, and the page says while it would not", async () => {
   const page = await open();
   await page.getByTestId("button-S3").click();
   await says(page.getByTestId("server-S3"), /killed/);
+  await page.getByTestId("picture").setInputFiles({ name: "big.zip", mimeType: "application/zip", buffer: randomBytes(4 << 20) });
+  await says(page.getByTestId("unsaved"), /^Not saved/);
   await page.reload();
+  await says(page.getByTestId("notice"), /no room for your latest actions/);
   await says(page.getByTestId("server-S3"), /killed/);
-  await page.getByTestId("replay").click();
-  await says(page.getByTestId("server-S3"), /replica/);
   await page.getByTestId("undo").click();
-  await says(page.getByTestId("server-S3"), /killed/);
+  await says(page.getByTestId("server-S3"), /replica/);
   await close(page);
 });
 

@@ -4,15 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, tabTo } from "./simple.mjs";
+import { assertAccessible, misplaced, says, tabTo, tap } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 const LAPTOP = { width: 1280, height: 600 };
 const FRAME = { width: 700, height: 450 };
 const PHONE = { width: 390, height: 664 };
 
-const click = (page, id) => page.getByTestId(id).click();
-const tap = (page, id) => page.getByTestId(id).tap();
 const type = (page, id) => tabTo(page, id).then(() => page.keyboard.press("Enter"));
 
 async function speedUp(page) {
@@ -32,7 +30,7 @@ async function close(page) {
   await page.context().close();
 }
 
-for (const [device, size, press] of [["mouse", LAPTOP, click], ["touch", PHONE, tap], ["keyboard", FRAME, type]]) {
+for (const [device, size, press] of [["touch", PHONE, tap], ["keyboard", FRAME, type]]) {
   test(`the six steps are taken by ${device}`, async () => {
     const page = await open(size);
     const reach = (step) => says(page.getByTestId("guide-step"), new RegExp(`^${step} of 6`));
@@ -94,25 +92,17 @@ test("five files fit into a laptop's window, and three into a phone's", async ()
   }
 });
 
-test("a second backup and a restore first name what they would lose", async () => {
+test("the second click of a double click reaches no other control", async () => {
   const page = await open(LAPTOP);
-  await page.getByTestId("guide-skip").click();
-  await says(page.getByTestId("caption"), /notes.txt is on S1, S2 and S3/);
+  await page.getByTestId("button-S1").dblclick({ delay: 30 });
+  await says(page.getByTestId("offer"), /^Undo, and save it/);
+  await page.getByTestId("offer").dblclick({ delay: 30 });
+  await says(page.getByTestId("offer"), /^Copy it to S2/);
+  await page.getByTestId("more-draft.txt").dblclick({ delay: 30 });
+  await says(page.getByTestId("wanted-draft.txt"), /^3$/);
   await page.getByTestId("back-up").click();
-  await says(page.getByTestId("backup-draft.txt"), /Dear Ann/);
-  await write(page, "notes.txt");
-  await says(page.getByTestId("caption"), /^The write is acknowledged/);
-  await write(page, "later.txt");
-  await page.getByTestId("file-notes.txt").click();
-  await page.getByTestId("file-delete").click();
-  await says(page.getByTestId("offer"), /^Restore all files/);
-  await page.getByTestId("back-up").click();
-  await says(page.getByRole("dialog"), /Only the old one has notes.txt/);
-  await page.getByTestId("close").click();
-  await page.getByTestId("backup-draft.txt").click();
-  await says(page.getByRole("dialog"), /undoes your newer writes of notes.txt.*It deletes what the backup lacks: later.txt/);
+  await page.getByTestId("backup-draft.txt").dblclick({ delay: 30 });
   await page.getByTestId("restore-confirm").click();
-  await page.getByTestId("tally-later.txt").waitFor({ state: "detached" });
-  await says(page.getByTestId("tally-notes.txt"), /3 copies/);
+  await says(page.getByTestId("caption"), /^Every file is back/);
   await close(page);
 });

@@ -63,7 +63,8 @@ test("the front page plays without any part, and a click waits visibly for its o
   assert.deepEqual([...new Set(site.named())], ["stories"]);
   await navigate(page, "open-database");
   await page.getByLabel("synchronous_commit").waitFor();
-  assert.deepEqual([...new Set(site.named())], ["stories", "databases"]);
+  await page.getByTestId("server-S1").waitFor();
+  assert.deepEqual([...new Set(site.named())], ["stories", "databases", "stage"]);
   await page.context().close();
 });
 
@@ -86,7 +87,7 @@ test("a figure with a scenario of its own gets the reader, but not the built-in 
   site.answerWith(200);
   const page = await visit(`${site.origin}/own`);
   await page.getByTestId("server-S1").waitFor();
-  assert.deepEqual(site.named(), ["reader"]);
+  assert.deepEqual(site.named().sort(), ["reader", "stage"]);
   await page.context().close();
 });
 

@@ -73,6 +73,13 @@ export async function navigate(page, id) {
   await link.click();
 }
 
+/** Taps an element once the last tap is too old to make this one a double tap. */
+export async function tap(page, id) {
+  await page.waitForFunction(() => performance.now() > (globalThis.lastTap ?? 0) + 500);
+  await page.getByTestId(id).tap();
+  await page.evaluate(() => (globalThis.lastTap = performance.now()));
+}
+
 /** Presses Tab until the element with this test id has the focus. */
 export async function tabTo(page, id) {
   for (let presses = 0; presses < 80; presses++) {

@@ -23,7 +23,14 @@ const FRONT_PAGE: [Download; 3] = [
     Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_125_000 },
     Download {
         name: "figure of a built-in scenario",
-        paths: &["figure/figure.js", "figure/program-", "figure/wasm_split-", "figure/split_stories-", "figure/chunk_"],
+        paths: &[
+            "figure/figure.js",
+            "figure/program-",
+            "figure/wasm_split-",
+            "figure/split_stories-",
+            "figure/split_stage-",
+            "figure/chunk_",
+        ],
         budget: 1_700_000,
     },
     Download {
