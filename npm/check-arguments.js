@@ -1,43 +1,86 @@
 // The build appends this to wasm-bindgen's glue, and calls it from each method of `Cluster`.
 
-/** The index that `Array.from` would pass next, by method. @type {Map<string, number>} */
-const nextIndexes = new Map();
+/**
+ * @typedef {object} CheckedCluster
+ * @property {() => string[]} servers
+ * @property {() => { ledger(): { rows: { file: string }[] }, free(): void }} session
+ */
+
+/** Any further text would be a second command, zone or design. */
+const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "zoneOutage", "zoneReturn"];
+const TAKES_ONE_FILE = ["delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes"];
+const NODE_NAME = /^([SC]\d+|coordinator( \d+)?)$/i;
+const OTHER_ENCODING_OR_UNIT = /^(hex|base64(url)?|utf-?16le|s|seconds?|min|minutes?)$/;
 
 /**
- * Whether the arguments are those that a callback gets without asking for them.
- * @param {string} method
- * @param {any[]} values
+ * @param {CheckedCluster} cluster
+ * @param {string} name
  */
-function isCallback(method, values) {
-  const [value, key, collection] = values;
-  switch (values.length) {
-    case 1:
-      // An event, or the context of a test's hook.
-      return Object(value) === value && !(Symbol.iterator in value) && value.constructor?.name !== "Object";
-    case 2:
-      // `Array.from` counts up from 0.
-      if (key !== 0 && key !== (nextIndexes.get(method) ?? 0)) {
-        return false;
-      }
-      nextIndexes.set(method, key + 1);
-      return true;
-    case 3:
-      // `forEach`, `map` and the like.
-      return Object(collection) === collection && (collection[key] === value || collection.has?.(key) === true);
-    default:
-      return false;
-  }
+function hasFile(cluster, name) {
+  const session = cluster.session();
+  const { rows } = session.ledger();
+  session.free();
+  return rows.some((row) => row.file === name);
 }
 
 /**
- * Refuses an argument that the method would ignore.
+ * Whether an extra argument asks for something that the method won't do.
+ * @param {CheckedCluster} cluster
+ * @param {string} method
+ * @param {any} extra
+ * @returns {boolean}
+ */
+function changesMeaning(cluster, method, extra) {
+  if (Array.isArray(extra) || extra instanceof Set) {
+    return [...extra].some((item) => changesMeaning(cluster, method, item));
+  }
+  if (extra?.constructor?.name === "Object") {
+    const options = Object.keys(extra).filter((name) => name !== "encoding" && name !== "message");
+    return options.length > 0 || OTHER_ENCODING_OR_UNIT.test(extra.encoding);
+  }
+  if (typeof extra !== "string") {
+    return false;
+  }
+  if (TAKES_ANY_TEXT.includes(method) || OTHER_ENCODING_OR_UNIT.test(extra) || NODE_NAME.test(extra)) {
+    return true;
+  }
+  return cluster.servers().includes(extra) || (TAKES_ONE_FILE.includes(method) && hasFile(cluster, extra));
+}
+
+/**
+ * Whether `forEach`, `map` or the like has passed its collection.
+ * @param {any[]} values
+ */
+function isIteration([value, key, collection]) {
+  return Object(collection) === collection && (collection[key] === value || collection.has?.(key) === true);
+}
+
+/**
+ * Whether the second side of a partition only spells out the remaining servers.
+ * @param {CheckedCluster} cluster
+ * @param {any[]} sides
+ */
+function isTwoWaySplit(cluster, sides) {
+  if (sides.length !== 2 || !sides.every(Array.isArray)) {
+    return false;
+  }
+  return cluster.servers().every((server) => sides[0].includes(server) !== sides[1].includes(server));
+}
+
+/**
+ * Refuses an extra argument if ignoring it would change what the call means.
+ * @param {CheckedCluster} cluster
  * @param {string} method
  * @param {number} count the number of its parameters
  * @param {IArguments} given
  */
-export function checkArguments(method, count, given) {
+export function checkArguments(cluster, method, count, given) {
   const values = Array.from(given);
-  if (values.slice(count).some((value) => value !== undefined && value !== null) && !isCallback(method, values)) {
-    throw new Error(`${method} takes ${count || "no"} argument${count === 1 ? "" : "s"}, but got ${values.length}`);
+  if (isIteration(values) || (method === "partition" && isTwoWaySplit(cluster, values))) {
+    return;
+  }
+  if (values.slice(count).some((extra) => changesMeaning(cluster, method, extra))) {
+    const reason = `${method} takes ${count || "no"} argument${count === 1 ? "" : "s"}, but got ${values.length}`;
+    throw Object.assign(new Error(reason), { name: "ClusterError", kind: "invalid", reason, link: undefined, values: [] });
   }
 }

@@ -124,17 +124,47 @@ test("a freed session or cluster says so", () => {
   assert.equal(shared.ledger().rows[0].verdict, "safe");
 });
 
-test("every method of a cluster refuses an extra argument", () => {
+test("every method of a cluster refuses an extra server or option", () => {
   const cluster = withFile(3);
-  assert.throws(() => cluster.kill("S1", "S2"), { message: "kill takes 1 argument, but got 2" });
+  assert.throws(() => cluster.kill("S1", "S2"), { name: "ClusterError", kind: "invalid", message: "kill takes 1 argument, but got 2" });
   assert.throws(() => cluster.kill("S1", "S2", "S3"), /but got 3/);
   assert.throws(() => new Cluster(3, { protocol: "raft" }), /new Cluster takes 1 argument/);
   for (const name of Object.getOwnPropertyNames(Cluster.prototype).filter((name) => !/^(__|constructor)/.test(name))) {
-    for (const extra of ["S2", ["S2"], 500, { after: 500 }]) {
+    for (const extra of ["S2", ["S2"], { after: 500 }]) {
       assert.throws(() => cluster[name](...Array(cluster[name].length).fill("S1"), extra), new RegExp(`${name} takes`));
     }
   }
   assert.deepEqual(cluster.copies("a"), ["S1", "S2", "S3"]);
+});
+
+test("a cluster refuses a second file, zone or command, a third side, and another encoding or unit", () => {
+  const cluster = withFile(3);
+  cluster.write("b", "two");
+  for (const call of [
+    () => cluster.delete("a", "b"),
+    () => cluster.zoneOutage("A", "B"),
+    () => cluster.apply("kill S1", "kill S2"),
+    () => cluster.partition(["S1"], ["S2"]),
+    () => cluster.read("a", "hex"),
+    () => cluster.advance(5, "s"),
+    () => new Cluster(3, "raft"),
+  ]) {
+    assert.throws(call, { kind: "invalid", reason: /takes 1 argument, but got 2/ });
+  }
+});
+
+test("a cluster ignores harmless extra arguments", () => {
+  const cluster = new Cluster(3, {});
+  cluster.write("a", "one", "utf8");
+  assert.equal(cluster.read("a", "utf8"), "one");
+  assert.equal(cluster.read("a", { encoding: "utf8" }), "one");
+  assert.equal(cluster.read("a", 7), "one");
+  cluster.expectRead("a", "one", "a message");
+  cluster.advance(5, "ms");
+  cluster.partition(["S1"], ["S2", "S3"]);
+  cluster.healAll(true);
+  cluster.kill("S3", "the last replica");
+  assert.deepEqual(cluster.copies("a"), ["S1", "S2"]);
 });
 
 test("a cluster's methods work as callbacks, and with a trailing undefined", () => {

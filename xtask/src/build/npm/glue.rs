@@ -33,7 +33,7 @@ fn checked_method(line: &str) -> Option<String> {
     let count = parameters.split_terminator(',').count();
     let title = if name == "constructor" { "new Cluster" } else { name };
     let is_public = name.chars().all(char::is_alphanumeric);
-    is_public.then(|| format!("{line}\n        checkArguments(\"{title}\", {count}, arguments);"))
+    is_public.then(|| format!("{line}\n        checkArguments(this, \"{title}\", {count}, arguments);"))
 }
 
 /// Makes a freed object say so. wasm-bindgen rejects it before any of our Rust runs, with "null pointer passed to rust".
