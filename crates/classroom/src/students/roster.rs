@@ -111,7 +111,7 @@ impl Roster {
         let mut roster = Self::default();
         let mut seen: BTreeMap<(&str, String), usize> = BTreeMap::new();
         let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        for record in &records[at + 1..] {
+        for record in roster.without_markdown(file, &records, at) {
             let place = || format!("{file}, line {}", record.line);
             if record.cells.iter().any(|cell| cell == "Points Possible") {
                 roster.assignments = header.cells.iter().cloned().zip(record.cells.iter().cloned()).collect();
@@ -162,9 +162,35 @@ impl Roster {
         );
         Ok(Self { wording: header.wording, ..roster })
     }
+
+    /// The rows below the header. If the header is in a Markdown code block, only those in code blocks count.
+    fn without_markdown<'a>(&mut self, file: &str, records: &'a [Record], header: usize) -> Vec<&'a Record> {
+        let is_fenced = records[..header].iter().filter(|record| record.is_fence()).count() % 2 == 1;
+        let mut is_outside = false;
+        let mut rows = Vec::new();
+        for record in &records[header + 1..] {
+            if record.is_fence() {
+                is_outside = is_fenced && !is_outside;
+            } else if is_outside {
+                self.notes.push(format!("{file}, line {}: skipped the text outside the code block", record.line));
+            } else if !record.is_rule() {
+                rows.push(record);
+            }
+        }
+        rows
+    }
 }
 
 impl Record {
+    fn is_fence(&self) -> bool {
+        self.cells.first().is_some_and(|cell| cell.starts_with("```") || cell.starts_with("~~~"))
+    }
+
+    /// Whether it is a line such as `|---|---|`.
+    fn is_rule(&self) -> bool {
+        self.cells.iter().flat_map(|cell| cell.chars()).all(|letter| "-=:+ ".contains(letter))
+    }
+
     /// The first cell of a row such as `Total,60`. A row with an email address is a student's, whatever the name.
     fn summary_label(&self) -> Option<&str> {
         let first = self.cells.iter().find(|cell| !cell.is_empty())?;
