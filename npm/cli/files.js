@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, lstatSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { accessSync, chmodSync, constants, existsSync, lstatSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /**
@@ -17,6 +17,20 @@ export function listFiles(folder) {
 
 /** The temporary file through which a path is written. @type {(path: string) => string} */
 export const partOf = (path) => `${path}.replicarium-part`;
+
+/**
+ * Whether the permissions of an existing file forbid writing to it.
+ * @param {string} path
+ */
+export function isWriteProtected(path) {
+  try {
+    accessSync(path, constants.W_OK);
+  } catch {
+    return true;
+  }
+  // The superuser has access even to a read-only file.
+  return (statSync(path).mode & 0o222) === 0;
+}
 
 /**
  * Renames a file over another, whose permissions it takes.

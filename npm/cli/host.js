@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import { parentPort } from "node:worker_threads";
-import { replaceFile } from "./files.js";
+import { isWriteProtected, replaceFile } from "./files.js";
 import { canonical } from "./paths.js";
 import { receivedSignal, watchSignals } from "./signals.js";
 import { clearProgress, close, readBytes, showProgress, writeBytes } from "./streams.js";
@@ -73,6 +73,7 @@ const INPUT = {
 const OUTPUT = {
   create: (path) => fs.openSync(path, "w"),
   createNew: (path) => fs.openSync(path, "wx"),
+  isWriteProtected,
   replace: replaceFile,
   remove: fs.unlinkSync,
   createFolder: (path) => fs.mkdirSync(path, { recursive: true }),

@@ -1,6 +1,7 @@
 //! Runs the command-line program, and checks its output and exit codes.
 #![cfg(not(target_arch = "wasm32"))]
 
+mod attribution;
 mod authoring;
 mod check;
 mod class;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::class::{PASS, PDF, folder};
+use crate::class::{Files, PASS, PDF, file, folder};
 use crate::course::course;
 use crate::{package, replicarium};
 
@@ -113,4 +113,73 @@ fn a_failed_write_leaves_the_old_file_and_a_complete_one_keeps_its_permissions()
     replicarium(&[&grade[..], &[&out]].concat());
     assert!(fs::read_to_string(&out).unwrap().contains("3 of 3"));
     assert_eq!(fs::metadata(&out).unwrap().permissions().mode() & 0o777, 0o600);
+}
+
+#[test]
+fn grades_replace_no_submission_that_was_taken_for_the_reports_name() {
+    let files: &Files<'_> = &[
+        ("a.toml", PASS),
+        ("cut.toml", &PASS[..30]),
+        ("all.toml", b"progress = 1\n"),
+        ("code.js", b"function onRequest() {}"),
+        ("a.zip", b"PK\x03\x04"),
+        ("a.pdf", PDF),
+    ];
+    let class = folder("forgotten-name", files);
+    let other = file("forgotten-name/other.toml", PASS);
+    for (name, bytes) in files {
+        let path = format!("{class}/{name}");
+        assert!(replicarium(&["grade", "lose-an-ok", "--to", &path, &other]).refusal().contains("like a submission"));
+        assert_eq!(fs::read(path).unwrap(), *bytes);
+    }
+}
+
+#[test]
+fn an_earlier_report_in_any_format_is_no_student() {
+    let roster = file("earlier-report.csv", b"name,id\nStudent A,1001\n");
+    for exercise in ["lose-an-ok", &course("earlier-report")] {
+        let class = folder("earlier-report", &[("1001/a.toml", PASS)]);
+        let report = format!("{class}/grades");
+        let grade = ["grade", exercise, &class, "--roster", &roster, "--format"];
+        let rows = || replicarium(&[&grade[..], &["json"]].concat()).json();
+        let expected = rows();
+        for format in "table json csv excel moodle canvas html junit gradescope prairielearn classroom50".split(' ') {
+            let ended = replicarium(&[&grade[..], &[format, "--to", &report]].concat());
+            assert_ne!(ended.code, Some(2), "{format}: {}", ended.err);
+            assert_eq!(rows(), expected, "{format}");
+        }
+    }
+}
+
+#[test]
+fn a_student_who_hands_in_a_report_keeps_the_row_and_the_file() {
+    let name = "Student A_11_assignsubmission_file/grades.csv";
+    let class = folder("submitted-report", &[(name, b"submission,name,seed,score,maximum,passed,lost\n")]);
+    assert_eq!(replicarium(&["grade", "lose-an-ok", &class, "--format", "json"]).json()[0]["status"], "ungradable");
+    assert_kept(&class, name, &["grade", "lose-an-ok", &class, "--format", "csv", "--to"]);
+}
+
+#[cfg(unix)]
+#[test]
+fn a_write_protected_file_is_kept() {
+    use std::os::unix::fs::PermissionsExt as _;
+
+    let folder = folder("write-protected", &[("out", b"old"), ("a.toml", PASS)]);
+    let out = format!("{folder}/out");
+    fs::set_permissions(&out, fs::Permissions::from_mode(0o444)).unwrap();
+    let submission = format!("{folder}/a.toml");
+    for arguments in [&["run", "ack-none", "--trace"][..], &["grade", "lose-an-ok", &submission, "--to"]] {
+        let ended = replicarium(&[arguments, &[&out]].concat());
+        assert_eq!(ended.code, Some(2));
+        assert!(ended.err.contains("write-protected"), "{}", ended.err);
+        assert_eq!(fs::read(&out).unwrap(), b"old");
+    }
+}
+
+#[test]
+fn grades_that_cant_be_written_are_printed() {
+    let class = folder("unwritten", &[("a.toml", PASS)]);
+    let ended = replicarium(&["grade", "lose-an-ok", &class, "--format", "json", "--to", &format!("{class}/no/such")]);
+    assert_eq!(ended.code, Some(2));
+    assert_eq!(ended.json()[0]["grade"]["score"], 3);
 }

@@ -148,6 +148,10 @@ impl replicarium_cli::Host for NodeHost {
         self.call("replace", &[path_to_js(new), path_to_js(path)]).map(drop)
     }
 
+    fn is_write_protected(&self, path: &Path) -> bool {
+        self.call("isWriteProtected", &[path_to_js(path)]).is_ok_and(|answer| answer.is_truthy())
+    }
+
     fn remove(&self, path: &Path) {
         let _ = self.call("remove", &[path_to_js(path)]);
     }

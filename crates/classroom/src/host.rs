@@ -16,8 +16,12 @@ pub trait Host {
     fn list(&self, folder: &Path) -> Result<Vec<OsString>>;
     /// The beginning of a file, up to `limit` bytes.
     fn read(&self, path: &Path, limit: usize) -> Result<Vec<u8>>;
-    /// Says that the file which was just read only lay in a folder, and holds no answer. It may be an earlier report.
+    /// Says that the last read of this file found no input, so an output may replace it.
     fn mark_unused(&self, _path: &Path) {}
+    /// Fails if writing this file would replace an input.
+    fn check_output(&self, _path: &Path) -> Result<()> {
+        Ok(())
+    }
     /// Writes a file completely or not at all.
     fn write(&self, path: &Path, bytes: &[u8]) -> Result<()>;
     /// Writes to the standard output.

@@ -21,6 +21,10 @@ pub trait Host: replicarium_classroom::Host + Sync {
     fn replace(&self, _new: &Path, _path: &Path) -> io::Result<()> {
         Err(io::ErrorKind::Unsupported.into())
     }
+    /// Whether the permissions of an existing file forbid writing to it. Renaming doesn't check them.
+    fn is_write_protected(&self, _path: &Path) -> bool {
+        false
+    }
     /// Removes a file if it can.
     fn remove(&self, _path: &Path) {}
     /// Fails if the command must not write this file.

@@ -11,19 +11,10 @@ use replicarium_classroom::{FileKind, Metadata, quoted_path};
 
 use crate::host::Host;
 
-/// Two reports of one format begin with at least so many equal bytes.
-const REPORT_START_BYTES: usize = 7;
-
-struct Input {
-    path: PathBuf,
-    /// Whether it only lay in a folder of inputs, as an earlier report may.
-    is_unused: bool,
-}
-
 /// A host that records what is read, and checks each output against that.
 pub struct InputGuard<'a> {
     host: &'a dyn Host,
-    inputs: Mutex<Vec<Input>>,
+    inputs: Mutex<Vec<PathBuf>>,
     outputs: Mutex<BTreeSet<PathBuf>>,
 }
 
@@ -32,28 +23,21 @@ impl<'a> InputGuard<'a> {
         Self { host, inputs: Mutex::default(), outputs: Mutex::default() }
     }
 
-    fn inputs(&self) -> MutexGuard<'_, Vec<Input>> {
+    fn inputs(&self) -> MutexGuard<'_, Vec<PathBuf>> {
         self.inputs.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn record(&self, path: &Path) {
-        self.inputs().push(Input { path: path.to_owned(), is_unused: false });
+        self.inputs().push(path.to_owned());
     }
 
-    /// `content` is empty if it is not known yet.
-    fn check(&self, output: &Path, content: &[u8]) -> io::Result<()> {
+    fn check(&self, output: &Path) -> io::Result<()> {
         let is_file = self.host.metadata(output).is_ok_and(|metadata| metadata.kind == FileKind::File);
         let Some(target) = self.host.canonical_path(output).filter(|_| is_file) else { return Ok(()) };
-        let is_earlier_report =
-            || self.host.read(output, REPORT_START_BYTES).is_ok_and(|start| content.starts_with(&start));
         let inputs = self.inputs();
-        let mut replaced =
-            inputs.iter().filter(|input| self.host.canonical_path(&input.path).as_ref() == Some(&target));
-        let Some(input) = replaced.find(|input| !(input.is_unused && is_earlier_report())) else { return Ok(()) };
-        Err(io::Error::other(format!(
-            "that would overwrite the input {}; choose another name",
-            quoted_path(&input.path)
-        )))
+        let replaced = inputs.iter().find(|input| self.host.canonical_path(input).as_ref() == Some(&target));
+        let Some(input) = replaced else { return Ok(()) };
+        Err(io::Error::other(format!("that would overwrite the input {}; choose another name", quoted_path(input))))
     }
 }
 
@@ -64,13 +48,18 @@ impl replicarium_classroom::Host for InputGuard<'_> {
     }
 
     fn mark_unused(&self, path: &Path) {
-        if let Some(input) = self.inputs().last_mut().filter(|input| input.path == path) {
-            input.is_unused = true;
+        let mut inputs = self.inputs();
+        if let Some(index) = inputs.iter().rposition(|input| input == path) {
+            inputs.remove(index);
         }
     }
 
+    fn check_output(&self, path: &Path) -> Result<()> {
+        Ok(self.check(path)?)
+    }
+
     fn write(&self, path: &Path, bytes: &[u8]) -> Result<()> {
-        self.check(path, bytes)?;
+        self.check(path)?;
         self.host.write(path, bytes)
     }
 
@@ -123,7 +112,7 @@ impl Host for InputGuard<'_> {
     }
 
     fn create(&self, path: &Path) -> io::Result<Box<dyn Write>> {
-        self.check(path, &[])?;
+        self.check(path)?;
         self.host.create(path)
     }
 
@@ -135,12 +124,16 @@ impl Host for InputGuard<'_> {
         self.host.replace(new, path)
     }
 
+    fn is_write_protected(&self, path: &Path) -> bool {
+        self.host.is_write_protected(path)
+    }
+
     fn remove(&self, path: &Path) {
         self.host.remove(path);
     }
 
     fn claim_output(&self, path: &Path) -> io::Result<()> {
-        self.check(path, &[])?;
+        self.check(path)?;
         // The file may not exist yet, but its folder must.
         let folder = self.host.canonical_path(&path.with_file_name(".")).unwrap_or_default();
         let target = folder.join(path.file_name().unwrap_or_default());

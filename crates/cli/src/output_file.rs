@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use replicarium_classroom::{FileKind, quoted_path};
 
 use crate::host::Host;
-use crate::output::ignore_broken_pipe;
+use crate::output::{ignore_broken_pipe, reason};
 
 const BUFFER_BYTES: usize = 1 << 16;
 
@@ -59,7 +59,7 @@ pub fn write_file(host: &dyn Host, path: &Path, fill: impl FnOnce(&mut dyn Write
         fill(&mut out).and_then(|()| out.flush())
     };
     match Replacement::begin(host, path)? {
-        Some(Replacement { file, temporary }) => write_to(file).and_then(|()| host.replace(&temporary.path, path)),
+        Some(Replacement { file, temporary }) => write_to(file).and_then(|()| temporary.move_to(path)),
         None => write_to(host.create(path)?),
     }
 }
@@ -85,9 +85,12 @@ impl<'a> Replacement<'a> {
         if is_stream(host, path) {
             return Ok(None);
         }
+        if existing.is_some() && host.is_write_protected(path) {
+            return Err(io::Error::new(ErrorKind::PermissionDenied, "it is write-protected"));
+        }
         let mut name = path.as_os_str().to_owned();
         name.push(".replicarium-part");
-        let temporary = Temporary { host, path: name.into() };
+        let temporary = Temporary { host, path: name.into(), is_kept: false };
         // A leftover may be a link, which must not be written through.
         host.remove(&temporary.path);
         let is_plain_file = existing.is_some_and(|metadata| !metadata.is_link);
@@ -101,14 +104,33 @@ impl<'a> Replacement<'a> {
     }
 }
 
-/// A file that is removed unless it was renamed.
+/// A file that is removed unless it was renamed, or is the only copy of a finished output.
 struct Temporary<'a> {
     host: &'a dyn Host,
     path: PathBuf,
+    is_kept: bool,
+}
+
+impl Temporary<'_> {
+    fn move_to(mut self, path: &Path) -> io::Result<()> {
+        // A file that is mounted into a container can be written, but not replaced.
+        let Err(error) = self.host.replace(&self.path, path).or_else(|_| self.copy_to(path)) else { return Ok(()) };
+        self.is_kept = true;
+        Err(io::Error::other(format!("{}; the output is in {}", reason(&error), quoted_path(&self.path))))
+    }
+
+    fn copy_to(&self, path: &Path) -> io::Result<()> {
+        let mut source = self.host.open(&self.path)?;
+        let mut target = self.host.create(path)?;
+        io::copy(&mut source, &mut target)?;
+        target.flush()
+    }
 }
 
 impl Drop for Temporary<'_> {
     fn drop(&mut self) {
-        self.host.remove(&self.path);
+        if !self.is_kept {
+            self.host.remove(&self.path);
+        }
     }
 }

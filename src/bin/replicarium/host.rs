@@ -108,6 +108,16 @@ impl replicarium_cli::Host for NativeHost {
         fs::rename(new, path)
     }
 
+    fn is_write_protected(&self, path: &Path) -> bool {
+        // The superuser can open even a read-only file.
+        let is_read_only = fs::metadata(path).is_ok_and(|metadata| metadata.permissions().readonly());
+        is_read_only
+            || File::options()
+                .write(true)
+                .open(path)
+                .is_err_and(|error| error.kind() == io::ErrorKind::PermissionDenied)
+    }
+
     fn remove(&self, path: &Path) {
         let _ = fs::remove_file(path);
     }

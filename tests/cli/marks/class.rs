@@ -43,18 +43,25 @@ pub struct Class {
 #[derive(Clone, Copy)]
 pub enum Download {
     Folders,
+    /// Each student's folder is inside a section's, and has subfolders.
+    Nested,
+    /// The files are named after the IDs, and students share the folders.
+    Shared,
     Moodle,
     Canvas,
 }
 
 impl Class {
-    pub fn draw(rng: &mut Rng) -> Self {
+    pub fn draw(rng: &mut Rng, id_digits: u32) -> Self {
         let mut class = Self { exercises: Vec::new(), students: Vec::new() };
         for index in 0..rng.usize(1..4) {
             let weight = rng.u32(u32::from(index == 0)..4);
             class.exercises.push(Exercise { weight, points: [(); 2].map(|()| [(); 3].map(|()| rng.u32(1..10))) });
         }
-        for id in 1001..rng.u32(1003..1007) {
+        // The IDs of a class have one length, so its folders are in the order of the students.
+        let least = 10_u32.pow(id_digits - 1);
+        let first = rng.u32(least..10 * least - 6);
+        for id in first..first + rng.u32(2..6) {
             let answers = (0..rng.usize(1..5)).map(|_| class.draw_answer(rng)).collect();
             class.students.push(Student { id, name: NAMES[rng.usize(..NAMES.len())], answers });
         }
@@ -109,6 +116,10 @@ impl Class {
             for (number, answer) in answers.iter().enumerate() {
                 let path = match download {
                     Download::Folders => format!("{id}/try-{number}.toml"),
+                    Download::Nested => {
+                        format!("term/section-{}/{id}/{}try-{number}.toml", id % 2, "old/".repeat(answer.exercise))
+                    }
+                    Download::Shared => format!("week-{number}/{id}.toml"),
                     Download::Moodle => format!("{name}_{id}_assignsubmission_file/try-{number}.toml"),
                     Download::Canvas => format!("{}_{id}_{id}{number}_try.toml", name.to_lowercase().replace(' ', "")),
                 };

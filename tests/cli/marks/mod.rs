@@ -23,11 +23,11 @@ struct Trial {
 }
 
 fn trials(test: &str) -> impl Iterator<Item = Trial> {
-    let seeds = if is_npm() { 1 } else { depth::count(8, 300) };
-    (0..seeds).map(move |seed| {
+    let seeds = if is_npm() { 1 } else { depth::count(9, 300) };
+    (0..seeds).zip((1..=9).cycle()).map(move |(seed, id_digits)| {
         let name = format!("marks/{test}-{seed}");
         let mut rng = Rng::with_seed(seed);
-        let class = Class::draw(&mut rng);
+        let class = Class::draw(&mut rng, id_digits);
         Trial { course: class.write_course(&name), name, rng, class }
     })
 }
@@ -67,7 +67,8 @@ fn each_student_has_one_row_and_all_formats_agree() {
     for trial in trials("formats") {
         let Trial { name, class, course, .. } = &trial;
         let totals = trial.totals();
-        trial.assert_earned(&(1001..).zip(totals.iter().map(|total| 100.0 * total / class.maximum())).collect());
+        let ids = class.students.iter().map(|student| student.id);
+        trial.assert_earned(&ids.zip(totals.iter().map(|total| 100.0 * total / class.maximum())).collect());
         for format in ["csv", "excel"] {
             let table = Table::read(&trial.grade(Download::Folders, &[format]).out);
             let column = table.rows.iter().map(|row| number(&row[table.column("total_score")]));
@@ -79,7 +80,7 @@ fn each_student_has_one_row_and_all_formats_agree() {
             assert!(line.ends_with(&format!(" {total}")), "{name}: {line}");
             assert!(row.contains(&format!(">{total}</td><td>")), "{name}: {row}");
         }
-        let first = class.write_answers(name, Download::Folders) + "/1001";
+        let first = format!("{}/{}", class.write_answers(name, Download::Folders), class.students[0].id);
         let score = |format| {
             replicarium(&["grade", course, &first, "--autograder", "--format", format]).json()["score"]
                 .as_f64()
@@ -89,6 +90,25 @@ fn each_student_has_one_row_and_all_formats_agree() {
         assert!((score("prairielearn") * class.maximum() - totals[0]).abs() < 1e-9, "{name}");
         // Classroom 50 gets whole points for each of up to three exercises.
         assert!((0.0..3.0).contains(&(totals[0] - score("classroom50"))), "{name}");
+    }
+}
+
+#[test]
+fn a_roster_gives_each_student_their_own_files_in_any_layout() {
+    for trial in trials("layouts") {
+        let class = &trial.class;
+        let lines: Vec<String> = class.students.iter().map(|one| format!("{},{}", one.name, one.id)).collect();
+        let roster = trial.roster(&format!("name,id\n{}", lines.join("\n")));
+        for download in [Download::Folders, Download::Nested, Download::Shared] {
+            let report = trial.grade(download, &["csv", "--roster", &roster]).out;
+            assert!(!report.contains("Check who made"), "{report}");
+            let table = Table::read(&report);
+            let percentages = table.rows.iter().map(|row| {
+                let id = row[table.column("student_id")].parse().expect(&report);
+                (id, 100.0 * number(&row[table.column("total_score")]) / class.maximum())
+            });
+            trial.assert_earned(&percentages.collect());
+        }
     }
 }
 

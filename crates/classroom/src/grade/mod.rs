@@ -1,10 +1,11 @@
 //! `replicarium grade`: grades one submission or a whole class.
 
+mod destination;
 mod output;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use clap::{Args, ValueEnum};
 use replicarium_course::{SUBMISSION_SIZE_LIMIT_BYTES, Secret};
 
@@ -139,12 +140,10 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     }
     let own_tasks = graders.iter().filter(|grader| grader.current().is_workshop_task()).map(Grader::id);
     let tasks: Vec<String> = catalog.workshop_ids().chain(own_tasks).map(str::to_owned).collect();
-    let collector = Collector { host, is_untrusted: arguments.autograder, tasks: &tasks };
-    let intake = match collector.collect(&arguments.submissions, students::is_student_file) {
-        // The input is the student's, so its problems belong in the student's result.
-        Err(error) if arguments.autograder => Intake::failed(&error),
-        result => result?,
-    };
+    let intake = collect(host, arguments, &tasks, roster.as_ref())?;
+    if let Some(path) = &arguments.to {
+        destination::check(host, path)?;
+    }
     let mut class = group(arguments, &intake, roster.as_ref());
     if course.is_some() {
         class = students::join_exercises(class);
@@ -159,6 +158,25 @@ pub fn grade(host: &dyn Host, arguments: &Arguments) -> Result<Outcome> {
     }
     let rows = grade_exercise(host, &graders[0], &class, arguments.threads)?;
     finish(&exporter, &Results::Exercise(Class { exercise: graders[0].current(), rows: &rows }))
+}
+
+fn collect(host: &dyn Host, arguments: &Arguments, tasks: &[String], roster: Option<&Roster>) -> Result<Intake> {
+    let collector =
+        Collector { host, is_untrusted: arguments.autograder, tasks, is_worksheet: students::is_worksheet_header };
+    let collected = collector.collect(&arguments.submissions, students::is_student_file).and_then(|mut intake| {
+        for report in students::take_reports(&mut intake.uploads, roster) {
+            let path = Path::new(&report.place.path);
+            host.mark_unused(path);
+            host.note(&format!("skipped {}, which is a report or a gradebook", quoted_path(path)));
+        }
+        ensure!(!intake.uploads.is_empty(), "there are only reports, and no submissions");
+        Ok(intake)
+    });
+    match collected {
+        // The input is the student's, so its problems belong in the student's result.
+        Err(error) if arguments.autograder => Ok(Intake::failed(&error)),
+        result => result,
+    }
 }
 
 fn graders(host: &dyn Host, arguments: &Arguments, catalog: &Catalog<'_>, names: &[String]) -> Result<Vec<Grader>> {
@@ -215,13 +233,12 @@ fn finish(exporter: &Exporter<'_>, results: &Results<'_>) -> Result<Outcome> {
         return Ok(Outcome::Interrupted);
     }
     let output = exporter.export(results)?;
-    match &arguments.to {
-        Some(path) => {
-            host.write(path, output.as_bytes()).with_context(|| format!("{} can't be written", quoted_path(path)))?;
-        }
-        None => host.print(&output)?,
-    }
+    let written = match &arguments.to {
+        Some(path) => destination::write(host, path, &output),
+        None => host.print(&output),
+    };
     exporter.report_omissions(results);
+    written?;
     Ok(if is_interrupted {
         Outcome::Interrupted
     } else if arguments.autograder || rows.iter().all(Row::has_passed) {

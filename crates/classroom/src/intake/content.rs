@@ -7,7 +7,7 @@ use replicarium_scenario::Decoded;
 use super::code::Code;
 
 /// Enough of a file to recognize its type.
-const SIGNATURE_BYTES: usize = 64;
+const SIGNATURE_BYTES: usize = 1_024;
 const CURE: &str = "submit the .toml file that Replicarium saved";
 
 /// The types of file that students submit by mistake, by their first bytes in lower case.

@@ -3,6 +3,7 @@
 mod archive;
 mod code;
 mod content;
+mod report;
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -12,8 +13,9 @@ use replicarium_engine::text::quoted;
 
 use self::archive::Archive;
 use self::code::{Code, named_task};
-pub use self::content::Content;
-use self::content::{bytes_to_read, is_system_file};
+use self::content::is_system_file;
+pub use self::content::{Content, bytes_to_read};
+use self::report::is_report;
 use crate::host::{FileKind, Host, Metadata};
 use crate::text::{has_extension, quoted_path};
 
@@ -47,6 +49,8 @@ const STUDENT: Limits = Limits { archive_bytes: 8 * MIB, entries: 200, read_byte
 pub struct Upload {
     pub place: Place,
     pub content: Content,
+    /// Whether it looks like the output of `grade`.
+    pub is_report: bool,
 }
 
 #[derive(Clone)]
@@ -141,6 +145,8 @@ pub struct Collector<'a> {
     pub is_untrusted: bool,
     /// The short names of the workshop tasks that a JavaScript file may be named after.
     pub tasks: &'a [String],
+    /// Recognizes the header of a Moodle worksheet.
+    pub is_worksheet: fn(&str) -> bool,
 }
 
 impl Collector<'_> {
@@ -200,7 +206,7 @@ impl Collector<'_> {
                 Ok(metadata) if metadata.kind == FileKind::Folder => self.folder(intake, &path, &place)?,
                 Ok(metadata) => {
                     self.file(intake, place, metadata.size, &mut |limit| self.host.read(&path, limit))?;
-                    if intake.uploads.last().is_some_and(|upload| matches!(upload.content, Content::Other(_))) {
+                    if metadata.size == 0 {
                         self.host.mark_unused(&path);
                     }
                 }
@@ -246,7 +252,8 @@ impl Collector<'_> {
                 if let Some(note) = note {
                     self.host.note(&note);
                 }
-                intake.uploads.push(Upload { place, content });
+                let is_report = matches!(content, Content::Other(_)) && is_report(&bytes, self.is_worksheet);
+                intake.uploads.push(Upload { place, content, is_report });
             }
             Err(error) => intake.unreadable(place, &error),
         }
@@ -306,7 +313,10 @@ impl Intake {
     /// Input that could not be collected, as one file that can't be graded.
     pub fn failed(error: &anyhow::Error) -> Self {
         let place = Place { source: 0, path: String::new(), parts: Vec::new(), archive_depth: None };
-        Self { uploads: vec![Upload { place, content: Content::Other(format!("{error:#}")) }], ..Self::default() }
+        Self {
+            uploads: vec![Upload { place, content: Content::Other(format!("{error:#}")), is_report: false }],
+            ..Self::default()
+        }
     }
 
     fn count(&mut self, entries: usize, bytes: usize, limits: Limits) -> Result<()> {
@@ -318,7 +328,7 @@ impl Intake {
 
     fn unreadable(&mut self, place: Place, error: &anyhow::Error) {
         let content = Content::Other(format!("{} can't be read: {error:#}", quoted(place.name())));
-        self.uploads.push(Upload { place, content });
+        self.uploads.push(Upload { place, content, is_report: false });
     }
 
     /// Adds the folders that hold no upload from `first` on, so that their students get a row too.
@@ -330,7 +340,7 @@ impl Intake {
             if folder.parts.len() > 1 && !used.contains(&folder.parts) {
                 used.extend(prefixes(&folder.parts));
                 let content = Content::Other(format!("the folder {} has no file to grade", quoted(folder.name())));
-                self.uploads.push(Upload { place: folder.join(&[String::new()]), content });
+                self.uploads.push(Upload { place: folder.join(&[String::new()]), content, is_report: false });
             }
         }
         self.uploads[first..].sort_by(|a, b| a.place.parts.cmp(&b.place.parts));

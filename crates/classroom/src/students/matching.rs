@@ -5,13 +5,12 @@ use std::sync::Arc;
 
 use replicarium_engine::text::quoted;
 
+use super::attribution::{Attribution, Attributor};
+use super::directory::Directory;
 use super::groups::Groups;
 use super::roster::{Enrollment, Roster};
 use super::{Student, Work, names, platform};
 use crate::text::list;
-
-/// A shorter ID or name must be the whole name of a file or folder: `61` in `lose-an-ok-61.toml` is a seed.
-const PARTIAL_KEY_MIN: usize = 5;
 
 const NO_SUBMISSION: &str =
     "The worksheet says \"No submission\", but there is a file; download both again, and compare them.";
@@ -19,7 +18,7 @@ const NO_SUBMISSION: &str =
 /// Lines of the roster by the keys of their names, IDs, logins and emails.
 struct Index<'a> {
     roster: &'a Roster,
-    by_key: BTreeMap<String, BTreeSet<usize>>,
+    directory: Directory<'a>,
     by_platform_id: BTreeMap<(&'a str, &'a str), usize>,
     groups: Groups,
 }
@@ -45,9 +44,26 @@ impl Match {
 
 /// Adds the roster's details, joins the work of the same student, gives a group's work to each member, and adds the
 /// students without any work.
-pub fn apply<'a>(mut class: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
+pub fn apply<'a>(unmatched: Vec<Work<'a>>, roster: &Roster) -> Vec<Work<'a>> {
     let index = Index::new(roster);
-    let mut matches: Vec<Match> = class.iter_mut().map(|work| index.find(work)).collect();
+    let attributor = Attributor::new(&index.directory, &unmatched);
+    let mut class = Vec::new();
+    let mut matches = Vec::new();
+    for mut work in unmatched {
+        if let Some(found) = index.by_platform(&mut work) {
+            if matches!(found, Match::Student(_) | Match::Group(_)) {
+                let notes = attributor.check_account(&work, &found.lines());
+                work.notes.extend(notes);
+            }
+            matches.push(found);
+            class.push(work);
+            continue;
+        }
+        for Attribution { mut work, lines } in attributor.split(&work) {
+            matches.push(index.student(&mut work, lines));
+            class.push(work);
+        }
+    }
     reject_shared_lines(&mut class, &mut matches, index.is_from("Canvas"));
     let listed = |line: usize| Work { student: roster.students[line].clone(), ..Work::default() };
     let mut matched: Vec<Work<'a>> = Vec::new();
@@ -121,13 +137,8 @@ fn reject_shared_lines(class: &mut [Work<'_>], matches: &mut [Match], is_canvas_
 impl<'a> Index<'a> {
     fn new(roster: &'a Roster) -> Self {
         let groups = Groups::new(&roster.enrollments);
-        let mut index = Self { roster, by_key: BTreeMap::new(), by_platform_id: BTreeMap::new(), groups };
+        let mut index = Self { roster, directory: Directory::new(roster), by_platform_id: BTreeMap::new(), groups };
         for (line, student) in roster.students.iter().enumerate() {
-            let mailbox = student.email.split('@').next().unwrap_or_default();
-            let ids = [student.id.as_str(), &student.login, &student.email, mailbox].map(names::key);
-            for key in names::keys(&student.name).into_iter().chain(ids).filter(|key| !key.is_empty()) {
-                index.by_key.entry(key).or_default().insert(line);
-            }
             if let Some(id) = student.platform_id() {
                 index.by_platform_id.insert(id, line);
             }
@@ -135,24 +146,18 @@ impl<'a> Index<'a> {
         index
     }
 
-    fn lines(&self, keys: impl IntoIterator<Item = String>) -> BTreeSet<usize> {
-        keys.into_iter().filter_map(|key| self.by_key.get(&key)).flatten().copied().collect()
-    }
-
     fn is_from(&self, platform: &str) -> bool {
         self.by_platform_id.keys().next().is_some_and(|(listed, _)| *listed == platform)
     }
 
-    /// Adds a note if there is no match, or if the teacher should check it.
-    fn find(&self, work: &mut Work<'_>) -> Match {
-        self.default_group(work).or_else(|| self.group(work)).unwrap_or_else(|| self.student(work))
+    /// `None` if no platform has named the files.
+    fn by_platform(&self, work: &mut Work<'_>) -> Option<Match> {
+        let Some(lines) = self.by_account(&work.student) else { return self.default_group(work) };
+        Some(self.group(work).unwrap_or_else(|| self.student(work, lines)))
     }
 
     /// In Moodle, all students without a group share one submission, usually by accident.
     fn default_group(&self, work: &mut Work<'_>) -> Option<Match> {
-        if work.student.platform_id().is_some() {
-            return None;
-        }
         let parts = work.uploads.first()?.place.outer_parts();
         let lines = parts.iter().find_map(|part| self.groups.members("Moodle", platform::moodle_prefix(part)?))?;
         work.notes.push("All students without a group share the default group, so the author is unknown.".to_owned());
@@ -164,7 +169,7 @@ impl<'a> Index<'a> {
         let mut lines = self.groups.members(platform, &work.student.name)?;
         // Only a Moodle worksheet proves that the assignment is for groups. Otherwise a student's name comes first.
         let is_worksheet = platform == "Moodle" && self.is_from(platform);
-        if !is_worksheet && !self.lines([names::key(&work.student.name)]).is_empty() {
+        if !is_worksheet && !self.directory.find(&work.student.name).is_empty() {
             return None;
         }
         let enrollments = &self.roster.enrollments;
@@ -190,28 +195,8 @@ impl<'a> Index<'a> {
         Some(Match::Group(lines))
     }
 
-    fn student(&self, work: &mut Work<'_>) -> Match {
-        let mut lines = self.by_path(work);
-        if lines.len() != 1 && work.student.platform_id().is_none() {
-            let typed = work.uploads.iter().filter_map(|upload| upload.typed_name());
-            let by_name = self.lines(typed.map(names::key));
-            let by_folder = self.by_folder(work);
-            // A short ID may also be the number of a section or a week, so the typed name must not contradict it.
-            if lines.is_empty() && (by_name.is_empty() || by_folder.is_subset(&by_name)) {
-                lines = by_folder;
-            }
-            if by_name.len() == 1 && lines.len() != 1 && (lines.is_empty() || by_name.is_subset(&lines)) {
-                work.notes.push("Matched to the roster by the name typed in the submission.".to_owned());
-            }
-            if lines.is_empty() || (!by_name.is_empty() && by_name.is_subset(&lines)) {
-                lines = by_name;
-            }
-            let by_id = self.lines(work.uploads.iter().filter_map(|upload| upload.typed_id()).map(names::key));
-            if by_id.len() == 1 && (lines.is_empty() || (lines.len() > 1 && by_id.is_subset(&lines))) {
-                work.notes.push("Matched to the roster by the ID typed in the submission.".to_owned());
-                lines = by_id;
-            }
-        }
+    /// Adds a note if there is no match, or if the teacher should check it.
+    fn student(&self, work: &mut Work<'_>, lines: BTreeSet<usize>) -> Match {
         if lines.len() > 1 {
             work.notes.push("Matches several students on the roster.".to_owned());
             return Match::Ambiguous(lines);
@@ -246,37 +231,15 @@ impl<'a> Index<'a> {
         Match::Student(line)
     }
 
-    /// The students whose ID or name is the whole name of the innermost such folder or archive.
-    fn by_folder(&self, work: &Work<'_>) -> BTreeSet<usize> {
-        let parts = work.uploads.first().map(|upload| upload.place.outer_parts()).unwrap_or_default();
-        let mut found = parts.iter().rev().map(|part| self.lines([names::key(part.trim_end_matches(".zip"))]));
-        found.find(|lines| !lines.is_empty()).unwrap_or_default()
-    }
-
-    fn by_path(&self, work: &Work<'_>) -> BTreeSet<usize> {
-        if let Some((platform, id)) = work.student.platform_id() {
-            if self.is_from(platform) {
-                return self.by_platform_id.get(&(platform, id)).into_iter().copied().collect();
-            }
-            // The roster's own IDs may be unrelated to the platform's, so they only decide between equal names.
-            // Moodle's numbers belong to one assignment, so an equal ID would be a coincidence.
-            let lines = self.lines([names::key(&work.student.name)]);
-            let same_id =
-                lines.iter().copied().find(|line| platform == "Canvas" && self.roster.students[*line].id == id);
-            return same_id.map_or(lines, |line| BTreeSet::from([line]));
+    fn by_account(&self, account: &Student) -> Option<BTreeSet<usize>> {
+        let (platform, id) = account.platform_id()?;
+        if self.is_from(platform) {
+            return Some(self.by_platform_id.get(&(platform, id)).into_iter().copied().collect());
         }
-        let stem = work.label.rsplit_once('.').map_or(work.label, |(stem, _)| stem);
-        let whole = self.lines([names::key(work.label), names::key(stem)]);
-        if !whole.is_empty() {
-            return whole;
-        }
-        let words = names::words(work.label);
-        let runs = (1..=words.len()).flat_map(|length| words.windows(length)).map(<[String]>::concat);
-        let lines = self.lines(runs.filter(|key| key.len() >= PARTIAL_KEY_MIN));
-        // The student's folder may be further up.
-        let folders = work.uploads.first().map(|upload| upload.place.outer_parts()).unwrap_or_default();
-        let folders = folders.iter().skip(1).map(|part| names::key(part)).filter(|key| key.len() >= PARTIAL_KEY_MIN);
-        let above = self.lines(folders);
-        if above.is_empty() { lines } else { above }
+        // The roster's own IDs may be unrelated to the platform's, so they only decide between equal names.
+        // Moodle's numbers belong to one assignment, so an equal ID would be a coincidence.
+        let lines = self.directory.find(&account.name);
+        let same_id = lines.iter().copied().find(|line| platform == "Canvas" && self.roster.students[*line].id == id);
+        Some(same_id.map_or(lines, |line| BTreeSet::from([line])))
     }
 }

@@ -1,5 +1,8 @@
 //! Decides which files belong to which student.
 
+mod attribution;
+mod clues;
+mod directory;
 mod folders;
 mod groups;
 mod joining;
@@ -17,7 +20,7 @@ use serde::Serialize;
 pub use self::joining::join_exercises;
 pub use self::platform::is_student_file;
 pub use self::roster::{ROSTER_SIZE_LIMIT_BYTES, Roster};
-pub use self::worksheet::Wording;
+pub use self::worksheet::{Wording, is_worksheet_header};
 use crate::intake::Upload;
 
 /// What the platform and the roster say about a student. Unknown fields are empty.
@@ -122,6 +125,16 @@ impl<'a> Work<'a> {
         self.notes.extend(other.notes);
         self.notes.dedup();
     }
+}
+
+/// Removes the earlier reports from the uploads, and returns them. One that a platform gives to a student stays.
+pub fn take_reports(uploads: &mut Vec<Upload>, roster: Option<&Roster>) -> Vec<Upload> {
+    let mut owners = platform::owners(uploads, roster).into_iter();
+    let reports = uploads.extract_if(.., |upload| {
+        let owner = owners.next().flatten();
+        upload.is_report && owner.is_none()
+    });
+    reports.collect()
 }
 
 /// The work of each student, in the order of the paths. Students who submitted nothing come last.

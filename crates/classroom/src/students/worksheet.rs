@@ -28,6 +28,10 @@ const DRAFT: [&str; 8] =
     ["draft", "reopened", "entwurf", "erneutgeoffnet", "brouillon", "rouvert", "borrador", "reabierto"];
 const NO_SUBMISSION: [&str; 5] = ["nosubmission", "keineabgabe", "pasdetravailremis", "sinentrega", "sinenvio"];
 
+pub fn is_worksheet_header(line: &str) -> bool {
+    line.split(',').any(|cell| cell.trim_matches('"') == LAST_MODIFIED || english(cell) == Some(LAST_MODIFIED))
+}
+
 /// How a worksheet spells its headings and identifiers.
 #[derive(Debug)]
 pub struct Wording {
