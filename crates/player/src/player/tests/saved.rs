@@ -1,5 +1,7 @@
 //! Undo, reloads, and a tab without room.
 
+use std::collections::BTreeMap;
+
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
 
@@ -104,4 +106,28 @@ fn a_run_opens_although_its_undo_steps_are_damaged() {
     let visitor = visitor.reloaded();
     assert_eq!(visitor.topic(), Topic::Repair);
     assert!(visitor.player.notice().unwrap().contains("can't be read"));
+}
+
+/// A visitor whose browser has this session storage.
+fn with_storage(json: &str) -> Visitor {
+    let stored: BTreeMap<String, String> = serde_json::from_str(json).unwrap();
+    let texts = stored.into_iter().map(|(key, text)| (key.replace("replicarium-free-play", ""), text)).collect();
+    Visitor::open(Tab { texts, ..Tab::default() }, LOADED)
+}
+
+#[test]
+fn a_tab_of_410fba06_continues_its_run_and_its_guide() {
+    let mut visitor = with_storage(include_str!("../../../../../tests/fixtures/released/410fba06/free-play.json"));
+    visitor.accept("Delete notes.txt");
+    visitor.accept("Restore notes.txt");
+    assert_eq!(visitor.topic(), Topic::Challenge);
+}
+
+/// Its visitor started over once, and acted in a replay at the end.
+#[test]
+fn undo_steps_of_version_1_lead_back_to_the_start() {
+    let mut visitor =
+        with_storage(include_str!("../../../../../tests/fixtures/released/formats/free-play-undo-1.json"));
+    assert_eq!(undo_all(&mut visitor), [5, 5, 5, 4, 3, 2, 2, 1, 1].map(Some));
+    assert_eq!(visitor.session().commands(), []);
 }
