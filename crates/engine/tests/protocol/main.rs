@@ -6,6 +6,7 @@ mod directives;
 mod erasure;
 mod group;
 mod lab;
+mod multi_primary;
 mod primary;
 mod quorum;
 mod raft;
