@@ -74,13 +74,13 @@ fn only_a_server_that_lost_its_copy_is_repaired() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
-fn adjustable_files_are_repaired_a_few_at_a_time() {
+fn adjustable_files_are_repaired_a_few_at_a_time_if_that_is_set() {
     let files = ["a", "b", "c", "d", "e", "f", "g", "h"]
         .map(|name| format!("{{ name = '{name}', text = 'x', copies = 3, adjustable = true }}"));
     for protocol in ["name = 'primary-replica'", "acks = 1", "name = 'chain'"] {
-        for limit in [1, 3] {
+        for (setting, limit) in [("repairs_at_once = 1,", 1), ("repairs_at_once = 2,", 2), ("", 8)] {
             let session = played(&format!(
-                "until = '10 s'\nprotocol = {{ {protocol} }}\npolicy = {{ repairs_at_once = {limit}, repair_after = '1 s' }}
+                "until = '10 s'\nprotocol = {{ {protocol} }}\npolicy = {{ {setting} repair_after = '1 s' }}
                 at = [{{ time = '0 s', add_server = 'A' }}, {{ time = '1 s', kill = 'S2' }}]\nfiles = [{}]",
                 files.join(", ")
             ));

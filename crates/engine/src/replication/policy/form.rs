@@ -131,6 +131,7 @@ table!(ControlPolicy {
     /// How long a server must be suspected before its copies are recreated elsewhere. Defaults to "1 s".
     repair_after: Delay,
     /// The maximum number of servers that the coordinator repairs at once, across all its groups. Defaults to 2.
+    /// It applies to adjustable files only if it is set.
     repairs_at_once: AtLeastOne,
     /// What happens when every in-sync server has lost its disk. With false, the default, the coordinator waits for
     /// every server that may still have the data. With true it promotes the best server that replies, even an empty
@@ -237,7 +238,12 @@ impl Table for ControlForm {
 
     fn read<'de, A: MapAccess<'de>>(&mut self, name: &str, table: &mut A) -> Result<bool, A::Error> {
         if name != DETECTOR {
-            return self.policy.read(name, table);
+            let is_known = self.policy.read(name, table)?;
+            if name == "repairs_at_once" {
+                self.policy.limits_all_repairs =
+                    self.policy.repairs_at_once == ControlPolicy::default().repairs_at_once;
+            }
+            return Ok(is_known);
         }
         self.detector = Some(table.next_value()?);
         Ok(true)

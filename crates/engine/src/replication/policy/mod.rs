@@ -118,6 +118,16 @@ pub struct ControlPolicy {
     /// How many nodes of the coordinator must miss a primary before it is suspected. With 0 their leader decides alone.
     #[serde(default)]
     pub suspicion_quorum: usize,
+    /// Whether [`Self::repairs_at_once`] also limits the repairs of adjustable files when it has its default value. Any
+    /// other value always does.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub limits_all_repairs: bool,
+}
+
+impl ControlPolicy {
+    pub(crate) fn limits_adjustable_repairs(&self) -> bool {
+        self.limits_all_repairs || self.repairs_at_once != Self::default().repairs_at_once
+    }
 }
 
 const fn every_server() -> usize {
@@ -160,6 +170,7 @@ impl Default for ControlPolicy {
             keep_min_in_sync: false,
             notice_disconnects: false,
             suspicion_quorum: 0,
+            limits_all_repairs: false,
         }
     }
 }

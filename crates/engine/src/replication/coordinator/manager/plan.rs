@@ -92,6 +92,7 @@ impl Manager {
         let Some(spec) = cluster.configuration.groups.get(&group) else { return };
         let is_ring = cluster.is_on_ring(group);
         let has_primary = self.has_primary(group);
+        let is_limited = cluster.policy().limits_adjustable_repairs();
         let mut changed = false;
         for server in cluster.wanted(group) {
             let available = cluster.is_heard(server);
@@ -103,7 +104,7 @@ impl Manager {
             if membership.has(server) || !available || (is_ring && broken(Mutation::LoseReplication)) {
                 continue;
             }
-            let is_repair = has_primary && (is_ring || state.is_replacement(cluster, group, server));
+            let is_repair = has_primary && (is_ring || (is_limited && state.is_replacement(cluster, group, server)));
             let membership = &mut state.membership;
             if !spec.keeps_files() {
                 membership.in_sync.insert(server);
