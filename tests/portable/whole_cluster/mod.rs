@@ -11,6 +11,7 @@ mod page_cache;
 mod power;
 mod retries;
 mod timers;
+mod usable_servers;
 mod values;
 
 use std::sync::Arc;

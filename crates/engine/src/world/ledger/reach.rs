@@ -6,7 +6,7 @@ use super::evidence::{Reach, Votes};
 use crate::check::{CopyHealth, Obstacle, Oracle as _};
 use crate::client::Client;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Coordinator, Instance, ReadsForward};
+use crate::replication::{Coordinator, GroupStatus, Instance, ReadsForward};
 use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
 use crate::world::command::Placement;
 use crate::world::engine::World;
@@ -25,6 +25,8 @@ pub(crate) struct ReadPaths {
     any_member: Vec<ServerId>,
     /// The voters, if the group decides by majority.
     pub votes: Option<Votes>,
+    /// Whether one more failure can leave too few connected voters for a majority.
+    pub lacks_spare_voter: bool,
     /// The running servers that some client can reach.
     pub in_reach: Vec<ServerId>,
 }
@@ -37,7 +39,14 @@ impl World {
         if !self.description(group).has_leader() {
             let obstacle = if running().next().is_some() { Obstacle::MembersCut } else { Obstacle::NoServer };
             let regular = running().find(|server| self.has_client(*server)).ok_or(obstacle);
-            return ReadPaths { regular, former: Vec::new(), any_member: Vec::new(), votes: None, in_reach };
+            return ReadPaths {
+                regular,
+                former: Vec::new(),
+                any_member: Vec::new(),
+                votes: None,
+                lacks_spare_voter: false,
+                in_reach,
+            };
         }
         let path = |server| Some((server, self.read_path(group, server).ok()?));
         let answers_anyone = |server: &ServerId| {
@@ -50,6 +59,7 @@ impl World {
             former: running().filter(|server| Some(*server) != named).filter_map(path).collect(),
             any_member: running().filter(answers_anyone).collect(),
             votes: self.votes(group),
+            lacks_spare_voter: self.elects_leader(group) && !self.has_spare_voter(group),
             in_reach,
         }
     }
@@ -58,6 +68,25 @@ impl World {
         let status = self.group_status(group)?;
         let running = status.members.iter().filter(|server| self.servers.is_up(**server)).count();
         Some(Votes { running, left: status.members.len(), quorum: status.quorum? })
+    }
+
+    /// Whether some voter still reaches a majority after the failure of any other.
+    fn has_spare_voter(&self, group: GroupId) -> bool {
+        let Some(GroupStatus { mut members, quorum: Some(quorum), .. }) = self.group_status(group) else { return true };
+        members.retain(|voter| self.servers.is_up(*voter) && !self.waits_for_stalled_disk(*voter, group));
+        let reached = |candidate: ServerId| {
+            members
+                .iter()
+                .filter(move |voter| **voter == candidate || self.can_communicate(candidate.into(), (**voter).into()))
+        };
+        // This answers for a healthy group without trying each failure.
+        if members.iter().filter(|voter| reached(**voter).count() > quorum).nth(1).is_some() {
+            return true;
+        }
+        members.iter().all(|failed| {
+            let mut others = members.iter().filter(|voter| *voter != failed);
+            others.any(|candidate| reached(*candidate).filter(|voter| *voter != failed).count() >= quorum)
+        })
     }
 
     /// Whether a server leads, and a majority would answer its heartbeats.
@@ -197,6 +226,12 @@ impl World {
         }
         // Without a coordinator a client tries the members in turn.
         !self.is_appointed(group) || self.coordinators_of(client).any(|node| node.reader(group) == Some(primary))
+    }
+
+    /// Whether some client knows where this primary's group answers reads, or can look that up.
+    pub(crate) fn is_asked_by_a_client(&self, group: GroupId, primary: ServerId) -> bool {
+        let servers = [primary, self.reader(group).unwrap_or(primary)];
+        self.clients.iter().any(|client| servers.iter().any(|server| self.asks(client, group, *server)))
     }
 
     /// Whether a client can't find the server through which another client still reads some file.

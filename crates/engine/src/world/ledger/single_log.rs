@@ -34,6 +34,9 @@ impl World {
             Some(votes) => evidence.assess_votes(roles, reach, *votes),
             None => evidence.assess_reach(roles, reach),
         };
+        if verdict == Verdict::Safe && paths.lacks_spare_voter {
+            (verdict, reason) = evidence.without_spare_voter();
+        }
         // The stopped servers that have the write belong to an old cluster, so restarting them won't bring it back.
         if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
             && verdict == Verdict::Unavailable

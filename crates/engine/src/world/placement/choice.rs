@@ -6,7 +6,10 @@ use crate::sim::{ServerId, ZoneId};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Condition {
     Ready,
-    DiskFull,
+    /// Its disk is marked as full, or has stalled.
+    DiskFaulty,
+    /// It lacks the file, and its other files leave no room for it.
+    NoRoom,
     Unreachable,
     Paused,
     Crashed,
@@ -48,7 +51,17 @@ impl Candidate {
     }
 }
 
+/// A server that the user has decided about, so that it is neither added nor removed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Wish {
+    /// The command that is being carried out names it.
+    Named(ServerId),
+    /// An earlier command told it to give up its copy. That holds unless the file would be worse off without it.
+    Donor(ServerId),
+}
+
 /// One file's need for servers.
+#[derive(Clone, Copy)]
 pub(crate) struct Choice<'a> {
     /// The servers that stay in the cluster.
     pub candidates: &'a [Candidate],
@@ -56,8 +69,7 @@ pub(crate) struct Choice<'a> {
     pub count: usize,
     /// So many servers are chosen even if they are down. The other places wait for any server that is free.
     pub required: usize,
-    /// The user has decided about this server, so it is neither added nor removed.
-    pub decided: Option<ServerId>,
+    pub wish: Option<Wish>,
     /// Whether a new server could get the file from somewhere. Otherwise none is replaced.
     pub has_source: bool,
 }
@@ -65,8 +77,43 @@ pub(crate) struct Choice<'a> {
 impl Choice<'_> {
     /// The servers that should have the file. As many of the `current` ones as possible keep their places.
     pub fn servers(&self, current: &[ServerId]) -> Vec<ServerId> {
-        let candidate = |id: &ServerId| self.candidates.iter().find(|candidate| candidate.id == *id);
-        let mut chosen: Vec<&Candidate> = current.iter().filter_map(candidate).collect();
+        let mut chosen = self.adjusted(current);
+        let is_any_running = self.find(&chosen).any(Candidate::is_running);
+        match self.wish {
+            Some(Wish::Named(_)) if !is_any_running => {
+                // The named server has the last running copy, so that moves to a free server.
+                chosen.pop();
+                self.adjusted(&chosen)
+            }
+            Some(Wish::Donor(donor)) => {
+                let unrestricted = Self { wish: None, ..*self }.adjusted(current);
+                let is_as_good = chosen.len() == unrestricted.len() && is_any_running;
+                if is_as_good && unrestricted.contains(&donor) { chosen } else { unrestricted }
+            }
+            _ => chosen,
+        }
+    }
+
+    /// The servers of a new file, the `preferred` ones first if they are ready. The first one becomes its primary.
+    pub fn first_servers(&self, preferred: &[ServerId], takes_all: bool) -> Vec<ServerId> {
+        let is_named = |server: &Candidate| Some(server.id) == self.decided();
+        let mut preferred: Vec<&Candidate> =
+            self.find(preferred).filter(|server| takes_all || server.is_running() || is_named(server)).collect();
+        preferred.sort_by_key(|server| server.is_suspected || server.condition != Condition::Ready);
+        self.adjusted(&preferred.iter().map(|server| server.id).take(self.count).collect::<Vec<_>>())
+    }
+
+    fn decided(&self) -> Option<ServerId> {
+        self.wish.map(|(Wish::Named(server) | Wish::Donor(server))| server)
+    }
+
+    fn find(&self, servers: &[ServerId]) -> impl Iterator<Item = &Candidate> {
+        servers.iter().filter_map(|id| self.candidates.iter().find(|candidate| candidate.id == *id))
+    }
+
+    /// Drops the surplus servers, replaces those that can't get the file, and fills the open places.
+    fn adjusted(&self, current: &[ServerId]) -> Vec<ServerId> {
+        let mut chosen: Vec<&Candidate> = self.find(current).collect();
         while chosen.len() > self.count
             && let Some(surplus) = self.least_needed(&chosen)
         {
@@ -87,7 +134,7 @@ impl Choice<'_> {
 
     /// A server that has a copy keeps its place, however long it is away.
     fn replacement(&self, chosen: &[&Candidate], server: &Candidate) -> Option<&Candidate> {
-        if !self.has_source || server.standing != Standing::Empty || Some(server.id) == self.decided {
+        if !self.has_source || server.standing != Standing::Empty || Some(server.id) == self.decided() {
             return None;
         }
         let is_in_sync = |server: &Candidate| server.standing <= Standing::InSync;
@@ -101,14 +148,18 @@ impl Choice<'_> {
             Condition::Ready | Condition::Killed => None,
             Condition::GivenUp => self.best_spare(chosen, Candidate::is_running),
             // A spare that is in sync is giving up its copy, and taking it would cancel that move.
-            Condition::DiskFull | Condition::Unreachable | Condition::Paused | Condition::Crashed => {
+            Condition::DiskFaulty
+            | Condition::NoRoom
+            | Condition::Unreachable
+            | Condition::Paused
+            | Condition::Crashed => {
                 self.best_spare(chosen, |spare| spare.condition == Condition::Ready && !is_in_sync(spare))
             }
         }
     }
 
     fn best_spare(&self, chosen: &[&Candidate], is_fit: impl Fn(&Candidate) -> bool) -> Option<&Candidate> {
-        let is_spare = |id| Some(id) != self.decided && chosen.iter().all(|server| server.id != id);
+        let is_spare = |id| Some(id) != self.decided() && chosen.iter().all(|server| server.id != id);
         let spares = self.candidates.iter().filter(|spare| is_fit(spare) && is_spare(spare.id));
         spares.min_by_key(|spare| (spare.condition, spare.is_suspected, copies_in(spare.zone, chosen), spare.load))
     }
@@ -116,7 +167,7 @@ impl Choice<'_> {
     /// The server whose copy would be missed least. Ties go to the one that was chosen last.
     fn least_needed(&self, chosen: &[&Candidate]) -> Option<ServerId> {
         let in_sync = chosen.iter().filter(|server| server.standing <= Standing::InSync).count();
-        let open = chosen.iter().filter(|server| Some(server.id) != self.decided);
+        let open = chosen.iter().filter(|server| Some(server.id) != self.decided());
         let least = open.max_by_key(|server| {
             let is_last_in_sync = in_sync == 1 && server.standing <= Standing::InSync;
             let neighbours = copies_in(server.zone, chosen);
@@ -128,4 +179,81 @@ impl Choice<'_> {
 
 fn copies_in(zone: ZoneId, chosen: &[&Candidate]) -> usize {
     chosen.iter().filter(|server| server.zone == zone && server.has_disk()).count()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Condition::{Crashed, DiskFaulty, GivenUp, Killed, NoRoom, Ready, Unreachable};
+    use super::Standing::{Behind, Empty, InSync, Leader};
+    use super::*;
+
+    const S1: ServerId = ServerId(1);
+    const S2: ServerId = ServerId(2);
+    const S3: ServerId = ServerId(3);
+
+    /// S1 and S2 share a zone.
+    fn cluster(conditions: [Condition; 3], standings: [Standing; 3]) -> [Candidate; 3] {
+        core::array::from_fn(|index| Candidate {
+            id: [S1, S2, S3][index],
+            zone: ZoneId([0, 0, 1][index]),
+            condition: conditions[index],
+            standing: standings[index],
+            is_suspected: false,
+            load: 0,
+        })
+    }
+
+    fn choice(candidates: &[Candidate], count: usize, wish: Option<Wish>) -> Choice<'_> {
+        Choice { candidates, count, required: 1, wish, has_source: true }
+    }
+
+    #[test]
+    fn a_new_copy_goes_to_another_zone_unless_that_server_is_unusable() {
+        for condition in [Ready, DiskFaulty, NoRoom, Unreachable, Crashed, GivenUp] {
+            let servers = cluster([Ready, Ready, condition], [Leader, Empty, Empty]);
+            let expected = [S1, if condition == Ready { S3 } else { S2 }];
+            assert_eq!(choice(&servers, 2, None).servers(&[S1]), expected, "{condition:?}");
+            assert_eq!(choice(&servers, 2, None).servers(&[S1, S3]), expected, "{condition:?}");
+            assert_eq!(choice(&servers, 2, Some(Wish::Named(S1))).first_servers(&[S1], false), expected);
+        }
+    }
+
+    #[test]
+    fn a_server_keeps_its_place_while_it_has_a_copy_or_may_be_restarted() {
+        for servers in [
+            cluster([Ready, Crashed, Ready], [Leader, Behind, Empty]),
+            cluster([Ready, Killed, Ready], [Leader, Empty, Empty]),
+        ] {
+            assert_eq!(choice(&servers, 2, None).servers(&[S1, S2]), [S1, S2]);
+        }
+    }
+
+    #[test]
+    fn the_least_usable_copy_is_dropped_but_never_the_last_one_in_sync() {
+        let servers = cluster([Ready, Ready, DiskFaulty], [Leader, InSync, InSync]);
+        assert_eq!(choice(&servers, 2, None).servers(&[S1, S2, S3]), [S1, S2]);
+        let servers = cluster([Crashed, Ready, Ready], [InSync, Behind, Empty]);
+        assert_eq!(choice(&servers, 1, None).servers(&[S1, S2]), [S1]);
+    }
+
+    #[test]
+    fn the_last_running_copy_moves_to_a_free_server() {
+        let servers = cluster([Ready, Crashed, Ready], [Leader, Behind, Empty]);
+        assert_eq!(choice(&servers, 1, Some(Wish::Named(S1))).servers(&[S2]), [S3]);
+    }
+
+    #[test]
+    fn a_donor_gets_its_place_back_only_if_no_other_server_runs() {
+        for (third, expected) in [(Ready, S3), (Crashed, S1)] {
+            let servers = cluster([Ready, GivenUp, third], [Leader, Empty, Empty]);
+            assert_eq!(choice(&servers, 1, Some(Wish::Donor(S1))).servers(&[S2]), [expected]);
+        }
+    }
+
+    #[test]
+    fn a_new_file_begins_on_a_server_that_is_ready() {
+        let servers = cluster([Unreachable, Ready, Ready], [Empty; 3]);
+        assert_eq!(choice(&servers, 3, None).first_servers(&[S1, S2, S3], true), [S2, S3, S1]);
+        assert_eq!(choice(&servers, 2, None).first_servers(&[S1, S2, S3], false), [S2, S3]);
+    }
 }

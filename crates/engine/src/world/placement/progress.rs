@@ -93,7 +93,7 @@ impl Progress<'_> {
     }
 
     fn find_server(&self, blocker: Blocker) -> Option<Intervention> {
-        let usable = self.chosen().filter(|server| server.has_disk()).count();
+        let usable = self.chosen().filter(|server| server.has_disk() && server.condition != Condition::NoRoom).count();
         let spares = self.staying().filter(|server| !self.chosen.contains(&server.id));
         let is_awaited = |server: &&Candidate| match blocker {
             Blocker::MissingCopy => !has_copy(server),
@@ -151,10 +151,10 @@ fn one_more_of<'a>(mut servers: impl Iterator<Item = &'a Candidate> + Clone) -> 
 /// Killed servers stay dead, since they would bring nothing back.
 fn bring_back(server: &Candidate) -> Option<Intervention> {
     match server.condition {
-        Condition::DiskFull => Some(Intervention::RepairDisk(server.id)),
+        Condition::DiskFaulty => Some(Intervention::RepairDisk(server.id)),
         Condition::Unreachable => Some(Intervention::RestoreLinks),
         Condition::Paused => Some(Intervention::Resume(server.id)),
         Condition::Crashed => Some(Intervention::Restart(server.id)),
-        Condition::Ready | Condition::Killed | Condition::GivenUp => None,
+        Condition::Ready | Condition::NoRoom | Condition::Killed | Condition::GivenUp => None,
     }
 }

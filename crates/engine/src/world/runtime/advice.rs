@@ -4,7 +4,7 @@ use core::cmp::Reverse;
 
 use crate::check::Oracle as _;
 use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Instance, Membership};
-use crate::sim::{CoordinatorId, FileId, GroupId, NodeId, ServerId};
+use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::placement::advice::{Advice, Intervention, TakeoverRisk};
 use crate::world::placement::choice::{Candidate, Condition, Standing};
@@ -47,25 +47,8 @@ impl World {
         Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention })
     }
 
-    /// A server is also of no use if its disk has stalled, or if it can't take part in choosing a leader.
     fn servers_for_advice(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<Candidate> {
-        let is_isolated = |server: ServerId| {
-            let reaches = |other: NodeId| other == server.into() || self.can_communicate(server.into(), other);
-            let Some(quorum) = status.quorum else {
-                return self.has_coordinator_majority()
-                    && !self.coordinators.running().map(NodeId::Coordinator).any(reaches);
-            };
-            let running = || status.members.iter().filter(|voter| self.servers.is_up(**voter));
-            running().filter(|voter| reaches((**voter).into())).count() < running().count().min(quorum)
-        };
         let mut servers = self.all_candidates(Some(file));
-        for server in servers.iter_mut().filter(|server| server.condition == Condition::Ready) {
-            if !self.has_client(server.id) || is_isolated(server.id) {
-                server.condition = Condition::Unreachable;
-            } else if self.servers.get(server.id).is_some_and(|found| found.disk_condition().is_stalled()) {
-                server.condition = Condition::DiskFull;
-            }
-        }
         // A group that has lost its data still takes writes.
         if status
             .leader
@@ -94,7 +77,8 @@ impl World {
             && self.is_working_primary(leader, group)
         {
             // Nobody replaces a leader that only its clients can't use.
-            let is_usable = is_ready(&leader) && has_majority;
+            let is_found = self.missing_coordinator(group).is_none() || self.is_asked_by_a_client(group, leader);
+            let is_usable = is_ready(&leader) && has_majority && is_found;
             return if is_usable { Leadership::Working } else { Leadership::Stuck { takeover: None } };
         }
         let may_fail_over = match status.quorum {

@@ -10,11 +10,10 @@ use super::apply::CommandError;
 use crate::check::Oracle as _;
 use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{CopyCount, GroupPlacement, GroupSpec, Ring};
-use crate::sim::{FileId, GroupId, NodeId, ServerId};
+use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::engine::World;
-use crate::world::placement::choice::{Candidate, Choice, Condition, Standing};
-use crate::world::state::server::Server;
+use crate::world::placement::choice::{Candidate, Choice, Condition, Wish};
 use crate::world::status::ServerStatus;
 
 /// An adjustable file, and where it should be.
@@ -95,34 +94,25 @@ impl World {
     fn first_servers(&self, name: &str, first: FirstCopies, fewest: usize) -> Vec<ServerId> {
         let copies = at_least(Placement::Adjustable(first).copies(), fewest);
         let count = self.count_of(copies);
-        let named = if let FirstCopies::OneServer(server) = first { Some(server) } else { None };
-        let mut preferred = self.servers_by_preference(name, first);
-        if copies != CopyCount::EveryServer {
-            preferred.retain(|server| self.servers.is_up(*server) || Some(*server) == named);
-            preferred.truncate(count);
-        }
+        let wish = if let FirstCopies::OneServer(server) = first { Some(Wish::Named(server)) } else { None };
         let candidates = &self.candidates(None, &Loads::default());
-        Choice { candidates, count, required: fewest.max(1), decided: named, has_source: true }.servers(&preferred)
+        let choice = Choice { candidates, count, required: fewest.max(1), wish, has_source: true };
+        choice.first_servers(&self.preferred_servers(name, first), copies == CopyCount::EveryServer)
     }
 
-    /// The staying servers, in the order in which a new file takes them. The first one becomes its primary.
-    fn servers_by_preference(&self, name: &str, first: FirstCopies) -> Vec<ServerId> {
-        let mut servers: Vec<ServerId> = self.staying_servers().collect();
+    /// The servers that a new file takes in a healthy cluster, in that order.
+    fn preferred_servers(&self, name: &str, first: FirstCopies) -> Vec<ServerId> {
         match first {
             FirstCopies::EveryServer => {
                 let leader = self.group_status(MAIN_GROUP).and_then(|status| status.leader);
-                servers.sort_by_key(|server| (!self.is_available(*server), Some(*server) != leader));
+                leader.into_iter().chain(self.staying_servers().filter(|server| Some(*server) != leader)).collect()
             }
-            FirstCopies::OneServer(named) => {
-                servers.sort_by_key(|server| (*server != named, !self.is_available(*server)));
-            }
+            FirstCopies::OneServer(named) => vec![named],
             FirstCopies::Count(_) => {
-                let zones = servers.iter().filter_map(|id| Some((*id, self.servers.get(*id)?.zone())));
-                servers = Ring::new(self.settings.ring, zones).members(self.settings.ring.shard_of(name), usize::MAX);
-                servers.sort_by_key(|server| !self.is_available(*server));
+                let zones = self.staying_servers().filter_map(|id| Some((id, self.servers.get(id)?.zone())));
+                Ring::new(self.settings.ring, zones).members(self.settings.ring.shard_of(name), usize::MAX)
             }
         }
-        servers
     }
 
     pub(super) fn set_copies(
@@ -156,12 +146,8 @@ impl World {
             }
         }
         let candidates = self.candidates(Some(current.file), &self.loads());
-        next.servers = Choice { decided: named, ..self.choice(&next, &candidates) }.servers(&next.servers);
-        if named.is_some() && !next.servers.iter().any(|server| self.servers.is_up(*server)) {
-            // The named server has the last running copy, so that moves to a free server.
-            next.servers.pop();
-            next.servers = Choice { decided: named, ..self.choice(&next, &candidates) }.servers(&next.servers);
-        }
+        next.servers =
+            Choice { wish: named.map(Wish::Named), ..self.choice(&next, &candidates) }.servers(&next.servers);
         if let Some(server) = named.filter(|server| !next.servers.contains(server)) {
             let has_running_server = next.servers.iter().any(|other| self.servers.is_up(*other));
             if !has_running_server || next.servers.len() < self.count_of(copies) {
@@ -204,15 +190,8 @@ impl World {
             candidates.retain(|candidate| Some(candidate.id) != leaving);
             let mut next = current.clone();
             next.copies = at_least(next.copies, self.fewest_members(next.group));
-            next.servers = self.choice(&next, &candidates).servers(&current.servers);
-            if let Some(donor) = self.donor(file).filter(|donor| next.servers.contains(donor)) {
-                let others =
-                    Choice { decided: Some(donor), ..self.choice(&next, &candidates) }.servers(&current.servers);
-                // The user's choice holds, unless no running server would be left.
-                if others.len() == next.servers.len() && others.iter().any(|other| self.servers.is_up(*other)) {
-                    next.servers = others;
-                }
-            }
+            let wish = self.donor(file).map(Wish::Donor);
+            next.servers = Choice { wish, ..self.choice(&next, &candidates) }.servers(&current.servers);
             loads.add(&next.servers);
             if next != current {
                 self.assign(next);
@@ -246,53 +225,12 @@ impl World {
         let count = self.count_of(wanted.copies);
         let required = if wanted.copies == CopyCount::EveryServer { count } else { self.fewest_members(wanted.group) };
         let has_source = self.servers.instances_of(wanted.group).any(|(server, _)| !self.is_killed(server));
-        Choice { candidates, count, required, decided: None, has_source }
+        Choice { candidates, count, required, wish: None, has_source }
     }
 
     fn candidates(&self, file: Option<FileId>, loads: &Loads) -> Vec<Candidate> {
         let staying = self.all_candidates(file).into_iter().filter(|server| self.is_staying(server.id));
         staying.map(|server| Candidate { load: loads.of(server.id), ..server }).collect()
-    }
-
-    /// Every server, as this file or a new one sees it.
-    pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
-        let group = file.and_then(|file| self.catalogue.group(file));
-        let status = group.and_then(|group| self.group_status(group));
-        let leader = status.as_ref().and_then(|status| status.leader);
-        let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
-        let standing = |id: ServerId| {
-            let has_updates = group.is_some_and(|group| self.has_updates(id, group));
-            // The coordinator may not have noticed a lost disk yet.
-            let is_empty = self.is_killed(id) || (is_written && !has_updates);
-            match &status {
-                _ if is_empty => Standing::Empty,
-                _ if leader == Some(id) => Standing::Leader,
-                Some(status) if status.members.contains(&id) => Standing::InSync,
-                _ if has_updates => Standing::Behind,
-                _ => Standing::Empty,
-            }
-        };
-        let source = leader.filter(|leader| self.is_reachable(*leader));
-        let candidate = |(id, server): (ServerId, &Server)| Candidate {
-            id,
-            zone: server.zone(),
-            condition: match server.status() {
-                ServerStatus::Killed if server.is_given_up() => Condition::GivenUp,
-                ServerStatus::Killed => Condition::Killed,
-                ServerStatus::Crashed => Condition::Crashed,
-                ServerStatus::Paused => Condition::Paused,
-                ServerStatus::Up if !self.is_reachable(id) => Condition::Unreachable,
-                ServerStatus::Up if source.is_some_and(|source| self.is_cut(source.into(), id.into())) => {
-                    Condition::Unreachable
-                }
-                ServerStatus::Up if server.disk_condition().full => Condition::DiskFull,
-                ServerStatus::Up => Condition::Ready,
-            },
-            standing: standing(id),
-            is_suspected: !self.is_available(id),
-            load: 0,
-        };
-        self.servers.iter().map(candidate).collect()
     }
 
     fn loads(&self) -> Loads {
@@ -303,17 +241,6 @@ impl World {
             }
         }
         loads
-    }
-
-    /// Whether a server has any of a group's log, in its memory or on its disk.
-    pub(super) fn has_updates(&self, server: ServerId, group: GroupId) -> bool {
-        let Some(instance) = self.servers.instance(server, group) else { return false };
-        instance.log_end().max(instance.log_end_on_disk()).is_some_and(|end| end.index > 0)
-    }
-
-    /// Whether a server is running, and connected to some client.
-    pub(super) fn is_reachable(&self, server: ServerId) -> bool {
-        self.servers.is_up(server) && self.clients().any(|client| !self.is_cut(NodeId::Client(client), server.into()))
     }
 
     fn assignment(&self, file: FileId) -> Option<Assignment> {

@@ -3,6 +3,7 @@
 mod advice;
 pub(crate) mod apply;
 mod backup_jobs;
+mod candidates;
 mod connections;
 mod copies;
 mod edits;

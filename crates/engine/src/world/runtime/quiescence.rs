@@ -9,6 +9,7 @@ use crate::replication::{
 };
 use crate::sim::{GroupId, LinkQuality, NodeId, ServerId};
 use crate::world::engine::World;
+use crate::world::status::ServerStatus;
 
 /// A group goes quiet after so many units of its timers.
 const IDLE_UNITS: u64 = 4;
@@ -85,7 +86,16 @@ impl World {
             !self.servers.is_up(*server) || (*server != leader && self.is_cut(leader.into(), (*server).into()))
         };
         let holders = self.servers.ids().filter(|server| chosen.contains(server) || self.has_updates(*server, group));
-        let present: Vec<ServerId> = holders.filter(|server| !is_away(server)).collect();
+        let (away, present): (Vec<ServerId>, Vec<ServerId>) = holders.partition(is_away);
+        // Nothing can tell a server that is cut off or paused to stop its election timer.
+        let has_timers = |server: &ServerId| {
+            self.servers
+                .get(*server)
+                .is_some_and(|found| matches!(found.status(), ServerStatus::Up | ServerStatus::Paused))
+        };
+        if self.elects_leader(group) && away.iter().any(has_timers) {
+            return false;
+        }
         self.current_primary(group).is_some_and(|(current, instance)| current == leader && instance.waiting().is_none())
             && self.is_working_primary(leader, group)
             && present.iter().all(|server| chosen.contains(server) && status.members.contains(server))

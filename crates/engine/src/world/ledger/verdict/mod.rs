@@ -71,12 +71,13 @@ impl FileEvidence {
         let (verdict, reason) = self.assess_reach(roles, reach);
         match (verdict, votes.shortage()) {
             (Verdict::Unavailable, Some(shortage)) => (verdict, say![self.intact(), ", but ", shortage, "."]),
-            (Verdict::Safe, _) if votes.running <= votes.quorum => {
-                let why = ", but one more failure would leave no majority.";
-                (Verdict::AtRisk, say![self.intact(), Claim::CouldBlock, why])
-            }
+            (Verdict::Safe, _) if votes.running <= votes.quorum => self.without_spare_voter(),
             _ => (verdict, reason),
         }
+    }
+
+    pub(super) fn without_spare_voter(&self) -> Judgement {
+        (Verdict::AtRisk, say![self.intact(), Claim::CouldBlock, ", but one more failure would leave no majority."])
     }
 
     pub(super) fn assess(&self, roles: Roles) -> Judgement {

@@ -5,6 +5,12 @@ use crate::replication::{Change, Instance, Packet, Request};
 use crate::sim::{Content, GroupId};
 
 impl Server {
+    /// Whether its capacity allows so many more bytes.
+    pub fn has_room_for(&self, size_bytes: u64) -> bool {
+        let used = || self.instances.values().map(|instance| instance.held_bytes()).sum::<u64>();
+        self.capacity_bytes.is_none_or(|capacity| used().saturating_add(size_bytes) <= capacity)
+    }
+
     /// Whether the disk has no room for the message's data: it is marked as full, or its files would grow beyond its
     /// capacity. Unsynced writes count as stored.
     pub fn has_no_room(&self, group: GroupId, packet: &Packet) -> bool {

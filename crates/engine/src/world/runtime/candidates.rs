@@ -1,0 +1,83 @@
+//! How usable each server is for a file. The placement and the advice both start from this.
+
+use crate::check::Oracle as _;
+use crate::replication::GroupStatus;
+use crate::sim::{FileId, GroupId, NodeId, ServerId};
+use crate::world::engine::World;
+use crate::world::placement::choice::{Candidate, Condition, Standing};
+use crate::world::state::server::Server;
+use crate::world::status::ServerStatus;
+
+impl World {
+    /// Every server, as this file or a new one sees it.
+    pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
+        let group = file.and_then(|file| self.catalogue.group(file));
+        let status = group.and_then(|group| self.group_status(group));
+        let leader = status.as_ref().and_then(|status| status.leader);
+        let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
+        let standing = |id: ServerId| {
+            let has_updates = group.is_some_and(|group| self.has_updates(id, group));
+            // The coordinator may not have noticed a lost disk yet.
+            let is_empty = self.is_killed(id) || (is_written && !has_updates);
+            match &status {
+                _ if is_empty => Standing::Empty,
+                _ if leader == Some(id) => Standing::Leader,
+                Some(status) if status.members.contains(&id) => Standing::InSync,
+                _ if has_updates => Standing::Behind,
+                _ => Standing::Empty,
+            }
+        };
+        let instances = group.into_iter().flat_map(|group| self.servers.instances_of(group));
+        let size_bytes = instances.map(|(_, instance)| instance.held_bytes()).max().unwrap_or(0);
+        let is_unreachable =
+            |id| !self.has_client(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()));
+        let candidate = |(id, server): (ServerId, &Server)| {
+            let standing = standing(id);
+            let disk = server.disk_condition();
+            let condition = match server.status() {
+                ServerStatus::Killed if server.is_given_up() => Condition::GivenUp,
+                ServerStatus::Killed => Condition::Killed,
+                ServerStatus::Crashed => Condition::Crashed,
+                ServerStatus::Paused => Condition::Paused,
+                ServerStatus::Up if is_unreachable(id) => Condition::Unreachable,
+                ServerStatus::Up if disk.full || disk.is_stalled() => Condition::DiskFaulty,
+                ServerStatus::Up if standing == Standing::Empty && !server.has_room_for(size_bytes) => {
+                    Condition::NoRoom
+                }
+                ServerStatus::Up => Condition::Ready,
+            };
+            Candidate { id, zone: server.zone(), condition, standing, is_suspected: !self.is_available(id), load: 0 }
+        };
+        self.servers.iter().map(candidate).collect()
+    }
+
+    /// Whether a server can't get a group's updates, or can't take part in choosing its leader.
+    fn is_isolated(&self, server: ServerId, group: GroupId, status: Option<&GroupStatus>) -> bool {
+        let reaches = |other: NodeId| other == server.into() || self.can_communicate(server.into(), other);
+        let members = status.map_or(&[][..], |status| &status.members);
+        // A new member of a chain copies from its tail.
+        let tail = (!members.contains(&server)).then(|| self.reader(group)).flatten();
+        let mut sources = status.and_then(|status| status.leader).into_iter().chain(tail);
+        if sources.any(|source| self.is_reachable(source) && !reaches(source.into())) {
+            return true;
+        }
+        let Some(quorum) = status.and_then(|status| status.quorum) else {
+            return self.has_coordinator_majority()
+                && !self.coordinators.running().map(NodeId::Coordinator).any(reaches);
+        };
+        // A voter that is cut off itself says nothing about the others.
+        let running = || members.iter().filter(|voter| self.is_reachable(**voter));
+        running().filter(|voter| reaches((**voter).into())).count() < running().count().min(quorum)
+    }
+
+    /// Whether a server has any of a group's log, in its memory or on its disk.
+    pub(super) fn has_updates(&self, server: ServerId, group: GroupId) -> bool {
+        let Some(instance) = self.servers.instance(server, group) else { return false };
+        instance.log_end().max(instance.log_end_on_disk()).is_some_and(|end| end.index > 0)
+    }
+
+    /// Whether a server is running, and connected to some client.
+    pub(super) fn is_reachable(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && self.clients().any(|client| !self.is_cut(NodeId::Client(client), server.into()))
+    }
+}

@@ -1,0 +1,108 @@
+//! The placement, the verdict and the advice know of cut links, and of disks that have stalled or are too small.
+
+use replicarium::check::Verdict;
+use replicarium::session::Session;
+use replicarium::sim::{FileId, Span};
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use super::played;
+
+const PROTOCOLS: [&str; 3] = ["primary-replica", "chain", "raft"];
+const ON_S1: &str = "files = [{ name = 'a', text = 'one', copies = 'one server S1', adjustable = true }]";
+const EVERYWHERE: &str = "files = [{ name = 'a', text = 'one', adjustable = true }]";
+
+/// Follows the advice, which must make the first file safe, and returns its step.
+fn follow_advice(mut session: Session) -> String {
+    let advice = session.advice(FileId(0)).expect("there is advice");
+    session.apply(advice.command()).expect("the advice is possible");
+    session.advance(session.now() + Span::from_millis(3_000));
+    assert_eq!(session.ledger().rows[0].verdict, Verdict::Safe);
+    assert_eq!(session.advice(FileId(0)), None);
+    advice.intervention.to_string()
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_copy_avoids_a_disk_without_room_or_else_asks_for_a_server() {
+    let text = "until = '3 s'
+        disk.capacity = '15 kB'
+        files = [{ name = 'a', size = '10 kB', copies = 'one server S1' }, { name = 'b', size = '10 kB', copies = 'one server S2' }]
+        at = [{ time = '1 s', set_copies = { file = 'a', copies = 2 } }]";
+    for protocol in PROTOCOLS {
+        played(&format!(
+            "{text}\nprotocol.name = '{protocol}'\ncluster.zones = ['A', 'B', 'A']\nexpect = [{{ file = 'a', copies = 2 }}]"
+        ));
+    }
+    assert_eq!(follow_advice(played(&format!("{text}\ncluster.servers = 2"))), "Add a server");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_copy_avoids_a_server_that_the_tail_cannot_reach_or_else_asks_for_the_links() {
+    let text = "until = '5 s'
+        protocol.name = 'chain'
+        at = [
+          { time = '0 s', cut = ['S2', 'S3'] },
+          { time = '1 s', set_copies = { file = 'a', copies = 2, server = 'S2' } },
+          { time = '2 s', set_copies = { file = 'a', copies = 3 } },
+        ]";
+    played(&format!("{text}\n{ON_S1}\ncluster.servers = 4\nexpect = [{{ file = 'a', copies = 3 }}]"));
+    assert_eq!(follow_advice(played(&format!("{text}\n{ON_S1}"))), "Restore the links");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn fewer_copies_give_up_the_stalled_disk() {
+    for protocol in PROTOCOLS {
+        played(&format!(
+            "until = '6 s'\nprotocol.name = '{protocol}'\n{EVERYWHERE}
+            expect = [{{ file = 'a', acknowledged = 2 }}, {{ file = 'a', server = 'S3', version = 2 }}]
+            at = [
+              {{ time = '0 s', disk = {{ server = 'S2', stalled = true }} }},
+              {{ time = '1 s', set_copies = {{ file = 'a', copies = 2 }} }},
+              {{ time = '4 s', write = {{ file = 'a', text = 'two' }} }},
+            ]"
+        ));
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_copy_that_a_write_needs_goes_to_another_zone() {
+    played(&format!(
+        "until = '1 s'\ncluster.zones = ['A', 'A', 'B']\nprotocol.min_in_sync = 2\n{ON_S1}
+        expect = [{{ file = 'a', server = 'S3', version = 1 }}]"
+    ));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_client_that_cannot_look_up_the_primary_needs_the_coordinator() {
+    let session = played(&format!(
+        "until = '3 s'\n{EVERYWHERE}\nexpect = [{{ file = 'a', verdict = 'unavailable' }}]
+        at = [{{ time = '0 s', kill = 'S1' }}, {{ time = '2 s', crash = 'coordinator' }}]"
+    ));
+    assert_eq!(follow_advice(session), "Restart the coordinator");
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_voter_behind_a_cut_link_is_no_spare() {
+    for fault in ["partition = ['S1']", "partition = ['S3']", "cut = ['S2', 'S3']"] {
+        for (servers, verdict) in [(3, "at risk"), (5, "safe")] {
+            played(&format!(
+                "until = '3 s'\nprotocol.name = 'raft'\ncluster.servers = {servers}\n{EVERYWHERE}
+                at = [{{ time = '0 s', {fault} }}]\nexpect = [{{ file = 'a', verdict = '{verdict}' }}]"
+            ));
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_follower_that_is_cut_off_campaigns_however_many_files_there_are() {
+    for count in [1, 21] {
+        let files: Vec<String> =
+            (0..count).map(|file| format!("{{ name = 'f{file}', text = 'x', adjustable = true }}")).collect();
+        let session = played(&format!(
+            "until = '4 s'\nfiles = [{}]\nat = [{{ time = '1 s', partition = ['S3'] }}]
+            protocol = {{ name = 'raft', pre_vote = false, election_timeout_min = '1 s', election_timeout_max = '2 s' }}",
+            files.join(", ")
+        ));
+        let groups = &session.view().servers[2].groups;
+        assert!(groups.iter().filter(|group| group.epoch.0 > 1).count() >= count, "{count} files");
+    }
+}
