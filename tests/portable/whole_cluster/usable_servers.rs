@@ -75,7 +75,11 @@ fn a_copy_that_a_write_needs_goes_to_another_zone() {
 fn a_client_that_cannot_look_up_the_primary_needs_the_coordinator() {
     let session = played(&format!(
         "until = '3 s'\n{EVERYWHERE}\nexpect = [{{ file = 'a', verdict = 'unavailable' }}]
-        at = [{{ time = '0 s', kill = 'S1' }}, {{ time = '2 s', crash = 'coordinator' }}]"
+        at = [
+          {{ time = '0 s', kill = 'S1' }},
+          {{ time = '20 ms', write = {{ file = 'a', text = 'two' }} }},
+          {{ time = '2 s', crash = 'coordinator' }},
+        ]"
     ));
     assert_eq!(follow_advice(session), "Restart the coordinator");
 }

@@ -59,7 +59,7 @@ impl World {
             former: running().filter(|server| Some(*server) != named).filter_map(path).collect(),
             any_member: running().filter(answers_anyone).collect(),
             votes: self.votes(group),
-            lacks_spare_voter: self.elects_leader(group) && !self.has_spare_voter(group),
+            lacks_spare_voter: !self.has_spare_voter(group),
             in_reach,
         }
     }
