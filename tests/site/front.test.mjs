@@ -200,6 +200,8 @@ test("the form says when a name exists, and a long text has its beginning on the
   const page = await open();
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill("notes.txt");
+  // A click beside the form leaves it open.
+  await page.mouse.click(5, 400);
   await says(page.getByTestId("file-exists"), /exists/);
   await page.getByTestId("file-name").fill("x".repeat(61));
   await page.keyboard.press("Enter");

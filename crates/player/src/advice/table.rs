@@ -150,13 +150,17 @@ impl<'a> Situation<'a> {
         }
     }
 
-    /// Offers the backup for the file that the last action has lost, or else to take that action back.
+    /// Offers the backup for a lost file, or else to take back the action that has lost it.
     fn recover_loss(&self) -> Option<Advice> {
+        // A restore would delete a file that the backup lacks, so its undo comes first.
+        self.undo_loss().or_else(|| {
+            self.restore(self.board.files().find(|row| row.status == Status::Lost && row.backup.is_some())?)
+        })
+    }
+
+    fn undo_loss(&self) -> Option<Advice> {
         let loss = self.loss?;
-        let row = self.board.row(&loss.file)?;
-        if row.backup.is_some() {
-            return self.restore(row);
-        }
+        let row = self.board.row(&loss.file).filter(|row| row.backup.is_none())?;
         let undo = Advice::with_step("", "Undo, and save it", Step::Rescue(loss.clone()));
         Some(undo.after_claim(claim(row, FileFact::HadLastCopy(loss.server))))
     }
@@ -257,7 +261,7 @@ impl<'a> Situation<'a> {
         if row.backup.is_some() {
             return Some(self.restore(row).unwrap_or_default());
         }
-        let reason = format!("Nothing is left of {name}.");
+        let reason = format!("No server or backup has {name}.");
         if !self.has_staying_server() {
             return Some(self.another_server(&reason));
         }

@@ -275,6 +275,7 @@ impl ClusterFact {
             }
             Self::SeveralPrimaries => "Each file has its own primary.".to_owned(),
             Self::CopyingSeveral => "Several files are being copied.".to_owned(),
+            Self::SafeFiles { safe: 0, total } => format!("None of the {total} files is safe from one more failure."),
             Self::SafeFiles { safe, total } => format!("{safe} of {total} files would survive one more failure."),
             Self::NoFiles => "No running server has a file.".to_owned(),
             Self::WriteUnanswered => "A write got no ack.".to_owned(),

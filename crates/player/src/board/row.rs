@@ -1,11 +1,11 @@
 //! One file in the table: its verdict, its copies, and the commands that change their number.
 
-use replicarium_engine::check::CopyHealth;
+use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::{Description, GroupPlacement};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};
-use replicarium_engine::world::{Command, CopyCount, CopyView, View};
-use replicarium_session::Session;
+use replicarium_engine::world::{Command, CopyCount, CopyView, EventKind, View};
+use replicarium_session::{Session, Subject};
 
 use super::column::{Column, ServerState};
 use super::origin::{given, has_visitors_backup};
@@ -167,6 +167,9 @@ impl Row {
     fn without_copy(&self, column: &Column, session: &Session) -> CellState {
         let is_placed = self.placed.contains(&column.id);
         match column.state {
+            ServerState::Killed if self.status == Status::Lost && !self.was_stored_on(column.id, session) => {
+                CellState::Empty
+            }
             ServerState::Killed if is_placed && self.is_older_than_kill(column.id, session) => CellState::Gone,
             ServerState::Running if is_placed && self.status == Status::Deleted => CellState::Deleted,
             ServerState::Running if !self.exists() || column.is_leaving => CellState::Empty,
@@ -174,6 +177,21 @@ impl Row {
             ServerState::Running if !is_placed && self.wanted.is_some() => CellState::Free,
             _ => CellState::Empty,
         }
+    }
+
+    fn was_stored_on(&self, holder: ServerId, session: &Session) -> bool {
+        let own_group = session.world().group_of(self.file);
+        let stores = |kind: &EventKind| match kind {
+            EventKind::UpdateOnDisk { server, group, .. } | EventKind::FullCopyTaken { server, group, .. } => {
+                *server == holder && Some(*group) == own_group
+            }
+            _ => false,
+        };
+        let events = session.events();
+        let is_founder = usize::from(holder.0) <= session.scenario().settings.servers.len();
+        is_founder
+            || events.about(Subject::File(self.file)).any(|event| stores(&event.kind))
+            || events.incidents().iter().any(|event| stores(&event.kind))
     }
 
     fn is_older_than_kill(&self, server: ServerId, session: &Session) -> bool {

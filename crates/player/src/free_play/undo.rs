@@ -103,7 +103,8 @@ impl FreePlay {
         let session = step.session.take().map_or_else(|| step.stored.clone().open(&self.session), Ok)?;
         let mut progress = step.progress.clone();
         self.undo.pop();
-        let skips_opening = rescue.is_some() && session.given() == 0;
+        // The rest of the opening would distract from a rescue. In a replay, the next action would discard work again.
+        let skips_to_end = (rescue.is_some() && session.given() == 0) || session.is_followed_by_commands();
         if rescue.is_some() {
             // This undo is the second step's task.
             if progress.guide.topic == Topic::FirstLoss {
@@ -113,8 +114,7 @@ impl FreePlay {
             progress.loss = None;
         }
         self.show_session(session, progress);
-        if skips_opening {
-            // The rest of the opening would distract from the rescue.
+        if skips_to_end {
             self.seek_share(1.0);
         }
         Ok(())

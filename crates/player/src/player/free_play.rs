@@ -52,6 +52,11 @@ pub(super) fn update(free_play: &mut FreePlay, message: Message, context: &mut C
             context.effects.push(Effect::FocusOfferPlace);
             return follow(free_play, step);
         }
+        // The visitor can't see the action that it would take back.
+        Message::Undo if free_play.session().is_followed_by_commands() => {
+            free_play.seek_share(1.0);
+            context.show_notice("The replay has ended. Press Undo again to take back your last action.".to_owned());
+        }
         Message::Undo => return undo(free_play, None),
         Message::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
         _ => {}

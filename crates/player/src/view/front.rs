@@ -324,8 +324,9 @@ impl Front {
             Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
             Sheet::LabRun(address) => ("Open the lab".to_owned(), self.choice_of_run(ctx, address)),
         };
+        let is_form = matches!(sheet, Sheet::Share(Page::Caption, _));
         let class = classes!(matches!(sheet, Sheet::Share(..)).then_some("share-dialog"));
-        html! { <Dialog key="dialog" {title} {class} {closed}>{ content }</Dialog> }
+        html! { <Dialog key="dialog" {title} {class} {is_form} {closed}>{ content }</Dialog> }
     }
 
     fn choice_of_run(&self, ctx: &Context<Self>, address: &str) -> Html {

@@ -51,9 +51,11 @@ fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
 }
 
 fn add_a_server(now: &Situation<'_>) -> Advice {
-    let task = match now.board.columns.iter().find(|column| column.state == ServerState::Killed) {
-        Some(killed) => now.another_server(&format!("Now replace {}.", killed.id)),
-        None => now.another_server("Which files does a new server get?"),
+    let killed = now.board.columns.iter().filter(|column| column.state == ServerState::Killed);
+    let task = match killed.collect::<Vec<_>>()[..] {
+        [] => now.another_server("Which files does a new server get?"),
+        [only] => now.another_server(&format!("Now replace {}.", only.id)),
+        _ => now.another_server("Now replace one of the killed servers."),
     };
     match now.saved_file() {
         Some(claim) => task.after_claim(claim),
@@ -86,6 +88,8 @@ fn make_a_mistake(sample: &Row, now: &Situation<'_>) -> Advice {
         let delete = Command::Delete { file: name.clone() };
         return Advice::offer(format!("Now make a mistake: delete {name}."), format!("Delete {name}"), delete);
     }
-    let question = "Do replicas protect you from your own mistakes? First make a backup.";
+    let task =
+        if now.board.backup_time.is_some() { "First bring the backup up to date." } else { "First make a backup." };
+    let question = format!("Do replicas protect you from your own mistakes? {task}");
     now.before_backup().unwrap_or_else(|| Advice::with_step(question, "Back up", Step::BackUp))
 }

@@ -95,8 +95,11 @@ impl Guide {
         self.has_seen_queue |=
             is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.queue.is_some());
         let is_done = match self.topic {
-            // A fix from the search may have ruled out single copies.
-            Topic::FirstLoss => now.board.files().any(|row| row.status == Status::Lost || row.fewest > 1),
+            // A visitor who has left no single copy need not destroy the cluster to see a loss.
+            Topic::FirstLoss => {
+                now.board.files().any(|row| row.status == Status::Lost)
+                    || least_copied(now).is_some_and(|row| row.placed.len() > 1 && row.has_replica())
+            }
             Topic::Failover => self.has_failed_over(now),
             Topic::Off => false,
             _ => later.is_some_and(|later| (later.is_done)(self, now)),
@@ -165,6 +168,9 @@ fn is_settled(row: &Row, now: &Situation<'_>) -> bool {
 
 fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
     let row = least_copied(now)?;
+    if !now.is_at_rest && (row.placed.len() > 1 || row.contents().count() > 1) {
+        return Some(Advice::default());
+    }
     let mut holders = row.cells.iter().map(|cell| cell.server).filter(|server| row.has_copy_on(*server));
     let server = holders.next()?;
     let text = match holders.next() {

@@ -132,3 +132,25 @@ fn a_backup_that_cannot_reach_a_file_gets_advice_that_works() {
     visitor.accept("Restore the links");
     visitor.try_send(Message::BackUp).unwrap();
 }
+
+#[test]
+fn a_lost_file_is_offered_from_the_backup_before_the_step_continues() {
+    let mut visitor = Visitor::at(Topic::Acks);
+    visitor.send(Message::BackUp);
+    for server in [S2, S3, S4] {
+        visitor.give(Command::Kill { server });
+    }
+    for label in ["Add a server", "Restore all files"] {
+        visitor.accept(label);
+    }
+    assert_eq!(visitor.row("draft.txt").holders, [ServerId(5)]);
+}
+
+#[test]
+fn a_visitor_who_protects_the_draft_first_continues_with_the_failover() {
+    let mut visitor = Visitor::guided();
+    visitor.give(visitor.row("draft.txt").more().unwrap());
+    visitor.wait();
+    visitor.accept("Kill S1");
+    assert_eq!(visitor.topic(), Topic::Repair);
+}

@@ -209,7 +209,7 @@ impl Checked {
                 if state(&before) != state(&after) {
                     return Err(self.explain(&format!("a reload differs after {undos} undos: {:?}", state(&after))));
                 }
-                for message in [Message::Undo, Message::Confirm] {
+                for message in [Message::Seek(1.0), Message::Undo, Message::Confirm] {
                     before.send(message.clone());
                     after.send(message);
                 }

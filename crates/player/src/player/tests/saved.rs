@@ -56,6 +56,9 @@ fn starting_over_and_acting_in_a_replay_can_be_undone_after_a_reload() {
     let mut visitor = Visitor::at(Topic::Acks);
     let commands = visitor.session().commands().to_vec();
     visitor.send(Message::Seek(0.0));
+    visitor.send(Message::Undo);
+    assert_eq!(visitor.session().given(), commands.len(), "an undo in a replay only ends it");
+    visitor.send(Message::Seek(0.0));
     visitor.give(Command::Kill { server: S3 });
     assert_eq!(visitor.topic(), Topic::Failover, "the later steps are discarded with their actions");
     visitor.send(Message::Replay);
@@ -65,7 +68,7 @@ fn starting_over_and_acting_in_a_replay_can_be_undone_after_a_reload() {
     visitor.send(Message::Undo);
     assert_eq!(visitor.board().columns[2].state, ServerState::Killed);
     visitor.send(Message::Undo);
-    assert_eq!(visitor.session().commands(), commands);
+    assert_eq!(visitor.session().commands()[..visitor.session().given()], commands);
     assert_eq!(visitor.topic(), Topic::Acks);
 }
 

@@ -1,6 +1,6 @@
 //! The table of free play, its caption and its advice.
 
-use replicarium_engine::sim::Content;
+use replicarium_engine::sim::{Content, ServerId};
 use replicarium_engine::world::Command;
 
 use super::visitor::{FRAME_MS, Visitor};
@@ -247,4 +247,18 @@ fn a_control_that_only_the_delayed_picture_has_is_answered_with_a_sentence() {
         assert_eq!(visitor.try_send(Message::Request(request)).unwrap_err(), OUTDATED);
         assert_eq!(visitor.board().columns.len(), 2);
     }
+}
+
+#[test]
+fn a_file_is_shown_as_lost_only_on_the_servers_that_had_it() {
+    let mut visitor = Visitor::after_opening();
+    for killed in [&[S1, S2, S3, S4][..], &[ServerId(5)]] {
+        visitor.give(Command::AddServer { zone: None });
+        visitor.wait();
+        for server in killed.iter().copied() {
+            visitor.give(Command::Kill { server });
+        }
+    }
+    let cells = visitor.row("notes.txt").cells.iter();
+    assert!(cells.filter(|cell| cell.state == CellState::Gone).map(|cell| cell.server).eq([S1, S2, S3, S4]));
 }

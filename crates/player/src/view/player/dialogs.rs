@@ -30,8 +30,9 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
     let mode = screen.player.mode();
     let open = screen.player.dialog()?;
     let frame = |key: &'static str, title: String, content: Html| {
-        let class = classes!(matches!(open, Dialog::Why(_)).then_some("why"));
-        html! { <dialog::Dialog {key} {title} {class} closed={screen.sends(Message::Close)}>{ content }</dialog::Dialog> }
+        let class = classes!(matches!(open, Dialog::Why(_) | Dialog::Search(_)).then_some(key));
+        let is_form = matches!(open, Dialog::NewFile | Dialog::Copy(..));
+        html! { <dialog::Dialog {key} {title} {class} {is_form} closed={screen.sends(Message::Close)}>{ content }</dialog::Dialog> }
     };
     let form = |copy| match file::FORM.get() {
         Some(form) => form(mode, copy, screen.callback(Message::Act)),
@@ -60,7 +61,7 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
             frame("why", "Why it is lost".to_owned(), analysis(&|part| (part.why)(screen, file.clone())))
         }
         Dialog::Search(searched) => {
-            frame("search", TITLE.to_owned(), analysis(&|part| (part.search)(screen, searched.clone())))
+            frame("search-dialog", TITLE.to_owned(), analysis(&|part| (part.search)(screen, searched.clone())))
         }
         Dialog::Sheet(sheet) => {
             frame("sheet", sheets::title(sheet).to_owned(), (sheets::GUIDE.get()?.draw)(screen, sheet))

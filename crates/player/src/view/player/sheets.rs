@@ -59,7 +59,7 @@ fn restore(preview: &RestorePreview) -> Html {
             if *preview == RestorePreview::default() { <p>{ "No file has changed since." }</p> }
             { line("good", "It brings back", &preview.recovered) }
             { line("bad", "It undoes your newer writes of", &preview.reverted) }
-            { line("bad", "It deletes what the backup lacks:", &preview.removed) }
+            { line("bad", "It deletes the files that are not in the backup:", &preview.removed) }
         </>
     }
 }

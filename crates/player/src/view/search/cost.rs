@@ -43,7 +43,7 @@ impl Cost {
         let refusal = match (0..=DOWN_LIMIT).find(|down| measured.iter().any(|row| refuses(&world, row, *down))) {
             _ if measured.is_empty() => "not measured".to_owned(),
             Some(down) => format!("with {} down", counted(down as u64, "server")),
-            None => format!("not with {DOWN_LIMIT} down"),
+            None => format!("not even with {DOWN_LIMIT} servers down"),
         };
         let latencies = measured.iter().filter_map(|row| latency(&mut world, &row.name));
         Self { copies, latency: range(latencies, " ms"), refusal }

@@ -120,7 +120,7 @@ impl Game {
             result: None,
             remedy: None,
             rounds: Vec::new(),
-            change: Some("The design as it was".to_owned()),
+            change: Some("Original design".to_owned()),
             wants_fix: false,
             is_simple_view: is_game,
             fixed: None,

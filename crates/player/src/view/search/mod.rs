@@ -127,7 +127,7 @@ impl Component for SearchPanel {
             <div class="search-panel" data-testid="search-panel" data-state={state} data-round={game.rounds.len().to_string()}>
                 <p class="search-sentence" role="status" data-testid="search-sentence">{ sentence.unwrap_or_default() }</p>
                 if game.is_simple_view {
-                    <p data-testid="search-start">{ "Each test run first repeats your changes to files and servers. It leaves out your own faults, so the servers that you stopped are running." }</p>
+                    <p data-testid="search-start">{ "Each test run first repeats your changes to files and servers. It leaves out your own faults, so the servers that you stopped are running. It may also write test files of its own." }</p>
                 }
                 <div class="search-result">{ result }</div>
                 <div class="search-progress">

@@ -42,13 +42,13 @@ pub(super) fn draw(result: &SearchResult, game: &Game, send: &Callback<Input>) -
         <>
             if !faults.is_empty() { <p data-testid="search-fault-list"><b>{ "The faults: " }</b>{ faults.join("; then ") }{ "." }</p> }
             <p data-testid="search-why"><b>{ "In that test run: " }</b>{ in_plain_words(&found.why, &game.session.view()) }</p>
-            <p role="status" data-testid="search-remedy">{ advice }</p>
             <div class="search-actions">
                 { button("search-watch", "Watch it".to_owned(), true, Input::Watch, send) }
                 if game.remedy.is_none() || game.fix().is_some() {
                     <button type="button" data-testid="search-fix" disabled={game.wants_fix} onclick={send.reform(|_| Input::Fix)}>{ FIX }</button>
                 }
             </div>
+            <p role="status" data-testid="search-remedy">{ advice }</p>
             { rounds(game, send) }
         </>
     }

@@ -130,7 +130,8 @@ fn restore(session: &Session, file: &str) -> Option<String> {
 }
 
 fn headline(origin: &Origin, target: &Target, goal: SearchGoal, invariant: Option<Invariant>, faults: usize) -> String {
-    let has_earlier = origin.session.command_history().iter().any(|timed| is_counted(&timed.command));
+    let earlier = origin.session.command_history();
+    let has_earlier = earlier.iter().any(|timed| timed.command.is_fault() && is_counted(&timed.command));
     let noun = if has_earlier { "further fault" } else { "fault" };
     let cause =
         if faults == 0 { format!("Without any {noun}") } else { format!("With {}", counted(faults as u64, noun)) };
