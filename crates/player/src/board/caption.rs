@@ -289,7 +289,7 @@ impl<'a> Writer<'a> {
                 }
             }
             OutcomeView::Ok { content, .. } if kind == OperationKind::Read => {
-                say(RequestFact::Returned(content.clone()))
+                say(RequestFact::Returned(content.clone()));
             }
             OutcomeView::Ok { .. } if kind == OperationKind::Delete => {
                 say(RequestFact::Deleted { has_backup: row.backup.is_some() });

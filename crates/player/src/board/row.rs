@@ -1,6 +1,6 @@
 //! One file in the table: its verdict, its copies, and the commands that change their number.
 
-use replicarium_engine::check::{CopyHealth, Oracle as _};
+use replicarium_engine::check::CopyHealth;
 use replicarium_engine::replication::{Description, GroupPlacement};
 use replicarium_engine::sim::{Content, FileId, ServerId};
 use replicarium_engine::world::ledger::{LedgerRow, Verdict};

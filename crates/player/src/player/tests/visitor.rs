@@ -216,7 +216,7 @@ impl Visitor {
     /// Presses the button beside the advice.
     #[track_caller]
     pub(super) fn press_offer(&mut self, label: &str) {
-        let offer = self.advice().offer.clone().expect(&self.advice().text);
+        let offer = self.advice().offer.clone().unwrap_or_else(|| panic!("no offer: {}", self.advice().text));
         assert_eq!(offer.label, label, "{}", self.advice().text);
         self.try_send(Message::Follow(offer.step)).unwrap();
     }
