@@ -44,15 +44,14 @@ impl<'a> Situation<'a> {
         {
             return Advice { is_remedy: true, ..remedy };
         }
-        let mut prompt = prompt();
-        self.recover_loss()
-            // An offer stays while the cluster repairs itself.
-            .or_else(|| prompt.take_if(|prompt| prompt.offer.is_some()))
-            .or_else(|| self.while_copying())
-            .or(prompt)
+        let advice = self
+            .recover_loss()
+            .or_else(prompt)
             .or_else(|| self.after_rescue())
             .or_else(|| self.continue_rescue())
-            .unwrap_or_else(|| self.next_idea())
+            .unwrap_or_else(|| self.next_idea());
+        // An offer stays while the cluster repairs itself.
+        if advice.offer.is_some() { advice } else { self.while_copying().unwrap_or(advice) }
     }
 
     pub(crate) fn is_replay(&self) -> bool {
@@ -312,7 +311,7 @@ impl<'a> Situation<'a> {
         {
             return Advice::hint(format!("Kill {server}: which files survive?"));
         }
-        if !self.is_at_rest {
+        if !self.is_at_rest || self.while_copying().is_some() {
             return Advice::default();
         }
         match self.board.files().find(|row| row.status == Status::AtRisk && row.holders.len() == 1) {

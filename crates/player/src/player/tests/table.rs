@@ -262,3 +262,16 @@ fn a_file_is_shown_as_lost_only_on_the_servers_that_had_it() {
     let cells = visitor.row("notes.txt").cells.iter();
     assert!(cells.filter(|cell| cell.state == CellState::Gone).map(|cell| cell.server).eq([S1, S2, S3, S4]));
 }
+
+#[test]
+fn the_offer_to_restore_stays_while_another_file_is_copied() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(Message::BackUp);
+    visitor.give(Command::Delete { file: "notes.txt".to_owned() });
+    visitor.wait();
+    visitor.give(visitor.row("draft.txt").more().unwrap());
+    visitor.wait_until(|visitor| {
+        assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::Restore));
+        visitor.row("draft.txt").holders.len() == 2
+    });
+}
