@@ -77,22 +77,24 @@ impl<'a> Situation<'a> {
     }
 
     fn remedy(&self) -> Option<Advice> {
-        if let Some((row, request)) = self.failed_request() {
-            if !self.takes_writes(row) {
-                let is_read = matches!(request, Command::Read { .. });
-                let advice = self.restore_service(row);
-                // A write brings a file without copies to running servers by itself.
-                if advice.is_some() || row.exists() || is_read {
-                    return advice;
-                }
+        let mut blocked = self.board.files().filter(|row| row.exists() && !self.takes_writes(row));
+        self.after_failed_request()
+            .or_else(|| blocked.find_map(|row| self.restore_service(row)))
+            .or_else(|| self.finish_removal())
+    }
+
+    fn after_failed_request(&self) -> Option<Advice> {
+        let (row, request) = self.failed_request()?;
+        if !self.takes_writes(row) {
+            let is_read = matches!(request, Command::Read { .. });
+            let advice = self.restore_service(row);
+            // A write brings a file without copies to running servers by itself.
+            if advice.is_some() || row.exists() || is_read {
+                return advice;
             }
-            let text = format!("The servers of {} are ready now.", short_name(&row.name));
-            return Some(Advice::offer(text, "Retry the request", request.clone()));
         }
-        if let Some(row) = self.board.files().find(|row| row.exists() && !self.takes_writes(row)) {
-            return self.restore_service(row);
-        }
-        self.finish_removal()
+        let text = format!("The servers of {} are ready now.", short_name(&row.name));
+        Some(Advice::offer(text, "Retry the request", request.clone()))
     }
 
     /// The last request with its file, if it failed and the visitor has only repaired things since.
@@ -225,17 +227,23 @@ impl<'a> Situation<'a> {
     }
 
     fn restore(&self, row: &Row) -> Option<Advice> {
-        if self.session.world().is_restoring() {
+        // What a restore would change is not known until the requests have ended.
+        if self.has_requests() {
             return None;
         }
         let advice = if self.has_staying_server() {
             let label = RestorePreview::of(self.view, self.board).label();
             Advice::with_step("", label, Step::Restore).pointing_at(RESTORE)
         } else {
-            self.another_server("A restore needs a running server.")
+            let reason = "A restore needs a running server.";
+            remedy::end_outage(self.view).map_or_else(|| self.another_server(reason), |remedy| because(reason, remedy))
         };
         let lesson = if row.status == Status::Deleted { "Replicas copy mistakes too." } else { "" };
         Some(advice.after_claim(claim(row, FileFact::InBackup)).after(lesson))
+    }
+
+    pub(crate) fn has_requests(&self) -> bool {
+        self.session.world().is_restoring() || self.view.operations.iter().any(|operation| operation.ended.is_none())
     }
 
     pub(crate) fn has_staying_server(&self) -> bool {

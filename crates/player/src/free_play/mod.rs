@@ -258,7 +258,9 @@ impl FreePlay {
 fn last_loss(before: &Board, session: &Session) -> Option<Rescue> {
     let Command::Kill { server } = session.commands().last()?.command else { return None };
     let after = Board::now(session);
-    let hit = before.files().filter(|row| row.has_copy_on(server) && row.contents().count() == 1);
+    // Another copy can't save a file whose latest version was already lost.
+    let intact = before.files().filter(|row| !row.is_outdated());
+    let hit = intact.filter(|row| row.has_copy_on(server) && row.contents().count() == 1);
     // A copy that is still on its way delays the verdict.
     let row = hit.min_by_key(|row| after.row(&row.name).is_none_or(|row| row.status != Status::Lost))?;
     Some(Rescue { file: row.name.clone(), server })

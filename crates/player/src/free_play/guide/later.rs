@@ -2,7 +2,7 @@
 
 use replicarium_engine::world::{Command, EventKind};
 
-use super::{Guide, LaterSteps, Topic, has_requests, is_settled, sample, stored};
+use super::{Guide, LaterSteps, Topic, is_settled, sample, stored};
 use crate::advice::{Advice, Situation, Step};
 use crate::board::backup::RestorePreview;
 use crate::board::column::ServerState;
@@ -19,7 +19,7 @@ fn is_done(guide: &Guide, now: &Situation<'_>) -> bool {
                 && now.board.columns.iter().all(|column| column.state != ServerState::Killed);
             (has_new_server(guide, now) || is_full) && stored(now).all(|row| is_settled(row, now))
         }
-        Topic::Acks => guide.has_seen_queue && !has_requests(now),
+        Topic::Acks => guide.has_seen_queue && !now.has_requests(),
         Topic::Backups => guide.commands(now).first().is_some_and(|first| {
             let mut since = now.session.events().incidents().iter().rev().take_while(|event| event.at >= first.at);
             since.any(|event| matches!(event.kind, EventKind::RestoreFinished { .. }))
@@ -34,7 +34,7 @@ fn has_new_server(guide: &Guide, now: &Situation<'_>) -> bool {
 }
 
 fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
-    if has_requests(now) {
+    if now.has_requests() {
         return Advice::default();
     }
     match guide.topic {

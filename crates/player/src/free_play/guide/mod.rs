@@ -135,7 +135,7 @@ impl Guide {
             return Some(now.another_server("Every running server is leaving."));
         }
         if self.topic < Topic::Repair && least_copied(now).is_none() {
-            return Some(if has_requests(now) { Advice::default() } else { sample::create(now) });
+            return Some(if now.has_requests() { Advice::default() } else { sample::create(now) });
         }
         match self.topic {
             Topic::FirstLoss => lose_a_file(now),
@@ -152,10 +152,6 @@ fn stored<'a>(now: &Situation<'a>) -> impl DoubleEndedIterator<Item = &'a Row> {
 
 fn least_copied<'a>(now: &Situation<'a>) -> Option<&'a Row> {
     stored(now).rev().filter(|row| !row.is_outdated()).min_by_key(|row| row.placed.len())
-}
-
-fn has_requests(now: &Situation<'_>) -> bool {
-    now.session.world().is_restoring() || now.view.operations.iter().any(|operation| operation.ended.is_none())
 }
 
 /// Whether a file's servers won't change by themselves, so that an offer about them will stay.
@@ -182,7 +178,7 @@ fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
 
 fn survive_a_kill(now: &Situation<'_>) -> Option<Advice> {
     let row = least_copied(now)?;
-    let Some(server) = row.primary.filter(|_| is_settled(row, now) && !has_requests(now)) else {
+    let Some(server) = row.primary.filter(|_| is_settled(row, now) && !now.has_requests()) else {
         return Some(Advice::default());
     };
     if !row.has_replica() {

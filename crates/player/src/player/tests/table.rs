@@ -275,3 +275,33 @@ fn the_offer_to_restore_stays_while_another_file_is_copied() {
         visitor.row("draft.txt").holders.len() == 2
     });
 }
+
+#[test]
+fn a_failed_read_of_a_lost_file_does_not_hide_the_remedy_for_another() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Crash { server: S2 });
+    visitor.wait();
+    visitor.give(Command::Kill { server: S3 });
+    visitor.give(Command::Kill { server: S1 });
+    visitor.send(Message::Act(Action::ReadFile("draft.txt".to_owned())));
+    visitor.wait();
+    visitor.accept("Restart S2");
+    visitor.accept("Promote S2");
+    assert_eq!(visitor.row("notes.txt").primary, Some(S2));
+}
+
+#[test]
+fn no_rescue_is_offered_for_a_file_whose_latest_version_was_already_lost() {
+    let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Crash { server: S2 });
+    visitor.wait();
+    visitor.write("notes.txt");
+    visitor.wait();
+    let [first, second, last] = [S3, S1, S2].map(|server| Command::Kill { server });
+    for command in [first, second, Command::Restart { server: S2 }, Command::Promote { server: S2 }, last] {
+        visitor.give(command);
+        visitor.wait();
+    }
+    assert_eq!(visitor.row("notes.txt").status, Status::Lost);
+    assert!(matches!(visitor.advice().offer.as_ref().unwrap().step, Step::Give(_)));
+}
