@@ -1,8 +1,9 @@
 //! What `PostgreSQL`, Patroni and Redis do, each in the engine's settings.
 
+use replicarium::world::EventKind;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::{FILE, played};
+use super::{FILE, first, played};
 
 const WRITE: &str = "{ time = '200 ms', write = { file = 'a', text = 'two' } }";
 
@@ -76,4 +77,18 @@ fn a_primary_steps_down_while_the_coordinator_is_away() {
         "{ time = '500 ms', crash = 'coordinator' }, { time = '1.5 s', restart = 'coordinator' }",
         "{ time = '600 ms', primaries = 1 }, { time = '1 s', primaries = 0 }, { primaries = 1 }",
     );
+}
+
+/// Kafka's `replica.lag.time.max.ms`.
+#[wasm_bindgen_test(unsupported = test)]
+fn a_replica_that_answers_but_stays_behind_can_be_dropped() {
+    for drops in [true, false] {
+        let session = played(&format!(
+            "{FILE}until = '3 s'\nprotocol = {{ acks = 'none', window = 1, drop_after = '1 s' }}\npolicy.drop_lagging = {drops}
+            clients = [{{ workload = {{ rate = 200 }} }}]"
+        ));
+        let is_alone =
+            |kind: &EventKind| matches!(kind, EventKind::InSyncChanged { servers, .. } if servers.len() == 1);
+        assert_eq!(first(&session, is_alone).is_some(), drops);
+    }
 }

@@ -76,3 +76,12 @@ fn the_promises_begin_with_the_risk() {
     let sentences = opened("policy.sync = '1 s'").settings().policy.promise_sentences();
     assert!(sentences[0].starts_with("Writes are acknowledged before they are synced"), "{sentences:?}");
 }
+
+/// Cassandra's memory-mapped commit log.
+#[wasm_bindgen_test(unsupported = test)]
+fn a_crash_of_the_process_keeps_what_it_has_written_out() {
+    let policy = "sync = '3 s', unsynced_in = 'process', write_out_after = '700 ms'";
+    all_fail("quorum", policy, "crash_process", "1 s", "lost");
+    all_fail("quorum", policy, "crash_process", "2 s", "safe");
+    all_fail("quorum", policy, "crash", "2 s", "lost");
+}

@@ -64,6 +64,8 @@ pub struct Volume<D: Durable> {
     durable: D,
     /// What the device has, if records were cached since the last sync.
     before_cache: Option<D>,
+    /// What a crash of the process leaves, if it has passed some of the cached records to the operating system.
+    written_out: Option<D>,
     unsynced: VecDeque<D::Record>,
     synced_count: u64,
 }
@@ -167,6 +169,7 @@ impl<D: Durable> Volume<D> {
 
     /// Ends the caching of records. They are kept if they were flushed, and undone otherwise.
     pub(crate) fn empty_cache(&mut self, is_flushed: bool) {
+        self.written_out = None;
         if let Some(before) = self.before_cache.take()
             && !is_flushed
         {
@@ -179,8 +182,19 @@ impl<D: Durable> Volume<D> {
         self.before_cache.as_ref()
     }
 
-    pub(crate) fn before_cache_mut(&mut self) -> Option<&mut D> {
-        self.before_cache.as_mut()
+    /// The cached records that only the process has go to the operating system, or else are undone.
+    pub(crate) fn empty_buffer(&mut self, is_written_out: bool) {
+        let Some(before) = &self.before_cache else { return };
+        if is_written_out {
+            self.written_out = Some(self.durable.clone());
+        } else {
+            self.durable = self.written_out.as_ref().unwrap_or(before).clone();
+        }
+    }
+
+    /// The states that a crash can go back to.
+    pub(crate) fn earlier_states_mut(&mut self) -> impl Iterator<Item = &mut D> {
+        self.before_cache.iter_mut().chain(&mut self.written_out)
     }
 
     /// How many records were synced since the server started.
@@ -200,11 +214,18 @@ impl<D: Durable> Volume<D> {
         self.crash();
         self.durable = D::default();
         self.before_cache = None;
+        self.written_out = None;
     }
 }
 
 impl<D: Durable> Default for Volume<D> {
     fn default() -> Self {
-        Self { durable: D::default(), before_cache: None, unsynced: VecDeque::new(), synced_count: 0 }
+        Self {
+            durable: D::default(),
+            before_cache: None,
+            written_out: None,
+            unsynced: VecDeque::new(),
+            synced_count: 0,
+        }
     }
 }

@@ -224,6 +224,7 @@ impl World {
             Due::Synced { server, incarnation, cause } => self.on_synced(server, incarnation, cause),
             Due::Written { server, incarnation, cause } => self.on_written(server, incarnation, cause),
             Due::Flush { server, generation, has_begun } => self.on_flush(server, generation, has_begun),
+            Due::WriteOut { server, incarnation } => self.on_write_out(server, incarnation),
             Due::Disconnected { server, peer } => self.on_disconnected(server, peer),
             Due::CoordinatorTimer { node, start } => {
                 if self.coordinators.runs_since(node, start) {

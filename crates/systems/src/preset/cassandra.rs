@@ -35,7 +35,8 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     }
     if configuration.text("commitlog_sync") == "periodic" {
         preset.sync_every(configuration.micros("commitlog_sync_period"));
-        preset.policy.word("unsynced_in", "process");
+        // The log is memory-mapped, and a marker makes its new entries replayable every 100 ms.
+        preset.policy.word("unsynced_in", "process").time("write_out_after", SECOND / 10);
     }
     let attempt = timeout + timeout / 10;
     preset.client.time("attempt_time_out", attempt).time("time_out", 3 * attempt).set("attempts", 3);

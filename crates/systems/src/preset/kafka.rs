@@ -26,6 +26,7 @@ pub(super) fn preset(configuration: &Configuration) -> Result<Preset, SettingErr
     let replicas = configuration.count("default.replication.factor");
     let mut preset = Preset::new(configuration, WORDS, "broker", replicas);
     preset.stream_log(configuration.micros("replica.lag.time.max.ms"));
+    preset.policy.set("drop_lagging", true);
     let heartbeat = "broker.heartbeat.interval.ms";
     let session = "broker.session.timeout.ms";
     if configuration.micros(heartbeat) >= configuration.micros(session) {

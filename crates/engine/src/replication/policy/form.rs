@@ -146,6 +146,8 @@ table!(ControlPolicy {
     /// Where writes wait until they are synced: in the "page cache" (the default), which survives a crash of the
     /// process, or in the "process".
     unsynced_in: UnsyncedInWord,
+    /// How long unsynced writes wait in the "process" before they go to the page cache. Defaults to "never".
+    write_out_after: PeriodOrNever,
     /// Whose acks count where a write waits for a number of them, in primary–replica.
     /// `{ any = ["S2", "S3"] }`, or `{ first = ["S2", "S3"] }`
     /// for the first that are connected. Defaults to "all".
@@ -165,6 +167,9 @@ table!(ControlPolicy {
     /// Whether a replica keeps the updates that its new primary lacks, and so stops following it, in primary–replica.
     /// Defaults to false.
     keep_diverged: bool,
+    /// Whether a replica that answers also leaves the in-sync set once it has lacked an update for `drop_after`, in
+    /// primary–replica. Defaults to false.
+    drop_lagging: bool,
     /// How long a primary serves clients after it last heard from the coordinator, in primary–replica.
     /// Defaults to "never", for no limit.
     step_down_after: PeriodOrNever,

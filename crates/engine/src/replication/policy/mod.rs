@@ -122,6 +122,12 @@ pub struct ControlPolicy {
     /// other value always does.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub limits_all_repairs: bool,
+    /// Whether a replica that answers also leaves the in-sync set once it has lacked an update for too long.
+    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    pub drop_lagging: bool,
+    /// How long unsynced writes wait in the process before they go to the page cache. With `None` they stay there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub write_out_after: Option<Span>,
 }
 
 impl ControlPolicy {
@@ -171,6 +177,8 @@ impl Default for ControlPolicy {
             notice_disconnects: false,
             suspicion_quorum: 0,
             limits_all_repairs: false,
+            drop_lagging: false,
+            write_out_after: None,
         }
     }
 }

@@ -146,6 +146,11 @@ impl Instance {
         with_member!(self, member => member.empty_cache(is_flushed));
     }
 
+    /// The records that only the process has go to the page cache, or else are undone.
+    pub(crate) fn empty_buffer(&mut self, is_written_out: bool) {
+        with_member!(self, member => member.empty_buffer(is_written_out));
+    }
+
     /// What a power cut would leave of a file, if any records are cached.
     pub(crate) fn held_before_cache(&self, file: FileId) -> Option<Held<'_>> {
         with_member!(self, member => member.held_before_cache(file))

@@ -157,6 +157,10 @@ impl<P: Registered> Member<P> {
         self.volume.empty_cache(is_flushed);
     }
 
+    pub(super) fn empty_buffer(&mut self, is_written_out: bool) {
+        self.volume.empty_buffer(is_written_out);
+    }
+
     pub(super) fn held_before_cache(&self, file: FileId) -> Option<Held<'_>> {
         Some(self.volume.before_cache()?.held(file))
     }
@@ -172,7 +176,7 @@ impl<P: Registered> Member<P> {
 
     pub fn rot(&mut self, file: FileId, bit: u64) -> bool {
         let happened = self.volume.durable_mut().rot(file, bit);
-        if let Some(device) = self.volume.before_cache_mut() {
+        for device in self.volume.earlier_states_mut() {
             device.rot(file, bit);
         }
         if happened && let Some(state) = self.state.as_mut() {

@@ -38,12 +38,27 @@ impl World {
         let Some(server) = self.servers.get_mut(id) else { return Vec::new() };
         let was_clean = server.dirty_cache().is_none();
         let groups = server.apply_written(is_cached);
+        if let Some(delay) = self.settings.policy.control.write_out_after
+            && is_cached
+            && !groups.is_empty()
+            && server.begin_buffering()
+        {
+            self.queue.push(self.now + delay, Due::WriteOut { server: id, incarnation: server.incarnation() });
+        }
         if let Some(generation) = server.dirty_cache()
             && was_clean
         {
             self.plan_flush(id, generation);
         }
         groups
+    }
+
+    pub(crate) fn on_write_out(&mut self, id: ServerId, incarnation: Incarnation) {
+        if let Some(server) = self.current(id, incarnation)
+            && server.runs_or_defers(|| Due::WriteOut { server: id, incarnation })
+        {
+            server.empty_buffer(true);
+        }
     }
 
     fn plan_flush(&mut self, server: ServerId, generation: u64) {

@@ -45,6 +45,11 @@ pub(crate) enum Due {
         generation: u64,
         has_begun: bool,
     },
+    /// A process passes its unsynced writes to the page cache.
+    WriteOut {
+        server: ServerId,
+        incarnation: Incarnation,
+    },
     /// A server's connection to a crashed process closes.
     Disconnected {
         server: ServerId,

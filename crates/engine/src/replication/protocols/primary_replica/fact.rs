@@ -84,7 +84,7 @@ impl Describe for Fact {
                 names(*file)
             ),
             Self::Lags { replica } => format!(
-                "{server} has not heard from {replica} for too long and asks the coordinator to remove it from \
+                "{server} has waited for {replica} for too long and asks the coordinator to remove it from \
                  the in-sync set."
             ),
             Self::Diverged { primary } => {

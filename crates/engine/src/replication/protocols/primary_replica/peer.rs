@@ -1,10 +1,10 @@
 //! The primary's state for each other member.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
 use crate::replication::Incarnation;
 use crate::replication::mutation::{Mutation, broken};
-use crate::sim::{FileId, Time};
+use crate::sim::{FileId, Span, Time};
 
 /// The state of replication to a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +33,13 @@ impl Standing {
     }
 }
 
+/// Where the primary's log ended at some time.
+#[derive(Clone, Copy, Debug)]
+struct LogEnd {
+    index: u64,
+    at: Time,
+}
+
 /// The primary's state for one other member.
 #[derive(Clone, Debug)]
 pub(super) struct Peer {
@@ -52,6 +59,8 @@ pub(super) struct Peer {
     pub(super) heard: Time,
     pub(super) waiting_since: Option<Time>,
     pub(super) silent_since: Option<Time>,
+    /// The ends of the primary's log that it has not reached yet, oldest first.
+    unreached: VecDeque<LogEnd>,
     /// Whether it was silent for too long, and has acknowledged nothing since.
     pub(super) is_silent: bool,
     /// Whether its connection has closed, and it has not replied since.
@@ -78,12 +87,23 @@ impl Peer {
             heard: now,
             waiting_since: None,
             silent_since: None,
+            unreached: VecDeque::new(),
             is_silent: false,
             is_disconnected: false,
             lacks_good_copy: BTreeSet::new(),
             held_up_by: None,
             reported_may_leave: None,
         }
+    }
+
+    /// How long ago it last had the whole log, which now ends at `last_index`. Only the time in sync counts.
+    pub(super) fn measure_lag(&mut self, now: Time, last_index: u64) -> Span {
+        if self.unreached.back().is_none_or(|end| end.index < last_index) {
+            self.unreached.push_back(LogEnd { index: last_index, at: now });
+        }
+        let reached = if self.standing == Standing::Joining { last_index } else { self.matched_index };
+        self.unreached.drain(..self.unreached.partition_point(|end| end.index <= reached));
+        self.unreached.front().map_or(Span::ZERO, |end| now.since(end.at))
     }
 
     /// Whether it has acknowledged everything it was sent.

@@ -316,10 +316,12 @@ impl PrimaryReplica {
         }
     }
 
-    /// Retries unanswered messages, and reports in-sync servers that have been silent for too long.
+    /// Retries unanswered messages, and reports in-sync servers that have been silent or behind for too long.
     pub(super) fn watch_peers(&mut self, now: Time, trigger: Trigger, out: &mut RecordOut) {
         let is_heartbeat = trigger == Trigger::Heartbeat;
         let has_rare_heartbeats = self.timeout_interval().is_some();
+        let drops_lagging = self.identity.control.drop_lagging;
+        let last_index = self.sendable_index();
         let settings = self.identity.settings;
         let epoch = self.epoch;
         let membership = self.membership.number;
@@ -357,7 +359,8 @@ impl PrimaryReplica {
             }
             let gone =
                 peer.is_disconnected || peer.silent_since.is_some_and(|since| now.since(since) >= settings.drop_after);
-            if gone && matches!(peer.standing, Standing::InSync | Standing::Leaving) {
+            let lags = drops_lagging && peer.measure_lag(now, last_index) >= settings.drop_after;
+            if (gone || lags) && matches!(peer.standing, Standing::InSync | Standing::Leaving) {
                 if !core::mem::replace(&mut peer.is_silent, true) {
                     out.fact(Fact::Lags { replica: *server });
                 }

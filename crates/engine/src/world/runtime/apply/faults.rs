@@ -9,10 +9,14 @@ use crate::world::status::ServerStatus;
 
 impl World {
     pub(super) fn crash(&mut self, id: ServerId) -> Result<(), CommandError> {
-        let server = self.server_mut(id)?;
         // After a crash of its process, a machine can still lose its page cache.
+        let had_cache = self.server_mut(id)?.empty_cache(false);
+        self.stop_without_cache(id, had_cache)
+    }
+
+    fn stop_without_cache(&mut self, id: ServerId, had_cache: bool) -> Result<(), CommandError> {
+        let server = self.server_mut(id)?;
         let was_running = server.receives();
-        let had_cache = server.empty_cache(false);
         if was_running {
             let unsynced = server.crash();
             self.emit_as_cause(EventKind::ServerCrashed { server: id, unsynced: unsynced || had_cache });
@@ -30,7 +34,11 @@ impl World {
         self.emit_as_cause(EventKind::ProcessCrashed { server: id });
         self.close_connections(id);
         if self.settings.policy.control.unsynced_in == UnsyncedIn::Process {
-            return self.crash(id);
+            if self.settings.policy.control.write_out_after.is_none() {
+                return self.crash(id);
+            }
+            let had_buffer = self.server_mut(id)?.empty_buffer(false);
+            return self.stop_without_cache(id, had_buffer);
         }
         self.keep_written(id);
         self.server_mut(id)?.crash();

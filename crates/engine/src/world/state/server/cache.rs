@@ -9,6 +9,8 @@ use crate::sim::GroupId;
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Cache {
     is_dirty: bool,
+    /// Whether some of them are still in the process.
+    is_buffered: bool,
     /// How often it was emptied. A flush that was planned before that is void.
     generation: u64,
 }
@@ -40,12 +42,25 @@ impl Server {
         if !self.cache.is_dirty {
             return false;
         }
-        self.cache = Cache { is_dirty: false, generation: self.cache.generation + 1 };
+        self.cache = Cache { is_dirty: false, is_buffered: false, generation: self.cache.generation + 1 };
         self.disk.crash();
         for instance in self.instances.values_mut().map(Arc::make_mut) {
             instance.empty_cache(is_flushed);
         }
         true
+    }
+
+    /// Returns whether the process had no buffered writes before.
+    pub fn begin_buffering(&mut self) -> bool {
+        !core::mem::replace(&mut self.cache.is_buffered, true)
+    }
+
+    /// The writes in the process go to the page cache, or else are lost. Returns whether there were any.
+    pub fn empty_buffer(&mut self, is_written_out: bool) -> bool {
+        for instance in self.instances.values_mut().map(Arc::make_mut) {
+            instance.empty_buffer(is_written_out);
+        }
+        core::mem::take(&mut self.cache.is_buffered)
     }
 
     /// Makes sure that the next sync has something to wait for. A crash of the process resets the disk's queue.
