@@ -46,6 +46,9 @@ pub struct BackupFileReport {
 pub struct RecoveryReport {
     /// The name of the backup.
     pub backup: String,
+    /// The only file that it restores. Omitted if it restores all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub file: Option<String>,
     /// When the restore began.
     pub started_ms: f64,
     /// The moment whose state it restores.
@@ -94,6 +97,7 @@ impl RecoveryReport {
     #[must_use]
     pub fn all(session: &Session) -> Vec<Self> {
         let report = |recovery: &Recovery| Self {
+            file: recovery.file.clone(),
             backup: recovery.backup.clone(),
             started_ms: span_milliseconds(recovery.started),
             point_ms: span_milliseconds(recovery.point),

@@ -244,7 +244,8 @@ impl File<'_> {
         let mut preset = String::new();
         let document = Document::parse(self.name, self.source, overrides, &placed)?.with_preset(&mut preset)?;
         let form = ScenarioForm::read(&document)?;
-        let finish = |form: ScenarioForm, document: &Document<'_>, variation| {
+        let finish = |mut form: ScenarioForm, document: &Document<'_>, variation| {
+            crate::sections::plan::mark_placed_writes(&mut form.at);
             let (mut scenario, presentation) =
                 form.validated(self, overrides, variation).map_err(|problem| document.locate(problem))?;
             crate::sections::plan::make_adjustable(&mut scenario);

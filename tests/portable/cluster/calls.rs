@@ -243,3 +243,21 @@ fn why_tells_two_faults_of_one_disk_apart() -> Outcome {
     assert!(cause.sentence.contains("full") && cause.sentence.contains("2 times"), "{}", cause.sentence);
     Ok(())
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_restore_brings_back_one_file_or_says_why_it_cannot() -> Outcome {
+    let mut cluster = Cluster::builder().set("backups", "[{ name = 'vault' }]").build()?;
+    cluster.write("a", "one")?;
+    cluster.back_up()?;
+    cluster.write("b", "two")?;
+    cluster.delete("a")?;
+    cluster.restore("a")?;
+    assert_eq!([cluster.read("a")?, cluster.read("b")?], ["one", "two"]);
+    assert!(cluster.restore("b").is_err_and(|error| error.to_string().contains("not in the backup")));
+    for server in cluster.servers() {
+        cluster.crash(&server)?;
+    }
+    assert!(cluster.back_up().is_err_and(|error| error.to_string().contains("stored nothing new")));
+    assert!(cluster.restore("a").is_err_and(|error| error.to_string().contains("Restart S")));
+    Ok(())
+}

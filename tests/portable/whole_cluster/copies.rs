@@ -679,3 +679,18 @@ fn the_last_running_copy_moves_to_a_free_server() {
         assert_eq!(cluster.give("restart S2").settle().holders(), [3]);
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_deleted_file_keeps_its_number_unless_the_next_write_names_one() {
+    for (named, copies) in [("", 2), (", copies = 'every server'", 3), (", copies = 1", 1)] {
+        played(&format!(
+            "until = '6 s'\nfiles = [{{ name = 'a', text = 'one', copies = 'one server S1' }}]
+            expect = [{{ file = 'a', copies = {copies} }}]
+            at = [
+                {{ time = '1 s', set_copies = {{ file = 'a', copies = 2 }} }},
+                {{ time = '2 s', delete = 'a' }},
+                {{ time = '3 s', write = {{ file = 'a', text = 'two'{named} }} }},
+            ]"
+        ));
+    }
+}

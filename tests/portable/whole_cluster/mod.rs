@@ -9,6 +9,7 @@ mod failover;
 mod line_ends;
 mod page_cache;
 mod power;
+mod restores;
 mod retries;
 mod timers;
 mod usable_servers;

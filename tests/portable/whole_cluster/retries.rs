@@ -44,3 +44,15 @@ fn an_increment_that_two_sites_accept_counts_once() {
         ));
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_failed_retry_does_not_hide_that_a_server_logged_the_first_attempt() {
+    let session = super::played(
+        "until = '4 s'\nprotocol.name = 'raft'\nclients = [{ attempts = 3 }]
+        files = [{ name = 'notes', text = '0', adjustable = true }]
+        at = [{ time = '1 s', write = { file = 'notes', text = 'x' } }, { time = '1.02 s', crash = 'S1' }]",
+    );
+    let write = session.view().operations.pop().expect("a write");
+    let failure = session.world().failure(write.id).expect("it has failed").to_string();
+    assert!(failure.contains("before answering"), "{failure}");
+}

@@ -3,9 +3,10 @@
 use replicarium::check::Verdict;
 use replicarium::session::Session;
 use replicarium::sim::{FileId, Span};
+use replicarium::world::EventKind;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use super::played;
+use super::{first, played};
 
 const PROTOCOLS: [&str; 3] = ["primary-replica", "chain", "raft"];
 const ON_S1: &str = "files = [{ name = 'a', text = 'one', copies = 'one server S1', adjustable = true }]";
@@ -108,5 +109,56 @@ fn a_follower_that_is_cut_off_campaigns_however_many_files_there_are() {
         ));
         let groups = &session.view().servers[2].groups;
         assert!(groups.iter().filter(|group| group.epoch.0 > 1).count() >= count, "{count} files");
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_write_is_lost_once_a_primary_lacks_it_although_a_stopped_server_has_it() {
+    played(&format!(
+        "{EVERYWHERE}\nuntil = '6 s'\ncluster.servers = 2\nexpect = [{{ file = 'a', verdict = 'lost' }}]
+        at = [
+            {{ time = '1 s', crash = 'S2' }},
+            {{ time = '2 s', write = {{ file = 'a', text = 'two' }} }},
+            {{ time = '3 s', crash = 'S1' }},
+            {{ time = '4 s', restart = 'S2' }},
+            {{ time = '5 s', promote = 'S2' }},
+        ]"
+    ));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_lost_file_is_written_without_its_empty_server_and_without_an_operator() {
+    for protocol in PROTOCOLS {
+        let session = played(&format!(
+            "{ON_S1}\nuntil = '6 s'\nprotocol.name = '{protocol}'\nexpect = [{{ server = 'S2', file = 'a', text = 'two' }}]
+            at = [
+                {{ time = '1 s', kill = 'S1' }},
+                {{ time = '2 s', restart = 'S1' }},
+                {{ time = '3 s', crash = 'S1' }},
+                {{ time = '5 s', write = {{ file = 'a', text = 'two' }} }},
+            ]"
+        ));
+        let is_by_operator = |kind: &EventKind| {
+            matches!(
+                kind,
+                EventKind::PromotionAsked { .. }
+                    | EventKind::Promoted { by_hand: true, .. }
+                    | EventKind::ConfigurationForced { .. }
+            )
+        };
+        assert_eq!(first(&session, is_by_operator), None, "{protocol}");
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_first_write_of_a_file_avoids_a_voter_that_is_cut_off() {
+    for server in ["S1", "S2", "S3"] {
+        played(&format!(
+            "until = '4 s'\nprotocol.name = 'raft'\nexpect = [{{ file = 'a', acknowledged = 1 }}]
+            at = [
+                {{ time = '1 s', partition = ['{server}'] }},
+                {{ time = '3 s', write = {{ file = 'a', text = 'one', adjustable = true }} }},
+            ]"
+        ));
     }
 }

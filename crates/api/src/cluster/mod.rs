@@ -188,6 +188,15 @@ impl Cluster {
         self.call(|cluster| Ok(cluster.set_copies(&text(file, FILE)?, copies)?))
     }
 
+    #[wasm_bindgen(js_name = backUp)]
+    pub fn back_up(&self) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.back_up()?))
+    }
+
+    pub fn restore(&self, file: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.restore(&text(file, FILE)?)?))
+    }
+
     pub fn partition(&self, side: &JsValue) -> Result<(), Failure> {
         let side: Vec<String> = typed(side, "the side must be an array of nodes, such as [\"S1\"]")?;
         self.call(|cluster| Ok(cluster.partition(side)?))

@@ -82,6 +82,10 @@ export class Cluster {
     promote(server: ServerName): void;
     /** Sets a file's number of copies, and waits until the running servers have made or dropped theirs. */
     setCopies(file: string, copies: number): void;
+    /** Takes a snapshot in each backup. The setting `backups` declares them, as in `[{ name: "vault" }]`. */
+    backUp(): void;
+    /** Brings back the newest version of a file that a backup has. The other files stay as they are. */
+    restore(file: string): void;
     /** Waits until clients can read every file that is not lost, and every running server has its copies. */
     settle(): void;
     /** Lets up to an hour of virtual time pass. */

@@ -40,7 +40,9 @@ fn requester(session: &Session, operation: &OperationView) -> String {
     let events = session.events();
     let start = events.about(Subject::Operation(operation.id)).next();
     let cause = start.and_then(|event| events.find(event.cause?));
-    if cause.is_some_and(|event| matches!(event.kind, EventKind::RestoreStarted { .. })) {
+    if cause.is_some_and(|event| {
+        matches!(event.kind, EventKind::RestoreStarted { .. } | EventKind::FileRestoreStarted { .. })
+    }) {
         return "(restore)".to_owned();
     }
     session.named(operation.client.to_string())

@@ -1,5 +1,6 @@
 //! The cluster, its commands and its clock.
 
+mod backups;
 mod builder;
 mod checks;
 mod faults;
@@ -118,7 +119,14 @@ impl Cluster {
     fn refusal(&self, cause: &CommandError) -> Error {
         let reason = self.session.named(cause.to_string());
         match cause {
-            CommandError::NoSuchFile(_) => self.error(ErrorKind::NotFound, reason),
+            CommandError::NoSuchFile(_) | CommandError::NotInBackup(_) => self.error(ErrorKind::NotFound, reason),
+            CommandError::NoBackups => self.error(
+                ErrorKind::Invalid,
+                r#"this cluster has no backups; build it with the setting backups = [{ name = "vault" }]"#,
+            ),
+            CommandError::StillNeeded { .. } => {
+                self.error(ErrorKind::Invalid, format!("{reason}; settle waits for a rebuild"))
+            }
             CommandError::TooManyBytes | CommandError::TooManyFiles => self.error(ErrorKind::Limit, reason),
             CommandError::TooManyAdjustableFiles => {
                 self.error(ErrorKind::Limit, format!("{reason}; build it with adjustable set to false"))

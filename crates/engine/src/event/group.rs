@@ -38,6 +38,7 @@ impl EventKind {
             | Self::EntryOnDisk { group, .. }
             | Self::Committed { group, .. }
             | Self::RepairFinished { group, .. }
+            | Self::FileRecreated { group, .. }
             | Self::ConfigurationForced { group, .. } => Some(*group),
             _ => None,
         }

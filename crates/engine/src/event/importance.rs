@@ -77,6 +77,7 @@ impl Event {
             | EventKind::ServerLeaves { .. }
             | EventKind::RemovalWaits { .. }
             | EventKind::CopiesPlaced { .. }
+            | EventKind::FileRecreated { .. }
             | EventKind::ServerRemoved { .. }
             | EventKind::ServerRestarted { .. }
             | EventKind::ServerResumed { .. }
@@ -107,6 +108,7 @@ impl Event {
             | EventKind::BackupFailed { .. }
             | EventKind::BackupRepaired { .. }
             | EventKind::RestoreStarted { .. }
+            | EventKind::FileRestoreStarted { .. }
             | EventKind::InSyncChanged { .. } => Importance::Notable,
             EventKind::Protocol { fact, .. } => fact.importance(),
         }

@@ -499,4 +499,16 @@ pub enum EventKind {
         server: ServerId,
         needed: usize,
     },
+    /// Like `RestoreStarted`, for one file.
+    FileRestoreStarted {
+        file: FileId,
+        backup: String,
+        point: Span,
+    },
+    /// No disk has anything of a file that is about to be written, so its group starts again with this server.
+    FileRecreated {
+        file: FileId,
+        group: GroupId,
+        server: ServerId,
+    },
 }

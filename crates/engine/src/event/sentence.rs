@@ -343,6 +343,9 @@ texts! { names:
     EventKind::RestoreStarted { backup, point } =>
         "restore starts".to_owned(),
         format!("An operator started to restore every file from {backup}, using its data from {}.", Time::ZERO + *point);
+    EventKind::FileRestoreStarted { file, backup, point } =>
+        "restore starts".to_owned(),
+        format!("An operator started to restore {} from {backup}, using its data from {}.", names(*file), Time::ZERO + *point);
     EventKind::RestoreFinished { backup, lost_writes: 0 } =>
         "restored".to_owned(),
         format!("The restore from {backup} has finished.");
@@ -443,7 +446,10 @@ texts! { names:
         format!("{server} will get a copy of the files{}.", of_group(*group));
     EventKind::CopiesPlaced { file, copies, servers } =>
         format!("wants {copies}"),
-        format!("{} should have {copies}, so it belongs on {}.", names(*file), listed(servers));
+        format!("{} should have {copies}, so the cluster reserves a place for it on {}.", names(*file), listed(servers));
+    EventKind::FileRecreated { file, server, .. } =>
+        format!("starts again on {server}"),
+        format!("No disk has anything of {}, so the new request starts it again on {server}.", names(*file));
     EventKind::RemovalWaits { server, needed } =>
         format!("{server} can't leave yet"),
         format!("{server} can't leave until another server joins or returns, because a write needs {needed} servers.");

@@ -376,6 +376,16 @@ pub enum Command {
         /// The server that gains a copy, or that loses the one it has. If the number stays the same, a copy moves.
         server: Option<ServerId>,
     },
+    /// An operator returns one file to its state in a backup. The others stay as they are, and can be written meanwhile.
+    RestoreFile {
+        /// The name of the file.
+        file: String,
+        /// The name of the backup. By default it is the one that gets closest to `to`.
+        backup: Option<String>,
+        /// The latest moment to restore, measured from the start of the run. By default it is the newest state in which
+        /// the file exists.
+        to: Option<Span>,
+    },
 }
 
 impl Command {
@@ -449,6 +459,7 @@ impl Command {
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }
             | Self::Restore { .. }
+            | Self::RestoreFile { .. }
             | Self::EndPlan
             | Self::SetCopies { .. }
             | Self::EndChaos => false,

@@ -221,7 +221,11 @@ impl Beat {
             // Whatever forces a new placement explains more than the placement does.
             Self::Update { after_ack: true, .. } | Self::Other(Event { kind: EventKind::CopiesPlaced { .. }, .. }) => 4,
             Self::Other(Event {
-                kind: EventKind::RestoreStarted { .. } | EventKind::RestoreFinished { .. }, ..
+                kind:
+                    EventKind::RestoreStarted { .. }
+                    | EventKind::FileRestoreStarted { .. }
+                    | EventKind::RestoreFinished { .. },
+                ..
             }) => 9,
             Self::ZoneOutage(_) => 8,
             Self::Failure(..) | Self::Discarded(..) | Self::Takeover(..) => 7,

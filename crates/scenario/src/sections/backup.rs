@@ -43,11 +43,13 @@ pub(crate) struct BackupForm {
     replay_time: Option<Duration>,
 }
 
-/// A restore of all files.
+/// A restore of one file, or of all.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, expecting = "a table")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Restore"))]
 pub(crate) struct RestoreForm {
+    /// The only file to restore. Defaults to all files.
+    file: Option<String>,
     /// The name of the backup. Defaults to the one that gets closest to the time.
     backup: Option<String>,
     /// The latest moment to restore, measured from the start of the scenario. Defaults to the backup's newest state.
@@ -58,13 +60,20 @@ impl Shorthand for RestoreForm {
     const EXPECTED: &'static str = "a backup such as \"nightly\", { backup = \"nightly\", to = \"2 s\" }, or {}";
 
     fn from_text<E: serde::de::Error>(text: &str) -> Result<Self, E> {
-        Ok(Self { backup: Some(text.to_owned()), to: None })
+        Ok(Self { file: None, backup: Some(text.to_owned()), to: None })
     }
 }
 
 impl RestoreForm {
     pub(crate) fn command(&self) -> Command {
-        Command::Restore { backup: self.backup.clone(), to: self.to.map(|to| to.0) }
+        restore_command(self.file.clone(), self.backup.clone(), self.to.map(|to| to.0))
+    }
+}
+
+pub(crate) fn restore_command(file: Option<String>, backup: Option<String>, to: Option<Span>) -> Command {
+    match file {
+        Some(file) => Command::RestoreFile { file, backup, to },
+        None => Command::Restore { backup, to },
     }
 }
 
@@ -138,13 +147,15 @@ pub(crate) fn check_plan(backups: &[BackupSettings], plan: &[TimedCommand], fiel
     let names: Vec<&String> = backups.iter().map(|backup| &backup.name).collect();
     for (field, timed) in fields.iter().zip(plan) {
         let (keyword, name) = match &timed.command {
-            Command::Restore { to: Some(to), .. } if Time::ZERO + *to > timed.at => {
+            Command::Restore { to: Some(to), .. } | Command::RestoreFile { to: Some(to), .. }
+                if Time::ZERO + *to > timed.at =>
+            {
                 return Err(Problem::new(
                     format!("{field}.restore.to"),
                     "expected a time no later than the restore itself",
                 ));
             }
-            Command::Restore { backup, .. } => ("restore", backup.as_ref()),
+            Command::Restore { backup, .. } | Command::RestoreFile { backup, .. } => ("restore", backup.as_ref()),
             Command::Backup { backup, action } => (action.keyword(), Some(backup)),
             _ => continue,
         };

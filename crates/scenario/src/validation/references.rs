@@ -237,6 +237,7 @@ impl<'a> Known<'a> {
                 let message = format!("there is no service named {}", quoted(service));
                 in_field("call", if self.is_service(service) { Ok(()) } else { Err(message) })
             }
+            Command::RestoreFile { file, .. } => in_field("restore.file", self.file(file)),
             Command::SetCopies { file, server, .. } => {
                 in_field("set_copies.server", server.map_or(Ok(()), |server| self.server(server)))?;
                 in_field("set_copies.file", self.file(file))

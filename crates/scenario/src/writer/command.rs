@@ -122,7 +122,8 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
         Command::SetWorkload { client, rate_per_second_hundredths, read_percent } => {
             workload_text(*client, *rate_per_second_hundredths, *read_percent)
         }
-        Command::Restore { backup, to } => restore_text(backup.as_deref(), *to),
+        Command::Restore { backup, to } => restore_text(None, backup.as_deref(), *to),
+        Command::RestoreFile { file, backup, to } => restore_text(Some(file), backup.as_deref(), *to),
         Command::Backup { backup, action } => format!("{} = {}", action.keyword(), toml_string(backup)),
         Command::BeginChaos { .. } | Command::EndChaos | Command::EndPlan => return None,
     };
@@ -154,13 +155,13 @@ fn edit_text(edit: &Edit) -> Option<String> {
     })
 }
 
-fn restore_text(backup: Option<&str>, to: Option<Span>) -> String {
-    match (backup.map(toml_string), to.map(exact)) {
-        (None, None) => "restore = {}".to_owned(),
-        (Some(backup), None) => format!("restore = {backup}"),
-        (None, Some(to)) => format!("restore = {{ to = \"{to}\" }}"),
-        (Some(backup), Some(to)) => format!("restore = {{ backup = {backup}, to = \"{to}\" }}"),
+fn restore_text(file: Option<&str>, backup: Option<&str>, to: Option<Span>) -> String {
+    if file.is_none() && to.is_none() {
+        return format!("restore = {}", backup.map_or_else(|| "{}".to_owned(), toml_string));
     }
+    let field = |name: &str, value: Option<&str>| Some(format!("{name} = {}", toml_string(value?)));
+    let fields = [field("file", file), field("backup", backup), field("to", to.map(exact).as_deref())];
+    format!("restore = {{ {} }}", fields.into_iter().flatten().collect::<Vec<_>>().join(", "))
 }
 
 fn on_server(command: &str, server: ServerId) -> String {

@@ -104,6 +104,7 @@ impl Session {
         }
         let after_fault = incidents.find_map(|event| match &event.kind {
             EventKind::UnsyncedLost { .. } => Some("after a server has lost unsynced writes"),
+            EventKind::FileRecreated { group: of, .. } if *of == group => Some("once every copy of the file is lost"),
             EventKind::PolicyChanged { .. } => Some("across a change of the policy"),
             EventKind::InSyncChanged { group: of, .. } if *of == group && promises.reads == ReadsForward::FromTail => {
                 Some("while the chain changes")

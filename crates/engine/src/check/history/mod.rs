@@ -335,6 +335,12 @@ impl WriteHistory {
         self.files.get(&file).is_some_and(comes_after)
     }
 
+    /// Whether a server that has both writes keeps only the first.
+    pub(crate) fn replaces(&self, file: FileId, revision: Revision, other: Revision) -> bool {
+        self.files.get(&file).is_some_and(|history| history.wins_over(revision, other))
+            || (revision.version > other.version && self.descends_from(file, revision, other))
+    }
+
     /// The acknowledged versions that were lost and replaced by other writes.
     #[must_use]
     pub fn overwritten_by_loss(&self, file: FileId) -> &[Version] {

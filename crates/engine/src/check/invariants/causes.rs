@@ -86,7 +86,7 @@ impl Causes {
             EventKind::ServerLeaves { server } => {
                 Arc::make_mut(shared).leaving.insert(*server);
             }
-            EventKind::PromotionAsked { server } => {
+            EventKind::PromotionAsked { server } | EventKind::FileRecreated { server, .. } => {
                 Arc::make_mut(shared).asked_for.insert(*server, event);
             }
             EventKind::CoordinatorElected { .. } => Arc::make_mut(shared).leader_changed = Some(event),

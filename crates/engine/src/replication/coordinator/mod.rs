@@ -213,6 +213,11 @@ impl Coordinator {
         self.controller.as_ref().is_some_and(|controller| controller.manager().is_election_stalled(group, is_suspected))
     }
 
+    /// The server that alone can win the group's election in progress.
+    pub(crate) fn only_candidate(&self, group: GroupId) -> Option<ServerId> {
+        self.controller.as_ref()?.manager().only_candidate(group)
+    }
+
     /// Whether the group waits for an operator to name a primary.
     #[must_use]
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
@@ -309,6 +314,11 @@ impl Coordinator {
     /// The same for a single group.
     pub(crate) fn promote_in(&mut self, now: Time, group: GroupId, server: ServerId, out: &mut CoordinatorOut) {
         self.manage(now, out, |manager, cluster, out| manager.promote_in(cluster, group, server, out));
+    }
+
+    /// Starts a group again with this server, after all its data was lost.
+    pub(crate) fn recreate(&mut self, now: Time, group: GroupId, server: ServerId, out: &mut CoordinatorOut) {
+        self.manage(now, out, |manager, cluster, out| manager.recreate(cluster, group, server, out));
     }
 
     pub(crate) fn on_timer(&mut self, now: Time, out: &mut CoordinatorOut) {

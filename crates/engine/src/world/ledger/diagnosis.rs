@@ -160,22 +160,37 @@ impl World {
             return lookup;
         }
         let Some(server) = trail.asked else { return say![Claim::NothingSent(client), " in time"] };
+        let gets = (" gets", " got");
+        let stopped_early = |server| {
+            say![Claim::Received(server), gets, " the request, but ", ("stops", "stopped"), " before answering"]
+        };
         if trail.received.is_none_or(|(received, _)| received != server) {
+            // An earlier attempt may still take effect, which matters more than the fate of the last one.
+            if let Some(logger) = trail.logged_by {
+                return if self.servers.is_up(logger) {
+                    say![
+                        Claim::Received(logger),
+                        gets,
+                        " the request, but no answer ",
+                        ("arrives", "arrived"),
+                        " in time"
+                    ]
+                } else {
+                    stopped_early(logger)
+                };
+            }
             let stopped =
                 self.stopped(server).map(|stopped| say![stopped, ", so ", Claim::NotDelivered { client, server }]);
             let stopped = stopped.or_else(|| Some(say![self.cut(client, server.into())?]));
             return stopped.unwrap_or_else(|| say![Claim::NotDelivered { client, server }, " in time"]);
         }
-        let gets = (" gets", " got");
         let does = ("does", "did");
         match trail.reply {
             Some((by, Reply::NotLeader { .. })) if by == server => {
                 let refuses = say![Claim::Answered(server), (" turns", " turned"), " the request away"];
                 say![refuses, ", and no other server ", ("takes", "took"), " it in time"]
             }
-            _ if self.handler(operation).is_none() => {
-                say![Claim::Received(server), gets, " the request, but ", ("stops", "stopped"), " before answering"]
-            }
+            _ if self.handler(operation).is_none() => stopped_early(server),
             _ => say![Claim::Received(server), gets, " the request, but ", does, " not finish it in time"],
         }
     }

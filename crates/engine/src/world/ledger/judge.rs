@@ -12,6 +12,7 @@ use crate::replication::{Instance, Property};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
+use crate::world::placement::advice::Blocker;
 use crate::world::state::ledger_model::LedgerModel;
 
 impl World {
@@ -87,9 +88,9 @@ impl World {
         let mut reason = self.with_restorable(file, verdict, reason).to_string();
         let is_stored = verdict != Verdict::Deleted
             && evidence.holdings.iter().any(|holding| holding.health != CopyHealth::Missing);
-        if is_stored
-            && self.is_adjustable(file)
+        if self.is_adjustable(file)
             && let Some(advice) = self.advice(file)
+            && (is_stored || advice.blocker != Blocker::MissingCopy)
         {
             reason = format!("{reason} {advice}");
         }

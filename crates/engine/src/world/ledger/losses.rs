@@ -85,18 +85,34 @@ impl World {
         })
     }
 
+    /// Whether some file is intact only because of this server's disk.
+    pub(crate) fn has_last_copy(&self, server: ServerId) -> bool {
+        self.history.files().any(|file| {
+            let exists = self.history.last_acknowledged(file).is_some_and(|last| !last.deletes);
+            let is_stale_elsewhere = |group| {
+                self.servers.ids().any(|other| other != server && self.copy_on_disk(other, group, file).is_some())
+            };
+            self.catalogue
+                .group(file)
+                .is_some_and(|group| self.needs_disk(file, group, server) && (exists || is_stale_elsewhere(group)))
+                && !self.is_data_lost(file)
+        })
+    }
+
+    pub(crate) fn needs_disk(&self, file: FileId, group: GroupId, server: ServerId) -> bool {
+        let is_needed = |write: &Revision| {
+            self.is_stored(file, group, *write, None) && !self.is_stored(file, group, *write, Some(server))
+        };
+        self.history.frontier(file).iter().any(is_needed)
+    }
+
     /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
     #[must_use]
     pub fn risk(&self, file: FileId) -> Option<Statement> {
         let group = self.catalogue.group(file)?;
         let name = Statement::quote(self.file_name(file));
         let (Verdict::AtRisk, reason) = self.ledger_reason(file) else { return None };
-        let needs = |server| {
-            let is_needed = |write: &Revision| {
-                self.is_stored(file, group, *write, None) && !self.is_stored(file, group, *write, Some(server))
-            };
-            self.history.frontier(file).iter().any(is_needed)
-        };
+        let needs = |server| self.needs_disk(file, group, server);
         let is_in_memory = reason.claims().any(|claim| matches!(claim, Claim::InMemory(_)));
         Some(if !is_in_memory && self.servers.instances_of(group).any(|(server, _)| needs(server)) {
             say![Claim::CouldLose, "One more failure could lose ", name, "."]

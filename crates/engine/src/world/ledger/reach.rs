@@ -6,7 +6,7 @@ use super::evidence::{Reach, Votes};
 use crate::check::{CopyHealth, Obstacle, Oracle as _};
 use crate::client::Client;
 use crate::replication::mutation::{Mutation, broken};
-use crate::replication::{Coordinator, GroupStatus, Instance, ReadsForward};
+use crate::replication::{Coordinator, Copy, GroupStatus, Instance, ReadsForward};
 use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
 use crate::world::command::Placement;
 use crate::world::engine::World;
@@ -31,11 +31,17 @@ pub(crate) struct ReadPaths {
     pub in_reach: Vec<ServerId>,
 }
 
+impl ReadPaths {
+    pub(super) fn former_readers(&self) -> impl Iterator<Item = ServerId> {
+        self.former.iter().map(|(_, reader)| *reader)
+    }
+}
+
 impl World {
     /// The read paths of a group, given the servers with an instance of it and its current primary.
     pub(super) fn read_paths(&self, group: GroupId, instances: &[ServerId], primary: Option<ServerId>) -> ReadPaths {
         let running = || instances.iter().copied().filter(|server| self.servers.is_up(*server));
-        let in_reach = running().filter(|server| self.has_client(*server)).collect();
+        let in_reach = instances.iter().copied().filter(|server| self.is_reachable(*server)).collect();
         if !self.description(group).has_leader() {
             let obstacle = if running().next().is_some() { Obstacle::MembersCut } else { Obstacle::NoServer };
             let regular = running().find(|server| self.has_client(*server)).ok_or(obstacle);
@@ -73,7 +79,7 @@ impl World {
     /// Whether some voter still reaches a majority after the failure of any other.
     fn has_spare_voter(&self, group: GroupId) -> bool {
         let Some(GroupStatus { mut members, quorum: Some(quorum), .. }) = self.group_status(group) else { return true };
-        members.retain(|voter| self.servers.is_up(*voter) && !self.waits_for_stalled_disk(*voter, group));
+        members.retain(|voter| self.can_store(*voter));
         let reached = |candidate: ServerId| {
             members
                 .iter()
@@ -83,10 +89,11 @@ impl World {
         if members.iter().filter(|voter| reached(**voter).count() > quorum).nth(1).is_some() {
             return true;
         }
-        members.iter().all(|failed| {
-            let mut others = members.iter().filter(|voter| *voter != failed);
-            others.any(|candidate| reached(*candidate).filter(|voter| *voter != failed).count() >= quorum)
-        })
+        members.len() > quorum
+            && members.iter().all(|failed| {
+                let mut others = members.iter().filter(|voter| *voter != failed);
+                others.any(|candidate| reached(*candidate).filter(|voter| *voter != failed).count() >= quorum)
+            })
     }
 
     /// Whether a server leads, and a majority would answer its heartbeats.
@@ -137,7 +144,7 @@ impl World {
         }
     }
 
-    fn reads_at_tail(&self, group: GroupId) -> bool {
+    pub(crate) fn reads_at_tail(&self, group: GroupId) -> bool {
         self.contract(group).promises.reads == ReadsForward::FromTail
     }
 
@@ -168,7 +175,13 @@ impl World {
     }
 
     fn holds_back(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+        // A tail answers once its newest update is on its disk.
+        let is_unsynced = || {
+            self.copy_in_memory(server, group, file).map(Copy::revision)
+                != self.copy_on_disk(server, group, file).map(Copy::revision)
+        };
         self.servers.instance(server, group).is_some_and(|instance| instance.holds_back(file))
+            || (self.waits_for_stalled_disk(server, group) && self.reads_at_tail(group) && is_unsynced())
     }
 
     /// The server that answers the reads of clients that believe this server to be the primary or the tail.

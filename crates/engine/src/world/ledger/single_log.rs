@@ -29,6 +29,9 @@ impl World {
         let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
         let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
         let mut evidence = FileEvidence { readers, lost_before, ..self.evidence(file, group, instances, under_way) };
+        if evidence.deletion.is_none() && matches!(reach, Reach::Blocked(_)) {
+            evidence.deletion = paths.former_readers().find_map(|reader| self.deletion(file, group, Some(reader), &[]));
+        }
         let in_log = self.count_logs(file, group, &mut evidence);
         let (mut verdict, mut reason) = match &paths.votes {
             Some(votes) => evidence.assess_votes(roles, reach, *votes),
@@ -37,10 +40,9 @@ impl World {
         if verdict == Verdict::Safe && paths.lacks_spare_voter {
             (verdict, reason) = evidence.without_spare_voter();
         }
-        // The stopped servers that have the write belong to an old cluster, so restarting them won't bring it back.
+        // A leader's log decides what the group keeps, so restarting the servers that have the write won't bring it back.
         if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
             && verdict == Verdict::Unavailable
-            && self.has_older_cluster(group)
         {
             (verdict, reason) = evidence.assess_leader(roles, leader);
         }

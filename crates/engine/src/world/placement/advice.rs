@@ -101,7 +101,7 @@ impl Advice {
             Blocker::NoLeader => format!("Writes to {file} wait"),
             Blocker::TooFewInSync(needed) => format!("Writes to {file} need {needed} servers in sync, and wait"),
             Blocker::MissingCopy => format!("Another copy of {file} waits"),
-            Blocker::SurplusCopy(server) => format!("{server} keeps {file} while the cluster waits"),
+            Blocker::SurplusCopy(server) => format!("The removal of {file} from {server} waits"),
             Blocker::BlockedReplica => format!("The replication of {file} waits"),
             Blocker::OnlyInLog => format!("The repair of {file} waits"),
         };

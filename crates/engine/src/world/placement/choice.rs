@@ -1,5 +1,7 @@
 //! Which servers should have a file, as a pure function of the servers' state and the wanted number.
 
+use std::collections::BTreeSet;
+
 use crate::sim::{ServerId, ZoneId};
 
 /// How well a server can take a copy, from best to worst.
@@ -94,6 +96,19 @@ impl Choice<'_> {
         }
     }
 
+    /// Like [`Self::servers`], with one that is ready if there is any.
+    pub fn with_ready_server(&self, current: &[ServerId]) -> Vec<ServerId> {
+        let mut chosen = self.servers(current);
+        let is_ready = |server: &Candidate| server.condition == Condition::Ready;
+        if !self.find(&chosen).any(is_ready)
+            && let Some(spare) = self.best_spare(&[], is_ready)
+        {
+            chosen.pop();
+            chosen.push(spare.id);
+        }
+        chosen
+    }
+
     /// The servers of a new file, the `preferred` ones first if they are ready. The first one becomes its primary.
     pub fn first_servers(&self, preferred: &[ServerId], takes_all: bool) -> Vec<ServerId> {
         let is_named = |server: &Candidate| Some(server.id) == self.decided();
@@ -117,7 +132,11 @@ impl Choice<'_> {
         while chosen.len() > self.count
             && let Some(surplus) = self.least_needed(&chosen)
         {
+            let zones = zone_count(&chosen);
             chosen.retain(|server| server.id != surplus);
+            if zone_count(&chosen) < zones && chosen.len() == self.count {
+                self.spread(&mut chosen);
+            }
         }
         for place in 0..chosen.len() {
             if let Some(spare) = self.replacement(&chosen, chosen[place]) {
@@ -130,6 +149,20 @@ impl Choice<'_> {
             chosen.push(spare);
         }
         chosen.iter().map(|server| server.id).collect()
+    }
+
+    /// Moves one of two copies in a zone to a zone without any.
+    fn spread<'a>(&'a self, chosen: &mut Vec<&'a Candidate>) {
+        let crowded: Vec<&Candidate> =
+            chosen.iter().copied().filter(|server| copies_in(server.zone, chosen) > 1).collect();
+        let is_fit = |spare: &Candidate| spare.condition == Condition::Ready && copies_in(spare.zone, chosen) == 0;
+        if self.wish.is_none()
+            && let Some(surplus) = self.least_needed(&crowded)
+            && let Some(spare) = self.best_spare(chosen, is_fit)
+        {
+            chosen.retain(|server| server.id != surplus);
+            chosen.push(spare);
+        }
     }
 
     /// A server that has a copy keeps its place, however long it is away.
@@ -175,6 +208,10 @@ impl Choice<'_> {
         });
         least.map(|server| server.id)
     }
+}
+
+fn zone_count(chosen: &[&Candidate]) -> usize {
+    chosen.iter().map(|server| server.zone).collect::<BTreeSet<_>>().len()
 }
 
 fn copies_in(zone: ZoneId, chosen: &[&Candidate]) -> usize {

@@ -1,6 +1,6 @@
 //! Whether a file reaches its chosen servers by itself, or else what it waits for.
 
-use super::advice::{Blocker, Intervention};
+use super::advice::{Blocker, Intervention, TakeoverRisk};
 use super::choice::{Candidate, Condition, Standing};
 use crate::sim::{CoordinatorId, ServerId};
 
@@ -14,6 +14,14 @@ pub(crate) enum Leadership {
     Stuck {
         takeover: Option<Intervention>,
     },
+    /// Only this server can win the election, and it is not ready.
+    Awaiting(ServerId),
+    /// The server that would lead next lacks an acknowledged write, and would erase it from this one.
+    Endangered {
+        holder: ServerId,
+    },
+    /// No server has anything of the file, so its next write can start it again anywhere.
+    Destroyed,
 }
 
 /// A wait that the cluster can't end by itself.
@@ -33,6 +41,8 @@ pub(crate) struct Progress<'a> {
     pub chosen: &'a [ServerId],
     /// The servers that are in sync, or have a vote.
     pub members: &'a [ServerId],
+    /// The servers that requests and new copies may have to pass through.
+    pub in_path: &'a [ServerId],
     /// The wanted number of copies, unless every server should have one.
     pub count: Option<usize>,
     /// How many servers a write needs.
@@ -50,6 +60,13 @@ impl Progress<'_> {
             (Some(node), _) => Intervention::RestartCoordinator(node),
             (None, Leadership::FailingOver) => return None,
             (None, Leadership::Stuck { takeover }) => self.find_leader(takeover)?,
+            (None, Leadership::Awaiting(id)) => {
+                self.servers.iter().filter(|server| server.id == id).find_map(bring_back)?
+            }
+            (None, Leadership::Endangered { holder }) => self.rescue(holder),
+            (None, Leadership::Destroyed) => {
+                one_more_of(self.staying()).or_else(|| self.blocked_members().find_map(bring_back))?
+            }
             (None, Leadership::Working) => self.find_server(blocker)?,
         };
         Some(Stall { blocker, intervention })
@@ -66,6 +83,9 @@ impl Progress<'_> {
         let in_sync = self.servers.iter().filter(|server| is_ready(server) && server.standing <= Standing::InSync);
         if in_sync.count() < self.fewest {
             return Some(Blocker::TooFewInSync(self.fewest));
+        }
+        if self.blocked_members().next().is_some() {
+            return Some(Blocker::BlockedReplica);
         }
         let is_surplus = |server: &&Candidate| {
             !self.chosen.contains(&server.id)
@@ -92,6 +112,12 @@ impl Progress<'_> {
         recovery.or_else(|| one_more_of(self.staying()))
     }
 
+    /// The holder is named before any link is restored, or the other server would take over first.
+    fn rescue(&self, holder: ServerId) -> Intervention {
+        let stopped = self.servers.iter().find(|server| server.id == holder && !server.is_running());
+        stopped.and_then(bring_back).unwrap_or(Intervention::Promote(holder, TakeoverRisk::Unconfirmed))
+    }
+
     fn find_server(&self, blocker: Blocker) -> Option<Intervention> {
         let usable = self.chosen().filter(|server| server.has_disk() && server.condition != Condition::NoRoom).count();
         let spares = self.staying().filter(|server| !self.chosen.contains(&server.id));
@@ -100,7 +126,7 @@ impl Progress<'_> {
             Blocker::BlockedReplica => is_blocked(server),
             _ => true,
         };
-        if let Some(action) = self.chosen().filter(is_awaited).find_map(bring_back) {
+        if let Some(action) = self.blocked_members().chain(self.chosen().filter(is_awaited)).find_map(bring_back) {
             return Some(action);
         }
         if usable < self.count.unwrap_or(self.fewest) {
@@ -117,6 +143,12 @@ impl Progress<'_> {
             }
             _ => None,
         }
+    }
+
+    fn blocked_members(&self) -> impl Iterator<Item = &Candidate> {
+        self.servers
+            .iter()
+            .filter(|server| self.in_path.contains(&server.id) && is_blocked(server) && bring_back(server).is_some())
     }
 
     fn chosen(&self) -> impl Iterator<Item = &Candidate> {

@@ -32,6 +32,7 @@ impl World {
             leaving: &leaving,
             chosen: &chosen,
             members: &status.members,
+            in_path: &self.servers_in_path(file, group, &status),
             count: match self.catalogue.wanted_copies(file) {
                 Some(CopyCount::Exactly(count)) => Some(count.into()),
                 Some(CopyCount::EveryServer) | None => None,
@@ -45,6 +46,18 @@ impl World {
         };
         let Stall { blocker, intervention } = progress.stall()?;
         Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention })
+    }
+
+    /// A chain takes in a new server before it can know that its disk is faulty.
+    fn servers_in_path(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<ServerId> {
+        let blocks_chain = |server: &ServerId| self.reads_at_tail(group) && self.has_faulty_disk(*server);
+        if self.needs_new_start(file, group) {
+            let faulty = self.servers.ids().filter(blocks_chain);
+            return faulty
+                .filter(|server| self.servers_after_loss(group).is_some_and(|next| next.contains(server)))
+                .collect();
+        }
+        status.members.iter().copied().chain(status.joining.iter().copied().filter(blocks_chain)).collect()
     }
 
     fn servers_for_advice(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<Candidate> {
@@ -69,6 +82,12 @@ impl World {
     }
 
     fn leadership(&self, file: FileId, group: GroupId, status: &GroupStatus, servers: &[Candidate]) -> Leadership {
+        if self.needs_new_start(file, group) {
+            return Leadership::Destroyed;
+        }
+        if let Some(holder) = self.endangered_holder(file, group, servers) {
+            return Leadership::Endangered { holder };
+        }
         let is_ready =
             |id: &ServerId| servers.iter().any(|server| server.id == *id && server.condition == Condition::Ready);
         let ready_members = status.members.iter().filter(|member| is_ready(member)).count();
@@ -78,8 +97,15 @@ impl World {
         {
             // Nobody replaces a leader that only its clients can't use.
             let is_found = self.missing_coordinator(group).is_none() || self.is_asked_by_a_client(group, leader);
-            let is_usable = is_ready(&leader) && has_majority && is_found;
+            let is_usable = is_ready(&leader)
+                && has_majority
+                && is_found
+                && (status.quorum.is_none() || self.can_commit(leader, group));
             return if is_usable { Leadership::Working } else { Leadership::Stuck { takeover: None } };
+        }
+        let is_awaited = |id: &ServerId| self.servers.is_up(*id) && !is_ready(id);
+        if let Some(candidate) = self.only_candidate(group).filter(is_awaited) {
+            return Leadership::Awaiting(candidate);
         }
         let may_fail_over = match status.quorum {
             Some(_) => {
@@ -87,7 +113,7 @@ impl World {
                 let ready =
                     self.servers.instances_of(group).filter(|(id, _)| is_ready(id) && status.members.contains(id));
                 let candidate = ready.max_by_key(|(_, instance)| instance.log_end());
-                has_majority && candidate.is_some_and(|(id, _)| self.reaches_most_voters(id, group))
+                has_majority && candidate.is_some_and(|(id, _)| self.can_commit(id, group))
             }
             None => self.may_appoint_leader(group, status, ready_members),
         };
@@ -96,6 +122,24 @@ impl World {
         } else {
             Leadership::Stuck { takeover: self.takeover(file, group, status) }
         }
+    }
+
+    /// The best server with the last acknowledged write, if none of those that the coordinator waits for has it.
+    fn endangered_holder(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
+        let membership = self.membership(group).filter(|_| self.current_primary(group).is_none())?;
+        let only = self.only_candidate(group);
+        let has_write = |server: &Candidate| self.has_acknowledged(file, self.copy_on_disk(server.id, group, file));
+        let is_awaited = |id: ServerId| only.map_or_else(|| membership.in_sync.contains(&id), |only| only == id);
+        let mut awaited = servers.iter().filter(|server| server.has_disk() && is_awaited(server.id));
+        let is_stuck = awaited.clone().any(|server| server.condition != Condition::Ready);
+        if !is_stuck || self.acknowledged(file).is_none() || awaited.any(has_write) {
+            return None;
+        }
+        servers.iter().filter(|server| has_write(server)).min_by_key(|server| server.condition).map(|server| server.id)
+    }
+
+    pub(super) fn only_candidate(&self, group: GroupId) -> Option<ServerId> {
+        self.coordinators.best_informed()?.only_candidate(group)
     }
 
     fn may_appoint_leader(&self, group: GroupId, status: &GroupStatus, ready_members: usize) -> bool {

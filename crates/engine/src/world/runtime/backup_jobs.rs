@@ -11,7 +11,7 @@ use crate::notation::PERIOD_MIN;
 use crate::replication::{Revision, Version, WriteOrder};
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
 use crate::world::engine::World;
-use crate::world::state::backup::{Backup, BackupPlace, BackupSettings, Entry, Job, Point};
+use crate::world::state::backup::{Backup, BackupPlace, BackupSettings, Entry, Job, Point, Reading};
 use crate::world::state::due::Due;
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
@@ -59,7 +59,10 @@ impl World {
             _ if backup.is_broken => Err(BackupFailure::Broken),
             _ if !self.is_place_up(backup.settings.place) => Err(BackupFailure::Unavailable),
             Job::Snapshot => self.take_snapshot(index),
-            Job::ShipLog => self.ship_log(index),
+            Job::ShipLog => {
+                self.log_commits();
+                self.ship_log(index)
+            }
         };
         let backup = &mut self.backups.all[index];
         let had_failed = core::mem::replace(&mut backup.has_failed_job, result.is_err());
@@ -76,6 +79,9 @@ impl World {
     }
 
     fn take_snapshot(&mut self, index: usize) -> Result<(), BackupFailure> {
+        for file in self.history.files().collect::<Vec<_>>() {
+            self.record_commits(file, Reading::Whole);
+        }
         let present = self.present();
         self.backups.journal.files(present.length).try_for_each(|entry| self.check_copy(index, entry.file))?;
         // A deletion has to reach the backup too, although the snapshot needs no data for it.
@@ -152,7 +158,7 @@ impl World {
         }
     }
 
-    fn reaches_place(&self, server: ServerId, place: BackupPlace) -> bool {
+    pub(super) fn reaches_place(&self, server: ServerId, place: BackupPlace) -> bool {
         let reaches = |node: NodeId| self.can_communicate(server.into(), node);
         let hosts = self.servers_at(place);
         if hosts.is_empty() {
@@ -205,11 +211,13 @@ impl World {
             return;
         }
         let journal = &self.backups.journal;
-        let revision = self.history.frontier(file).iter().copied().find(|write| write.write.operation == operation);
+        let heads = self.heads_after_ack(file);
+        let revision = heads.iter().copied().rfind(|write| write.write.operation == operation);
         let is_value = revision.is_some();
         // The history records no loss for a deleted file, but its versions start again.
         let has_restarted = is_value
             && self.write_order(file) == WriteOrder::OneLine
+            && journal.unacknowledged_heads(file).next().is_none()
             && journal.value(file, journal.len()).is_some_and(|last| last.version >= version);
         let follows_loss = has_restarted || self.destroyed_writes(file) != journal.losses(file);
         let origin = match (self.is_restore_write(operation), is_value) {
@@ -218,10 +226,15 @@ impl World {
             (false, _) => Some(operation),
         };
         let content = self.operations.get(operation).and_then(|found| found.content.clone());
-        let entry = Entry { at: self.now, file, version, content, operation, origin, revision, follows_loss };
+        let acknowledged_at = Some(self.now);
+        let entry =
+            Entry { at: self.now, file, version, content, operation, origin, revision, follows_loss, acknowledged_at };
         let losses = self.destroyed_writes(file);
         let crdt_update = self.operations.get_mut(operation).and_then(|found| found.crdt_update.take());
-        self.backups.journal.push(entry, self.history.frontier(file), crdt_update.as_deref(), losses);
+        // A restore starts afresh, because the cluster may have lost some of the earlier updates.
+        let reading = if entry.is_from_client() { Reading::Changes } else { Reading::Whole };
+        self.backups.journal.merge(file, crdt_update.as_slice(), reading);
+        self.backups.journal.push_acknowledged(entry, &heads, losses);
     }
 
     pub(super) fn find_backup(&self, name: &str) -> Result<usize, CommandError> {

@@ -1,4 +1,4 @@
-//! How usable each server is for a file. The placement and the advice both start from this.
+//! How usable each server is for a file. The placement, the advice, the verdict and a restore all start from this.
 
 use crate::check::Oracle as _;
 use crate::replication::GroupStatus;
@@ -15,6 +15,14 @@ impl World {
         let status = group.and_then(|group| self.group_status(group));
         let leader = status.as_ref().and_then(|status| status.leader);
         let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
+        let has_stopped_copying = |id: ServerId| {
+            let is_copied =
+                |group: GroupId| self.catalogue.is_adjustable(group) && self.current_primary(group).is_some();
+            !self.can_store(id)
+                && file
+                    .zip(group)
+                    .is_some_and(|(file, group)| is_copied(group) && self.copy_on_disk(id, group, file).is_none())
+        };
         let standing = |id: ServerId| {
             let has_updates = group.is_some_and(|group| self.has_updates(id, group));
             // The coordinator may not have noticed a lost disk yet.
@@ -23,24 +31,23 @@ impl World {
                 _ if is_empty => Standing::Empty,
                 _ if leader == Some(id) => Standing::Leader,
                 Some(status) if status.members.contains(&id) => Standing::InSync,
-                _ if has_updates => Standing::Behind,
+                _ if has_updates && !has_stopped_copying(id) => Standing::Behind,
                 _ => Standing::Empty,
             }
         };
         let instances = group.into_iter().flat_map(|group| self.servers.instances_of(group));
         let size_bytes = instances.map(|(_, instance)| instance.held_bytes()).max().unwrap_or(0);
         let is_unreachable =
-            |id| !self.has_client(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()));
+            |id| !self.is_reachable(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()));
         let candidate = |(id, server): (ServerId, &Server)| {
             let standing = standing(id);
-            let disk = server.disk_condition();
             let condition = match server.status() {
                 ServerStatus::Killed if server.is_given_up() => Condition::GivenUp,
                 ServerStatus::Killed => Condition::Killed,
                 ServerStatus::Crashed => Condition::Crashed,
                 ServerStatus::Paused => Condition::Paused,
                 ServerStatus::Up if is_unreachable(id) => Condition::Unreachable,
-                ServerStatus::Up if disk.full || disk.is_stalled() => Condition::DiskFaulty,
+                ServerStatus::Up if !self.can_store(id) => Condition::DiskFaulty,
                 ServerStatus::Up if standing == Standing::Empty && !server.has_room_for(size_bytes) => {
                     Condition::NoRoom
                 }
@@ -77,7 +84,17 @@ impl World {
     }
 
     /// Whether a server is running, and connected to some client.
-    pub(super) fn is_reachable(&self, server: ServerId) -> bool {
-        self.servers.is_up(server) && self.clients().any(|client| !self.is_cut(NodeId::Client(client), server.into()))
+    pub(crate) fn is_reachable(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && self.has_client(server)
+    }
+
+    /// Whether a server is running, and its disk takes updates.
+    pub(crate) fn can_store(&self, server: ServerId) -> bool {
+        let disk = self.servers.get(server).filter(|server| server.is_up()).map(Server::disk_condition);
+        disk.is_some_and(|disk| !disk.full && !disk.is_stalled())
+    }
+
+    pub(super) fn has_faulty_disk(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && !self.can_store(server)
     }
 }

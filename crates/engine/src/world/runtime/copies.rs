@@ -58,6 +58,11 @@ impl World {
         let group = self.add_group(&spec);
         let file = self.catalogue.add_file(name, placement, group);
         self.catalogue.set_wanted_copies(file, copies);
+        // Clients would otherwise look for the first leader on a server that doesn't answer.
+        let reachable: Vec<ServerId> = servers.iter().copied().filter(|server| self.is_reachable(*server)).collect();
+        if self.elects_leader(group) && (1..servers.len()).contains(&reachable.len()) {
+            self.clients.set_members(group, &reachable);
+        }
         // A kill before the first adjustable file has planned no replacement.
         if self.catalogue.adjustable_files().len() == 1 {
             for killed in self.servers.ids().filter(|server| self.is_killed(*server)).collect::<Vec<_>>() {
@@ -210,21 +215,33 @@ impl World {
     /// Replaces the killed servers of a file that is about to be written anew. Returns its servers, if it is adjustable.
     pub(super) fn replace_all_killed(&mut self, group: GroupId) -> Option<Vec<ServerId>> {
         let current = self.assignment(self.catalogue.adjustable_file(group)?)?;
-        let mut candidates = self.candidates(Some(current.file), &self.loads());
-        for candidate in candidates.iter_mut().filter(|candidate| candidate.condition == Condition::Killed) {
-            candidate.condition = Condition::GivenUp;
-        }
-        let servers = Choice { has_source: true, ..self.choice(&current, &candidates) }.servers(&current.servers);
+        let servers = self.servers_after_loss(group)?;
         if servers != current.servers {
             self.assign(Assignment { servers: servers.clone(), ..current });
         }
         Some(servers)
     }
 
+    pub(super) fn servers_after_loss(&self, group: GroupId) -> Option<Vec<ServerId>> {
+        let current = self.assignment(self.catalogue.adjustable_file(group)?)?;
+        let mut candidates = self.candidates(Some(current.file), &self.loads());
+        for candidate in candidates.iter_mut().filter(|candidate| candidate.condition == Condition::Killed) {
+            candidate.condition = Condition::GivenUp;
+        }
+        let choice = Choice { has_source: true, ..self.choice(&current, &candidates) };
+        // Only a member can start a new configuration.
+        Some(if self.elects_leader(group) {
+            choice.with_ready_server(&current.servers)
+        } else {
+            choice.servers(&current.servers)
+        })
+    }
+
     fn choice<'a>(&self, wanted: &Assignment, candidates: &'a [Candidate]) -> Choice<'a> {
         let count = self.count_of(wanted.copies);
         let required = if wanted.copies == CopyCount::EveryServer { count } else { self.fewest_members(wanted.group) };
-        let has_source = self.servers.instances_of(wanted.group).any(|(server, _)| !self.is_killed(server));
+        let has_source = self.servers.instances_of(wanted.group).any(|(server, _)| !self.is_killed(server))
+            || self.only_candidate(wanted.group).is_some();
         Choice { candidates, count, required, wish: None, has_source }
     }
 

@@ -90,11 +90,18 @@ impl World {
 
     /// Whether a majority of the voters is running and connected to this server.
     pub(crate) fn reaches_most_voters(&self, leader: ServerId, group: GroupId) -> bool {
+        self.reaches_most(leader, group, |server| self.servers.is_up(server))
+    }
+
+    /// Whether a majority of the voters is connected to this server, and can store its entries.
+    pub(super) fn can_commit(&self, leader: ServerId, group: GroupId) -> bool {
+        self.reaches_most(leader, group, |server| self.can_store(server))
+    }
+
+    fn reaches_most(&self, leader: ServerId, group: GroupId, is_fit: impl Fn(ServerId) -> bool) -> bool {
         let voters = self.voters_of(group, self.servers.instance(leader, group));
         let is_reached = |voter: &&Voter| {
-            self.has_disk(group, **voter)
-                && self.servers.is_up(voter.server)
-                && !self.is_cut(leader.into(), voter.server.into())
+            self.has_disk(group, **voter) && is_fit(voter.server) && !self.is_cut(leader.into(), voter.server.into())
         };
         voters.iter().filter(is_reached).count() >= majority(voters.len())
     }
@@ -177,24 +184,31 @@ impl World {
         }
     }
 
-    /// A leaving server that no file needs, but that the main group can't let go because other servers are away.
+    /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.
     fn held_by_unused_group(&self) -> Option<ServerId> {
-        if !self.is_bypassed(MAIN_GROUP) {
+        if self.catalogue.adjustable_files().is_empty() {
             return None;
         }
         let mut leaving = self.servers.ids().filter(|server| !self.is_staying(*server)).peekable();
         leaving.peek()?;
         let main = self.group_status(MAIN_GROUP)?;
-        let is_reachable = |server: &ServerId| self.is_reachable(*server);
-        let is_stuck = match main.quorum {
-            Some(quorum) => {
-                main.members.iter().filter(|voter| is_reachable(voter) && self.is_staying(**voter)).count() < quorum
-            }
-            None => {
-                !self.staying_servers().all(|server| is_reachable(&server))
-                    || self.current_primary(MAIN_GROUP).is_none()
-            }
+        let is_reachable = |server: &ServerId| self.is_reachable(*server) && self.can_store(*server);
+        let has_cut_link = |server: ServerId| {
+            self.is_reachable(server)
+                && self.servers.ids().any(|other| self.is_reachable(other) && self.is_cut(server.into(), other.into()))
         };
+        let is_main_stuck = self.servers.ids().any(has_cut_link)
+            || match main.quorum {
+                Some(quorum) => {
+                    let usable = main.members.iter().filter(|voter| is_reachable(voter) && self.is_staying(**voter));
+                    let has_leader = main.leader.is_some_and(|leader| self.can_commit(leader, MAIN_GROUP));
+                    usable.count() < quorum || (!has_leader && !self.servers.ids().all(|server| is_reachable(&server)))
+                }
+                None => {
+                    !self.staying_servers().all(|server| is_reachable(&server))
+                        || self.current_primary(MAIN_GROUP).is_none()
+                }
+            };
         let has_part = |server: ServerId, group: GroupId| {
             let Some(status) = self.group_status(group) else { return false };
             let is_settled = self
@@ -206,9 +220,17 @@ impl World {
                 || status.members.contains(&server)
                 || (self.has_updates(server, group) && !is_settled)
         };
-        leaving.find(|server| {
-            is_stuck && !self.catalogue.groups().any(|(group, _)| group != MAIN_GROUP && has_part(*server, group))
-        })
+        let is_stuck = |group: GroupId| match self.catalogue.adjustable_file(group) {
+            Some(file) => {
+                self.is_destroyed(group)
+                    && self.files_under_way().all(|other| other != file)
+                    && !self.is_being_restored(file)
+            }
+            None => group == MAIN_GROUP && self.is_bypassed(group) && is_main_stuck,
+        };
+        let (stuck, others): (Vec<GroupId>, Vec<GroupId>) =
+            self.groups().into_iter().partition(|group| is_stuck(*group));
+        leaving.find(|server| !stuck.is_empty() && !others.iter().any(|group| has_part(*server, *group)))
     }
 
     fn is_vote_awaited(&self, server: ServerId, group: GroupId) -> bool {

@@ -44,17 +44,18 @@ impl World {
 
     pub(super) fn force_groups(&mut self, server: ServerId, groups: Vec<GroupId>) {
         let cause = self.log.cause();
-        self.forcings.last_cluster_id += 1;
-        let Forcings { last_cluster_id: cluster_id, highest_epoch: term } = self.forcings;
+        let request = self.next_forcing();
         for group in groups {
             self.log.set_cause(cause);
             self.emit_as_cause(EventKind::ConfigurationForced { server, group });
-            self.with_instance(
-                server,
-                group,
-                Input::Operator(OperatorRequest::ForceConfiguration { cluster_id, term }),
-            );
+            self.with_instance(server, group, Input::Operator(request));
         }
+    }
+
+    pub(super) fn next_forcing(&mut self) -> OperatorRequest {
+        self.forcings.last_cluster_id += 1;
+        let Forcings { last_cluster_id: cluster_id, highest_epoch: term } = self.forcings;
+        OperatorRequest::ForceConfiguration { cluster_id, term }
     }
 
     pub(crate) fn cluster_of(&self, server: ServerId, group: GroupId) -> u32 {

@@ -4,6 +4,7 @@ mod advice;
 pub(crate) mod apply;
 mod backup_jobs;
 mod candidates;
+mod commits;
 mod connections;
 mod copies;
 mod edits;

@@ -32,6 +32,8 @@ impl World {
                 }
                 self.history.on_taken(update.file, update.revision());
                 self.record_repetition(update);
+                self.watch_for_commit(update.file);
+                self.operations.on_logged(update.write.operation, server);
             }
             Note::GaveUp { operation, wait } => self.operations.on_given_up(*operation, server, wait.clone()),
             Note::Timestamped { file, revision, timestamp } => {
@@ -104,6 +106,8 @@ impl World {
     pub(super) fn emit_coordinator_note(&mut self, node: CoordinatorId, group: Option<GroupId>, note: CoordinatorNote) {
         let group = group.unwrap_or(MAIN_GROUP);
         match note {
+            // The coordinator has not noticed yet that the other copies are gone. It reports again after the hand-over.
+            CoordinatorNote::Drained(server) if self.has_last_copy(server) => {}
             CoordinatorNote::Drained(server) => self.decommission(server),
             // The first term's leader is not worth an event.
             CoordinatorNote::CoordinatorElected { term: 1 } => {}

@@ -99,7 +99,7 @@ impl World {
         let record = self.operations.get_mut(operation)?;
         record.content = value;
         record.context = context.map(|(context, _)| context);
-        if self.is_restoring() && !self.is_restore_write(operation) {
+        if self.is_being_restored(file) && !self.is_restore_write(operation) {
             self.end_operation(client, operation, Outcome::Refused(Refusal::Restoring));
         } else {
             let request = Request::Change { file, change, write: WriteId { operation, attempt: 0 } };
@@ -343,6 +343,7 @@ impl World {
             }
             Outcome::Found(copy) => {
                 self.record_read(operation, file, copy.as_ref());
+                self.log_commits();
                 let found = copy.filter(|copy| copy.content.is_some());
                 let corrupt = found.as_ref().and_then(|copy| copy.content.as_ref()).is_some_and(Content::is_corrupt);
                 let version = found.map(|copy| copy.version);
@@ -350,7 +351,10 @@ impl World {
             }
             Outcome::Served => EventKind::OperationServed { operation, client, file },
             Outcome::Refused(refusal) => EventKind::OperationRefused { operation, client, kind, file, refusal },
-            Outcome::Unknown => EventKind::OperationUnknown { operation, client, kind, file },
+            Outcome::Unknown => {
+                self.keep_failed_write(operation, file);
+                EventKind::OperationUnknown { operation, client, kind, file }
+            }
         };
         let event = self.emit(event);
         self.on_restore_write_ended(operation, file);

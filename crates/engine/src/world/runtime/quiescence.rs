@@ -15,8 +15,16 @@ use crate::world::status::ServerStatus;
 const IDLE_UNITS: u64 = 4;
 
 impl World {
+    /// Lets a test choose above how many adjustable files the idle groups go quiet.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_always_awake_files(mut self, count: usize) -> Self {
+        self.activity.always_awake_files = Some(count);
+        self
+    }
+
     fn may_have_quiet_groups(&self) -> bool {
-        self.catalogue.adjustable_files().len() > ALWAYS_AWAKE_FILES
+        self.catalogue.adjustable_files().len() > self.activity.always_awake_files.unwrap_or(ALWAYS_AWAKE_FILES)
     }
 
     pub(super) fn tick_awake_groups(&mut self, server: ServerId) {

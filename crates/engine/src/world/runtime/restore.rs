@@ -6,11 +6,14 @@ use core::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::apply::CommandError;
+use crate::check::Oracle as _;
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
 use crate::replication::{Change, Instance, Update, WriteOrder};
 use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::engine::{CLIENT, World};
+use crate::world::placement::advice::{Blocker, Intervention};
+use crate::world::placement::choice::{Candidate, Condition};
 use crate::world::state::backup::{Recovery, Restore, RestorePlan};
 use crate::world::state::due::Due;
 
@@ -20,10 +23,14 @@ const WINDOW: usize = 4;
 const ATTEMPTS: u64 = 5;
 
 impl World {
-    /// Whether a restore is running. Clients' writes are refused meanwhile.
+    /// Whether a restore is running. Clients' writes to its files are refused meanwhile.
     #[must_use]
     pub fn is_restoring(&self) -> bool {
         self.backups.restore.is_some()
+    }
+
+    pub(crate) fn is_being_restored(&self, file: FileId) -> bool {
+        self.backups.restore.as_ref().is_some_and(|restore| restore.covers(file))
     }
 
     /// Every restore so far, oldest first.
@@ -67,7 +74,35 @@ impl World {
         best.unwrap_or(Err(CommandError::NoBackups))
     }
 
-    pub(super) fn start_restore(&mut self, name: Option<&str>, to: Option<Span>) -> Result<(), CommandError> {
+    fn choose_restore(&self, named: Option<usize>, to: Option<Time>) -> Result<(usize, RestorePlan), CommandError> {
+        match named {
+            Some(index) => Ok((index, self.plan_restore(index, to)?)),
+            None => self.best_restore(to),
+        }
+    }
+
+    /// The latest time whose restore brings back a file, from this backup or from any.
+    pub(crate) fn last_time_with(&self, file: FileId, named: Option<usize>) -> Option<Time> {
+        let mut to = self.now;
+        loop {
+            let (_, plan) = self.choose_restore(named, Some(to)).ok()?;
+            let entry = self.backups.journal.value(file, plan.point.length)?;
+            if entry.content.is_some() {
+                return Some(to);
+            }
+            // The last whole millisecond before the deletion, so that the time can be typed.
+            let before_us = entry.at.max(self.backups.start).since(self.backups.start).as_micros().checked_sub(1)?;
+            to = self.backups.start + Span::from_millis(before_us / 1_000);
+        }
+    }
+
+    /// Restores one file, or all.
+    pub(super) fn start_restore(
+        &mut self,
+        file: Option<FileId>,
+        name: Option<&str>,
+        to: Option<Span>,
+    ) -> Result<(), CommandError> {
         let start = self.backups.start;
         let to = to.map(|to| start + to);
         if self.is_restoring() {
@@ -76,17 +111,24 @@ impl World {
         if to.is_some_and(|to| to > self.now) {
             return Err(CommandError::RestoreToFuture);
         }
-        let (index, plan) = match name.map(|name| self.find_backup(name)).transpose()? {
-            Some(index) => (index, self.plan_restore(index, to)?),
-            None => self.best_restore(to)?,
-        };
+        let named = name.map(|name| self.find_backup(name)).transpose()?;
+        let (index, plan) = self.choose_restore(named, to.or_else(|| self.last_time_with(file?, named)))?;
+        if let Some(file) = file
+            && self.backups.journal.value(file, plan.point.length).is_none_or(|entry| entry.content.is_none())
+        {
+            return Err(CommandError::NotInBackup(self.file_name(file).to_owned()));
+        }
         let source = &self.backups.all[index];
-        let read_at = self.now + source.read_time(&self.backups.journal, plan);
+        let read_at = self.now + source.read_time(&self.backups.journal, plan, file);
         let backup = source.settings.name.clone();
         let point = plan.point.at.since(start);
-        let event = self.emit_as_cause(EventKind::RestoreStarted { backup: backup.clone(), point });
+        let event = self.emit_as_cause(match file {
+            Some(file) => EventKind::FileRestoreStarted { file, backup: backup.clone(), point },
+            None => EventKind::RestoreStarted { backup: backup.clone(), point },
+        });
         let restore = Restore {
             backup: index,
+            file,
             point: plan.point,
             to,
             event,
@@ -97,7 +139,8 @@ impl World {
             has_failed_write: false,
             intervened_at: None,
         };
-        let mut recovery = Recovery { backup, started: self.now.since(start), point, ..Recovery::default() };
+        let file = file.map(|file| self.file_name(file).to_owned());
+        let mut recovery = Recovery { backup, file, started: self.now.since(start), point, ..Recovery::default() };
         recovery.count_losses(&self.backups.journal, &restore);
         self.backups.recoveries.push(recovery);
         self.backups.restore = Some(restore);
@@ -113,10 +156,10 @@ impl World {
             self.check_restore_source();
         }
         // Earlier writes have to end first, or they could overwrite what is restored.
-        let has_writes = self.files_under_way().next().is_some();
+        let has_writes = self.files_under_way().any(|file| self.is_being_restored(file));
         let Some(restore) = self.backups.restore.as_mut().filter(|restore| restore.event == event) else { return };
         if restore.queue.is_none() && !has_writes {
-            restore.queue = Some(self.history.files().collect());
+            restore.queue = Some(self.history.files().filter(|file| restore.covers(*file)).collect());
         }
         let timing = self.settings.timing();
         let attempt = timing.client_timeout + self.settings.patience();
@@ -141,8 +184,8 @@ impl World {
             && let Some(group) = self.catalogue.group(file)
         {
             self.log.set_cause(Some(restore.event));
-            if self.description(group).has_leader() && self.current_primary(group).is_none() {
-                return self.appoint_leader(group, attempt);
+            if self.description(group).has_leader() && !self.has_usable_leader(file, group) {
+                return self.appoint_leader(file, group, attempt);
             }
             let Some(target) = self.restore_target(file, group) else { return };
             let sibling = restore.sibling(file);
@@ -196,22 +239,61 @@ impl World {
         }
     }
 
+    /// A leader that clients can't reach is worth waiting for only if it has some of the file.
+    fn has_usable_leader(&self, file: FileId, group: GroupId) -> bool {
+        self.current_primary(group).is_some() && !self.needs_new_start(file, group)
+    }
+
     /// Does what an operator has to do for a group that can't get a leader by itself.
-    fn appoint_leader(&mut self, group: GroupId, attempt: Span) {
+    fn appoint_leader(&mut self, file: FileId, group: GroupId, attempt: Span) {
         let Some(restore) = &self.backups.restore else { return };
         let is_overdue = |since| self.now.since(since) > attempt;
+        let is_destroyed = self.needs_new_start(file, group);
         let is_stuck = match self.votes(group) {
             Some(votes) => votes.left < votes.quorum,
             None => self.waits_for_operator(group) || is_overdue(restore.progress_at),
         };
-        if !is_stuck || !restore.intervened_at.is_none_or(is_overdue) {
+        if !(is_stuck || is_destroyed) || !restore.intervened_at.is_none_or(is_overdue) {
             return;
         }
-        let Some(server) = self.successor(group) else { return };
+        let Some(server) = self.successor(file, group) else { return };
         if let Some(restore) = &mut self.backups.restore {
             restore.intervened_at = Some(self.now);
         }
-        self.take_over(group, server);
+        if is_destroyed {
+            self.recreate(file, group, server);
+        } else {
+            self.take_over(group, server);
+        }
+    }
+
+    /// What must be true before a restore can write a file, as a clause. None if the restore needs no help.
+    pub(crate) fn restore_condition(&self, file: FileId) -> Option<&'static str> {
+        let group = self.catalogue.group(file)?;
+        let servers = self.all_candidates(Some(file));
+        let mut ready = servers.iter().filter(|server| server.condition == Condition::Ready);
+        if !self.description(group).has_leader() {
+            let needed = self.catalogue.protocol(group)?.members_needed(&self.settings.policy).max(1);
+            let members = ready.filter(|server| self.catalogue.members(group).contains(&server.id));
+            return (members.count() < needed).then_some("enough of its servers can take a write");
+        }
+        let advice = self.advice(file).filter(|advice| advice.blocker.stops_requests())?;
+        let is_blocked = |server: &Candidate| server.is_running() && server.condition != Condition::Ready;
+        let status = self.group_status(group)?;
+        let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
+        if advice.blocker == Blocker::BlockedReplica
+            && !servers.iter().any(|server| is_blocked(server) && is_in_path(server))
+        {
+            return None;
+        }
+        let takes_over = match advice.intervention {
+            Intervention::Promote(..) | Intervention::ForceConfiguration(..) | Intervention::RaiseCopies(_) => true,
+            Intervention::RestartCoordinator(_) => false,
+            _ => self.is_appointed(group) && self.current_primary(group).is_none(),
+        };
+        let has_enough = ready.nth(self.fewest_members(group).saturating_sub(1)).is_some();
+        let is_certain = takes_over && has_enough && !servers.iter().any(is_blocked);
+        (!is_certain).then_some("its servers can take a write")
     }
 
     /// An operation has ended. If it was a write of the restore that failed, the file is written again later.

@@ -112,6 +112,7 @@ impl World {
             self.tick_awake_groups(id);
             self.set_tick(id, start);
             self.continue_moves(id);
+            self.log_commits();
             self.finish_removals();
         }
     }
@@ -268,7 +269,9 @@ impl World {
             .map(|(group, _)| group)
             .collect();
         for group in dropped {
-            if broken(Mutation::KeepForever) {
+            // The other copies may have been destroyed since the coordinator decided.
+            let is_last = |file| self.needs_disk(file, group, id) && self.current_primary(group).is_none();
+            if broken(Mutation::KeepForever) || self.catalogue.adjustable_file(group).is_some_and(is_last) {
                 continue;
             }
             if let Some(server) = self.servers.get_mut(id) {

@@ -1,49 +1,82 @@
-//! Does what an operator has to do before a file is written anew, if its group can't get a leader by itself.
+//! Gives a leader to a group that can't get one by itself: because an operator says so, or because its file is gone.
 
 use core::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use crate::check::Oracle as _;
 use crate::event::EventKind;
-use crate::replication::Instance;
+use crate::replication::{Input, Instance};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
+use crate::world::placement::choice::{Candidate, Condition};
 
 impl World {
-    /// Moves an adjustable file to running servers if no disk has anything of it, so that it can be written again.
+    /// Moves an adjustable file to usable servers if no disk has anything of it, so that it can be written again.
     pub(super) fn restart_if_destroyed(&mut self, file: FileId) {
-        let Some(group) = self.catalogue.group(file).filter(|group| self.catalogue.is_adjustable(*group)) else {
-            return;
-        };
-        if self.servers.instances_of(group).any(|(server, _)| self.has_updates(server, group)) {
-            return;
-        }
-        let is_stuck = if let Some(votes) = self.votes(group) {
-            votes.left < votes.quorum
-        } else {
-            let is_gone = |server: &ServerId| self.is_killed(*server) || !self.has_known_disk(*server, group);
-            self.membership(group).is_some_and(|membership| membership.in_sync.iter().all(is_gone))
-        };
-        if is_stuck && let Some(server) = self.successor(group) {
-            self.take_over(group, server);
-            self.clients.redirect(group, server);
+        if let Some(group) = self.catalogue.group(file)
+            && self.needs_new_start(file, group)
+            && let Some(server) = self.successor(file, group)
+        {
+            self.recreate(file, group, server);
+        } else if let Some(group) = self.catalogue.group(file)
+            && self.acknowledged(file).is_some()
+            && self.is_destroyed(group)
+        {
+            self.replace_all_killed(group);
         }
         self.log.set_cause(None);
     }
 
-    /// The running server that loses the least as the group's leader. An adjustable file first leaves its killed servers.
-    pub(super) fn successor(&mut self, group: GroupId) -> Option<ServerId> {
+    /// Whether no server has anything of an adjustable file, so that there is none to wait for.
+    pub(super) fn is_destroyed(&self, group: GroupId) -> bool {
+        self.catalogue.is_adjustable(group)
+            && !self.servers.instances_of(group).any(|(server, _)| self.has_updates(server, group))
+    }
+
+    pub(super) fn needs_new_start(&self, file: FileId, group: GroupId) -> bool {
+        if !self.is_destroyed(group) {
+            return false;
+        }
+        let servers = self.all_candidates(Some(file));
+        let is_ready = |id: &ServerId| servers.iter().any(|one| one.id == *id && one.condition == Condition::Ready);
+        // A new file starts on the servers that its first write has asked for.
+        let is_new = self.history.revisions(file).next().is_none();
+        let may_move = !is_new && servers.iter().any(|server| is_ready(&server.id));
+        if let Some(votes) = self.votes(group) {
+            let ready = self.elected_status(group).members.into_iter().filter(is_ready).count();
+            return votes.left < votes.quorum || (may_move && ready < votes.quorum);
+        }
+        let Some(membership) = self.membership(group) else { return false };
+        let is_gone = |server: &ServerId| self.is_killed(*server) || !self.has_known_disk(*server, group);
+        let is_served = self.current_primary(group).is_some_and(|(primary, _)| is_ready(&primary));
+        membership.in_sync.iter().all(is_gone) || (may_move && !is_served)
+    }
+
+    pub(super) fn recreate(&mut self, file: FileId, group: GroupId, server: ServerId) {
+        self.emit_as_cause(EventKind::FileRecreated { file, group, server });
+        if self.elects_leader(group) {
+            let request = self.next_forcing();
+            self.with_instance(server, group, Input::Operator(request));
+        } else {
+            self.with_coordinators(|node, now, out| node.recreate(now, group, server, out));
+        }
+        self.clients.redirect(group, server);
+    }
+
+    /// The usable server that loses the least as the group's leader. An adjustable file first leaves its killed servers.
+    pub(super) fn successor(&mut self, file: FileId, group: GroupId) -> Option<ServerId> {
         let assigned = self.replace_all_killed(group).unwrap_or_default();
         if self.elects_leader(group) && self.catalogue.is_adjustable(group) {
             self.update_members(group);
         }
         let may_lead = |server: &ServerId| !self.elects_leader(group) || self.catalogue.members(group).contains(server);
-        let rank = |server: &ServerId| {
-            let log_end = self.servers.instance(*server, group).and_then(Instance::log_end);
-            let is_member = self.membership(group).is_some_and(|membership| membership.has(*server));
-            (self.is_reachable(*server), log_end, is_member, assigned.contains(server), Reverse(*server))
+        let rank = |&Candidate { id, .. }: &Candidate| {
+            let log_end = self.servers.instance(id, group).and_then(Instance::log_end).filter(|end| end.index > 0);
+            let is_member = self.membership(group).is_some_and(|membership| membership.has(id));
+            (log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
         };
-        self.servers.ids().filter(|server| self.servers.is_up(*server)).filter(may_lead).max_by_key(rank)
+        let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.condition == Condition::Ready);
+        ready.filter(|server| may_lead(&server.id)).max_by_key(rank).map(|server| server.id)
     }
 
     /// The adjustable files that an operator's takeover by this server leaves alone. The command names no file, so it must
@@ -86,5 +119,16 @@ impl World {
     pub(super) fn promote_everywhere(&mut self, group: GroupId, server: ServerId) {
         let spared = self.spared_groups(server);
         self.with_coordinators(|node, now, out| node.promote(now, group, server, &spared, out));
+        // The coordinator doesn't know of a copy that a former member has kept.
+        let is_rescued = |group: &GroupId| {
+            self.catalogue.is_adjustable(*group)
+                && !spared.contains(group)
+                && self.has_updates(server, *group)
+                && self.only_candidate(*group) != Some(server)
+                && (self.is_election_stalled(*group) || self.waits_for_operator(*group))
+        };
+        for group in self.groups().into_iter().filter(is_rescued).collect::<Vec<_>>() {
+            self.with_coordinators(|node, now, out| node.promote_in(now, group, server, out));
+        }
     }
 }

@@ -215,7 +215,8 @@ impl World {
             }
             (Some(group), packet) => {
                 let server = self.servers.get(id);
-                if server.is_some_and(|server| server.has_no_room(group, packet)) {
+                if server.is_some_and(|server| server.has_no_room(group, packet)) && !self.redirects(id, group, packet)
+                {
                     self.refuse_for_full_disk(id, from, group, packet);
                 } else {
                     self.handle_in_group(id, from, group, envelope.packet);
@@ -223,6 +224,14 @@ impl World {
             }
             (None, _) => {}
         }
+    }
+
+    /// A server that doesn't lead sends a client on, whatever the state of its own disk.
+    fn redirects(&self, id: ServerId, group: GroupId, packet: &Packet) -> bool {
+        let rank = self.servers.instance(id, group).and_then(crate::replication::Instance::rank);
+        matches!(packet, Packet::Client(_))
+            && self.description(group).has_leader()
+            && rank.is_none_or(|rank| !rank.is_primary)
     }
 
     /// The server's instance of the group handles a message.

@@ -49,6 +49,11 @@ impl World {
         if !all.iter().copied().all(is_given_up) {
             all.retain(|server| !is_given_up(*server));
         }
+        // A server that can't store entries would only raise the majority too.
+        let may_join = |server: &ServerId| voters.contains(server) || !self.has_faulty_disk(*server);
+        if !self.catalogue.founders(group).is_empty() && all.iter().any(may_join) {
+            all.retain(may_join);
+        }
         let is_ready = wanted.iter().all(|server| voters.contains(server)) && !self.are_all_corrupt(group, &wanted);
         // A surplus voter may lead until the end.
         self.clients.change_members(group, &all);

@@ -9,6 +9,8 @@ pub(crate) struct Activity {
     /// When each of the other groups last did more than exchange heartbeats.
     awake: BTreeMap<GroupId, Time>,
     quiet: BTreeSet<GroupId>,
+    /// Replaces the usual threshold.
+    pub always_awake_files: Option<usize>,
 }
 
 impl Activity {

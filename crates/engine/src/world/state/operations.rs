@@ -87,6 +87,8 @@ pub(crate) struct Trail {
     pub acknowledged_before: Option<OperationId>,
     /// The server that received it last.
     pub received: Option<(ServerId, Incarnation)>,
+    /// The server that logged it last.
+    pub logged_by: Option<ServerId>,
     /// The last answer that a server sent, or the first one with a result.
     pub reply: Option<(ServerId, Reply)>,
     /// What the last server that gave up on it was waiting for.
@@ -177,6 +179,12 @@ impl OperationRecords {
     pub fn on_received(&mut self, id: OperationId, server: ServerId, incarnation: Incarnation) {
         if let Some(trail) = self.trail(id) {
             trail.received = Some((server, incarnation));
+        }
+    }
+
+    pub fn on_logged(&mut self, id: OperationId, server: ServerId) {
+        if let Some(trail) = self.trail(id) {
+            trail.logged_by = Some(server);
         }
     }
 

@@ -3,11 +3,11 @@
 use crate::check::{Claim, Statement};
 use crate::replication::Version;
 use crate::say;
-use crate::sim::{Content, FileId, Span};
+use crate::sim::{Content, FileId, Span, Time};
 use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::ledger::Verdict;
-use crate::world::state::backup::{Backup, BackupSettings};
+use crate::world::state::backup::{Backup, BackupSettings, Entry};
 
 /// The state of a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,22 +92,37 @@ impl World {
     #[must_use]
     pub fn restorable(&self, file: FileId) -> Option<Claim> {
         let journal = &self.backups.journal;
-        let mut to = self.now;
-        loop {
-            let (index, plan) = self.best_restore(Some(to)).ok()?;
-            let entry = journal.value(file, plan.point.length)?;
-            if entry.content.is_some() {
-                let by_default =
-                    self.plan_restore(index, None).ok().and_then(|plan| journal.value(file, plan.point.length));
-                let needs_time = by_default.is_none_or(|other| other.operation != entry.operation);
-                let to = needs_time.then(|| to.since(self.backups.start));
-                let backup = self.backups.all[index].settings.name.clone();
-                return Some(Claim::Restorable { backup, to, version: entry.version });
-            }
-            // The last whole millisecond before the deletion, so that the time can be typed.
-            let before_us = entry.at.since(self.backups.start).as_micros().checked_sub(1)?;
-            to = self.backups.start + Span::from_millis(before_us / 1_000);
+        let to = self.last_time_with(file, None)?;
+        let (index, entry) = self.restored_value(file, to)?;
+        let by_default = self.plan_restore(index, None).ok().and_then(|plan| journal.value(file, plan.point.length));
+        let needs_time = by_default.is_none_or(|other| other.operation != entry.operation);
+        let to = needs_time.then(|| to.since(self.backups.start));
+        let backup = self.backups.all[index].settings.name.clone();
+        Some(Claim::Restorable { backup, to, version: entry.version })
+    }
+
+    /// The backup that gets closest to a time, and what it has of a file.
+    fn restored_value(&self, file: FileId, to: Time) -> Option<(usize, &Entry)> {
+        let (index, plan) = self.best_restore(Some(to)).ok()?;
+        Some((index, self.backups.journal.value(file, plan.point.length)?))
+    }
+
+    /// Version numbers start again after a loss, so the backup's write may share one with the write that a reason names.
+    fn namesake_in_backup(&self, file: FileId, verdict: Verdict) -> Option<&'static str> {
+        let (_, entry) = self.restored_value(file, self.last_time_with(file, None)?)?;
+        let (version, operation) = if verdict == Verdict::LostAcknowledged {
+            self.lost_write(file).map(|lost| (lost.version, lost.operation))?
+        } else {
+            self.history.last_acknowledged(file).map(|last| (last.revision.version, last.revision.write.operation))?
+        };
+        if version != entry.version || self.backups.journal.origin(file, operation) == entry.origin {
+            return None;
         }
+        Some(if entry.operation > operation {
+            " (a later write with the same number)"
+        } else {
+            " (an earlier write with the same number)"
+        })
     }
 
     /// The restore that brings back the most recently deleted file, or else the newest state. None if no restore can start.
@@ -136,7 +151,8 @@ impl World {
         } else if self.is_restoring() {
             say![reason, " A restore is running."]
         } else if let Some(restorable) = self.restorable(file) {
-            say![reason, " ", restorable, "."]
+            let condition = self.restore_condition(file).map(|condition| say![" once ", condition]);
+            say![reason, " ", restorable, self.namesake_in_backup(file, verdict), condition, "."]
         } else {
             say![reason, Claim::NotRestorable, " No available backup has it."]
         }

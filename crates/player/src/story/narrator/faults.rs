@@ -25,6 +25,7 @@ impl Narrator {
             EventKind::ServerLeaves { .. }
             | EventKind::RemovalWaits { .. }
             | EventKind::CopiesPlaced { .. }
+            | EventKind::FileRecreated { .. }
             | EventKind::ServerResumed { .. }
             | EventKind::CopyRotted { .. }
             | EventKind::DiskChanged { .. }
@@ -111,8 +112,12 @@ impl Narrator {
             EventKind::GroupDropped { group, .. } if self.focus.is_some() && group != MAIN_GROUP => {
                 Beat::Other(event.clone())
             }
-            EventKind::RestoreStarted { .. } | EventKind::RestoreFinished { .. } | EventKind::RestoreFailed { .. } => {
-                self.is_restoring = matches!(event.kind, EventKind::RestoreStarted { .. });
+            EventKind::RestoreStarted { .. }
+            | EventKind::FileRestoreStarted { .. }
+            | EventKind::RestoreFinished { .. }
+            | EventKind::RestoreFailed { .. } => {
+                self.is_restoring =
+                    matches!(event.kind, EventKind::RestoreStarted { .. } | EventKind::FileRestoreStarted { .. });
                 self.tracker.iter_mut().for_each(QuorumTracker::on_fault);
                 return Some(Beat::Other(event.clone()));
             }

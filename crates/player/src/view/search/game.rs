@@ -33,6 +33,7 @@ fn healthy(session: &Session) -> Session {
                 | Command::RemoveServer { .. }
                 | Command::Backup { action: BackupAction::Snapshot, .. }
                 | Command::Restore { .. }
+                | Command::RestoreFile { .. }
         )
     };
     let kept: Vec<Command> = given(session).map(|timed| timed.command).filter(is_kept).collect();

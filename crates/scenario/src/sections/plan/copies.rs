@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use replicarium_engine::world::{Command, CopyCount, FileRequest};
 use serde::Deserialize;
 
-use super::ServerName;
+use super::{AtForm, ServerName};
 use crate::Scenario;
 use crate::sections::copy_count::CopyCountForm;
 
@@ -30,6 +30,17 @@ impl SetCopiesForm {
     }
 }
 
+/// Marks the writes that name their copies, of each file that the plan gives another number. A command can't tell them
+/// from the writes that name none.
+pub(crate) fn mark_placed_writes(plan: &mut [AtForm]) {
+    let named: BTreeSet<String> = plan.iter().filter_map(|at| Some(at.set_copies.as_ref()?.file.clone())).collect();
+    for write in plan.iter_mut().filter_map(|at| at.write.as_mut()) {
+        if write.copies.is_some() && named.contains(&write.file) {
+            write.adjustable = Some(true);
+        }
+    }
+}
+
 /// Makes every file adjustable that the plan gives another number of copies.
 pub(crate) fn make_adjustable(scenario: &mut Scenario) {
     let mut named = BTreeSet::new();
@@ -46,7 +57,8 @@ pub(crate) fn make_adjustable(scenario: &mut Scenario) {
         _ => None,
     });
     for (file, placement) in declared.chain(written) {
-        if named.contains(file) {
+        // A later write without a placement must not look like one that asks for every server.
+        if named.remove(file) {
             *placement = placement.adjustable();
         }
     }

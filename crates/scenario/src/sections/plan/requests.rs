@@ -20,15 +20,15 @@ use crate::syntax::shorthand::Shorthand;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "Write"))]
 pub(super) struct WriteForm {
     /// The name of the file, new or existing.
-    file: String,
+    pub(super) file: String,
     /// The contents. Give either this or `size`.
     text: Option<String>,
     /// The size of generated contents. Give either this or `text`.
     size: Option<Bytes>,
     /// How many copies a new file has: "every server" (the default), "one server S1", or a number for the ring.
-    copies: Option<CopiesForm>,
+    pub(super) copies: Option<CopiesForm>,
     /// Whether `set_copies` can change its copies while the cluster runs. It is implied if the scenario has that command.
-    adjustable: Option<bool>,
+    pub(super) adjustable: Option<bool>,
     /// The client, such as "client 2". Defaults to the first.
     client: Option<NodeName>,
     /// The only server that the client asks. By default the client chooses.

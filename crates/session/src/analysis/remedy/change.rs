@@ -157,7 +157,12 @@ impl RemedyChange {
         match self {
             Self::ThreeCoordinators => happened(|kind| matches!(kind, EventKind::CoordinatorCrashed { .. })),
             Self::DefaultTimeouts | Self::AnyStandby => trouble == Trouble::Failed,
-            Self::ArchiveLog => trouble.is_loss() && happened(|kind| matches!(kind, EventKind::RestoreStarted { .. })),
+            Self::ArchiveLog => {
+                trouble.is_loss()
+                    && happened(|kind| {
+                        matches!(kind, EventKind::RestoreStarted { .. } | EventKind::FileRestoreStarted { .. })
+                    })
+            }
             Self::OffSiteBackups => trouble.is_loss(),
             Self::IdempotencyKey => matches!(trouble, Trouble::AppliedTwice | Trouble::Inconsistent),
             Self::Rule(PolicyRemedy::Control(ControlRemedy::Checksums | ControlRemedy::Scrub)) => {
@@ -260,7 +265,11 @@ impl RemedyChange {
             }
             Self::ArchiveLog => !log_archives(scenario).is_empty(),
             Self::OffSiteBackups => {
-                scenario.plan.iter().chain(commands).any(|timed| matches!(timed.command, Command::Restore { .. }))
+                scenario
+                    .plan
+                    .iter()
+                    .chain(commands)
+                    .any(|timed| matches!(timed.command, Command::Restore { .. } | Command::RestoreFile { .. }))
                     && !off_site(scenario).is_empty()
             }
             _ => true,

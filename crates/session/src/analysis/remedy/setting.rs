@@ -5,7 +5,7 @@ use replicarium_engine::replication::CopyCount;
 use replicarium_engine::sim::ClientId;
 use replicarium_engine::world::{Command, FileRequest, Placement, ReadFrom};
 use replicarium_scenario::values;
-use replicarium_scenario::{Override, Scenario};
+use replicarium_scenario::{Override, Scenario, toml_string};
 
 use super::change::RemedyChange;
 use super::system;
@@ -21,12 +21,32 @@ pub(super) fn settings_for(changes: &[RemedyChange], before: &Scenario, tried: &
     };
     let changed = all_values(tried).into_iter().filter(|setting| is_rule(&setting.0) || !known.contains(setting));
     let added = tried.overrides.iter().skip(before.overrides.len()).cloned();
-    let settings: Vec<Override> =
-        added.chain(changed.map(|(key, value)| Override { key, value: value.setting() })).collect();
+    let changed = changed.map(|(key, value)| Override { key, value: value.setting() });
+    let replaced = without_named_server(before, tried);
+    let changed = changed.filter(|one| replaced.iter().all(|whole| !one.key.starts_with(&whole.key)));
+    let settings: Vec<Override> = added.chain(changed).chain(replaced.clone()).collect();
     // If the text specifies the number of servers, that number has to grow too.
     let servers = Override { key: "cluster.servers".to_owned(), value: tried.settings.servers.len().to_string() };
     let with_servers = changes.contains(&RemedyChange::OneMoreServer).then(|| [&settings[..], &[servers]].concat());
     [settings].into_iter().chain(with_servers).find(|settings| is_tried(before, settings, tried)).unwrap_or_default()
+}
+
+/// No override removes a key, so a `set_copies` that has lost its server is replaced as a whole.
+fn without_named_server(before: &Scenario, tried: &Scenario) -> Vec<Override> {
+    let mut replaced = Vec::new();
+    for (number, (old, new)) in (1_usize..).zip(before.plan.iter().zip(&tried.plan)) {
+        if let Command::SetCopies { server: Some(_), .. } = old.command
+            && let Command::SetCopies { file, copies, server: None } = &new.command
+        {
+            let copies = match copies {
+                CopyCount::Exactly(count) => count.to_string(),
+                CopyCount::EveryServer => values::of_placement(Placement::EveryServer).setting(),
+            };
+            let value = format!("{{ file = {}, copies = {copies} }}", toml_string(file));
+            replaced.push(Override { key: format!("at[{number}].set_copies"), value });
+        }
+    }
+    replaced
 }
 
 /// Whether the scenario's text with these additional overrides parses to the scenario that was tried.

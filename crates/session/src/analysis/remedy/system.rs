@@ -37,7 +37,9 @@ pub(super) fn sets(
         own.extend(configuration.most_frequent_archive().map(|archive| vec![RemedyChange::System(archive)]));
     }
     own.extend(others.into_iter().chain(weaker).map(|change| vec![change]));
-    let has_restore = incidents.iter().any(|event| matches!(event.kind, EventKind::RestoreStarted { .. }));
+    let has_restore = incidents
+        .iter()
+        .any(|event| matches!(event.kind, EventKind::RestoreStarted { .. } | EventKind::FileRestoreStarted { .. }));
     let design = |scenario: &Scenario| (scenario.settings.clone(), has_restore.then(|| scenario.backups()));
     let mut seen = vec![design(scenario)];
     own.retain(|set| {

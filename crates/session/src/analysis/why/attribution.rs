@@ -51,6 +51,8 @@ pub(super) struct Attribution {
     pub faults: usize,
     pub tested: usize,
     pub end: SearchEnd,
+    /// Whether some of them are an operator's actions, such as a restore.
+    pub has_operator: bool,
 }
 
 impl Attribution {
@@ -75,46 +77,57 @@ impl Attribution {
         Causes { necessary, contributing, faults: self.faults, tested: self.tested, is_complete, sentence }
     }
 
+    fn fault_noun(&self) -> &'static str {
+        if self.has_operator { "disruption" } else { "fault" }
+    }
+
     fn limit(&self, noun: &str) -> String {
+        let fault = self.fault_noun();
         let Self { tested, faults, .. } = self;
         let open = if self.listed().is_empty() {
-            "This list may omit a cause or include a fault that made no difference.".to_owned()
+            format!("This list may omit a cause or include a {fault} that made no difference.")
         } else {
             format!(
-                "The faults in this list are enough to cause the {noun}. Some may not be needed, or others may do the same."
+                "The {fault}s in this list are enough to cause the {noun}. Some may not be needed, or others may do the same."
             )
         };
-        format!("The search for causes reached its limit after testing {tested} of {faults} faults. {open}")
+        format!("The search for causes reached its limit after testing {tested} of {faults} {fault}s. {open}")
     }
 
     fn conclusion(&self, noun: &str) -> String {
+        let fault = self.fault_noun();
         let needed = match (self.sufficient.len(), self.replaceable.len()) {
             (0, _) => return self.without_faults(noun),
-            (1, 0) => format!("The {noun} does not happen when the run is repeated without the fault in this list."),
+            (1, 0) => format!("The {noun} does not happen when the run is repeated without the {fault} in this list."),
             (2, 0) => {
-                format!("The {noun} needs both faults in this list.")
+                format!("The {noun} needs both {fault}s in this list.")
             }
-            (count, 0) => format!("The {noun} needs all {count} faults in this list."),
+            (count, 0) => format!("The {noun} needs all {count} {fault}s in this list."),
             (1, _) => {
                 return format!(
-                    "The fault in this list is enough to cause the {noun}. Other faults in this run would cause it too."
+                    "The {fault} in this list is enough to cause the {noun}. Other {fault}s in this run would cause it too."
                 );
             }
             _ => {
                 return format!(
-                    "Together, the faults in this list cause the {noun}. Other faults in this run could replace some of them."
+                    "Together, the {fault}s in this list cause the {noun}. Other {fault}s in this run could replace some of them."
                 );
             }
         };
         match self.irrelevant.len() {
             0 => needed,
-            1 => format!("{needed} It still happens without the run's one other fault."),
-            count => format!("{needed} It still happens without the run's {count} other faults."),
+            1 => format!("{needed} It still happens without the run's one other {fault}."),
+            count => format!("{needed} It still happens without the run's {count} other {fault}s."),
         }
     }
 
     fn without_faults(&self, noun: &str) -> String {
-        let evidence = if self.faults == 0 { "No fault occurred before" } else { "A rerun without any fault also has" };
+        let fault = self.fault_noun();
+        let evidence = if self.faults == 0 {
+            "No fault occurred before".to_owned()
+        } else {
+            format!("A rerun without any {fault} also has")
+        };
         format!("{evidence} the {noun}.")
     }
 }

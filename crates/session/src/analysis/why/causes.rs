@@ -284,6 +284,10 @@ impl Reruns {
             |faults: &Faults| faults.iter().map(|index| self.faults[*index].event).collect::<BTreeSet<EventId>>();
         let mut attribution =
             Attribution { faults: self.fault_count(), tested: self.tested(), end, ..Attribution::default() };
+        attribution.has_operator = self
+            .history
+            .iter()
+            .any(|timed| timed.at <= self.horizon && is_fault(&timed.command) && !timed.command.is_fault());
         if let Some(findings) = &self.findings {
             attribution.sufficient = events(&findings.sufficient);
             attribution.replaceable = events(&findings.replaceable);

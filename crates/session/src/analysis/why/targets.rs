@@ -7,7 +7,10 @@ use replicarium_engine::world::{Command, ReadFrom};
 pub(super) fn is_fault(command: &Command) -> bool {
     match command {
         Command::BeginChaos { .. } | Command::SkewClock { offset_us: 0, drift_ppm: 0, .. } => false,
-        Command::RemoveServer { .. } | Command::ForceConfiguration { .. } | Command::Restore { .. } => true,
+        Command::RemoveServer { .. }
+        | Command::ForceConfiguration { .. }
+        | Command::Restore { .. }
+        | Command::RestoreFile { .. } => true,
         command => command.is_fault(),
     }
 }

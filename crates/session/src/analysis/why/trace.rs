@@ -225,7 +225,7 @@ impl Trace {
         events
             .incidents()
             .iter()
-            .any(|event| matches!(event.kind, EventKind::ConfigurationForced { group, .. } if group == self.group))
+            .any(|event| matches!(event.kind, EventKind::ConfigurationForced { group, .. } | EventKind::FileRecreated { group, .. } if group == self.group))
     }
 
     fn has_rotted(&self, events: EventList<'_>, server: ServerId) -> bool {

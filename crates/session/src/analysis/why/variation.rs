@@ -245,7 +245,9 @@ impl OriginalFailure {
     /// Whether faults have lost a write. A restore undoes later writes by design.
     pub(super) fn is_loss_to_faults(&self, commands: &[TimedCommand]) -> bool {
         let has = |is_it: fn(&Command) -> bool| commands.iter().any(|timed| is_it(&timed.command));
-        self.trouble == Trouble::Lost && has(is_fault) && !has(|command| matches!(command, Command::Restore { .. }))
+        self.trouble == Trouble::Lost
+            && has(is_fault)
+            && !has(|command| matches!(command, Command::Restore { .. } | Command::RestoreFile { .. }))
     }
 
     /// Separates the failure from a variation's commands. None unless a write was lost to a few faults.

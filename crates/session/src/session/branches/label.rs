@@ -66,6 +66,7 @@ pub fn label(command: &Command) -> String {
             let to = to.map(|to| format!(" to {}", Time::ZERO + to)).unwrap_or_default();
             format!("restore from {}{to}", backup.as_deref().unwrap_or("a backup"))
         }
+        Command::RestoreFile { file, .. } => format!("restore {file}"),
         Command::Backup { backup, action } => match action {
             BackupAction::Snapshot => format!("take a snapshot for {backup}"),
             BackupAction::Break => format!("break the backup {backup}"),

@@ -179,6 +179,8 @@ table! {
     | Kind::RepairStarted { .. } => incident(Decision, Coordinator), [];
     Kind::CoordinatorElected { node, .. } => incident(Decision, at(NodeId::Coordinator(*node))), [];
     Kind::TransferAsked { .. } => incident(Decision, Nowhere), [];
+    Kind::FileRestoreStarted { file, .. } => incident(Decision, Nowhere), [file];
+    Kind::FileRecreated { server, group, .. } => incident(Decision, at(*server)), [group];
 
     Kind::LogArchived { .. } => traffic(Data, Nowhere), [];
     Kind::BackupTaken { .. } | Kind::BackupFailed { .. } => incident(Data, Nowhere), [];

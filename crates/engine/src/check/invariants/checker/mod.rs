@@ -248,6 +248,9 @@ impl Checker {
                     state.reads.reset();
                 }
             }
+            EventKind::FileRecreated { group, .. } if world.description(*group).has_elections() => {
+                self.group(world, *group).on_forced()
+            }
             EventKind::ConfigurationForced { group, .. } => self.group(world, *group).on_forced(),
             EventKind::InSyncChanged { group, servers } => {
                 let last_read = self.last_read;

@@ -19,6 +19,8 @@ pub(super) enum Candidates {
     InSync,
     /// The server that an operator named, even if it lacks updates.
     Named(ServerId),
+    /// The server with which a group starts again, after all its data was lost.
+    Founder(ServerId),
     /// The previous primary, which still has its disk and starts a new epoch from it. With manual failover no other
     /// server may replace it unless an operator says so.
     OldPrimary(ServerId),
@@ -32,7 +34,7 @@ impl Candidates {
     pub(super) fn only(self) -> Option<ServerId> {
         match self {
             Self::InSync | Self::AfterHandOver(_) => None,
-            Self::Named(server) | Self::OldPrimary(server) => Some(server),
+            Self::Named(server) | Self::Founder(server) | Self::OldPrimary(server) => Some(server),
         }
     }
 }
@@ -109,7 +111,7 @@ impl Election {
     pub(super) fn remove_server(&mut self, server: ServerId, resumes_automatically: bool) {
         self.forget(server);
         let was_resuming = resumes_automatically && self.candidates == Candidates::OldPrimary(server);
-        if self.candidates == Candidates::Named(server) || was_resuming {
+        if [Candidates::Named(server), Candidates::Founder(server)].contains(&self.candidates) || was_resuming {
             self.candidates = Candidates::InSync;
         }
     }
@@ -128,7 +130,7 @@ impl Election {
     /// Whether an operator may end it by naming a server: too few promises were reported, or it waits for one
     /// particular server.
     pub(super) fn may_be_stalled(&self) -> bool {
-        self.without_candidate || matches!(self.candidates, Candidates::OldPrimary(_) | Candidates::AfterHandOver(_))
+        self.without_candidate || self.candidates != Candidates::InSync
     }
 
     /// The server that an operator named may have failed since.

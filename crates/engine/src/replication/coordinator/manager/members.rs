@@ -179,9 +179,11 @@ impl Manager {
         let Some(state) = self.groups.get_mut(&group) else { return };
         if let Some(election) = &mut state.election {
             election.forget(server);
+            // The operator has named a server that had the data, and not an empty one.
+            let is_named = election.candidates() == Candidates::Named(server) && !is_manual;
             if leaves && goes_to_operator {
                 self.leave_to_operator(cluster, group, Epoch(0), server, FailoverReason::DiskLost, out);
-            } else if leaves && is_resuming {
+            } else if leaves && (is_resuming || is_named) {
                 self.start_election(cluster, group, Candidates::InSync, out);
             } else if election.awaits_hand_over_of(server) {
                 self.cancel_hand_over(cluster, group, server, out);

@@ -157,6 +157,11 @@ impl Manager {
         election.is_some_and(|election| election.is_stalled(is_silent))
     }
 
+    /// The server that alone can win the election in progress.
+    pub fn only_candidate(&self, group: GroupId) -> Option<ServerId> {
+        self.groups.get(&group)?.election.as_ref()?.candidates().only()
+    }
+
     /// Whether the group waits for an operator to name a primary.
     pub fn waits_for_operator(&self, group: GroupId) -> bool {
         self.groups.get(&group).is_some_and(|state| state.waits_for_operator)
@@ -306,6 +311,10 @@ impl Manager {
     /// An operator promotes this server in one group.
     pub fn promote_in(&mut self, cluster: Cluster<'_>, group: GroupId, server: ServerId, out: &mut CoordinatorOut) {
         self.start_election(cluster, group, Candidates::Named(server), out);
+    }
+
+    pub fn recreate(&mut self, cluster: Cluster<'_>, group: GroupId, server: ServerId, out: &mut CoordinatorOut) {
+        self.start_election(cluster, group, Candidates::Founder(server), out);
     }
 
     /// A decision about a group is committed and about to be published.

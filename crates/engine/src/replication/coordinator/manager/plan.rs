@@ -213,10 +213,19 @@ impl Manager {
                 // A silent server may have lost its disk, and then this one has the last copy.
                 let may_be_last = membership.absent.contains_key(server)
                     && !membership.in_sync.iter().any(|member| cluster.is_heard(*member));
-                membership.has(*server) || may_be_last || state.last_holders(cluster).any(|holder| holder == *server)
+                let is_candidate = state
+                    .election
+                    .as_ref()
+                    .is_some_and(|election| matches!(election.candidates(), Candidates::Founder(only) | Candidates::Named(only) if only == *server));
+                membership.has(*server)
+                    || (is_candidate && cluster.is_heard(*server))
+                    || may_be_last
+                    || state.last_holders(cluster).any(|holder| holder == *server)
             };
             let is_needed = self.groups.values().any(needs);
-            if !is_needed && self.drained.insert(*server) {
+            if is_needed {
+                self.drained.remove(server);
+            } else if self.drained.insert(*server) {
                 out.note(None, CoordinatorNote::Drained(*server));
             }
         }

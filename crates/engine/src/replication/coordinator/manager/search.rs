@@ -317,7 +317,7 @@ impl Manager {
         let all_have_all = acks == Acks::All && !membership.in_sync.is_empty();
         let is_handed_over = match election.candidates() {
             Candidates::AfterHandOver(primary) => !election.awaits_hand_over_of(primary),
-            Candidates::InSync | Candidates::Named(_) | Candidates::OldPrimary(_) => true,
+            Candidates::InSync | Candidates::Named(_) | Candidates::Founder(_) | Candidates::OldPrimary(_) => true,
         };
         let may_end = enough && is_handed_over && self.lease_is_over(cluster, membership, election);
         // With no in-sync server left, a restart says nothing about who has more.

@@ -144,7 +144,7 @@ pub enum CommandError {
     #[error("{0}")]
     ImpossibleSetting(String),
     #[error(
-        "{file} would be lost without {server}; bring its other servers back and read the file to repair it, or kill the server to lose it"
+        "{file} would be lost without {server}; wait until its other servers have rebuilt it (bring back any that are down, and read the file to start that), or kill the server to lose it"
     )]
     StillNeeded { server: ServerId, file: String },
     #[error("{0} has no power; restore it, or restart one of its servers, before you add a server there")]
@@ -187,6 +187,8 @@ pub enum CommandError {
     NoFreeServer { server: ServerId, file: String },
     #[error("a cluster can have at most {ADJUSTABLE_FILES_LIMIT} adjustable files")]
     TooManyAdjustableFiles,
+    #[error("{0} is not in the backup, or did not exist at that time; name another backup or time")]
+    NotInBackup(String),
 }
 
 /// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.
@@ -283,7 +285,10 @@ impl World {
             }
             Command::BeginChaos { faults, span } => self.begin_chaos(&faults, span),
             Command::EndChaos => self.end_chaos(),
-            Command::Restore { backup, to } => self.start_restore(backup.as_deref(), to),
+            Command::Restore { backup, to } => self.start_restore(None, backup.as_deref(), to),
+            Command::RestoreFile { file, backup, to } => {
+                self.start_restore(Some(self.find_file(&file)?), backup.as_deref(), to)
+            }
             Command::Backup { backup, action } => self.change_backup(backup, action),
             Command::ForceTimeout { server } => self.check_up(server).and_then(|()| self.force_timeout(server)),
             Command::ForceConfiguration { server } => {

@@ -1,5 +1,5 @@
-//! Every acknowledged change, in the order of the acknowledgements, with the
-//! [value](crate::replication::value) of its file after it.
+//! Every committed change, with the [value](crate::replication::value) of its file after it. A change is listed when it
+//! is first seen on the servers, or when it is acknowledged.
 
 use core::cmp::Reverse;
 use core::ops::Range;
@@ -21,10 +21,12 @@ pub(crate) struct Entry {
     pub operation: OperationId,
     /// The client's operation that first wrote this content. It differs from `operation` if a restore wrote it back.
     pub origin: Option<OperationId>,
-    /// None for a late ack of a change that another acknowledged change has replaced.
+    /// None for a late ack of a change that another change has replaced.
     pub revision: Option<Revision>,
     /// Whether the cluster lost a write of the file before this one, so that no log leads here.
     pub follows_loss: bool,
+    /// When its client got the ack. Only such a change counts among the losses of a restore.
+    pub acknowledged_at: Option<Time>,
 }
 
 impl Entry {
@@ -49,6 +51,8 @@ struct FileValue {
     newest: Entry,
     other_heads: Vec<Entry>,
     is_merged: bool,
+    /// The acknowledged operations that the heads stand for.
+    acknowledged: Vec<OperationId>,
 }
 
 impl FileValue {
@@ -60,6 +64,13 @@ impl FileValue {
     fn siblings(&self) -> &[Entry] {
         if self.is_merged || self.newest.content.is_none() { &[] } else { &self.other_heads }
     }
+}
+
+/// How much of a file is read from its servers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reading {
+    Whole,
+    Changes,
 }
 
 /// A moment, and the number of entries up to it.
@@ -74,37 +85,109 @@ pub(crate) struct Journal {
     entries: VectorSync<Entry>,
     /// By file and by the index of the entry, newest first.
     values: SharedMap<(FileId, Reverse<usize>), FileValue>,
-    /// For each CRDT, the merge of its acknowledged updates.
+    /// For each CRDT, the merge of its committed updates.
     crdts: SharedMap<FileId, Arc<dyn CrdtState>>,
     /// For each file, the number of its lost writes at its last entry.
     losses: SharedMap<FileId, usize>,
+    /// The index of each entry that has no ack yet.
+    unacknowledged: SharedMap<(OperationId, Version), usize>,
 }
 
 impl Journal {
-    /// `frontier` has the file's acknowledged changes that no other one replaces, after this entry.
-    pub fn push(&mut self, entry: Entry, frontier: &[Revision], crdt_update: Option<&dyn CrdtUpdate>, losses: usize) {
-        let file = entry.file;
-        if let Some(update) = crdt_update {
-            // A restore starts afresh, because the cluster may have lost some of the earlier updates.
-            let earlier = if entry.is_from_client() { self.crdts.get(&file).map(Arc::as_ref) } else { None };
-            self.crdts.insert(file, update.merged_into(earlier));
+    /// Adds the updates of a CRDT that these logs have.
+    pub fn merge(&mut self, file: FileId, logs: &[Arc<dyn CrdtUpdate>], reading: Reading) {
+        let earlier = self.crdts.get(&file).filter(|_| reading == Reading::Changes).cloned();
+        if let Some(merged) = logs.iter().fold(earlier, |state, log| Some(log.merged_into(state.as_deref()))) {
+            self.crdts.insert(file, merged);
         }
+    }
+
+    /// `heads` has the file's changes that no other one replaces, after this entry.
+    pub fn push_acknowledged(&mut self, entry: Entry, heads: &[Revision], losses: usize) {
+        let file = entry.file;
+        self.losses.insert(file, losses);
+        let key = (entry.operation, entry.version);
+        let listed = self.unacknowledged.get(&key).copied();
+        self.unacknowledged.remove(&key);
+        let is_known = !entry.follows_loss && entry.revision.is_none_or(|own| self.heads(file).any(|head| head == own));
+        if let Some(listed) = listed.filter(|_| is_known).and_then(|index| self.entries.get_mut(index)) {
+            listed.acknowledged_at = entry.acknowledged_at;
+        } else {
+            self.push(entry, heads, &[]);
+        }
+    }
+
+    /// Makes the servers' copies the value of a file, unless they are that already. They have the `acknowledged` writes.
+    pub fn push_committed(&mut self, at: Time, file: FileId, copies: &[Copy], acknowledged: &[Revision]) {
+        let exists = copies.iter().any(|copy| copy.content.is_some());
+        let copies = copies.iter().filter(|copy| copy.content.is_some() == exists);
+        let heads: Vec<Revision> = copies.clone().map(Copy::revision).collect();
+        let mut new: Vec<&Copy> =
+            copies.clone().filter(|copy| self.heads(file).all(|head| head != copy.revision())).collect();
+        let content = self.value(file, self.len()).and_then(|entry| entry.content.as_ref());
+        let is_merged_anew = exists && self.crdts.get(&file).is_some_and(|crdt| Some(&crdt.value()) != content);
+        if new.is_empty() && (is_merged_anew || self.heads(file).count() != heads.len()) {
+            new.extend(Copy::newest(copies));
+        }
+        for copy in new {
+            let operation = copy.write.operation;
+            let mut origin = Some(operation);
+            if acknowledged.contains(&copy.revision()) {
+                origin = self.origin(file, operation);
+            } else {
+                self.unacknowledged.insert((operation, copy.version), self.len());
+            }
+            let entry = Entry {
+                at,
+                file,
+                version: copy.version,
+                content: copy.content.clone(),
+                operation,
+                origin,
+                revision: Some(copy.revision()),
+                follows_loss: false,
+                acknowledged_at: None,
+            };
+            self.losses.insert(file, self.losses(file));
+            self.push(entry, &heads, acknowledged);
+        }
+    }
+
+    fn push(&mut self, entry: Entry, heads: &[Revision], acknowledged: &[Revision]) {
+        let file = entry.file;
         let earlier = self.file_value(file, self.len()).into_iter().flat_map(FileValue::heads);
-        let is_head = |head: &&Entry| head.revision.is_some_and(|revision| frontier.contains(&revision));
+        let earlier = earlier.filter(|head| head.revision != entry.revision);
+        let is_head = |head: &&Entry| head.revision.is_some_and(|revision| heads.contains(&revision));
         let mut heads: Vec<Entry> = earlier.chain([&entry]).filter(is_head).cloned().collect();
         heads.sort_by_key(|head| head.copy().map(|copy| copy.precedence()));
         if let Some(mut newest) = heads.pop() {
+            heads.retain(|head| head.content.is_some() == newest.content.is_some());
             let crdt = self.crdts.get(&file);
             if let Some(crdt) = crdt
                 && newest.content.is_some()
             {
                 newest.content = Some(crdt.value());
             }
-            let value = FileValue { newest, other_heads: heads, is_merged: crdt.is_some() };
+            let acknowledged = acknowledged.iter().map(|write| write.write.operation).collect();
+            let value = FileValue { newest, other_heads: heads, is_merged: crdt.is_some(), acknowledged };
             self.values.insert((file, Reverse(self.len())), value);
         }
-        self.losses.insert(entry.file, losses);
         self.entries.push_back_mut(entry);
+    }
+
+    /// The client's operation that first wrote the content of this one.
+    pub fn origin(&self, file: FileId, operation: OperationId) -> Option<OperationId> {
+        let mut entries = self.history(file, self.len()).map(|(index, _)| &self.entries[index]);
+        entries.find(|entry| entry.operation == operation).map_or(Some(operation), |entry| entry.origin)
+    }
+
+    /// The changes of a file that no other one replaces.
+    pub fn heads(&self, file: FileId) -> impl Iterator<Item = Revision> {
+        self.file_value(file, self.len()).into_iter().flat_map(FileValue::heads).filter_map(|head| head.revision)
+    }
+
+    pub fn unacknowledged_heads(&self, file: FileId) -> impl Iterator<Item = Revision> {
+        self.heads(file).filter(|head| self.unacknowledged.get(&(head.write.operation, head.version)).is_some())
     }
 
     pub fn len(&self) -> usize {
@@ -146,18 +229,24 @@ impl Journal {
             _ => vec![self.restored_values(file, length).nth(sibling).and_then(|entry| entry.origin)],
         };
         let entries = self.history(file, self.len()).map(|(index, _)| &self.entries[index]);
-        entries.filter(|entry| origins.contains(&entry.origin)).map(|entry| entry.operation).collect()
+        let same = entries.filter(|entry| origins.contains(&entry.origin)).map(|entry| entry.operation);
+        let replaced = self.file_value(file, length).into_iter().flat_map(|value| &value.acknowledged);
+        same.chain(replaced.copied()).collect()
     }
 
-    /// The clients' writes of a file after a point and up to `to`, oldest first. A restore of that point loses them.
+    /// The clients' acknowledged writes of a file after a point and up to `to`, oldest first. A restore of that point loses them.
     pub fn later_writes(&self, file: FileId, point: Point, to: Option<Time>) -> impl Iterator<Item = &Entry> {
         let length = to.map_or(self.len(), |to| self.point_at(to).length);
         let indexes = self.history(file, length).map(|(index, _)| index);
         let later: Vec<usize> = indexes.take_while(|index| *index >= point.length).collect();
         let entries = later.into_iter().rev().map(|index| &self.entries[index]);
         // A write that the restored state has already replaced is no loss, however late its ack came.
+        let restored = move || self.restored_values(file, point.length);
         entries
             .skip_while(|entry| entry.revision.is_none())
+            .filter(move |entry| {
+                entry.acknowledged_at.is_some() && restored().all(|one| one.operation != entry.operation)
+            })
             .filter(|entry| entry.is_from_client() && entry.content.is_some())
     }
 

@@ -1,6 +1,6 @@
 //! The state of a world's backups.
 //!
-//! The journal lists every acknowledged change. A backup never has a gap, so whatever it can restore is a prefix of the
+//! The journal lists every change that the servers have committed. A backup never has a gap, so whatever it can restore is a prefix of the
 //! journal, and it only has to record which prefixes it has.
 
 mod journal;
@@ -8,19 +8,25 @@ mod recovery;
 mod settings;
 mod store;
 
-pub(crate) use journal::{Entry, Journal, Point};
+pub(crate) use journal::{Entry, Journal, Point, Reading};
 pub use recovery::Recovery;
 pub(crate) use recovery::Restore;
 pub use settings::{BackupPlace, BackupSettings};
 pub(crate) use store::{Backup, Job, RestorePlan};
 
-use crate::sim::Time;
+use std::collections::BTreeSet;
+
+use crate::sim::{Content, FileId, OperationId, SharedMap, Time};
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Backups {
     pub all: Vec<Backup>,
     /// Empty in a world without backups.
     pub journal: Journal,
+    /// The files with a change that a server has logged, and that is not acknowledged.
+    pub in_doubt: BTreeSet<FileId>,
+    /// The content of each write of a split file whose client got no ack.
+    pub failed_writes: SharedMap<OperationId, Content>,
     /// When the schedules began. Commands and reports measure their times from here.
     pub start: Time,
     pub restore: Option<Restore>,

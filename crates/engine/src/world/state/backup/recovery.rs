@@ -13,6 +13,8 @@ use crate::sim::{EventId, FileId, OperationId, Span, Time};
 #[derive(Clone, Debug)]
 pub(crate) struct Restore {
     pub backup: usize,
+    /// None for every file.
+    pub file: Option<FileId>,
     pub point: Point,
     /// The time that the operator asked for.
     pub to: Option<Time>,
@@ -29,6 +31,10 @@ pub(crate) struct Restore {
 }
 
 impl Restore {
+    pub fn covers(&self, file: FileId) -> bool {
+        self.file.is_none_or(|only| only == file)
+    }
+
     /// The index of the sibling that is being written, or is next.
     pub fn sibling(&self, file: FileId) -> usize {
         self.siblings_written.get(&file).copied().unwrap_or(0)
@@ -41,6 +47,8 @@ impl Restore {
 pub struct Recovery {
     /// The name of the backup.
     pub backup: String,
+    /// The name of the only file that it restores, or none if it restores all.
+    pub file: Option<String>,
     /// When the restore began.
     pub started: Span,
     /// The moment whose state it restores.
@@ -67,7 +75,8 @@ impl Recovery {
     /// The result, in a few sentences.
     #[must_use]
     pub fn sentence(&self) -> String {
-        let restore = format!("The restore from {}, using its data from {},", self.backup, Time::ZERO + self.point);
+        let of = self.file.as_ref().map(|file| format!(" of {file}")).unwrap_or_default();
+        let restore = format!("The restore{of} from {}, using its data from {},", self.backup, Time::ZERO + self.point);
         let took = match (self.time_to_recover(), self.failure) {
             (Some(took), _) => shown(took),
             (None, Some(failure)) => return format!("{restore} failed because {failure}."),
@@ -88,13 +97,15 @@ impl Recovery {
     pub(crate) fn count_losses(&mut self, journal: &Journal, restore: &Restore) {
         let Restore { point, to, .. } = *restore;
         self.lost_writes = 0;
-        for file in journal.file_ids() {
+        for file in journal.file_ids().filter(|file| restore.covers(*file)) {
             for lost in journal.later_writes(file, point, to) {
                 self.lost_writes += 1;
-                self.lost_span = self.lost_span.max(lost.at.max(point.at).since(point.at));
+                self.lost_span =
+                    self.lost_span.max(lost.acknowledged_at.unwrap_or(lost.at).max(point.at).since(point.at));
             }
         }
         let later = journal.entries(point.length..journal.len()).filter(|entry| entry.is_from_client());
+        let later = later.filter(|entry| entry.acknowledged_at.is_some() && restore.covers(entry.file));
         let rolled_back = later.filter(|entry| entry.content.is_none() || to.is_some_and(|to| entry.at > to));
         self.rolled_back = rolled_back.count() as u64;
     }

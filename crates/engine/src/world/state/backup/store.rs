@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use super::journal::{Entry, Journal, Point};
 use super::settings::BackupSettings;
-use crate::sim::{Span, Time};
+use crate::sim::{FileId, Span, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Job {
@@ -72,18 +72,23 @@ impl Backup {
     }
 
     /// How long it takes to read the snapshot and the log, and to replay the log. A delayed replica only replays.
-    pub fn read_time(&self, journal: &Journal, RestorePlan { base, point }: RestorePlan) -> Span {
-        let bytes = if self.settings.delay.is_some() { 0 } else { size_bytes(journal, base, point) };
+    pub fn read_time(&self, journal: &Journal, RestorePlan { base, point }: RestorePlan, only: Option<FileId>) -> Span {
+        let is_needed = |entry: &&Entry| only.is_none_or(|file| file == entry.file);
+        let needed = stored(journal, base, point).filter(is_needed);
+        let bytes: u64 = if self.settings.delay.is_some() { 0 } else { needed.map(Entry::size_bytes).sum() };
         let transfer = bytes.saturating_mul(1_000_000).div_ceil(self.settings.bandwidth_bytes_per_second.max(1));
-        Span::from_micros(transfer) + self.settings.replay_time.times((point.length - base.length) as u64)
+        let changes = journal.entries(base.length..point.length).filter(is_needed).count();
+        Span::from_micros(transfer) + self.settings.replay_time.times(changes as u64)
     }
 
     pub fn stored_bytes(&self, journal: &Journal, now: Time) -> u64 {
-        self.segments.iter().map(|segment| size_bytes(journal, self.base(*segment, journal, now), segment.end)).sum()
+        let entries = |segment: &Segment| stored(journal, self.base(*segment, journal, now), segment.end);
+        self.segments.iter().flat_map(entries).map(Entry::size_bytes).sum()
     }
 }
 
-fn size_bytes(journal: &Journal, base: Point, end: Point) -> u64 {
-    let values = journal.file_ids().flat_map(|file| journal.restored_values(file, base.length));
-    values.chain(journal.entries(base.length..end.length)).map(Entry::size_bytes).sum()
+/// The files at `base`, and the changes from there to `end`.
+fn stored(journal: &Journal, base: Point, end: Point) -> impl Iterator<Item = &Entry> {
+    let values = journal.file_ids().flat_map(move |file| journal.restored_values(file, base.length));
+    values.chain(journal.entries(base.length..end.length))
 }

@@ -123,8 +123,10 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
     };
     let acknowledgement = list_acknowledgement(steps, session, &trace);
     if lost.by_restore {
-        let is_restore =
-            |event: &&Event| matches!(event.kind, EventKind::RestoreStarted { .. }) && event.id > trace.logged;
+        let is_restore = |event: &&Event| {
+            matches!(event.kind, EventKind::RestoreStarted { .. } | EventKind::FileRestoreStarted { .. })
+                && event.id > trace.logged
+        };
         steps.list_all(session.events().incidents().iter().filter(is_restore).map(|event| event.id).take(LISTED_LIMIT));
         return Some(say![headline, "A restore went back to a state without it."]);
     }
@@ -341,6 +343,14 @@ fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promo
     let lacks = Claim::Lacked { at: promoted, servers: vec![server] };
     let later = (promoted < trace.logged).then(|| say![", which is written later to the former ", roles(trace).leader]);
     steps.explain(promoted, say![lacks.clone(), " does not have ", trace.name(), later, "."]);
+    let recreates =
+        |event: &&Event| event.kind == EventKind::FileRecreated { file: trace.file, group: trace.group, server };
+    if let Some(recreated) =
+        session.events().before(promoted).incidents().iter().rfind(recreates).filter(|event| event.id > trace.logged)
+    {
+        steps.list_all([recreated.id]);
+        return Some(say!["a new request started the file again on ", lacks]);
+    }
     if !by_hand {
         let forces = |event: &&Event| event.kind == EventKind::ConfigurationForced { server, group: trace.group };
         let forced = session.events().before(promoted).incidents().iter().rfind(forces).map(|event| event.id);
