@@ -2,19 +2,27 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::sim::ZoneId;
+use replicarium_engine::check::Claim;
+use replicarium_engine::sim::{OperationId, ZoneId};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{CopyCount, Intervention};
+use replicarium_engine::world::{Blocker, CopyCount, Intervention};
 
-use crate::action::Action;
+use crate::action::{Action, OnFile};
+use crate::model::{FileModel, value_of};
 use crate::state::{Condition, Disk, Process, ServerState};
 use crate::story::{Probe, Story};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Violation {
+    BrokenInvariant,
     WrongValue,
-    /// The ledger reports a loss, although a disk has the file.
+    WrongRestore,
+    /// No kill, takeover or restore explains a loss.
+    UnexplainedLoss,
+    /// The ledger reports a loss, although a read returns that write.
     FalseLoss,
+    /// The ledger calls a file unavailable, although a read succeeds.
+    FalseOutage,
     /// Without the story's last action, the file would have been available.
     MaintenanceCausesOutage,
     TooFewCopies,
@@ -26,122 +34,171 @@ pub enum Violation {
     AdviceInVain,
     /// The advice doesn't make the file available.
     NoRecovery,
-    /// The advice loses a file that a disk had.
+    /// The advice loses a write that the ledger called intact.
     RecoveryLosesFile,
+    SafeIsUnreadable,
+    SafeIsLostByOneKill,
+    SafeLacksSpareVoter,
+    /// A restore doesn't bring back what the ledger has promised.
+    RestoreFails,
 }
 
-pub fn check(story: &Story, probe: Probe) -> Result<(), Violation> {
-    check_value(story, probe)?;
-    if probe.is_available() {
-        check_copies(story, probe)?;
-        check_zones(story)?;
-    }
-    check_advice(story, probe)
-}
+pub type Checked<T = ()> = Result<T, Violation>;
 
-/// Whether the user has left a restore without any server to write to.
-pub fn is_restore_abandoned(story: &Story) -> bool {
-    let is_usable = |server: &ServerState| is_reachable(server.condition) && server.condition.is_staying;
-    story.world.is_restoring() && !ServerState::all(story).iter().any(is_usable)
-}
-
-fn require(holds: bool, violation: Violation) -> Result<(), Violation> {
+pub fn require(holds: bool, violation: Violation) -> Checked {
     if holds { Ok(()) } else { Err(violation) }
 }
 
-fn check_value(story: &Story, probe: Probe) -> Result<(), Violation> {
-    if story.is_lost() {
-        if !story.is_on_disk() {
-            return Ok(());
+pub fn check(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
+    check_value(story, file, probe)?;
+    if probe.is_available && matches!(&probe.read, Ok(Some(copy)) if file.is_current(copy)) {
+        check_copies(story, file)?;
+        require(!file.had_free_choice || is_spread(story, file), Violation::SameZone)?;
+    }
+    check_recovery(story, file, probe)
+}
+
+/// A change of the copies or the servers must not make a file unavailable.
+pub fn check_maintenance(before: &Story, after: &Story) -> Checked {
+    let settled = after.settled();
+    for file in &settled.files {
+        let probe = settled.probe(file);
+        if probe.is_available || !before.settled().probe(file).is_available {
+            continue;
         }
-        // The ledger remembers a loss after later writes, and a restore discards writes on purpose.
-        require(story.was_destroyed || story.has_restored, Violation::FalseLoss)?;
+        let needs_new_server = after.world.is_restoring() || settled.is_on_no_disk(file);
+        let is_abandoned = needs_new_server && !conditions(&settled, file).any(Condition::can_take_copy);
+        // No cluster can keep clients away from a server whose fault it can't see.
+        let has_gray_failure = conditions(&settled, file).any(Condition::has_gray_failure);
+        require(is_abandoned || has_gray_failure, Violation::MaintenanceCausesOutage)?;
+        check(&settled, file, &probe)?;
     }
-    require(probe.read.ok().is_none_or(|value| story.possible.contains(&value)), Violation::WrongValue)
+    Ok(())
 }
 
-fn is_reachable(server: Condition) -> bool {
-    server.process == Process::Running && !server.is_cut_off
+pub fn lost_writes(story: &Story, file: &FileModel) -> BTreeSet<OperationId> {
+    story.world.lost_writes(file.id).iter().map(|lost| lost.operation).collect()
 }
 
-/// A server that is only away keeps its place, so its copy counts even if it has missed a write.
-fn has_copy(server: Condition) -> bool {
-    server.disk == Disk::Current || (server.disk == Disk::Outdated && !is_reachable(server))
-}
-
-fn check_copies(story: &Story, probe: Probe) -> Result<(), Violation> {
-    if !matches!(probe.read, Ok(Some(_))) || !story.is_on_disk() {
-        return Ok(());
+pub fn check_value(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
+    require(story.checker.violations().is_empty(), Violation::BrokenInvariant)?;
+    require(!story.has_wrong_restore, Violation::WrongRestore)?;
+    let lost = lost_writes(story, file);
+    require(lost.is_subset(&file.excused), Violation::UnexplainedLoss)?;
+    let verdict = story.world.ledger_reason(file.id).0;
+    let Ok(copy) = &probe.read else { return require(verdict != Verdict::Safe, Violation::SafeIsUnreadable) };
+    require(verdict != Verdict::Unavailable, Violation::FalseOutage)?;
+    if let Some(last) = file.acknowledged().filter(|last| lost.contains(&last.operation)) {
+        return require(copy.as_ref().is_none_or(|copy| copy.write.operation != last.operation), Violation::FalseLoss);
     }
-    let servers = || story.settled_servers.iter().map(|server| server.condition);
-    let copies = servers().filter(|server| has_copy(*server)).count();
+    let value = copy.as_ref().and_then(|copy| value_of(copy.content.as_ref()));
+    require(file.possible().contains(&value), Violation::WrongValue)
+}
+
+fn conditions(story: &Story, file: &FileModel) -> impl Iterator<Item = Condition> + Clone + use<> {
+    ServerState::all(story, file).into_iter().map(|server| server.condition)
+}
+
+fn check_copies(story: &Story, file: &FileModel) -> Checked {
+    let servers = ServerState::all(story, file);
+    let wanted = file.wanted_copies(&story.world);
+    let is_named = |server: &ServerState| Some(server.id) == file.named;
+    let copies = servers.iter().filter(|server| server.condition.has_copy()).count();
+    let empty = || servers.iter().filter(|server| !server.condition.has_copy());
     // The cluster rightly avoids the server that the user has just taken the copy from.
-    let allowed =
-        story.settled_servers.iter().filter(|server| Some(server.id) != story.named || server.condition.is_assigned);
-    let is_any_free = allowed
-        .map(|server| server.condition)
-        .any(|server| is_reachable(server) && server.is_staying && !has_copy(server));
+    let mut allowed = empty().filter(|server| !is_named(server) || server.condition.is_assigned);
+    let has_source = servers.iter().any(|server| server.condition.has_copy() && server.condition.is_usable());
+    let is_any_free = has_source && allowed.any(|server| server.condition.can_take_copy());
     // The cluster rightly waits for the server that the user asked for.
-    let is_awaited = |server: &ServerState| {
-        Some(server.id) == story.named && server.condition.is_assigned && server.condition.is_cut_off
-    };
-    let awaited =
-        story.settled_servers.iter().filter(|server| is_awaited(server) && !has_copy(server.condition)).count();
-    require(copies + awaited >= story.wanted_copies() || !is_any_free, Violation::TooFewCopies)?;
-    require(copies <= story.wanted_copies() || !servers().all(is_reachable), Violation::TooManyCopies)
+    let is_awaited =
+        |server: &&ServerState| is_named(server) && server.condition.is_assigned && !server.condition.is_usable();
+    require(copies + empty().filter(is_awaited).count() >= wanted || !is_any_free, Violation::TooFewCopies)?;
+    // A surplus copy stays until its server can be told, and until those that should have the file are in sync.
+    let is_blocked = |server: Condition| !server.is_usable() && (server.is_assigned || server.has_copy());
+    require(copies <= wanted || servers.iter().any(|server| is_blocked(server.condition)), Violation::TooManyCopies)
 }
 
-/// A copy stays where it is, so the zones are only checked if every running server could always take one.
-fn check_zones(story: &Story) -> Result<(), Violation> {
-    let usable =
-        story.settled_servers.iter().filter(|server| is_reachable(server.condition) && server.condition.is_staying);
+/// A copy stays where it is, so the zones can only be checked from a state in which they were right.
+pub fn has_free_choice(story: &Story, file: &FileModel) -> bool {
+    let is_certain = |server: Condition| server.is_usable() || server.process == Process::Killed;
+    conditions(story, file).all(is_certain) && is_complete(story, file) && is_spread(story, file)
+}
+
+fn is_spread(story: &Story, file: &FileModel) -> bool {
+    let servers = ServerState::all(story, file);
+    let usable = servers.iter().filter(|server| server.condition.can_take_copy());
     let holders = usable.clone().filter(|server| server.condition.disk == Disk::Current);
     let all_zones: BTreeSet<ZoneId> = usable.map(|server| server.zone).collect();
     let used_zones: BTreeSet<ZoneId> = holders.clone().map(|server| server.zone).collect();
-    require(!story.had_free_choice || used_zones.len() == holders.count().min(all_zones.len()), Violation::SameZone)
+    used_zones.len() == holders.count().min(all_zones.len())
 }
 
-/// Whether the file has its copies, and no server is still leaving.
-fn is_complete(story: &Story) -> bool {
-    let servers = || story.settled_servers.iter().map(|server| server.condition);
-    let wanted = match story.copies {
+/// Whether the file has its copies, and none is on a server that is leaving.
+fn is_complete(story: &Story, file: &FileModel) -> bool {
+    let servers = conditions(story, file);
+    let wanted = match file.copies {
         CopyCount::Exactly(count) => count.into(),
-        CopyCount::EveryServer => servers().filter(|server| server.process != Process::Killed).count(),
+        CopyCount::EveryServer => {
+            servers.clone().filter(|one| one.process != Process::Killed && one.is_staying).count()
+        }
     };
-    let holders = || servers().filter(|server| has_copy(*server) || (story.is_lost() && server.disk != Disk::Empty));
-    let is_surplus_left = holders().filter(|server| is_reachable(*server)).count() > wanted;
-    servers().all(|server| server.is_staying) && holders().count() >= wanted && !is_surplus_left
+    let holders = servers.filter(|server| server.has_copy() || (file.is_excused() && server.disk != Disk::Empty));
+    let is_surplus_left = holders.clone().filter(|server| server.is_usable()).count() > wanted;
+    holders.count() >= wanted && !is_surplus_left
 }
 
-/// Follows the product's advice until there is none.
-fn check_advice(before: &Story, mut probe: Probe) -> Result<(), Violation> {
-    let mut story = before.clone();
+/// The write that no disk has, and that the ledger says an unread message may still bring back.
+fn write_in_transit(story: &Story, file: &FileModel) -> Option<OperationId> {
+    let is_in_transit = story.world.ledger_reason(file.id).1.claims().any(|claim| matches!(claim, Claim::InTransit(_)));
+    file.acknowledged().filter(|_| is_in_transit).map(|last| last.operation)
+}
+
+/// Follows the product's advice for a file until there is none. Returns whether there was any.
+pub fn follow_advice(story: &mut Story, name: &str) -> Checked<bool> {
+    let id = story.file(name).id;
     let mut followed = Vec::new();
-    while let Some(advice) = story.world.advice(story.file()) {
-        let row = story.world.ledger_row(story.file());
-        let is_told = row.reason.contains(&advice.to_string());
-        require(is_told || story.is_lost() || row.verdict == Verdict::Deleted, Violation::LedgerIsSilent)?;
+    while let Some(advice) = story.world.advice(id) {
+        let is_told = story.world.ledger_row(id).reason.contains(&advice.to_string());
+        let is_gone = story.is_on_no_disk(story.file(name)) || story.file(name).possible().contains(&None);
+        require(is_told || (is_gone && advice.blocker == Blocker::MissingCopy), Violation::LedgerIsSilent)?;
         // Each missing copy may need a server of its own.
-        let limit = if advice.intervention == Intervention::AddServer { story.wanted_copies() } else { 1 };
+        let wanted = story.file(name).wanted_copies(&story.world);
+        let limit = if advice.intervention == Intervention::AddServer { wanted } else { 1 };
         let command = advice.command();
         require(followed.iter().filter(|earlier| **earlier == command).count() < limit, Violation::AdviceInVain)?;
-        require(story.world.apply(command.clone()).is_ok(), Violation::AdviceRefused)?;
+        let all_lost = |story: &Story| story.files.iter().flat_map(|file| lost_writes(story, file)).collect();
+        let mut lost_before: BTreeSet<OperationId> = all_lost(story);
+        lost_before.extend(story.files.iter().filter_map(|file| write_in_transit(story, file)));
+        if story.start.is_traced {
+            println!("advice: {advice}");
+        }
+        require(story.apply(command.clone()), Violation::AdviceRefused)?;
         followed.push(command);
-        story = story.settled();
+        story.settle();
+        require(lost_before.is_superset(&all_lost(story)), Violation::RecoveryLosesFile)?;
     }
-    let is_on_no_disk = |story: &Story| story.world.servers().all(|server| story.copy_on(server).is_none());
-    let is_gone = is_on_no_disk(&story);
-    if is_gone {
-        story = story.with(Action::Write).ok_or(Violation::NoRecovery)?.settled();
+    Ok(!followed.is_empty())
+}
+
+fn check_recovery(before: &Story, file: &FileModel, probe: &Probe) -> Checked {
+    let name = file.name;
+    let mut story = before.clone();
+    let mut has_changed = follow_advice(&mut story, name)?;
+    if story.is_on_no_disk(file) {
+        story = story.with(Action::File(OnFile::Write, name)).ok_or(Violation::NoRecovery)?.settled();
+        require(!story.is_on_no_disk(file), Violation::NoRecovery)?;
+        follow_advice(&mut story, name)?;
+        has_changed = true;
     }
-    if is_gone || !followed.is_empty() {
-        probe = story.probe();
+    let probe = if has_changed { story.probe(story.file(name)) } else { probe.clone() };
+    require(probe.is_available, Violation::NoRecovery)?;
+    check_value(&story, story.file(name), &probe)?;
+    // Another file's advice may be what a leaving server waits for.
+    if story.world.servers().any(|server| !story.world.is_staying(server)) {
+        for other in before.files.iter().chain(&before.files) {
+            follow_advice(&mut story, other.name)?;
+        }
     }
-    require(probe.is_available(), Violation::NoRecovery)?;
-    require(before.is_lost() || !story.is_lost() || story.has_restored, Violation::RecoveryLosesFile)?;
-    check_value(&story, probe)?;
-    if is_gone && !is_on_no_disk(&story) {
-        return check_advice(&story, probe);
-    }
-    require(is_complete(&story), Violation::WaitsWithoutAdvice)
+    let has_none_leaving = story.world.servers().all(|server| story.world.is_staying(server));
+    require(has_none_leaving && is_complete(&story, story.file(name)), Violation::WaitsWithoutAdvice)
 }

@@ -5,11 +5,13 @@ use std::collections::BTreeMap;
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::GroupPlacement;
-use replicarium_engine::sim::{ClientId, NodeId, ServerId, ZoneId};
+use replicarium_engine::sim::{ClientId, CoordinatorId, DiskCondition, NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{CopyCount, MAIN_GROUP, ServerStatus};
 
-use crate::action::Action;
-use crate::story::{Story, value_of};
+use crate::action::{Action, OnFile, OnServer};
+use crate::model::FileModel;
+use crate::rules;
+use crate::story::Story;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Disk {
@@ -21,6 +23,9 @@ pub enum Disk {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Process {
     Running,
+    /// Its disk is full or stalled.
+    Impaired,
+    Paused,
     Crashed,
     Killed,
 }
@@ -33,16 +38,45 @@ enum Role {
     Leader,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Links {
+    Whole,
+    PartlyCut,
+    CutOff,
+}
+
 /// A server without its name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Condition {
     pub process: Process,
     pub disk: Disk,
-    pub is_cut_off: bool,
+    links: Links,
     pub is_staying: bool,
     pub is_assigned: bool,
     role: Role,
     role_in_cluster: Role,
+}
+
+impl Condition {
+    pub fn is_usable(self) -> bool {
+        self.process == Process::Running && self.links == Links::Whole
+    }
+
+    /// Whether it has a fault that its heartbeats don't reveal, and a part in the file.
+    pub fn has_gray_failure(self) -> bool {
+        let is_gray =
+            self.process == Process::Impaired || (self.process == Process::Running && self.links == Links::PartlyCut);
+        is_gray && self.role != Role::Outsider
+    }
+
+    pub fn can_take_copy(self) -> bool {
+        self.is_usable() && self.is_staying
+    }
+
+    /// A server that is only away keeps its place, so its copy counts even if it has missed a write.
+    pub fn has_copy(self) -> bool {
+        self.disk == Disk::Current || (self.disk == Disk::Outdated && !self.is_usable())
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -53,38 +87,54 @@ pub struct ServerState {
 }
 
 impl ServerState {
-    pub fn all(story: &Story) -> Vec<Self> {
+    pub fn all(story: &Story, file: &FileModel) -> Vec<Self> {
         let world = &story.world;
+        let group = file.group(world);
+        let others = [NodeId::Client(ClientId(1)), NodeId::Coordinator(CoordinatorId(1))];
+        let is_cut = |id: ServerId| others.iter().any(|other| world.is_cut(id.into(), *other));
+        let cut_peers = |id: ServerId| world.servers().filter(move |other| world.is_cut(id.into(), (*other).into()));
+        let is_isolated = |id: ServerId| story.cut_off.contains(&id);
+        // A link to a server that is cut off is that server's trouble.
+        let links = |id| match id {
+            _ if is_isolated(id) => Links::CutOff,
+            _ if is_cut(id) || !cut_peers(id).all(is_isolated) => Links::PartlyCut,
+            _ => Links::Whole,
+        };
         let role = |group, id| match world.group_status(group) {
             Some(status) if status.leader == Some(id) => Role::Leader,
             Some(status) if status.members.contains(&id) => Role::Member,
             Some(status) if status.joining.contains(&id) => Role::Joining,
             _ => Role::Outsider,
         };
-        let Some(GroupPlacement::Adjustable(assigned)) = world.group_spec(story.group()).map(|spec| &spec.placement)
-        else {
+        let Some(GroupPlacement::Adjustable(assigned)) = world.group_spec(group).map(|spec| &spec.placement) else {
             panic!("the file is adjustable");
         };
-        let condition = |id, status| Condition {
+        let condition = |id, status, disk| Condition {
             process: match status {
                 ServerStatus::Crashed => Process::Crashed,
                 ServerStatus::Killed => Process::Killed,
-                _ => Process::Running,
+                ServerStatus::Up if disk == DiskCondition::default() => Process::Running,
+                ServerStatus::Up => Process::Impaired,
+                ServerStatus::Paused => Process::Paused,
             },
-            disk: match story.copy_on(id) {
+            disk: match file.copy_on(world, id) {
                 None => Disk::Empty,
-                Some(copy) if story.possible.contains(&value_of(copy)) => Disk::Current,
+                Some(copy) if file.is_current(copy) => Disk::Current,
                 Some(_) => Disk::Outdated,
             },
-            is_cut_off: world.is_cut(id.into(), NodeId::Client(ClientId(1))),
+            links: links(id),
             is_staying: world.is_staying(id),
             is_assigned: assigned.contains(&id),
-            role: role(story.group(), id),
+            role: role(group, id),
             role_in_cluster: role(MAIN_GROUP, id),
         };
         let servers = world.view().servers.into_iter();
         servers
-            .map(|server| Self { id: server.id, zone: server.zone, condition: condition(server.id, server.status) })
+            .map(|server| Self {
+                id: server.id,
+                zone: server.zone,
+                condition: condition(server.id, server.status, server.disk),
+            })
             .collect()
     }
 }
@@ -95,9 +145,11 @@ struct Transition {
     before: Option<Condition>,
     now: Option<Condition>,
     has_restarted: bool,
+    is_promoted: bool,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct State {
     zones: Vec<Vec<Transition>>,
     /// The actions under way that no server shows yet, or none if the cluster has settled.
@@ -108,6 +160,12 @@ pub struct State {
     may_be_deleted: bool,
     is_backed_up: bool,
     is_lost: bool,
+    /// These keep a story that a rule exempts from displacing one that it doesn't, and a right one a wrong one.
+    is_excused: bool,
+    had_free_choice: bool,
+    is_faulty: bool,
+    /// This tells apart the elections that wait for different servers.
+    advice: Option<String>,
 }
 
 impl State {
@@ -116,21 +174,32 @@ impl State {
         for server in &story.settled_servers {
             zones.entry(server.zone).or_default().entry(server.id).or_default().before = Some(server.condition);
         }
-        for server in ServerState::all(story) {
+        let file = &story.files[0];
+        let lost = rules::lost_writes(story, file);
+        for server in ServerState::all(story, file) {
             let transition = zones.entry(server.zone).or_default().entry(server.id).or_default();
             transition.now = Some(server.condition);
-            transition.has_restarted = story.recent.contains(&Action::Restart(server.id));
+            transition.has_restarted = story.recent().contains(&Action::Server(OnServer::Restart, server.id));
+            transition.is_promoted = story.recent().contains(&Action::Server(OnServer::Promote, server.id));
         }
-        let is_request =
-            |action: &Action| matches!(action, Action::Write | Action::Delete | Action::BackUp | Action::Restore);
+        let is_request = |action: &Action| {
+            matches!(action, Action::File(OnFile::Write | OnFile::Delete, _) | Action::BackUp | Action::RestoreAll)
+        };
+        let advice = story.is_settled().then(|| story.world.advice(file.id)).flatten();
         Self {
             zones: sorted(zones.into_values().map(|servers| sorted(servers.into_values()))),
-            requests: (!story.is_settled()).then(|| story.recent.iter().copied().filter(is_request).collect()),
-            copies: (story.copies != CopyCount::EveryServer).then(|| story.wanted_copies()),
-            quorum: story.world.group_status(story.group()).and_then(|status| status.quorum),
-            may_be_deleted: story.possible.contains(&None),
-            is_backed_up: story.possible.is_subset(&story.backed_up),
-            is_lost: story.is_lost(),
+            requests: (!story.is_settled()).then(|| story.recent().iter().copied().filter(is_request).collect()),
+            copies: (file.copies != CopyCount::EveryServer).then(|| file.wanted_copies(&story.world)),
+            quorum: story.world.group_status(file.group(&story.world)).and_then(|status| status.quorum),
+            may_be_deleted: file.possible().contains(&None),
+            is_backed_up: file.possible().is_subset(&file.backed_up),
+            is_lost: !lost.is_empty(),
+            is_excused: file.is_excused(),
+            had_free_choice: file.had_free_choice,
+            is_faulty: story.has_wrong_restore
+                || !story.checker.violations().is_empty()
+                || !lost.is_subset(&file.excused),
+            advice: advice.map(|advice| advice.to_string().replace(char::is_numeric, "")),
         }
     }
 }

@@ -1,237 +1,314 @@
-//! A world after some actions, with what its user knows: the values that the file may have, and its wanted copies.
+//! A world after some actions, watched by the invariant checker and by a model of each file.
 
 use std::collections::BTreeSet;
-use std::fmt::Write as _;
+use std::fmt;
 
-use replicarium_engine::check::Oracle as _;
+use replicarium_engine::check::{Checker, Oracle as _};
 use replicarium_engine::client::Outcome;
-use replicarium_engine::replication::{Copy, ProtocolKind};
-use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, ServerId, Span, ZoneId};
+use replicarium_engine::replication::{Copy, GroupPlacement, ProtocolKind};
+use replicarium_engine::sim::{Content, DiskCondition, FileId, ServerId, Span, Time, ZoneId};
 use replicarium_engine::world::{
-    BackupAction, BackupSettings, Command, CopyCount, Direction, Placement, ReadFrom, World, WorldSettings,
+    BackupAction, BackupSettings, Command, CopyCount, Direction, EventKind, Placement, ReadFrom, World, WorldSettings,
 };
 
-use crate::action::Action;
+use crate::action::{Action, OnFile, OnServer};
+use crate::model::{FileModel, value_of};
+use crate::start::Start;
 use crate::state::ServerState;
 
-const NAME: &str = "a";
+const NAMES: [&str; 2] = ["a", "b"];
 const BACKUP: &str = "vault";
 
-/// Enough for a failover, the wait for a killed server, a repair and a hand-over, one after the other.
-const SETTLING_TIME: Span = Span::from_millis(2_500);
+/// Longer than the wait for a killed server.
+const IDLE_TIME: Span = Span::from_millis(600);
+/// Longer than the pause between two hand-overs, and than a chain's wait for one of several new servers.
+const IDLE_TIME_OF_MOVES: Span = Span::from_millis(1_100);
+/// A cluster that never rests gets time for a failover, the wait for a killed server, a repair and a hand-over.
+const SETTLING_ROUNDS: u64 = 4;
 
-/// The number of the write whose content the file has, or none if it doesn't exist.
-pub type Value = Option<u8>;
-
-pub fn value_of(copy: &Copy) -> Value {
-    copy.content.as_ref().map(|content| content.bytes()[0])
-}
-
-/// What a client gets if it reads the file and then writes it.
-#[derive(Clone, Copy)]
+/// What a client gets if it reads a file and then writes it.
+#[derive(Clone)]
 pub struct Probe {
-    pub read: Result<Value, NoAnswer>,
-    pub can_write: bool,
+    pub read: Result<Option<Copy>, NoAnswer>,
+    /// Whether both succeed. A file that is on no disk only has to take the write.
+    pub is_available: bool,
 }
 
 #[derive(Clone, Copy)]
 pub struct NoAnswer;
 
-impl Probe {
-    pub fn is_available(self) -> bool {
-        self.read.is_ok() && self.can_write
-    }
-}
-
 #[derive(Clone)]
 pub struct Story {
+    pub start: Start,
+    pub actions: Vec<Action>,
     pub world: World,
-    pub text: String,
-    pub copies: CopyCount,
-    /// The server that the last change of the copies has named.
-    pub named: Option<ServerId>,
-    /// The values that a read may return.
-    pub possible: BTreeSet<Value>,
-    /// The values that a restore may bring back.
-    pub backed_up: BTreeSet<Value>,
-    pub has_restored: bool,
-    /// Whether no server was named, away for a while, or added.
-    pub had_free_choice: bool,
-    /// Whether the disks have ever lacked a value that the file may have had.
-    pub was_destroyed: bool,
-    /// The actions since the cluster last settled.
-    pub recent: Vec<Action>,
-    /// The servers at that time.
+    pub checker: Checker,
+    pub files: Vec<FileModel>,
+    pub cut_off: BTreeSet<ServerId>,
+    /// Whether a restore has written a value that its snapshot can't have had.
+    pub has_wrong_restore: bool,
+    /// The servers when the cluster last settled, as the first file saw them.
     pub settled_servers: Vec<ServerState>,
-    /// The changes that are neither acknowledged nor refused.
-    open: Vec<(OperationId, Value)>,
+    /// When something last happened that may lead to more.
+    active_at: Time,
     writes: u8,
 }
 
 impl Story {
-    pub fn new(protocol: ProtocolKind, zones: &[u8], first: Placement) -> Self {
-        let mut settings =
-            WorldSettings { servers: zones.iter().copied().map(ZoneId).collect(), ..WorldSettings::default() };
-        settings.policy.files = protocol;
+    pub fn new(start: Start) -> Self {
+        let servers = start.zones.bytes().map(|letter| ZoneId(letter - b'A')).collect();
+        let mut settings = WorldSettings { servers, ..WorldSettings::default() };
+        settings.policy.files = ProtocolKind::for_files(start.protocol).expect("the protocol exists");
         settings.policy.control.repair_after = Span::from_millis(500);
         settings.coordinators = settings.needs_coordinator().into();
         settings.clients[0].attempts = 10;
         settings.clients[0].time_out = Span::from_millis(1_500);
         let mut backup = BackupSettings::new(BACKUP);
-        backup.every = Some(Span::from_millis(86_400_000));
+        backup.keep = 1;
+        let world = World::new(settings, start.seed).with_backups(vec![backup]);
         let mut story = Self {
-            world: World::new(settings, 1).with_backups(vec![backup]),
-            text: format!("zones {zones:?}, {first:?}:"),
-            copies: first.copies(),
-            named: None,
-            possible: BTreeSet::from([Some(0)]),
-            backed_up: BTreeSet::from([Some(0)]),
-            has_restored: false,
-            had_free_choice: true,
-            was_destroyed: false,
-            recent: Vec::new(),
+            start,
+            actions: Vec::new(),
+            world: if start.is_quiet { world.with_always_awake_files(0) } else { world },
+            checker: Checker::default(),
+            files: Vec::new(),
+            cut_off: BTreeSet::new(),
+            has_wrong_restore: false,
             settled_servers: Vec::new(),
-            open: Vec::new(),
+            active_at: Time::ZERO,
             writes: 0,
         };
-        story.world.apply(write(0, first.adjustable())).expect("the file is valid");
-        story = story.settled();
-        story.world.begin_backups();
-        story
-    }
-
-    pub fn file(&self) -> FileId {
-        self.world.files().next().expect("the file was written")
-    }
-
-    pub fn group(&self) -> GroupId {
-        self.world.group_of(self.file()).expect("the file was written")
-    }
-
-    pub fn copy_on(&self, server: ServerId) -> Option<&Copy> {
-        self.world.copy_on_disk(server, self.group(), self.file())
-    }
-
-    /// Whether each value that the file may have is on some disk.
-    pub fn is_on_disk(&self) -> bool {
-        let stored: BTreeSet<Value> =
-            self.world.servers().filter_map(|server| self.copy_on(server)).map(value_of).collect();
-        self.possible.is_subset(&stored)
-    }
-
-    pub fn is_lost(&self) -> bool {
-        !self.world.ledger_row(self.file()).verdict.is_intact()
-    }
-
-    pub fn wanted_copies(&self) -> usize {
-        match self.copies {
-            CopyCount::Exactly(count) => count.into(),
-            CopyCount::EveryServer => self.world.servers().filter(|server| self.world.is_staying(*server)).count(),
+        for ((id, name), placement) in (0..).map(FileId).zip(NAMES).zip(start.placements()) {
+            story.files.push(FileModel::new(name, id, placement.copies()));
+            assert!(story.apply(write(name, 0, placement.adjustable())));
         }
+        story.settle();
+        story.world.begin_backups();
+        story.observe();
+        story
     }
 
     /// The story with one more action, unless the world refuses it.
     pub fn with(&self, action: Action) -> Option<Self> {
-        let command = self.command(action)?;
         let mut next = self.clone();
-        if let Command::SetCopies { copies, server, .. } = command {
-            next.named = server;
-            next.copies = copies;
+        match action {
+            Action::Settle => next.settle(),
+            Action::Wait(milliseconds) => next.run_until(self.world.now() + Span::from_millis(milliseconds)),
+            _ => next.apply(self.command(action)?).then_some(())?,
         }
-        if let Some(operation) = next.world.apply(command).ok()? {
-            next.writes += 1;
-            next.open.push((operation, (action == Action::Write).then_some(next.writes)));
+        for file in &mut next.files {
+            let was_free =
+                if self.is_settled() { crate::rules::has_free_choice(self, file) } else { file.had_free_choice };
+            file.had_free_choice = was_free && !action.limits_choice();
+            // A snapshot of a settled cluster holds what a read returns.
+            if action == Action::BackUp
+                && self.is_settled()
+                && next.world.backups()[0].point != self.world.backups()[0].point
+                && let Ok(copy) = self.read(file)
+            {
+                file.backed_up = BTreeSet::from([copy.and_then(|copy| value_of(copy.content.as_ref()))]);
+            }
         }
-        next.was_destroyed |= !next.is_on_disk();
-        next.had_free_choice &= !matches!(
-            action,
-            Action::MoveCopy(_) | Action::Crash(_) | Action::Restart(_) | Action::CutOff(_) | Action::Add
-        );
-        next.recent.push(action);
-        write!(next.text, " {action:?}").expect("a string has room");
+        if let Action::Server(OnServer::CutOff, server) = action {
+            next.cut_off.insert(server);
+        }
+        next.actions.push(action);
         Some(next)
     }
 
+    /// Returns whether the world has accepted the command.
+    pub fn apply(&mut self, command: Command) -> bool {
+        for model in &mut self.files {
+            match &command {
+                Command::Kill { server } => model.before_kill(&self.world, *server),
+                Command::SetCopies { file, copies, server } if file == model.name => {
+                    model.named = *server;
+                    model.copies = *copies;
+                }
+                _ => {}
+            }
+        }
+        if command == Command::HealAll {
+            self.cut_off.clear();
+        }
+        self.writes += u8::from(matches!(command, Command::Write { .. }));
+        let is_accepted = self.world.apply(command).is_ok();
+        self.active_at = self.world.now();
+        self.observe();
+        is_accepted
+    }
+
     fn command(&self, action: Action) -> Option<Command> {
-        let file = NAME.to_owned();
-        let count = u8::try_from(self.wanted_copies()).ok()?;
         Some(match action {
-            Action::Write => write(self.writes + 1, Placement::EveryServer),
-            Action::Delete => Command::Delete { file },
-            Action::MoreCopies => Command::SetCopies { file, copies: CopyCount::Exactly(count + 1), server: None },
-            Action::FewerCopies => Command::SetCopies { file, copies: CopyCount::Exactly(count - 1), server: None },
-            Action::MoveCopy(server) => Command::SetCopies { file, copies: self.copies, server: Some(server) },
-            Action::Kill(server) => Command::Kill { server },
-            Action::Crash(server) => Command::Crash { server },
-            Action::Restart(server) => Command::Restart { server },
-            Action::CutOff(server) => Command::Partition { side: vec![server.into()], direction: Direction::Both },
+            Action::File(action, name) => self.file_command(action, name)?,
+            Action::Server(action, server) => server_command(action, server),
+            Action::MoveCopy(name, server) => {
+                Command::SetCopies { file: name.to_owned(), copies: self.file(name).copies, server: Some(server) }
+            }
+            Action::CutLink(server, second) => Command::CutLink { first: server.into(), second },
             Action::Heal => Command::HealAll,
             Action::Add => Command::AddServer { zone: None },
-            Action::Remove(server) => Command::RemoveServer { server },
             Action::BackUp => Command::Backup { backup: BACKUP.to_owned(), action: BackupAction::Snapshot },
-            Action::Restore => Command::Restore { backup: None, to: None },
+            Action::RestoreAll => Command::Restore { backup: None, to: None },
+            Action::Wait(_) | Action::Settle => return None,
         })
     }
 
+    fn file_command(&self, action: OnFile, name: &str) -> Option<Command> {
+        let file = name.to_owned();
+        let count = u8::try_from(self.file(name).wanted_copies(&self.world)).ok()?;
+        Some(match action {
+            OnFile::Write => write(name, self.writes, Placement::EveryServer),
+            OnFile::Delete => Command::Delete { file },
+            OnFile::MoreCopies => Command::SetCopies { file, copies: CopyCount::Exactly(count + 1), server: None },
+            OnFile::FewerCopies => Command::SetCopies { file, copies: CopyCount::Exactly(count - 1), server: None },
+            OnFile::Restore => Command::RestoreFile { file, backup: None, to: None },
+        })
+    }
+
+    pub fn file(&self, name: &str) -> &FileModel {
+        self.files.iter().find(|file| file.name == name).expect("the story has the file")
+    }
+
+    /// The actions since the cluster last settled.
+    pub fn recent(&self) -> &[Action] {
+        self.actions.rsplit(|action| *action == Action::Settle).next().unwrap_or_default()
+    }
+
     pub fn is_settled(&self) -> bool {
-        self.recent.is_empty()
+        self.recent().is_empty()
     }
 
-    /// The story after the cluster has done all that it does by itself.
     pub fn settled(&self) -> Self {
-        let mut next = self.clone();
-        while next.world.is_restoring() {
-            next.world.step();
-            next.world.drop_events();
-        }
-        let end = next.world.now() + SETTLING_TIME;
-        while next.world.now() < end {
-            next.world.step();
-            next.world.drop_events();
-        }
-        next.update_values();
-        next.recent.clear();
-        next.settled_servers = ServerState::all(&next);
-        next.text += " …";
-        next
+        self.with(Action::Settle).expect("time always passes")
     }
 
-    /// Changes that were sent together may take effect in any order, and one without an answer at any later time.
-    fn update_values(&mut self) {
-        let outcome = |operation: &OperationId| self.world.outcome_of(*operation);
-        let is_done = |operation: &OperationId| matches!(outcome(operation), Some(Outcome::Done(_)));
-        self.open.retain(|(operation, _)| !matches!(outcome(operation), Some(Outcome::Refused(_))));
-        let open = self.open.iter().map(|(_, value)| *value);
-        if self.recent.contains(&Action::BackUp) {
-            self.backed_up.extend(self.possible.iter().copied().chain(open.clone()));
+    /// Lets the cluster do all that it does by itself.
+    pub fn settle(&mut self) {
+        while self.is_busy() {
+            self.step();
         }
-        let restores = self.recent.contains(&Action::Restore);
-        let is_restored = restores && self.world.recoveries().last().is_some_and(|last| last.failure.is_none());
-        if is_restored || self.open.iter().any(|(operation, _)| is_done(operation)) {
-            self.possible.clear();
+        let start = self.world.now();
+        let end = |story: &Self| {
+            (start + Span::from_micros(story.idle_time().as_micros() * SETTLING_ROUNDS))
+                .min(story.active_at + story.idle_time())
+        };
+        while self.world.now() < end(self) {
+            self.run_until(end(self));
         }
-        self.possible.extend(open);
-        if restores {
-            self.possible.extend(&self.backed_up);
-            self.has_restored = true;
+        self.settled_servers = ServerState::all(self, &self.files[0]);
+    }
+
+    fn idle_time(&self) -> Span {
+        let world = &self.world;
+        let must_hand_over = |group| {
+            let leader = world.group_status(group).and_then(|status| status.leader);
+            leader.is_some_and(|leader| match world.group_spec(group).map(|spec| &spec.placement) {
+                Some(GroupPlacement::Adjustable(assigned)) => !assigned.contains(&leader),
+                _ => !world.is_staying(leader),
+            })
+        };
+        let has_queue = |group| world.membership(group).is_some_and(|members| members.joining.len() > 1);
+        if world.groups().into_iter().any(|group| must_hand_over(group) || has_queue(group)) {
+            IDLE_TIME_OF_MOVES
+        } else {
+            IDLE_TIME
         }
-        self.open.retain(|(operation, _)| !is_done(operation));
+    }
+
+    fn is_busy(&self) -> bool {
+        let mut changes = self.files.iter().flat_map(|file| &file.changes);
+        self.world.is_restoring() || changes.any(|change| self.world.is_pending(change.operation))
+    }
+
+    fn run_until(&mut self, end: Time) {
+        while self.world.next_at().is_some_and(|next| next <= end) {
+            self.step();
+        }
+        self.world.advance(end);
+    }
+
+    fn step(&mut self) {
+        self.world.step();
+        // Only a restore starts a change without a command.
+        for event in self.world.fresh_events() {
+            if let EventKind::OperationStarted { operation, file, .. } = event.kind {
+                let file = &mut self.files[file.0 as usize];
+                self.has_wrong_restore |= !file.backed_up.contains(&value_of(self.world.written_by(operation)));
+                file.on_restore_write();
+            }
+        }
+        self.observe();
+    }
+
+    fn observe(&mut self) {
+        self.checker.observe(&self.world, self.world.fresh_events());
+        for event in self.world.fresh_events().iter().filter(|event| !is_traffic(&event.kind)) {
+            self.active_at = event.at;
+            self.files.iter_mut().for_each(|file| file.observe(&self.world, &event.kind));
+            if self.start.is_traced {
+                println!("    {} {:?}", event.at, event.kind);
+            }
+        }
+        self.world.drop_events();
+    }
+
+    pub fn is_on_no_disk(&self, file: &FileModel) -> bool {
+        self.world.servers().all(|server| file.copy_on(&self.world, server).is_none())
+    }
+
+    /// Sends a real read to a clone of the world.
+    pub fn read(&self, file: &FileModel) -> Result<Option<Copy>, NoAnswer> {
+        read(&mut self.world.clone(), file.name)
     }
 
     /// Sends real requests to a clone of the world.
-    pub fn probe(&self) -> Probe {
+    pub fn probe(&self, file: &FileModel) -> Probe {
         let mut world = self.world.clone();
-        let read = match request(&mut world, Command::Read { file: NAME.to_owned(), from: ReadFrom::Primary }) {
-            Outcome::Found(copy) => Ok(copy.as_ref().and_then(value_of)),
-            _ => Err(NoAnswer),
-        };
-        let written = request(&mut world, write(u8::MAX, Placement::EveryServer));
-        Probe { read, can_write: matches!(written, Outcome::Done(_)) }
+        let read = read(&mut world, file.name);
+        let write = write(file.name, u8::MAX, Placement::EveryServer);
+        let is_readable = read.is_ok() || self.is_on_no_disk(file);
+        Probe { is_available: is_readable && matches!(request(&mut world, write), Outcome::Done(_)), read }
     }
 }
 
-fn write(number: u8, placement: Placement) -> Command {
-    Command::Write { file: NAME.to_owned(), content: Content::new(&[number]), placement }
+impl fmt::Display for Story {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{}:", self.start)?;
+        self.actions.iter().try_for_each(|action| write!(formatter, " {action}"))
+    }
+}
+
+fn is_traffic(event: &EventKind) -> bool {
+    matches!(event, EventKind::MessageSent { .. } | EventKind::MessageReceived { .. } | EventKind::MessageLost { .. })
+}
+
+fn server_command(action: OnServer, server: ServerId) -> Command {
+    let healthy = DiskCondition::default();
+    match action {
+        OnServer::Kill => Command::Kill { server },
+        OnServer::Crash => Command::Crash { server },
+        OnServer::Restart => Command::Restart { server },
+        OnServer::CutOff => Command::Partition { side: vec![server.into()], direction: Direction::Both },
+        OnServer::Remove => Command::RemoveServer { server },
+        OnServer::Promote => Command::Promote { server },
+        OnServer::StallDisk => Command::SetDisk { server, condition: DiskCondition::STALLED },
+        OnServer::FillDisk => Command::SetDisk { server, condition: DiskCondition { full: true, ..healthy } },
+        OnServer::RepairDisk => Command::SetDisk { server, condition: healthy },
+        OnServer::Pause => Command::Pause { server },
+        OnServer::Resume => Command::Resume { server },
+    }
+}
+
+fn write(name: &str, number: u8, placement: Placement) -> Command {
+    Command::Write { file: name.to_owned(), content: Content::new(&[number]), placement }
+}
+
+fn read(world: &mut World, name: &str) -> Result<Option<Copy>, NoAnswer> {
+    match request(world, Command::Read { file: name.to_owned(), from: ReadFrom::Primary }) {
+        Outcome::Found(copy) => Ok(copy),
+        _ => Err(NoAnswer),
+    }
 }
 
 fn request(world: &mut World, command: Command) -> Outcome {

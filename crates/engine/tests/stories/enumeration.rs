@@ -1,0 +1,114 @@
+//! Every short sequence of ordinary actions on one file. Each comes either at once or after the cluster has settled.
+//!
+//! The search is breadth-first, so the first story that breaks a rule is a shortest one. A story is skipped if an earlier
+//! one has reached the same [`State`].
+
+use std::collections::BTreeMap;
+
+use crate::action::Action;
+use crate::rules;
+use crate::start::{CLUSTERS, Start};
+use crate::state::State;
+use crate::story::Story;
+use crate::{Failures, setting, trials};
+
+/// The ledger's promises are tried on clones after up to so many actions.
+const TRIED_ACTIONS: u64 = 3;
+
+/// A story that more actions follow.
+struct Prefix {
+    story: Story,
+    /// Whether the file is available if none does.
+    ends_available: bool,
+}
+
+#[derive(Default)]
+struct Search {
+    /// For each state, whether the file ends up available.
+    seen: BTreeMap<State, bool>,
+    actions: u64,
+    failures: Failures,
+}
+
+impl Search {
+    fn extend(&mut self, prefix: &Prefix, longer: &mut Vec<Prefix>) {
+        for action in Action::ordinary(&prefix.story) {
+            let Some(story) = prefix.story.with(action) else { continue };
+            let ends_available = self.visit(&story, longer);
+            if action.is_maintenance()
+                && prefix.ends_available
+                && !ends_available
+                && let Err(violation) = rules::check_maintenance(&prefix.story, &story)
+            {
+                self.failures.report(violation, &story);
+            }
+        }
+    }
+
+    /// Checks a story whose state is new, and keeps it both as it is and settled. Returns whether it ends available.
+    fn visit(&mut self, story: &Story, longer: &mut Vec<Prefix>) -> bool {
+        let state = State::of(story);
+        if let Some(ends_available) = self.seen.get(&state) {
+            return *ends_available;
+        }
+        let ends_available = if story.is_settled() { self.check(story) } else { self.visit(&story.settled(), longer) };
+        self.seen.insert(state, ends_available);
+        longer.push(Prefix { story: story.clone(), ends_available });
+        ends_available
+    }
+
+    fn check(&mut self, story: &Story) -> bool {
+        let file = &story.files[0];
+        let probe = story.probe(file);
+        let mut checked = rules::check(story, file, &probe);
+        if self.actions <= TRIED_ACTIONS {
+            checked = checked.and_then(|()| trials::check(story, file));
+        }
+        if let Err(violation) = checked {
+            self.failures.report(violation, story);
+        }
+        probe.is_available
+    }
+}
+
+fn enumerate(protocol: &'static str) {
+    let length = setting("REPLICARIUM_ACTIONS", 3, 4);
+    let is_quiet = std::env::var_os("REPLICARIUM_AWAKE").is_none();
+    let mut search = Search::default();
+    let mut prefixes = Vec::new();
+    for zones in CLUSTERS {
+        for copies in ["one", "all"] {
+            let start = Start { protocol, zones, copies, is_quiet, seed: 1, is_traced: false };
+            assert!(search.visit(&Story::new(start), &mut prefixes));
+        }
+    }
+    for actions in 1..=length {
+        search.actions = actions;
+        for prefix in std::mem::take(&mut prefixes) {
+            search.extend(&prefix, &mut prefixes);
+            if actions == length {
+                prefixes.clear();
+            }
+        }
+    }
+    println!("{protocol}: {} states", search.seen.len());
+    search.failures.assert_none();
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_short_story_under_primary_replica() {
+    enumerate("primary-replica");
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_short_story_in_a_chain() {
+    enumerate("chain");
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_short_story_under_raft() {
+    enumerate("raft");
+}
