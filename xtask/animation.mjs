@@ -36,7 +36,7 @@ const frames = [];
  * @param {number} seconds
  */
 async function recordUntil(text, seconds) {
-  for (let left = (seconds * 1_000) / FRAME_MS; left > 0; left -= await page.getByText(text).count()) {
+  for (let left = (seconds * 1_000) / FRAME_MS; left > 0; left -= await page.locator("#front .prompt").getByText(text).count()) {
     if (frames.length > 900) {
       throw new Error(`the page never says "${text}"`);
     }
@@ -51,10 +51,6 @@ async function press(id) {
   await page.mouse.move(0, 0);
 }
 
-// The recording begins after the opening.
-while ((await page.getByText("is only on S1").count()) === 0) {
-  await page.clock.runFor(5 * FRAME_MS);
-}
 await recordUntil("which files survive", 2.5);
 await press("button-S1");
 await recordUntil("Undo, and save it", 4);
@@ -63,7 +59,7 @@ await recordUntil("Copy it to S2", 2);
 await press("offer");
 await recordUntil("Kill S1 again", 2);
 await press("offer");
-await recordUntil("The second copy saved", 2);
+await recordUntil("Now replace S1", 5);
 await press("offer");
 await recordUntil("Write twice", 1);
 await browser.close();

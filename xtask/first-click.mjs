@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
-import { timeFrames } from "./table-frames.mjs";
+import { timeFrames, timeSlowFrames } from "./table-frames.mjs";
 
 const { chromium } = createRequire(join(String(process.env.NPM_PACKAGES), "from-here.js"))("playwright-core");
 
@@ -32,7 +32,7 @@ const browser = await chromium.launch({ executablePath: process.env.CHROME_BINAR
 const CLICK = `new Promise((resolve) => {
   const find = (id) => document.querySelector("#front")?.shadowRoot?.querySelector("[data-testid=" + id + "]");
   const look = () => {
-    if (find("caption")?.textContent.includes("S1 is gone")) {
+    if (find("caption")?.textContent.includes("draft.txt is lost")) {
       const paint = performance.getEntriesByName("first-contentful-paint")[0].startTime;
       requestAnimationFrame(() => resolve([paint, performance.now()]));
       return;
@@ -56,6 +56,7 @@ for (let run = 0; run <= RUNS; run++) {
   await page.close();
 }
 const frames = await timeFrames(await browser.newPage({ viewport: { width: 1366, height: 768 } }), `http://127.0.0.1:${port}/`);
+const slowFrame = await timeSlowFrames(await browser.newPage({ viewport: { width: 1366, height: 768 } }), `http://127.0.0.1:${port}/`);
 await browser.close();
 server.close();
 
@@ -64,3 +65,4 @@ const median = (index) => times.slice(1).map((run) => run[index]).sort((a, b) =>
 console.log(`figure: front page at 1.6 Mbit/s, first paint = ${median(0)} ms (at most 1000)`);
 console.log(`figure: front page at 1.6 Mbit/s, first click answered = ${median(1)} ms (at most 4500)`);
 console.log(`figure: front page with 8 servers and 20 files, mean frame = ${frames.toFixed(1)} ms (at most 4)`);
+console.log(`figure: front page with 6 servers and 6 files, 95th percentile of a frame = ${slowFrame.toFixed(1)} ms (at most 16)`);

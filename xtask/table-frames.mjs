@@ -1,29 +1,84 @@
-// Times the frames of the front page's table at its largest, while all its files fail over and are copied.
+// Times the frames of the front page's table, while all its files fail over and are copied.
 
 const FRAMES_UNTIL_REST = `new Promise((resolve) => {
   const play = () => document.querySelector("#front").shadowRoot.querySelector("[data-testid=play]");
-  const count = (frames) => (play().textContent === "Play" ? resolve(frames) : requestAnimationFrame(() => count(frames + 1)));
+  const count = (frames) => (play().textContent !== "Pause" ? resolve(frames) : requestAnimationFrame(() => count(frames + 1)));
   count(0);
 })`;
 const DURATIONS = ["ScriptDuration", "RecalcStyleDuration", "LayoutDuration"];
 
+/** Times each of the page's frames from its start until the browser has drawn it, when a posted message arrives. */
+const TIME_EACH_FRAME = `{
+  const request = requestAnimationFrame;
+  window.frameTimes = new Map();
+  window.requestAnimationFrame = (callback) => request((frame) => {
+    const start = performance.now();
+    const { port1, port2 } = new MessageChannel();
+    port1.onmessage = () => frameTimes.set(frame, Math.max(frameTimes.get(frame) ?? 0, performance.now() - start));
+    port2.postMessage(null);
+    callback(frame);
+  });
+}`;
+
 /**
- * The milliseconds of script, style and layout in a frame, on average.
+ * Opens the front page, and adds servers and files until it has so many.
+ *
+ * @param {any} page A page of Playwright.
+ * @param {string} address
+ * @param {{ servers: number, files: number }} size
+ */
+async function grow(page, address, size) {
+  await page.goto(address);
+  for (let servers = 3; servers < size.servers; servers++) {
+    await page.getByTestId("add").click();
+  }
+  for (let files = 2; files < size.files; files++) {
+    await page.getByTestId("write").click();
+    await page.getByTestId("file-write").click();
+  }
+  await page.evaluate(FRAMES_UNTIL_REST);
+}
+
+/**
+ * Kills and restarts the primary, and returns the number of frames that this took.
+ *
+ * @param {any} page A page of Playwright.
+ * @returns {Promise<number>}
+ */
+async function failOver(page) {
+  let count = 0;
+  for (const label of ["Kill", "Restart"]) {
+    await page.getByTestId("button-S1").filter({ hasText: label }).click();
+    count += await page.evaluate(FRAMES_UNTIL_REST);
+  }
+  return count;
+}
+
+/**
+ * The 95th percentile of a frame's milliseconds, with six servers and six files.
+ *
+ * @param {any} page A page of Playwright.
+ * @param {string} address
+ * @returns {Promise<number>}
+ */
+export async function timeSlowFrames(page, address) {
+  await grow(page, address, { servers: 6, files: 6 });
+  await page.evaluate(`${TIME_EACH_FRAME}; undefined`);
+  await failOver(page);
+  /** @type {number[]} */
+  const times = await page.evaluate("[...frameTimes.values()]");
+  return times.sort((one, other) => one - other)[Math.floor(times.length * 0.95)];
+}
+
+/**
+ * The milliseconds of script, style and layout in a frame of the largest table, on average.
  *
  * @param {any} page A page of Playwright.
  * @param {string} address
  * @returns {Promise<number>}
  */
 export async function timeFrames(page, address) {
-  await page.goto(address);
-  for (let servers = 3; servers < 8; servers++) {
-    await page.getByTestId("add").click();
-  }
-  for (let files = 2; files < 20; files++) {
-    await page.getByTestId("write").click();
-    await page.getByTestId("file-write").click();
-  }
-  await page.evaluate(FRAMES_UNTIL_REST);
+  await grow(page, address, { servers: 8, files: 20 });
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
   const seconds = async () => {
@@ -32,10 +87,6 @@ export async function timeFrames(page, address) {
     return metrics.filter(({ name }) => DURATIONS.includes(name)).reduce((sum, { value }) => sum + value, 0);
   };
   const before = await seconds();
-  let frames = 0;
-  for (const label of ["Kill", "Restart"]) {
-    await page.getByTestId("button-S1").filter({ hasText: label }).click();
-    frames += await page.evaluate(FRAMES_UNTIL_REST);
-  }
+  const frames = await failOver(page);
   return (((await seconds()) - before) * 1_000) / frames;
 }

@@ -25,11 +25,9 @@ export function showPlaceholder(host) {
   const root = host.attachShadow({ mode: "open" });
   root.append(/** @type {HTMLTemplateElement} */ (host.querySelector("template")).content);
   host.dataset.theme = document.documentElement.dataset.theme;
-  const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
-  const [play, picture] = [root.querySelector(".play"), /** @type {HTMLInputElement} */ (root.querySelector("[type=file]"))];
+  const picture = /** @type {HTMLInputElement} */ (root.querySelector("[type=file]"));
   /** @type {HTMLElement[]} */
   let clicks = [];
-  let isPlaying = !isStill;
 
   /** @param {HTMLElement} control */
   const keep = (control) => {
@@ -44,10 +42,7 @@ export function showPlaceholder(host) {
 
   root.addEventListener("click", ({ target }) => {
     const button = target instanceof Element ? target.closest("button") : null;
-    if (button === play) {
-      isPlaying = !isPlaying;
-      play?.replaceChildren(isPlaying ? "Pause" : "Play");
-    } else if (button) {
+    if (button) {
       keep(button);
     }
   });
@@ -58,7 +53,6 @@ export function showPlaceholder(host) {
     picture.files = event.dataTransfer?.files ?? null;
     keep(picture);
   });
-  play?.replaceChildren(isPlaying ? "Pause" : "Play");
 
   return {
     /**
@@ -76,9 +70,6 @@ export function showPlaceholder(host) {
       host.remove();
       if (focused instanceof HTMLElement) {
         twinOf(page, focused)?.focus();
-      }
-      if (play instanceof HTMLElement && isPlaying === isStill) {
-        twinOf(page, play)?.click();
       }
       for (const control of location.hash === "" ? clicks : []) {
         const twin = twinOf(page, control);

@@ -123,14 +123,14 @@ async function followTheCaptions(browser) {
     speed.selectedIndex = [...speed.options].findIndex((option) => option.text === "Fast");
     speed.dispatchEvent(new Event("change", { bubbles: true }));
   });
-  await page.hasSaid(/notes.txt is on S1, S2 and S3/);
+  await page.says(byId("suggestion"), /^Kill S1/);
   await page.click(byId("button-S1"));
-  await page.hasSaid(/notes.txt survives on S2 and S3. draft.txt is lost/);
+  await page.hasSaid(/^draft.txt is lost/);
   for (const label of [/^Undo, and save it/, /^Copy it to S2/, /^Kill S1 again/]) {
     await page.says(byId("offer"), label);
     await page.click(byId("offer"));
   }
-  await page.says(byId("suggestion"), /^The second copy saved draft.txt/);
+  await page.says(byId("suggestion"), /^Now replace S1/);
   await page.says(byId("server-S2"), /primary/);
   await page.click(byId("write"));
   await page.says(byId("file-write"), /^Write/);
@@ -144,7 +144,7 @@ async function followTheCaptions(browser) {
   await page.click(byId("more-draft.txt"));
   await page.says(byId("tally-draft.txt"), /^\W*3 copies/);
   await page.click(byId("offer"));
-  await page.says(byId("pairs-verdict"), /^Every file survives/);
+  await page.says(byId("caption"), /^Every file survives/);
   await page.assertNoErrors();
 }
 

@@ -5,15 +5,13 @@ import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, says } from "./simple.mjs";
+import { assertAccessible, says, speedUp } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 
 async function open(options = { width: 1366, height: 768 }) {
   const page = await visit(site.origin, options);
-  // A phone hides the list of speeds.
-  await page.getByTestId("speed").evaluate((speed) => Object.assign(speed, { selectedIndex: 2 }).dispatchEvent(new Event("change", { bubbles: true })));
-  await page.locator("#placeholder").waitFor({ state: "detached" });
+  await speedUp(page);
   return page;
 }
 
@@ -44,12 +42,35 @@ test("copies are dragged, counted up and down by keyboard, and deleted", async (
   await close(page);
 });
 
+test("the grid is one Tab stop with arrow keys, and a definition stays until it is dismissed", async () => {
+  const page = await open();
+  await page.getByTestId("guide-skip").focus();
+  const way = [
+    ["Tab", "button-S1"], ["ArrowDown", "copy-S1-notes.txt"], ["ArrowDown", "copy-S1-draft.txt"], ["End", "copy-S3-draft.txt"],
+    ["Tab", "add"], ["Shift+Tab", "copy-S3-draft.txt"], ["Home", "file-draft.txt"], ["ArrowUp", "file-notes.txt"], ["Control+Home", "button-S1"],
+  ];
+  for (const [key, id] of way) {
+    await page.keyboard.press(key);
+    assert.equal(await page.locator("#front :focus").getAttribute("data-testid"), id, key);
+  }
+  await page.keyboard.press("Enter");
+  await says(page.locator("#front :is([aria-live], [role=status])"), /Next: Undo, and save it/);
+  await page.getByRole("button", { name: "single point of failure" }).click();
+  await page.getByRole("rowheader", { name: "notes.txt 2 copies survive stored on S2 and S3" }).waitFor();
+  await says(page.getByTestId("play"), /Replay/);
+  await says(page.locator(".definition:visible"), /^single point of failure: A part/);
+  await page.keyboard.press("Escape");
+  await page.locator(".term:focus").waitFor();
+  await close(page);
+});
+
 test("a reload keeps the run and Undo, and the page says while it would not", async () => {
   const page = await open();
   await page.getByTestId("button-S3").click();
   await says(page.getByTestId("server-S3"), /killed/);
   await page.getByTestId("picture").setInputFiles({ name: "big.zip", mimeType: "application/zip", buffer: randomBytes(4 << 20) });
   await says(page.getByTestId("unsaved"), /^Not saved/);
+  await says(page.getByTestId("copy-S1-big.zip"), /4\.1 MB/);
   await page.reload();
   await says(page.getByTestId("notice"), /no room for your latest actions/);
   await says(page.getByTestId("server-S3"), /killed/);

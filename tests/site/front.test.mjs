@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, until, visit } from "./browser.mjs";
-import { assertAccessible, hasSaid, misplaced, navigate, sample, says, tabTo } from "./simple.mjs";
+import { arrowTo, assertAccessible, hasSaid, misplaced, navigate, sample, says, speedUp, tabTo } from "./simple.mjs";
 
 const files = folder(dist);
 const requested = [];
@@ -41,21 +41,20 @@ const dropPicture = (page, side) =>
     document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
   }, side);
 
-test("following the caption by mouse shows update, ack, loss, survival, failover and repair", async () => {
+test("following the caption by mouse shows loss, survival, failover and repair", async () => {
   requested.length = 0;
   const page = await open();
   const [caption, suggestion] = [page.getByTestId("caption"), page.getByTestId("suggestion")];
-  await page.getByTestId("speed").selectOption("Fast");
-  await hasSaid(caption, /The next update waits for those acks/);
-  await hasSaid(caption, /notes.txt is on S1, S2 and S3/);
+  await speedUp(page);
   await assertAccessible(page);
   await says(suggestion, /^Kill S1/);
   await page.getByTestId("button-S1").click();
-  await hasSaid(caption, /notes.txt survives on S2 and S3. draft.txt is lost/);
+  await hasSaid(caption, /^draft.txt is lost/);
+  await says(page.getByTestId("tally-notes.txt"), /^2 copies survive$/);
   for (const name of ["Undo, and save it", "Copy it to S2", "Kill S1 again"]) {
     await page.getByRole("button", { name }).click();
   }
-  await says(suggestion, /^The second copy saved draft.txt/);
+  await says(caption, /That is a failover/);
   await says(page.getByTestId("server-S2"), /primary/);
   await says(page.getByTestId("copy-S3-draft.txt"), /Dear Ann/);
   await says(page.getByTestId("tally-draft.txt"), /2 copies/);
@@ -92,6 +91,7 @@ test("the gallery and the examples of every protocol need no second program", as
 test("the gallery has an index by topic, and the run waits behind it", async () => {
   const page = await open();
   const position = () => page.getByTestId("timeline").evaluate((input) => globalThis.probe.settled(() => input.valueAsNumber));
+  await page.getByTestId("play").click();
   await navigate(page, "examples");
   const topic = page.getByRole("navigation", { name: "Topics" }).getByRole("button").last();
   await topic.waitFor();
@@ -124,9 +124,10 @@ test("a run is kept behind the gallery", async () => {
 
 test("by keyboard everything can be killed, and the caption then offers a way back", async () => {
   const page = await open();
-  await page.getByTestId("speed").selectOption("Fast");
+  await speedUp(page);
+  await page.getByTestId("guide-skip").press("Enter");
   for (const server of ["S1", "S2", "S3"]) {
-    await tabTo(page, `button-${server}`);
+    await arrowTo(page, `button-${server}`);
     await page.keyboard.press("Enter");
     await hasSaid(page.getByTestId("caption"), new RegExp(`^${server} is gone`));
   }
@@ -147,6 +148,8 @@ test("by keyboard everything can be killed, and the caption then offers a way ba
 test("three to eight servers fit every screen with their buttons", async () => {
   for (const [width, height] of sample([[1280, 600], [390, 664], [700, 450], [360, 640]], 2)) {
     const page = await open("", { width, height });
+    await page.getByTestId("back-up").dispatchEvent("click");
+    await page.getByTestId("backup-column").waitFor();
     for (let servers = 3; servers <= 8; servers++) {
       await page.getByTestId(`button-S${servers}`).waitFor();
       if ([3, 5, 8].includes(servers)) {
@@ -166,8 +169,7 @@ test("three to eight servers fit every screen with their buttons", async () => {
 
 test("a dropped picture shows on each server that has a copy, and goes along to the lab", async () => {
   const page = await open();
-  await page.getByTestId("speed").selectOption("Fast");
-  await hasSaid(page.getByTestId("caption"), /notes.txt is on S1, S2 and S3/);
+  await speedUp(page);
   await dropPicture(page, 700);
   await says(page.getByTestId("notice"), /me.png was scaled down/);
   const widths = () => page.locator(".board-cell img").evaluateAll((images) => images.map((image) => image.naturalWidth));
@@ -196,7 +198,7 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await close(page);
 });
 
-test("the form says when a name exists, and a long text has its beginning on the card", async () => {
+test("the form says when a name exists and keeps its text after Escape, and a long text has its beginning on the card", async () => {
   const page = await open();
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill("notes.txt");
@@ -209,6 +211,10 @@ test("the form says when a name exists, and a long text has its beginning on the
   await page.getByTestId("file-name").fill("mine.txt");
   await says(page.getByTestId("file-exists"), /^$/);
   await page.getByTestId("file-text").fill("A long story. ".repeat(2000));
+  await page.keyboard.press("Escape");
+  await page.locator("#front dialog").waitFor({ state: "detached" });
+  await page.getByTestId("write").click();
+  await page.getByTestId("file-discard").waitFor();
   await page.keyboard.press("Enter");
   await says(page.getByTestId("copy-S1-mine.txt"), /A long story/);
   await page.getByTestId("copy-S1-mine.txt").click();
@@ -291,7 +297,7 @@ test("without its program the front page still shows the cluster, and reports th
   const broken = await serve({ "/": (path) => (path.endsWith(".wasm") ? null : files(path)) });
   const page = await visit(broken.origin, { allowed: /404/ });
   await says(page.getByRole("alert"), /could not be loaded/);
-  await page.getByRole("group", { name: "Server S1 primary" }).waitFor();
+  await page.getByRole("columnheader", { name: "S1 primary" }).waitFor();
   await page.getByRole("button", { name: "Try again" }).waitFor();
   await close(page);
 });

@@ -4,19 +4,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, misplaced, says, tabTo, tap } from "./simple.mjs";
+import { arrowTo, assertAccessible, misplaced, says, speedUp, tabTo, tap } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 const LAPTOP = { width: 1280, height: 600 };
 const FRAME = { width: 700, height: 450 };
 const PHONE = { width: 390, height: 664 };
 
-const type = (page, id) => tabTo(page, id).then(() => page.keyboard.press("Enter"));
-
-async function speedUp(page) {
-  // A narrow window hides the list of speeds.
-  await page.getByTestId("speed").evaluate((speed) => Object.assign(speed, { selectedIndex: 2 }).dispatchEvent(new Event("change", { bubbles: true })));
-  await page.locator("#placeholder").waitFor({ state: "detached" });
+async function type(page, id) {
+  const isInGrid = await page.getByTestId(id).evaluate((button) => button.closest("[role=grid]") !== null);
+  await (isInGrid ? arrowTo : tabTo)(page, id);
+  await page.keyboard.press("Enter");
 }
 
 async function open(size) {
@@ -40,11 +38,14 @@ for (const [device, size, press] of [["touch", PHONE, tap], ["keyboard", FRAME, 
     };
     await reach(1);
     await press(page, "button-S1");
-    await reach(2);
     await accept(/^Undo, and save it/);
+    await reach(2);
     await accept(/^Copy it to S2/);
     await accept(/^Kill S1 again/);
     await reach(3);
+    if (device === "keyboard") {
+      assert.ok(await page.getByTestId("offer").evaluate((offer) => offer.matches(":focus")), "the focus stays from one offer to the next");
+    }
     await accept(/^Add a server/);
     await reach(4);
     assert.match(await page.getByTestId("tally-draft.txt").textContent(), /2 copies/);
@@ -61,12 +62,13 @@ for (const [device, size, press] of [["touch", PHONE, tap], ["keyboard", FRAME, 
     await accept(/^Restore notes.txt/);
     await reach(6);
     await accept(/^Try every pair/);
-    await says(page.getByTestId("pairs-verdict"), /^Killing S2 and S\d would lose draft.txt/);
-    await press(page, "close");
+    await says(page.getByTestId("caption"), /^Killing S2 and S\d would lose draft.txt/);
+    await says(page.getByTestId("tally-draft.txt"), /^would be lost$/);
     await press(page, "more-draft.txt");
     await says(page.getByTestId("tally-draft.txt"), /^\W*3 copies/);
     await accept(/^Try every pair/);
-    await says(page.getByTestId("pairs-verdict"), /^Every file survives/);
+    await says(page.getByTestId("caption"), /^Every file survives/);
+    await accept(/^Finish the guide/);
     await press(page, "guide-demo");
     await page.getByTestId("caption-text").waitFor();
     await close(page);

@@ -5,14 +5,14 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
-import { assertAccessible, says } from "./simple.mjs";
+import { assertAccessible, says, speedUp } from "./simple.mjs";
 
 const site = await serve({ "/": folder(dist) });
 
 test("a typed file reaches each copy, and after a failure it is read back, edited and downloaded", async () => {
   const page = await visit(site.origin, { width: 1366, height: 768 });
   const [copy, caption] = [page.getByTestId("copy-S2-my list.txt"), page.getByTestId("caption")];
-  await page.getByTestId("speed").selectOption("Fast");
+  await speedUp(page);
   await says(page.getByTestId("suggestion"), /^Kill S1/);
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill("  ");

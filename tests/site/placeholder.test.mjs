@@ -73,13 +73,13 @@ test("on every screen the picture has the program's layout, and with reduced mot
 test("clicks are confirmed at once, and carried out in order when the program arrives", async () => {
   const { page, arrive } = await waitingPage();
   await page.getByRole("button", { name: "Kill S1" }).dblclick();
-  await page.getByRole("button", { name: "Try to break it" }).click();
+  await page.getByRole("button", { name: "More for S2" }).click();
   await page.getByRole("button", { name: "Add a server" }).click();
   await page.getByRole("button", { name: "Write a file" }).click();
   await says(page.locator("#placeholder .caption strong"), /kill S1, add a server, write a file\.$/);
   await arrive();
   await page.getByTestId("file-text").waitFor();
-  await hasSaid(page.getByTestId("caption"), /^S1 is gone/);
+  await hasSaid(page.getByTestId("caption"), /^draft.txt is lost/);
   const statuses = await page.locator(".board-server").evaluateAll((servers) => servers.map((server) => server.dataset.status));
   assert.deepEqual(statuses, ["killed", "up", "up", "up"]);
   await close(page);

@@ -59,6 +59,7 @@ test("the game starts healthy, shows the loss, and searches again with the fix",
   await page.getByTestId("write").click();
   await page.getByTestId("file-write").click();
   await page.getByTestId("button-S1").click();
+  await page.getByTestId("all-controls").click();
   await page.getByTestId("search").click();
   await page.getByTestId("search-watch").click(SLOW);
   await page.locator('[data-step="1"]').waitFor();

@@ -44,7 +44,8 @@ export function misplaced(host) {
     const name = (part) => part.dataset.testid ?? part.className;
     const isInside = (box, outer) =>
       box.left >= outer.left - 1 && box.right <= outer.right + 1 && box.top >= outer.top - 1 && box.bottom <= outer.bottom + 1;
-    const found = [];
+    const isCut = (text) => text.scrollWidth > text.clientWidth || (!text.matches("button") && text.clientHeight > 2 * parseFloat(getComputedStyle(text).fontSize));
+    const found = [...element.shadowRoot.querySelectorAll(".board-server > :is(b, .board-role, .board-kill)")].filter(isCut).map((text) => `${text.textContent} is cut short`);
     for (const [index, part] of parts.entries()) {
       const box = part.getBoundingClientRect();
       // The button of a round server hangs below it.
@@ -89,4 +90,25 @@ export async function tabTo(page, id) {
     await page.keyboard.press("Tab");
   }
   assert.fail(`Tab never reaches ${id}`);
+}
+
+/** Reaches a button of the table by keyboard: Tab enters the grid, and the arrow keys go through its rows. */
+export async function arrowTo(page, id) {
+  const has = (locator, selector) => locator.evaluate((element, wanted) => element.matches(wanted), selector);
+  const target = page.getByTestId(id);
+  for (const [key, locator] of [["Tab", page.getByRole("grid")], ["ArrowDown", page.getByRole("row").filter({ has: target })], ["ArrowRight", target]]) {
+    for (let presses = 0; !(await has(locator, ":focus-within")); presses++) {
+      assert.ok(presses < 80, `${key} never reaches ${id}`);
+      await page.keyboard.press(key);
+    }
+    if (locator !== target) {
+      await page.keyboard.press(key === "Tab" ? "Control+Home" : "Home");
+    }
+  }
+}
+
+/** Plays the front page at its highest speed. The guide and a narrow window hide the list of speeds. */
+export async function speedUp(page) {
+  await page.getByTestId("speed").selectOption("Fast", { force: true });
+  await page.locator("#placeholder").waitFor({ state: "detached" });
 }

@@ -14,6 +14,7 @@ use replicarium_engine::world::{
 };
 use replicarium_scenario::{Health, Override, Scenario, StatusLabel, VerdictLabel};
 use replicarium_stage::scene::{duty_word, is_service};
+pub(crate) use replicarium_stage::words::size;
 
 pub(crate) use replicarium_stage::hue::{HUES, hue_index};
 pub(crate) use replicarium_stage::words::node_slug;
@@ -274,16 +275,6 @@ pub(crate) fn sentence(message: &str) -> String {
     let rest: String = letters.collect();
     let end = if rest.ends_with(['.', '!', '?']) { "" } else { "." };
     format!("{first}{rest}{end}")
-}
-
-/// Formats a size: `512 bytes`, `3.4 kB`, `1.2 MB`.
-pub(crate) fn size(bytes: u64) -> String {
-    match bytes {
-        1 => "1 byte".to_owned(),
-        0..=999 => format!("{bytes} bytes"),
-        1_000..=999_999 => format!("{}.{} kB", bytes / 1_000, bytes % 1_000 / 100),
-        _ => format!("{}.{} MB", bytes / 1_000_000, bytes % 1_000_000 / 100_000),
-    }
 }
 
 /// Shortens a name to `limit` characters. It drops the middle, so that the extension stays visible.

@@ -43,6 +43,7 @@ pub(crate) struct Pace {
     rate: f64,
     idle_rate: f64,
     background_rate: f64,
+    highest_rate: f64,
 }
 
 #[allow(clippy::cast_precision_loss, reason = "a run lasts an hour at most")]
@@ -57,7 +58,13 @@ impl Pace {
             rate: 0.01,
             idle_rate: (length_ms / ALL_WAITS_MS).max(1.0),
             background_rate: length_ms / ALL_BACKGROUND_MS,
+            highest_rate: f64::INFINITY,
         }
+    }
+
+    /// Keeps it slow enough for what a table shows.
+    pub(crate) fn limit_rate(&mut self, highest_rate: f64) {
+        self.highest_rate = highest_rate;
     }
 
     /// The virtual time for a frame of so many milliseconds.
@@ -73,7 +80,7 @@ impl Pace {
             },
         };
         // It slows down at once and speeds up gradually, so that a slow link still looks slow.
-        self.rate = (self.rate * (frame_ms / doubling_ms).exp2()).min(limit).max(1e-5);
+        self.rate = (self.rate * (frame_ms / doubling_ms).exp2()).min(limit).min(self.highest_rate).max(1e-5);
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "it is small and positive")]
         Span::from_micros(((self.rate * frame_ms * 1_000.0) as u64).max(1))
     }

@@ -22,6 +22,17 @@ pub fn text_width(text: &str) -> f64 {
 /// How much wider bold type is.
 pub(crate) const BOLD: f64 = 1.14;
 
+/// Formats a size: `512 bytes`, `3.4 kB`, `1.2 MB`.
+#[must_use]
+pub fn size(bytes: u64) -> String {
+    match bytes {
+        1 => "1 byte".to_owned(),
+        0..=999 => format!("{bytes} bytes"),
+        1_000..=999_999 => format!("{}.{} kB", bytes / 1_000, bytes % 1_000 / 100),
+        _ => format!("{}.{} MB", bytes / 1_000_000, bytes % 1_000_000 / 100_000),
+    }
+}
+
 /// A width that holds a text of this type size even in a wide font such as Verdana.
 pub(crate) fn safe_width(text: &str, type_size: f64) -> f64 {
     let ems = |letter: char| match letter {

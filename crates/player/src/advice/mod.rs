@@ -34,6 +34,8 @@ pub(crate) enum Step {
     /// Restores the backup, after asking if that would undo writes.
     Restore,
     TryPairs,
+    /// Sums up the guide.
+    Recap,
 }
 
 /// A button beside the advice.

@@ -94,7 +94,7 @@ impl<'a> Writer<'a> {
         let mut events = self.session.events().within(self.action_time(), self.view.now).iter();
         let phase = if events.any(|event| matches!(event.kind, EventKind::UpdateAnswered { .. })) {
             WritePhase::Answered
-        } else if self.board.columns.iter().all(|column| column.queue.is_none()) {
+        } else if self.board.columns.iter().all(|column| !column.has_queue) {
             WritePhase::Requested
         } else if self.view.messages.iter().any(|message| message.kind == MessageKind::Update) {
             WritePhase::Replicating
@@ -185,25 +185,16 @@ impl<'a> Writer<'a> {
         let fact =
             if fact == ServerFact::Killed || self.board.column(server).is_some() { fact } else { ServerFact::Removed };
         self.claims.push(Claim::Server(server, fact));
-        let has_taken_over = |column: &&Column| {
-            self.board.is_primary(column.id)
-                && self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if *server == column.id))
-        };
-        let successors: Vec<ServerId> =
-            self.board.columns.iter().filter(has_taken_over).map(|column| column.id).collect();
-        if successors.is_empty() && self.board.files().any(|row| row.is_failing_over) {
-            self.say(ClusterFact::Electing);
-        }
-        if !successors.is_empty() {
-            let led =
-                self.files(|row| row.exists() && row.primary.is_some_and(|primary| successors.contains(&primary)));
-            let files = (led.len() < self.files(Row::exists).len()).then(|| names(&led));
-            self.say(ClusterFact::TookOver { servers: successors, files });
-        }
-        if !self.copying() {
-            self.survivors();
+        let unacknowledged = self.files(|row| row.status == Status::NotAcknowledged && !row.holders.is_empty());
+        if let Some(row) = unacknowledged.last() {
+            self.say_of(row, FileFact::SurvivesUnacknowledged(row.holders.clone()));
         }
         self.losses();
+        // A new loss matters more than a failover. The rows say which files survive.
+        let took_last_copy = self.board.files().any(|row| row.holders.is_empty() && row.placed.contains(&server));
+        if !took_last_copy && !self.failover(server) {
+            self.copying();
+        }
         let was_cut_short = |operation: &OperationView| {
             operation.kind == OperationKind::Write
                 && operation.outcome == OutcomeView::Unknown
@@ -216,15 +207,29 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn survivors(&mut self) {
-        let survivors = self.files(|row| row.exists() && row.status != Status::WriteLost && !row.holders.is_empty());
-        if let Some(row) = survivors.iter().rfind(|row| row.status == Status::NotAcknowledged) {
-            return self.say_of(row, FileFact::SurvivesUnacknowledged(row.holders.clone()));
+    /// Describes the failover that follows a server's fault. Returns whether there is one.
+    fn failover(&mut self, failed: ServerId) -> bool {
+        if self.board.files().any(|row| row.is_failing_over) {
+            if self.board.failovers.iter().any(|failover| failover.old == failed && failover.successor().is_none()) {
+                self.claims.push(Claim::Server(failed, ServerFact::Silent));
+            } else {
+                self.say(ClusterFact::Electing);
+            }
+            return true;
         }
-        match survivors[..] {
-            [row] => self.say_of(row, FileFact::SurvivesOn(row.holders.clone())),
-            _ => self.say_of_all(&survivors, Fate::Survived),
+        let has_taken_over = |column: &&Column| {
+            self.board.is_primary(column.id)
+                && self.has_happened(|kind| matches!(kind, EventKind::Promoted { server, .. } if *server == column.id))
+        };
+        let successors: Vec<ServerId> =
+            self.board.columns.iter().filter(has_taken_over).map(|column| column.id).collect();
+        if successors.is_empty() {
+            return false;
         }
+        let led = self.files(|row| row.exists() && row.primary.is_some_and(|primary| successors.contains(&primary)));
+        let files = (led.len() < self.files(Row::exists).len()).then(|| names(&led));
+        self.say(ClusterFact::TookOver { servers: successors, files });
+        true
     }
 
     fn losses(&mut self) {
@@ -284,8 +289,6 @@ impl<'a> Writer<'a> {
                 say(RequestFact::Pending);
                 if running == 0 && row.primary.is_none() {
                     say(RequestFact::NoServerAnswers);
-                } else if running > 1 && kind != OperationKind::Read {
-                    say(RequestFact::GoesToReplicas);
                 }
             }
             OutcomeView::Ok { content, .. } if kind == OperationKind::Read => {

@@ -7,6 +7,7 @@ use replicarium_engine::text::listed;
 use replicarium_engine::world::OperationKind;
 use replicarium_stage::scene::short_text;
 
+use super::trial::Trial;
 use crate::story::{Caption, Tone, Topic, list, short_name};
 
 /// One sentence. Files are named in full.
@@ -26,10 +27,14 @@ pub(crate) enum ServerFact {
     Killed,
     Crashed,
     CutOff,
+    /// It was a primary, and has no successor yet.
+    Silent,
     Joined,
     Leaving,
     Removed,
-    Restarted { is_empty: bool },
+    Restarted {
+        is_empty: bool,
+    },
     AskedToLead,
     Leads(Vec<String>),
 }
@@ -39,7 +44,8 @@ pub(crate) enum FileFact {
     /// Exactly these running servers have its latest version. There may be none.
     StoredOn(Vec<ServerId>),
     OnlyOn(ServerId),
-    SurvivesOn(Vec<ServerId>),
+    /// Several running servers have its latest version.
+    Redundant,
     SurvivesUnacknowledged(Vec<ServerId>),
     InBackup,
     /// The last action has killed this server, and neither another nor the backup had the file.
@@ -69,7 +75,6 @@ pub(crate) enum WritePhase {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
-    Survived,
     Lost,
     WriteLost,
     Unavailable,
@@ -79,7 +84,6 @@ pub(crate) enum Fate {
 pub(crate) enum RequestFact {
     Pending,
     NoServerAnswers,
-    GoesToReplicas,
     /// None if there is no such file.
     Returned(Option<Content>),
     Deleted {
@@ -92,6 +96,10 @@ pub(crate) enum RequestFact {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ClusterFact {
+    Holds {
+        servers: usize,
+        files: usize,
+    },
     Split,
     Healed,
     Electing,
@@ -100,6 +108,11 @@ pub(crate) enum ClusterFact {
         servers: Vec<ServerId>,
         files: Option<Vec<String>>,
     },
+    /// Names the takeover.
+    IsFailover,
+    TryingPairs,
+    WouldLose(Trial),
+    SurvivesAnyPair,
     SeveralPrimaries,
     CopyingSeveral,
     SafeFiles {
@@ -146,15 +159,25 @@ impl Claim {
         }
     }
 
+    pub(crate) fn is_bad_news(&self) -> bool {
+        matches!(self.tone(), Tone::Bad | Tone::Strong)
+            || matches!(
+                self,
+                Self::File(_, FileFact::SurvivesUnacknowledged(_))
+                    | Self::Request(.., RequestFact::NoServerAnswers)
+                    | Self::Cluster(ClusterFact::WriteUnanswered)
+            )
+    }
+
     fn tone(&self) -> Tone {
         match self {
-            Self::File(_, FileFact::SurvivesOn(_) | FileFact::SurvivesUnacknowledged(_))
-            | Self::Files(_, Fate::Survived)
+            Self::File(_, FileFact::SurvivesUnacknowledged(_))
+            | Self::Cluster(ClusterFact::SurvivesAnyPair)
             | Self::Request(.., RequestFact::Acknowledged)
             | Self::Cluster(ClusterFact::Restored) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
             | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
-            | Self::Cluster(ClusterFact::RestoreFailed) => Tone::Bad,
+            | Self::Cluster(ClusterFact::RestoreFailed | ClusterFact::WouldLose(_)) => Tone::Bad,
             Self::Files(_, Fate::Unavailable) => Tone::Strong,
             _ => Tone::Plain,
         }
@@ -167,6 +190,7 @@ impl ServerFact {
             Self::Killed => format!("{server} is gone, and so is its disk."),
             Self::Crashed => format!("{server} has crashed, but its disk is intact."),
             Self::CutOff => format!("{server} is cut off from the network."),
+            Self::Silent => format!("{server}, the primary, stopped answering."),
             Self::Joined => format!("{server} has joined."),
             Self::Leaving => format!("{server} is leaving."),
             Self::Removed => format!("{server} has been removed."),
@@ -186,12 +210,12 @@ impl FileFact {
             }
             Self::StoredOn(servers) => format!("{name} is on {}.", server_names(servers)),
             Self::OnlyOn(server) => format!("{name} is only on {server}."),
-            Self::SurvivesOn(servers) => format!("{name} survives on {}.", server_names(servers)),
+            Self::Redundant => format!("{name} has a spare copy. That is redundancy."),
             Self::SurvivesUnacknowledged(servers) => {
                 format!("{name} survives on {}, but the client was never told.", server_names(servers))
             }
             Self::InBackup => format!("The backup still has {name}."),
-            Self::HadLastCopy(server) => format!("{server} had the only copy of {name}."),
+            Self::HadLastCopy(server) => format!("{server} had the only copy of {name}: a single point of failure."),
             Self::SavedByCopy => format!("The second copy saved {name}."),
             Self::Exposed => format!("Until the new copy is on disk, one failure can still lose {name}."),
             Self::Copying { from, to } => format!("{from} is copying {name} to {}.", server_names(to)),
@@ -203,15 +227,13 @@ impl FileFact {
 impl WritePhase {
     fn sentence(self, name: &str, primary: ServerId) -> String {
         match self {
-            Self::Requested => format!("A client writes {name} twice. Both writes go to {primary}, the primary."),
+            Self::Requested => format!("Both writes of {name} go to {primary}."),
             Self::Replicating => {
-                format!("{primary} sends the first update to its replicas. The second waits in a queue.")
+                format!("{primary} updates its replicas. That is replication.")
             }
-            Self::AwaitingAcks => {
-                "Each replica stores the update and sends an ack. The next update waits for those acks.".to_owned()
-            }
+            Self::AwaitingAcks => "The next update waits for each replica's ack.".to_owned(),
             Self::Answered => {
-                format!("The acks have arrived, so {primary} answers the client and sends the next update.")
+                format!("The acks have arrived, so {primary} sends the next update.")
             }
         }
     }
@@ -222,7 +244,6 @@ impl Fate {
         let names = file_names(files);
         let verb = if files.len() == 1 { "is" } else { "are" };
         match self {
-            Self::Survived => format!("{names} survive on other servers."),
             Self::Lost => format!("{names} {verb} lost."),
             Self::WriteLost => format!("An acknowledged write of {names} was lost."),
             Self::Unavailable => format!("{names} {verb} unavailable."),
@@ -239,15 +260,14 @@ impl RequestFact {
         };
         match self {
             Self::Pending => format!("The client {verb} {name}."),
-            Self::NoServerAnswers => "None of its servers can answer.".to_owned(),
-            Self::GoesToReplicas => "The change goes to the primary first, and from there to the replicas.".to_owned(),
+            Self::NoServerAnswers => format!("No server of {name} can answer."),
             Self::Returned(Some(content)) => match short_text(content) {
                 Some(text) => format!("The client read “{text}” from {name}."),
                 None => format!("The client read {name}."),
             },
             Self::Returned(None) => format!("The client found no file named {name}."),
             Self::Deleted { has_backup: true } => {
-                format!("{name} is deleted. The deletion is replicated like any write.")
+                format!("{name} is deleted.")
             }
             Self::Deleted { has_backup: false } => {
                 format!("{name} is deleted. A deletion is replicated too, so only a backup protects against it.")
@@ -266,6 +286,7 @@ impl RequestFact {
 impl ClusterFact {
     fn sentence(&self) -> String {
         match self {
+            Self::Holds { servers, files } => format!("{servers} servers hold {files} files."),
             Self::Split => "The network is split.".to_owned(),
             Self::Healed => "The network is restored.".to_owned(),
             Self::Electing => "A new primary is being chosen.".to_owned(),
@@ -273,14 +294,20 @@ impl ClusterFact {
             Self::TookOver { servers, files: Some(files) } => {
                 format!("{} took over as primary of {}.", listed(servers), file_names(files))
             }
+            Self::IsFailover => "That is a failover.".to_owned(),
+            Self::TryingPairs => "What if two die at once?".to_owned(),
+            Self::WouldLose(Trial { killed, lost }) => {
+                format!("Killing {} would lose {}.", listed(killed), file_names(lost))
+            }
+            Self::SurvivesAnyPair => "Every file survives any two kills.".to_owned(),
             Self::SeveralPrimaries => "Each file has its own primary.".to_owned(),
             Self::CopyingSeveral => "Several files are being copied.".to_owned(),
             Self::SafeFiles { safe: 0, total } => format!("None of the {total} files is safe from one more failure."),
             Self::SafeFiles { safe, total } => format!("{safe} of {total} files would survive one more failure."),
             Self::NoFiles => "No running server has a file.".to_owned(),
             Self::WriteUnanswered => "A write got no ack.".to_owned(),
-            Self::BackedUp => "The backup is made. Changes that are acknowledged later don't reach it.".to_owned(),
-            Self::Restoring => "The client writes the files of the backup to the cluster.".to_owned(),
+            Self::BackedUp => "Later changes won't reach this backup.".to_owned(),
+            Self::Restoring => "The backup is being restored.".to_owned(),
             Self::Restored => "Every file is back as it was in the backup.".to_owned(),
             Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
         }

@@ -1,6 +1,6 @@
 //! One server in the table.
 
-use replicarium_engine::sim::{FileId, NodeId, ServerId, ZoneId};
+use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
 use replicarium_engine::world::{ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
@@ -11,13 +11,6 @@ pub(crate) enum ServerState {
     Paused,
     Crashed,
     Killed,
-}
-
-/// The updates that wait on a primary for the acks of an earlier one.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Queue {
-    pub(crate) file: FileId,
-    pub(crate) updates: usize,
 }
 
 /// A server's role, where that is the same for all files.
@@ -32,7 +25,8 @@ pub(crate) struct Column {
     pub(crate) id: ServerId,
     pub(crate) state: ServerState,
     pub(crate) is_leaving: bool,
-    pub(crate) queue: Option<Queue>,
+    /// Whether updates wait here for the acks of an earlier one.
+    pub(crate) has_queue: bool,
     /// None if its role follows from the rows.
     pub(crate) role: Option<ServerRole>,
     /// None if the table shows no zones.
@@ -48,11 +42,8 @@ impl Column {
             ServerStatus::Crashed => ServerState::Crashed,
             ServerStatus::Killed => ServerState::Killed,
         };
-        let queue = server.waiting.as_ref().and_then(|waiting| {
-            let row = view.ledger.rows.iter().find(|row| Some(&row.name) == waiting.next_file.as_ref())?;
-            Some(Queue { file: row.file, updates: waiting.queued })
-        });
-        Self { id: server.id, state, is_leaving: !session.is_staying(server.id), queue, role: None, zone: None }
+        let has_queue = server.waiting.as_ref().is_some_and(|waiting| waiting.queued > 0);
+        Self { id: server.id, state, is_leaving: !session.is_staying(server.id), has_queue, role: None, zone: None }
     }
 
     pub(crate) fn is_running(&self) -> bool {

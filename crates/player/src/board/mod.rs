@@ -1,12 +1,18 @@
 //! The table of a cluster: a column for each server, and a row for each file.
 
+pub(crate) mod acks;
 pub(crate) mod backup;
 pub(crate) mod caption;
 pub(crate) mod claim;
 pub(crate) mod column;
+pub(crate) mod failover;
 pub(crate) mod origin;
+pub(crate) mod payload;
+mod recent;
 pub(crate) mod request;
 pub(crate) mod row;
+pub(crate) mod transfer;
+pub(crate) mod trial;
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -20,6 +26,7 @@ use replicarium_engine::world::{Command, MessageKind, MessageView, OperationKind
 use replicarium_session::Session;
 
 use self::column::{Column, ServerState};
+use self::failover::Failover;
 use self::origin::is_before_backup;
 use self::row::{Row, Status};
 use crate::action::SERVERS_LIMIT;
@@ -40,6 +47,7 @@ pub(crate) struct Board {
     pub(crate) rows: Vec<Rc<Row>>,
     /// When the backup that has a column was made, since the start of the run.
     pub(crate) backup_time: Option<Span>,
+    pub(crate) failovers: Vec<Failover>,
     pub(crate) roles: Roles,
     pub(crate) names: Names,
     /// The lanes that are drawn even without a message. None if they follow from the rows.
@@ -88,7 +96,10 @@ impl Board {
             entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(with_backup).collect();
         let backup_time = backup.and_then(|backup| backup.point);
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
-        Self { columns, rows, backup_time, roles, names: Names::default(), lanes: None }
+        let mut board =
+            Self { columns, rows, backup_time, failovers: Vec::new(), roles, names: Names::default(), lanes: None };
+        board.failovers = Failover::all(&board, session, view);
+        board
     }
 
     /// The lanes from the client to each file's primary, and from there to its replicas.

@@ -9,7 +9,8 @@ use replicarium_session::{Session, Subject};
 
 use super::column::{Column, ServerState};
 use super::origin::{given, has_visitors_backup};
-use crate::story::short_name;
+use super::recent::last_killed;
+use crate::story::{list, short_name};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Status {
@@ -52,6 +53,8 @@ pub(crate) enum CellState {
 pub(crate) enum Flaw {
     Corrupt,
     Stale,
+    /// It has every acknowledged write, but the primary has a newer one.
+    Behind,
     Unreachable,
     NotInSync,
     Surplus,
@@ -86,6 +89,9 @@ pub(crate) struct Row {
     pub(crate) primary: Option<ServerId>,
     /// Whether it has no primary, but gets one without the visitor's help.
     pub(crate) is_failing_over: bool,
+    /// Whether the kill that has just happened took a copy, and running servers still have the file.
+    pub(crate) has_survived: bool,
+    pub(crate) has_pending_request: bool,
     /// How many servers a write needs.
     pub(crate) fewest: usize,
     /// What the backup has of it.
@@ -123,23 +129,42 @@ impl Row {
                 && description.protocol.has_leader()
                 && !description.leader.is_some_and(|leader| is_running(&leader))
                 && session.advice(entry.file).is_none(),
+            has_survived: false,
+            has_pending_request: view.operations.iter().any(|one| one.file == entry.file && one.ended.is_none()),
             fewest: session.fewest_copies(entry.file),
             backup: None,
             is_written_since_backup: is_written_since_backup(&entry.name, session),
             protocol: description.protocol,
+        };
+        let on_disk = |server: ServerId| session.durable_copy(server, entry.file);
+        let in_memory = |server: ServerId| copies[columns.iter().position(|column| column.id == server)?];
+        // A deletion leaves no copy in memory, and has a version only once it is on disk.
+        let is_deleting =
+            |server| in_memory(server).is_none() && on_disk(server).is_some_and(|copy| copy.content.is_some());
+        let version = |server| in_memory(server).map(|copy| copy.version).max(on_disk(server).map(|copy| copy.version));
+        let is_behind = |server| {
+            row.primary.is_some_and(|primary| {
+                version(server) < version(primary) || (is_deleting(primary) && in_memory(server).is_some())
+            })
+        };
+        let has_deleted = |column: &Column| {
+            let is_member = row.primary.is_some() && column.is_running() && row.placed.contains(&column.id);
+            is_member && (is_deleting(column.id) || (on_disk(column.id).is_some() && !is_behind(column.id)))
         };
         let cell = |(column, copy): (&Column, Option<&CopyView>)| {
             let is_on_disk =
                 entry.copies.iter().any(|(server, health)| *server == column.id && *health != CopyHealth::Missing);
             let state = match copy {
                 Some(copy) if is_on_disk => {
-                    CellState::Copy { content: copy.content.clone(), flaw: row.flaw(column, copy) }
+                    let behind = is_behind(column.id).then_some(Flaw::Behind);
+                    CellState::Copy { content: copy.content.clone(), flaw: row.flaw(column, copy).or(behind) }
                 }
+                None if has_deleted(column) => CellState::Deleted,
                 _ => row.without_copy(column, session),
             };
             Cell { server: column.id, state, label: None }
         };
-        row.cells = columns.iter().zip(copies).map(cell).collect();
+        row.cells = columns.iter().zip(copies.iter().copied()).map(cell).collect();
         row.holders = row.holders.iter().copied().filter(|server| row.has_copy_on(*server)).collect();
         if row.status == Status::WriteLost && is_restored(entry, session) {
             row.status = match row.holders.len() {
@@ -148,6 +173,10 @@ impl Row {
                 _ => Status::Safe,
             };
         }
+        let is_intact = row.is_failing_over || matches!(row.status, Status::Safe | Status::AtRisk);
+        let is_hit = |cell: &Cell| cell.state == CellState::Gone && last_killed(session, view) == Some(cell.server);
+        row.has_survived =
+            is_intact && !row.holders.is_empty() && !row.protocol.splits_files() && row.cells.iter().any(is_hit);
         Some(row)
     }
 
@@ -245,10 +274,40 @@ impl Row {
         self.cells.iter().filter(|cell| cell.state == CellState::Free).map(|cell| cell.server)
     }
 
+    fn servers_with(&self, is_wanted: fn(&CellState) -> bool) -> Vec<ServerId> {
+        self.cells.iter().filter(|cell| is_wanted(&cell.state)).map(|cell| cell.server).collect()
+    }
+
+    /// A change that has reached only some of its servers, or that no client was told of.
+    pub(crate) fn unfinished_change(&self) -> Option<String> {
+        let behind = self.servers_with(|state| matches!(state, CellState::Copy { flaw: Some(Flaw::Behind), .. }));
+        let coming = self.servers_with(|state| *state == CellState::Coming);
+        let has_deletion = !self.servers_with(|state| *state == CellState::Deleted).is_empty();
+        let is_on_primary = self.primary.is_some_and(|primary| self.has_copy_on(primary));
+        Some(match self.status {
+            Status::Safe | Status::AtRisk if has_deletion && self.has_pending_request => "being deleted".to_owned(),
+            Status::Safe | Status::AtRisk if has_deletion => "deleted, no ack".to_owned(),
+            Status::Deleted if is_on_primary && self.has_pending_request => "being written".to_owned(),
+            Status::Safe if behind.len() == 1 => format!("{} is behind", behind[0]),
+            Status::Safe if !behind.is_empty() => format!("{} copies behind", behind.len()),
+            Status::Safe | Status::AtRisk if !coming.is_empty() => {
+                format!("copying to {}", list(&coming, 1, "servers"))
+            }
+            _ => return None,
+        })
+    }
+
     /// The words below its name.
     pub(crate) fn verdict(&self) -> String {
+        if let Some(change) = self.unfinished_change() {
+            return change;
+        }
         let offline = self.cells.iter().filter(|cell| self.is_offline_on(cell.server)).count();
         match self.status {
+            _ if self.has_survived && offline == 0 => match self.holders.len() {
+                1 => "1 copy survives".to_owned(),
+                count => format!("{count} copies survive"),
+            },
             Status::Safe | Status::AtRisk if offline > 0 && !self.protocol.splits_files() => {
                 format!("{} copies, {offline} offline", self.holders.len() + offline)
             }

@@ -3,6 +3,7 @@
 //! All three are computed from the present state and the visitor's commands, so they stay true after any undo or seek.
 //! They stay on the screen until the caption has been read, so the world can be one change ahead of its [`Picture`].
 
+pub(crate) mod announcer;
 pub(crate) mod guide;
 mod motion;
 pub(crate) mod saved;
@@ -13,14 +14,18 @@ use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use serde::{Deserialize, Serialize};
 
+use self::announcer::Announcer;
+use self::guide::headline::headline;
+use self::guide::trial_run::TrialRun;
 use self::guide::{Guide, LaterSteps, Topic};
 use self::motion::Motion;
 use self::undo::UndoStep;
 use crate::action::{Action, refusal};
 use crate::advice::{Advice, Rescue, Situation};
 use crate::board::caption::{claims, is_writing_twice};
-use crate::board::claim::{self, Claim};
+use crate::board::claim::{self, Claim, FileFact};
 use crate::board::row::Status;
+use crate::board::trial::Trial;
 use crate::board::{Board, backup, is_drawn};
 use crate::story::{Caption, takeover_time};
 use crate::table::Table;
@@ -33,6 +38,8 @@ pub(crate) struct Picture {
     pub(crate) claims: Vec<Claim>,
     pub(crate) table: Table,
     pub(crate) topic: Topic,
+    /// The step that the guide's bar names.
+    pub(crate) shown_topic: Topic,
     pub(crate) is_at_rest: bool,
 }
 
@@ -59,6 +66,9 @@ pub(crate) struct FreePlay {
     undo: UndoStack<UndoStep>,
     motion: Motion,
     picture: Picture,
+    announcer: Announcer,
+    /// The world rests while this is shown. Any action or seek ends it.
+    trial_run: Option<TrialRun>,
     later: Option<LaterSteps>,
     needs_save: bool,
 }
@@ -69,10 +79,21 @@ impl FreePlay {
     }
 
     fn with(session: Session, progress: Progress, undo: UndoStack<UndoStep>) -> Self {
-        let table = Table::new(&session, Board::now(&session), Advice::default(), Vec::new());
-        let picture = Picture { claims: Vec::new(), table, topic: progress.guide.topic, is_at_rest: false };
+        let table = Table::new(&session, &session.view(), Board::now(&session), Advice::default(), Vec::new());
+        let topic = progress.guide.topic;
+        let picture = Picture { claims: Vec::new(), table, topic, shown_topic: topic, is_at_rest: false };
         let motion = Motion::new(&session);
-        let mut free_play = Self { session, progress, undo, motion, picture, later: None, needs_save: false };
+        let mut free_play = Self {
+            session,
+            progress,
+            undo,
+            motion,
+            picture,
+            announcer: Announcer::default(),
+            trial_run: None,
+            later: None,
+            needs_save: false,
+        };
         free_play.show_jump();
         free_play
     }
@@ -83,6 +104,10 @@ impl FreePlay {
 
     pub(crate) fn picture(&self) -> &Picture {
         &self.picture
+    }
+
+    pub(crate) fn announcer(&self) -> &Announcer {
+        &self.announcer
     }
 
     pub(crate) fn timeline(&self) -> Timeline<'_> {
@@ -96,7 +121,7 @@ impl FreePlay {
 
     /// Whether nothing is left to see.
     pub(crate) fn is_over(&self) -> bool {
-        !self.is_picture_behind() && self.timeline().is_at_end()
+        !self.is_picture_behind() && !self.is_trying() && self.timeline().is_at_end()
     }
 
     pub(crate) fn lacks_later_steps(&self) -> bool {
@@ -109,12 +134,32 @@ impl FreePlay {
         }
     }
 
-    pub(crate) fn finish_guide(&mut self) {
-        self.set_guide(Guide::at(Topic::Finished, self.session.given()));
+    /// Begins to show the last step's trials, which were made with the cluster at rest.
+    pub(crate) fn show_trials(&mut self, trials: Vec<Trial>) {
+        self.trial_run = Some(TrialRun::new(trials));
+        self.show_jump();
+    }
+
+    fn is_trying(&self) -> bool {
+        self.trial_run.as_ref().is_some_and(TrialRun::is_playing)
+    }
+
+    /// Returns whether the picture has changed.
+    fn play_trials(&mut self, frame_ms: f64) -> bool {
+        let Some(run) = &mut self.trial_run else { return false };
+        if !run.tick(frame_ms) {
+            return false;
+        }
+        if run.has_passed() {
+            self.progress.guide = Guide::at(Topic::Finished, self.session.given());
+        }
+        self.show_jump();
+        true
     }
 
     fn set_guide(&mut self, guide: Guide) {
         self.progress.guide = guide;
+        self.trial_run = None;
         self.needs_save = true;
         self.show_jump();
     }
@@ -165,6 +210,8 @@ impl FreePlay {
     fn show_session(&mut self, session: Session, progress: Progress) {
         self.session = session;
         self.progress = progress;
+        self.trial_run = None;
+        self.announcer.restart();
         self.needs_save = true;
         self.motion.restart(&self.session);
         self.show_jump();
@@ -172,6 +219,10 @@ impl FreePlay {
 
     /// Goes to a place on the timeline, from 0 to 1.
     pub(crate) fn seek_share(&mut self, share: f64) {
+        if share >= 1.0 && self.is_trying() {
+            self.play_trials(f64::INFINITY);
+            return;
+        }
         self.seek(self.timeline().time_at(share));
         for _ in 0..JUMPS_LIMIT {
             if share < 1.0 || self.is_over() {
@@ -182,6 +233,8 @@ impl FreePlay {
     }
 
     fn seek(&mut self, to: Time) {
+        self.trial_run = None;
+        self.announcer.restart();
         self.session.seek(to);
         self.session.advance(to);
         self.motion.jump(self.session.now());
@@ -197,7 +250,10 @@ impl FreePlay {
 
     /// Lets a frame pass. Returns whether the picture may have changed.
     pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
-        let has_changed = self.motion.tick(&mut self.session, &self.picture.table.messages, frame_ms);
+        if self.trial_run.is_some() {
+            return self.play_trials(frame_ms);
+        }
+        let has_changed = self.motion.tick(&mut self.session, &self.picture.table, frame_ms);
         let is_new = has_changed && self.show_change();
         self.needs_save |= has_changed && self.is_over();
         is_new
@@ -225,7 +281,10 @@ impl FreePlay {
         let session = &self.session;
         let view = session.view();
         let board = Board::of(session, &view);
-        let claims = claims(session, &view, &board);
+        let claims = match &self.trial_run {
+            Some(run) => vec![run.claim()],
+            None => headline(claims(session, &view, &board), self.progress.guide.topic, session),
+        };
         let caption = claim::caption(&claims);
         let new_caption = (caption != self.picture.caption()).then_some(&caption);
         let is_following = session.given() == 0 || is_writing_twice(session, &view);
@@ -245,11 +304,21 @@ impl FreePlay {
         let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
         let situation = Situation { session, view: &view, board: &board, is_at_rest, loss, rescue: rescue.as_ref() };
         guide.observe(&situation, self.later);
-        let advice = situation.advice(|| guide.prompt(&situation, self.later));
+        let of_trials = self.trial_run.as_ref().and_then(TrialRun::advice);
+        let mut advice = of_trials.unwrap_or_else(|| situation.advice(|| guide.prompt(&situation, self.later)));
+        // The guide says one thing at a time, and the row shows this risk.
+        if guide.topic.number().is_some() && matches!(advice.claims[..], [Claim::File(_, FileFact::Exposed)]) {
+            advice = Advice::default();
+        }
+        let shown_topic = guide.shown_topic(&situation);
         self.needs_save |= guide.topic != self.picture.topic;
 
-        let table = Table::new(session, board, advice, messages);
-        let picture = Picture { claims, table, topic: guide.topic, is_at_rest };
+        let mut table = Table::new(session, &view, board, advice, messages);
+        if let Some(run) = &self.trial_run {
+            table.show_trials(run.shown());
+        }
+        let picture = Picture { claims, table, topic: guide.topic, shown_topic, is_at_rest };
+        self.announcer.observe(&picture);
         std::mem::replace(&mut self.picture, picture) != self.picture
     }
 }

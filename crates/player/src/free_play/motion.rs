@@ -2,12 +2,13 @@
 
 use replicarium_engine::replication::Importance;
 use replicarium_engine::sim::{OperationId, Span, Time};
-use replicarium_engine::world::{Event, EventKind, MessageView};
+use replicarium_engine::world::{Event, EventKind};
 use replicarium_session::{Session, Subject};
 
 use crate::board::carries_data;
 use crate::pace::{Pace, PaceInput};
 use crate::story::Caption;
+use crate::table::Table;
 use crate::timeline::{AFTER_ACTION, Timeline, planned_end};
 
 /// The run is checked for changes at this interval, which is shorter than a message's flight.
@@ -94,8 +95,8 @@ impl Motion {
         !self.is_waiting
     }
 
-    /// Advances the session by one frame, in which `messages` are drawn. Returns whether a new picture is due.
-    pub(super) fn tick(&mut self, session: &mut Session, messages: &[MessageView], frame_ms: f64) -> bool {
+    /// Advances the session by one frame, in which `table` is drawn. Returns whether a new picture is due.
+    pub(super) fn tick(&mut self, session: &mut Session, table: &Table, frame_ms: f64) -> bool {
         self.unread_ms -= frame_ms;
         self.hurried.take_if(|write| !is_on_its_way(session, write.operation));
         if let Some(write) = &mut self.hurried {
@@ -108,16 +109,17 @@ impl Motion {
         let now = session.now();
         let input = PaceInput {
             now,
-            messages,
+            messages: &table.messages,
             unread_ms: self.unread_ms,
             is_following: self.is_following,
             shows_heartbeats: false,
             timeout: None,
         };
+        self.pace.limit_rate(table.rate_for_events(session).min(table.rate_for_messages()));
         let until = (now + self.pace.step(frame_ms, input)).min(self.horizon);
         let has_changed = advance_to_change(session, until);
         // A lost message fades without any further event.
-        let has_arrived = messages.iter().any(|message| message.arrives <= session.now());
+        let has_arrived = table.transfers.iter().any(|transfer| transfer.arrives <= session.now());
         has_changed || has_arrived || Timeline { session, horizon: self.horizon }.is_at_end()
     }
 }

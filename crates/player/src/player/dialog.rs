@@ -5,7 +5,6 @@ use replicarium_engine::sim::{FileId, ServerId};
 use super::message::{Control, Message};
 use crate::advice::Rescue;
 use crate::board::backup::RestorePreview;
-use crate::free_play::guide::pairs::Trials;
 use crate::searched::Searched;
 
 #[derive(Clone, Debug)]
@@ -25,7 +24,7 @@ pub(crate) enum Sheet {
     Restore(RestorePreview),
     /// A new backup would drop these files, which no server has.
     Replace(Vec<String>),
-    Pairs(Trials),
+    Recap,
     /// The action has a caption.
     Undo(Option<Rescue>),
 }
@@ -44,8 +43,7 @@ impl Sheet {
             Self::Restore(preview) => vec![Control::new("restore-confirm", &preview.label(), Message::Confirm)],
             Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
             Self::Undo(_) => vec![Control::new("undo-confirm", "Undo anyway", Message::Confirm)],
-            Self::Pairs(trials) if trials.failure().is_some() => Vec::new(),
-            Self::Pairs(_) => vec![
+            Self::Recap => vec![
                 Control::new("guide-search", "Try to break it", Message::Search),
                 Control::new("guide-demo", "Make a demo", Message::MakeDemo),
             ],

@@ -13,8 +13,6 @@ pub(crate) enum Effect {
     NextSlice,
     /// Sends `NoticeRead` after a while.
     StartNoticeTimer,
-    /// The offer's button comes and goes. If it has the focus, its place takes it, so one Tab leads to the next offer.
-    FocusOfferPlace,
     /// Stores free play, and answers with `Saved`.
     Save(Record),
     SaveSpeed(usize),

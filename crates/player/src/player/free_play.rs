@@ -48,10 +48,7 @@ pub(super) fn update(free_play: &mut FreePlay, message: Message, context: &mut C
         Message::SkipGuide => free_play.skip_guide(),
         Message::Act(action) => return act(free_play, action),
         Message::Uploaded(upload) => return act(free_play, Action::Store(upload.name, upload.content)),
-        Message::Follow(step) => {
-            context.effects.push(Effect::FocusOfferPlace);
-            return follow(free_play, step);
-        }
+        Message::Follow(step) => return follow(free_play, step),
         // The visitor can't see the action that it would take back.
         Message::Undo if free_play.session().is_followed_by_commands() => {
             free_play.seek_share(1.0);
@@ -71,9 +68,13 @@ fn act(free_play: &mut FreePlay, action: Action) -> Outcome {
     Ok(Response::Acted)
 }
 
+fn is_offered(free_play: &FreePlay, step: &Step) -> bool {
+    free_play.picture().table.advice.offer.as_ref().is_some_and(|offer| offer.step == *step)
+}
+
 fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
     free_play.catch_up();
-    if free_play.picture().table.advice.offer.as_ref().is_none_or(|offer| offer.step != step) {
+    if !is_offered(free_play, &step) {
         return Err(OUTDATED.to_owned());
     }
     match step {
@@ -86,7 +87,12 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
         }
         Step::BackUp => Ok(Response::Start(Task::BackUp)),
         Step::Restore => Ok(Response::Start(Task::Restore)),
-        Step::TryPairs => Ok(Response::Start(Task::TryPairs)),
+        Step::TryPairs => {
+            // Copies may still be made or dropped, and then the advice may be another.
+            free_play.seek_share(1.0);
+            Ok(if is_offered(free_play, &step) { Response::Start(Task::TryPairs) } else { Response::Nothing })
+        }
+        Step::Recap => Ok(Response::Show(Dialog::Sheet(Sheet::Recap))),
     }
 }
 

@@ -63,7 +63,7 @@ pub(crate) struct Player {
     /// What the visitor has asked for, until the part of the program for it has arrived.
     awaited: Option<Task>,
     saved: Saved,
-    /// Whether a narrow page shows its rare controls too.
+    /// Whether the guide or a narrow page shows its rare controls too.
     shows_all_controls: bool,
 }
 
@@ -298,7 +298,7 @@ impl Player {
             (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
             (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
             (Sheet::Undo(_), _) => self.pass_on(Message::Confirm),
-            (Sheet::Pairs(_), _) => Ok(Response::Nothing),
+            (Sheet::Recap, _) => Ok(Response::Nothing),
         }
     }
 
@@ -324,10 +324,11 @@ impl Player {
 
     fn carry_out(&mut self, decision: Decision) -> Outcome {
         match (decision, &mut self.mode) {
-            (Decision::Show(Sheet::Pairs(trials)), Mode::FreePlay(free_play)) if trials.failure().is_none() => {
-                free_play.finish_guide();
-                Ok(Response::Show(Dialog::Sheet(Sheet::Pairs(trials))))
+            (Decision::PlayTrials(trials), Mode::FreePlay(free_play)) => {
+                free_play.show_trials(trials);
+                Ok(Response::Acted)
             }
+            (Decision::PlayTrials(_), _) => Ok(Response::Nothing),
             (Decision::Show(sheet), _) => Ok(Response::Show(Dialog::Sheet(sheet))),
             (Decision::BackUp(prepared), Mode::FreePlay(free_play)) => {
                 free_play.back_up(*prepared).map(|()| Response::Acted)

@@ -12,6 +12,7 @@ use crate::board::origin;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Guide;
 use crate::source::Source;
+use crate::timeline::planned_end;
 
 impl Player {
     pub(super) fn open(&mut self, opener: Opener) {
@@ -50,9 +51,16 @@ impl Player {
     }
 
     /// If the visitor had a run before, *Undo* returns to it.
-    fn show_free_play(&mut self, session: Session, opener: &Opener) {
+    fn show_free_play(&mut self, mut session: Session, opener: &Opener) {
         self.leave_mode();
-        let guide = if matches!(opener.source, Source::Scenario(..)) { Guide::START } else { Guide::default() };
+        let is_new = matches!(opener.source, Source::Scenario(..));
+        if is_new {
+            // The page opens on a still picture.
+            let end = planned_end(&session);
+            session.seek(end);
+            session.advance(end);
+        }
+        let guide = if is_new { Guide::START } else { Guide::default() };
         self.mode = Mode::FreePlay(if let Some(mut free_play) = self.search.resume() {
             free_play.switch_to(session);
             free_play

@@ -6,8 +6,8 @@ use super::dialog::Sheet;
 use crate::advice::{Advice, Situation};
 use crate::board::Board;
 use crate::board::backup::{self, RestorePreview};
-use crate::free_play::guide::pairs::Trials;
-use crate::free_play::guide::{LaterSteps, later};
+use crate::board::trial::Trial;
+use crate::free_play::guide::{LaterSteps, later, pairs};
 
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Task {
@@ -22,6 +22,7 @@ pub(super) enum Task {
 
 pub(super) enum Decision {
     Show(Sheet),
+    PlayTrials(Vec<Trial>),
     /// Takes a snapshot in this copy of the session.
     BackUp(Box<Session>),
     Restore,
@@ -51,7 +52,7 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
         }
         Task::Restore if !preview.undoes_writes() => Decision::Restore,
         Task::Restore | Task::PreviewRestore => Decision::Show(Sheet::Restore(preview)),
-        Task::TryPairs => Decision::Show(Sheet::Pairs(Trials::of(session))),
+        Task::TryPairs => Decision::PlayTrials(pairs::try_all(session)),
     })
 }
 

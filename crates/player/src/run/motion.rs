@@ -23,6 +23,10 @@ impl Run {
         }
     }
 
+    pub(crate) fn limit_rate(&mut self, highest_rate: f64) {
+        self.pace.limit_rate(highest_rate);
+    }
+
     /// Advances by one frame, but stops virtual time at `limit`.
     pub(super) fn tick_until(&mut self, frame_ms: f64, limit: Time) {
         self.unread_ms -= frame_ms;

@@ -111,6 +111,7 @@ fn add_details(row: &mut Row, file: &FileDescription, session: &Session, view: &
                     cell.label = Some("shard".to_owned());
                 }
             }
+            None if cell.state == CellState::Deleted => {}
             // The request may never reach a server.
             None if is_new && !has_arrived => cell.state = CellState::Empty,
             None if is_member && is_new => cell.state = CellState::Coming,

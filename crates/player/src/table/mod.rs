@@ -2,6 +2,7 @@
 
 mod board;
 mod caption;
+mod pace;
 #[cfg(test)]
 mod tests;
 
@@ -11,9 +12,12 @@ use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
 use crate::advice::{Advice, Situation, Step, hint};
+use crate::board::acks::AckPanel;
 use crate::board::caption::{claims, receivers};
 use crate::board::origin::{self, given};
 use crate::board::row::Row;
+use crate::board::transfer::Transfer;
+use crate::board::trial::ShownTrials;
 use crate::board::{Board, claim};
 use crate::story::Caption;
 use crate::timeline::AFTER_ACTION;
@@ -24,6 +28,8 @@ pub const SERVERS_LIMIT: usize = 12;
 pub const FILES_LIMIT: usize = 50;
 /// Further messages would only cover these.
 const MESSAGES_LIMIT: usize = 32;
+/// With more transfers than this, their labels would cover each other.
+const LABELS_LIMIT: usize = 7;
 
 /// Whether the table can show a cluster. It has no place for services.
 #[must_use]
@@ -43,6 +49,9 @@ pub(crate) struct Table {
     pub(crate) board: Board,
     pub(crate) advice: Advice,
     pub(crate) messages: Vec<MessageView>,
+    pub(crate) transfers: Vec<Transfer>,
+    pub(crate) acks: Vec<AckPanel>,
+    pub(crate) trials: ShownTrials,
     /// The backup's age in whole seconds.
     pub(crate) backup_age: Option<u64>,
     /// The row that has to be in sight.
@@ -52,7 +61,13 @@ pub(crate) struct Table {
 }
 
 impl Table {
-    pub(crate) fn new(session: &Session, board: Board, advice: Advice, messages: Vec<MessageView>) -> Self {
+    pub(crate) fn new(
+        session: &Session,
+        view: &View,
+        board: Board,
+        advice: Advice,
+        messages: Vec<MessageView>,
+    ) -> Self {
         let backup_age =
             board.backup_time.map(|time| session.now().since(session.start() + time).as_micros() / 1_000_000);
         let row_of = |command: &Command| match command {
@@ -77,7 +92,21 @@ impl Table {
             .or_else(|| first(&|row| !receivers(row, &board).is_empty()))
             .or_else(|| advice.meant.as_ref().and_then(row_of))
             .map(|row| row.file);
-        Self { board, advice, messages, backup_age, watched, actions: session.given() }
+        let transfers = Transfer::all(&messages, &board, session, view);
+        let acks = view.servers.iter().filter_map(|server| AckPanel::of(server, session, view)).collect();
+        let trials = ShownTrials::default();
+        Self { board, advice, messages, transfers, acks, trials, backup_age, watched, actions: session.given() }
+    }
+
+    pub(crate) fn show_trials(&mut self, trials: ShownTrials) {
+        let lost = trials.current.as_ref().and_then(|trial| self.board.row(trial.lost.first()?));
+        self.watched = lost.map(|row| row.file);
+        self.trials = trials;
+    }
+
+    /// Whether the transfers show what they carry. If not, they are small marks.
+    pub(crate) fn has_labels(&self) -> bool {
+        self.transfers.len() <= LABELS_LIMIT
     }
 }
 
@@ -100,7 +129,7 @@ impl Overview {
             let advice = hint::beside_table(session, &view, &board);
             return Self {
                 caption: caption::of(session, &view, &board),
-                table: Table::new(session, board, advice, messages),
+                table: Table::new(session, &view, board, advice, messages),
             };
         }
         let board = Board::of(session, &view);
@@ -110,7 +139,7 @@ impl Overview {
         advice.meant = None;
         Self {
             caption: claim::caption(&claims(session, &view, &board)),
-            table: Table::new(session, board, advice, messages),
+            table: Table::new(session, &view, board, advice, messages),
         }
     }
 

@@ -109,7 +109,7 @@ fn after_the_loss_of_a_primary_the_advice_is_never_to_restart_it_empty() {
 
 #[test]
 fn a_run_from_the_front_page_keeps_its_table_and_its_caption() {
-    let mut run = FreePlay::new(Session::new(&Arc::new(Scenario::free_play()), 61), Guide::START);
+    let mut run = FreePlay::new(Session::new(&Arc::new(Scenario::free_play()), 61), Guide::default());
     run.act(Action::Kill(ServerId(1))).unwrap();
     let overview = Overview::of(run.session());
     assert_eq!(overview.table.board, run.picture().table.board);

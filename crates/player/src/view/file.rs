@@ -11,6 +11,7 @@ use replicarium_stage::export::download;
 use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
+use super::file_draft::{self, Fields};
 use super::pictures::SCALED_SUFFIX;
 use crate::action::{Action, new_file};
 use crate::board::Board;
@@ -187,7 +188,10 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
     let opened = use_memo((), |()| opened.clone());
     let is_new = opened.state.is_none();
     let known = opened.text.clone();
-    let typed_name = use_state(|| opened.name.clone());
+    let proposed = Fields { name: opened.name.clone(), text: known.clone().unwrap_or_default() };
+    let first = use_state(|| file_draft::resume(&proposed));
+    let typed_name = use_state(|| first.name.clone());
+    let draft_note = file_draft::note(&proposed, &first, typed_name.setter());
     let exists = existing.iter().any(|name| name == typed_name.trim());
     let refusal = opened.refusal(typed_name.trim(), exists);
     let remark = refusal
@@ -195,15 +199,17 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
         .or(exists.then(|| "A file with this name exists. Your text becomes its new version.".to_owned()));
     let fields = fields.as_ref().map(|fields| fields.emit(typed_name.trim().to_owned()));
     let oninput = move |event: InputEvent| typed_name.set(event.target_unchecked_into::<HtmlInputElement>().value());
+    let is_resumed = draft_note.is_some();
+    let keep_draft = file_draft::keeper(proposed, name.clone(), text.clone());
     let rows = known.as_ref().map_or(0, |text| text.lines().count().max(text.len() / 60)).clamp(3, 10);
     use_effect_with(
-        (name.clone(), text.clone(), opened.name.clone(), known.clone()),
+        (name.clone(), text.clone(), first.name.clone(), known.as_ref().map(|_| first.text.clone())),
         move |(name, text, file, known)| {
             name.cast::<HtmlInputElement>().into_iter().for_each(|field| field.set_value(file));
             if let Some((field, known)) = text.cast::<HtmlTextAreaElement>().zip(known.as_ref()) {
                 field.set_value(known);
                 field.focus().ok();
-                (is_new && !exists).then(|| field.select());
+                (is_new && !exists && !is_resumed).then(|| field.select());
             }
         },
     );
@@ -217,6 +223,7 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
                 name.cast::<HtmlInputElement>().map_or_else(|| file.clone(), |field| field.value().trim().to_owned());
             let text = text.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default();
             let content = Content::new(text.as_bytes());
+            file_draft::discard();
             match site {
                 Some((site, _)) => {
                     Action::AtSite(site, FileRequest::Write { file: name, content, placement: Placement::EveryServer })
@@ -255,7 +262,8 @@ pub fn FileForm(Props { opened, fields, act }: &Props) -> Html {
         <>
             if let Some(state) = opened.state.clone() { <p data-testid="copy-state">{ state }</p> }
             if let Some(edits) = edits { { edits } } else if known.is_some() {
-                <form method="dialog" class="file-form" {onsubmit}>
+                <form method="dialog" class="file-form" {onsubmit} oninput={keep_draft}>
+                    <>{ draft_note }</>
                     if is_new {
                         <label>{ "Name" }<input ref={name} required=true autocomplete="off" spellcheck="false" pattern=".*\\S.*" dir="auto" data-testid="file-name" {oninput} /></label>
                         <small role="status" class="name-taken" data-testid="file-exists">{ remark }</small>

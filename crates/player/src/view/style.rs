@@ -4,7 +4,7 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 14] = [
+const STYLES: [&str; 15] = [
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
@@ -12,6 +12,7 @@ const STYLES: [&str; 14] = [
     include_str!("front.css"),
     include_str!("file.css"),
     include_str!("board/board.css"),
+    include_str!("board/traffic.css"),
     include_str!("free_play.css"),
     include_str!("steps.css"),
     history::STYLES,

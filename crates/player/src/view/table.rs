@@ -35,6 +35,6 @@ pub fn draw(overview: &Overview, root: &NodeRef, request: &Callback<Request>) ->
 /// Moves the messages of a table that has been drawn to where they are at this time.
 pub fn move_messages(overview: &Overview, root: &NodeRef, now: Time) {
     if let Some(root) = root.cast() {
-        board::lanes::move_messages(&root, &overview.table, now);
+        board::flights::move_all(&root, &overview.table, now);
     }
 }

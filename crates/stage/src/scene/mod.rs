@@ -51,7 +51,7 @@ use self::partition::{CUT_OFF, Partition};
 use self::rebuilt::Rebuilt;
 pub use self::topology::{Topology, is_service};
 pub use self::values::Value;
-pub use self::waiting::{Queue, Waiting};
+pub use self::waiting::{Queue, Waiting, first_queued_write};
 pub use self::zones::Zone;
 pub use crate::contents::{change_label, short_text};
 use crate::logs::Logs;

@@ -58,15 +58,16 @@ impl Queue {
     fn of(server: ServerId, session: &Session, view: &View) -> Option<Self> {
         let queued = session.window(server)?.queued;
         let file = *queued.first()?;
-        let text =
-            first_write(&queued, session, view).and_then(|write| change_label(session, write, false, LABEL_CHARACTERS));
+        let text = first_queued_write(&queued, session, view)
+            .and_then(|write| change_label(session, write, false, LABEL_CHARACTERS));
         let label = text.unwrap_or_else(|| short_name(session.file_name(file)));
         Some(Self { file, label, more: queued.len() - 1 })
     }
 }
 
 /// A queue lists only files. Its first write is known if it matches one client's requests that are delivered but not logged.
-fn first_write(queued: &[FileId], session: &Session, view: &View) -> Option<OperationId> {
+#[must_use]
+pub fn first_queued_write(queued: &[FileId], session: &Session, view: &View) -> Option<OperationId> {
     if queued.len() > LABELLED_LIMIT {
         return None;
     }

@@ -38,28 +38,24 @@ fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
         return Advice::default();
     }
     match guide.topic {
-        Topic::Repair if has_new_server(guide, now) => Advice::hint("The survivors make the missing copies."),
+        Topic::Repair if has_new_server(guide, now) => Advice::default(),
         Topic::Repair => add_a_server(now),
         Topic::Acks => with_sample(now, write_twice),
         Topic::Backups => now.restore_missing_file().unwrap_or_else(|| with_sample(now, make_a_mistake)),
         Topic::Challenge if now.board.files().next().is_none() => sample::create(now),
         Topic::Challenge => now.settle_loss().unwrap_or_else(|| {
-            Advice::with_step("Your turn: make every file survive any two kills.", "Try every pair", Step::TryPairs)
+            Advice::with_step("Make every file survive any two kills.", "Try every pair", Step::TryPairs)
         }),
-        _ => Advice::with_step("You have finished the guide.", "What next?", Step::TryPairs),
+        _ => Advice::with_step("", "Finish the guide", Step::Recap),
     }
 }
 
 fn add_a_server(now: &Situation<'_>) -> Advice {
     let killed = now.board.columns.iter().filter(|column| column.state == ServerState::Killed);
-    let task = match killed.collect::<Vec<_>>()[..] {
+    match killed.collect::<Vec<_>>()[..] {
         [] => now.another_server("Which files does a new server get?"),
         [only] => now.another_server(&format!("Now replace {}.", only.id)),
         _ => now.another_server("Now replace one of the killed servers."),
-    };
-    match now.saved_file() {
-        Some(claim) => task.after_claim(claim),
-        None => task,
     }
 }
 
@@ -75,7 +71,7 @@ fn write_twice(sample: &Row, now: &Situation<'_>) -> Advice {
     if !sample.has_replica() {
         return now.second_copy(sample);
     }
-    let text = format!("Write {} twice, and watch the second update wait for the acks.", sample.name);
+    let text = format!("Now change {}.", sample.name);
     Advice::with_step(text, "Write twice", Step::WriteTwice(sample.name.clone()))
 }
 
@@ -86,10 +82,9 @@ fn make_a_mistake(sample: &Row, now: &Situation<'_>) -> Advice {
         || matches!(given(now.session).next_back(), Some(Command::Backup { .. }));
     if sample.backup.is_some() && is_backup_current {
         let delete = Command::Delete { file: name.clone() };
-        return Advice::offer(format!("Now make a mistake: delete {name}."), format!("Delete {name}"), delete);
+        return Advice::offer("Now make a mistake.", format!("Delete {name}"), delete);
     }
-    let task =
-        if now.board.backup_time.is_some() { "First bring the backup up to date." } else { "First make a backup." };
-    let question = format!("Do replicas protect you from your own mistakes? {task}");
+    let task = if now.board.backup_time.is_some() { " First bring the backup up to date." } else { "" };
+    let question = format!("Do replicas protect you from mistakes?{task}");
     now.before_backup().unwrap_or_else(|| Advice::with_step(question, "Back up", Step::BackUp))
 }

@@ -1,9 +1,11 @@
 //! The six steps of a first visit. The guide only knows its step: each prompt follows from the present state, so it stays
 //! true and possible whatever the visitor does in between.
 
+pub(super) mod headline;
 pub(crate) mod later;
 pub(crate) mod pairs;
 pub(crate) mod sample;
+pub(super) mod trial_run;
 
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
@@ -37,12 +39,17 @@ impl Topic {
         Self::STEPS.iter().position(|step| *step == self).map(|index| index + 1)
     }
 
-    pub(crate) fn title(self) -> &'static str {
+    /// "2 of 6: Failover". None if the guide is over.
+    pub(crate) fn heading(self) -> Option<String> {
+        Some(format!("{} of {}: {}", self.number()?, Self::STEPS.len(), self.title()))
+    }
+
+    fn title(self) -> &'static str {
         match self {
             Self::FirstLoss => "One copy",
             Self::Failover => "Failover",
             Self::Repair => "Repair",
-            Self::Acks => "Acks",
+            Self::Acks => "Replication",
             Self::Backups => "Backups",
             Self::Challenge => "Your turn",
             Self::Finished | Self::Off => "",
@@ -93,7 +100,7 @@ impl Guide {
         }
         self.since = self.since.min(now.session.given());
         self.has_seen_queue |=
-            is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.queue.is_some());
+            is_writing_twice(now.session, now.view) && now.board.columns.iter().any(|column| column.has_queue);
         let is_done = match self.topic {
             // A visitor who has left no single copy need not destroy the cluster to see a loss.
             Topic::FirstLoss => {
@@ -109,6 +116,12 @@ impl Guide {
         }
     }
 
+    /// The first loss stands under its own step's title, although its undo is the task of the second.
+    pub(crate) fn shown_topic(&self, now: &Situation<'_>) -> Topic {
+        let shows_first_loss = self.topic == Topic::Failover && now.loss.is_some() && self.since == now.session.given();
+        if shows_first_loss { Topic::FirstLoss } else { self.topic }
+    }
+
     /// The visitor's commands in this step.
     fn commands<'a>(&self, now: &Situation<'a>) -> &'a [TimedCommand] {
         &now.session.commands()[self.since..]
@@ -120,6 +133,7 @@ impl Guide {
         };
         let mut since = now.session.events().incidents().iter().rev().take_while(|event| event.at >= kill.at);
         now.loss.is_none()
+            && !is_failing_over(now)
             && stored(now).next().is_some()
             && stored(now).all(|row| row.primary.is_some())
             && since
@@ -143,6 +157,11 @@ impl Guide {
             _ => Some(later.map(|later| (later.prompt)(self, now)).unwrap_or_default()),
         }
     }
+}
+
+/// A failover ends when its badge has arrived.
+fn is_failing_over(now: &Situation<'_>) -> bool {
+    now.board.failovers.iter().any(|failover| failover.successor().is_none() || failover.is_badge_moving(now.view.now))
 }
 
 /// The files that some server has.
@@ -178,7 +197,8 @@ fn lose_a_file(now: &Situation<'_>) -> Option<Advice> {
 
 fn survive_a_kill(now: &Situation<'_>) -> Option<Advice> {
     let row = least_copied(now)?;
-    let Some(server) = row.primary.filter(|_| is_settled(row, now) && !now.has_requests()) else {
+    let Some(server) = row.primary.filter(|_| is_settled(row, now) && !now.has_requests() && !is_failing_over(now))
+    else {
         return Some(Advice::default());
     };
     if !row.has_replica() {

@@ -7,8 +7,8 @@ use super::judge::check_page;
 use super::visitor::Visitor;
 use super::{S1, S2, S3, S4};
 use crate::board::request::ADD_SERVER;
+use crate::board::trial::Trial;
 use crate::free_play::guide::{Topic, pairs};
-use crate::player::dialog::Sheet;
 use crate::player::message::Message;
 
 impl Visitor {
@@ -35,7 +35,7 @@ fn each_step_ends_when_the_run_shows_its_result() {
     for label in ["Undo, and save it", "Copy it to S2", "Kill S1 again"] {
         visitor.accept(label);
     }
-    assert_eq!(visitor.advice().text, "The second copy saved draft.txt. Now replace S1.");
+    assert_eq!(visitor.advice().text, "Now replace S1.");
     visitor.give(Command::AddServer { zone: None });
     visitor.wait_until(|visitor| visitor.topic() == Topic::Acks);
     assert_eq!(visitor.row("notes.txt").holders, [S2, S3, S4]);
@@ -43,7 +43,7 @@ fn each_step_ends_when_the_run_shows_its_result() {
     visitor.press_offer("Write twice");
     let captions = visitor.wait_until(|visitor| visitor.topic() == Topic::Backups).join(" ");
     assert!(
-        ["waits in a queue", "sends an ack", "The acks have arrived"].iter().all(|part| captions.contains(part)),
+        ["That is replication", "waits for each", "The acks have arrived"].iter().all(|part| captions.contains(part)),
         "{captions}"
     );
     visitor.accept("Back up");
@@ -54,22 +54,14 @@ fn each_step_ends_when_the_run_shows_its_result() {
     assert!(visitor.row("notes.txt").contents().all(|content| content.bytes() == b"Meet at 9\n"));
 
     assert_eq!(visitor.topic(), Topic::Challenge);
-    let losses = |visitor: &mut Visitor| {
-        visitor.press_offer("Try every pair");
-        let Some(Sheet::Pairs(pairs::Trials { all: mut trials })) = visitor.sheet().cloned() else {
-            panic!("no result")
-        };
-        visitor.send(Message::Close);
-        assert_eq!(trials.len(), 3);
-        trials.retain(|trial| !trial.lost.is_empty());
-        trials
-    };
-    let expected = [pairs::Trial { killed: vec![S2, S3], lost: vec!["draft.txt".to_owned()] }];
-    assert_eq!(losses(&mut visitor), expected);
+    visitor.accept("Try every pair");
+    let trials = &visitor.free_play().picture().table.trials;
+    assert_eq!(trials.passed.len(), 2);
+    assert_eq!(trials.current, Some(Trial { killed: vec![S2, S3], lost: vec!["draft.txt".to_owned()] }));
     visitor.give(visitor.row("draft.txt").more().unwrap());
-    assert_eq!(losses(&mut visitor), expected, "a copy that is only wanted saves nothing");
+    visitor.press_offer("Try every pair");
+    assert_eq!(visitor.row("draft.txt").holders.len(), 3, "a copy that is only wanted is made before the trials");
     visitor.wait();
-    assert_eq!(losses(&mut visitor), []);
     assert_eq!(visitor.topic(), Topic::Finished);
 }
 
@@ -83,7 +75,8 @@ fn the_last_test_leaves_out_a_server_that_only_the_picture_still_has() {
     visitor.wait_until(|visitor| visitor.session().world().servers().count() == 4);
     assert_eq!(visitor.board().columns.len(), 5);
     visitor.press_offer("Try every pair");
-    assert!(matches!(visitor.sheet(), Some(Sheet::Pairs(trials)) if trials.all.len() == 6));
+    assert_eq!(visitor.board().columns.len(), 4);
+    assert_eq!(visitor.free_play().picture().table.trials.current.as_ref().unwrap().killed, [S3, S4]);
 }
 
 #[test]
@@ -94,7 +87,7 @@ fn a_lost_file_fails_the_last_test_and_is_offered_from_the_backup() {
         check_page(&visitor).unwrap();
     }
     visitor.wait();
-    assert_eq!(pairs::Trials::of(visitor.session()).failure().unwrap().lost, ["draft.txt"]);
+    assert_eq!(pairs::try_all(visitor.session())[0].lost, ["draft.txt"]);
     visitor.accept("Restore draft.txt");
     assert_eq!(visitor.row("draft.txt").verdict(), "2 copies");
 }
@@ -105,7 +98,7 @@ fn a_copy_that_is_about_to_be_dropped_fails_the_last_test() {
     visitor.give(visitor.row("draft.txt").more().unwrap());
     visitor.wait();
     visitor.give(visitor.row("draft.txt").fewer().unwrap());
-    visitor.press_offer("Try every pair");
+    visitor.accept("Try every pair");
     assert_eq!(visitor.topic(), Topic::Challenge);
 }
 

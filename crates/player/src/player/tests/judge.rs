@@ -5,14 +5,18 @@ use replicarium_engine::sim::{Content, FileId, NodeId, ServerId, Span, Time};
 use replicarium_engine::world::{
     Command, CopyView, EventKind, MessageKind, OperationKind, OutcomeView, ServerStatus, ServerView, View,
 };
-use replicarium_session::Session;
+use replicarium_session::{Session, Subject};
 
 use super::visitor::Visitor;
 use super::{S1, S2, S3};
 use crate::board::Board;
 use crate::board::claim::{Claim, ClusterFact, Fate, FileFact, RequestFact, ServerFact, WritePhase};
+use crate::board::payload::Payload;
 use crate::board::row::CellState;
+use crate::board::transfer::Place;
+use crate::board::trial::Trial;
 use crate::free_play::guide::Topic;
+use crate::table::Table;
 
 /// Checks the picture of free play. One that is behind the world was checked when it appeared.
 pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
@@ -26,6 +30,7 @@ pub(super) fn check_page(visitor: &Visitor) -> Result<(), String> {
         return Err(format!("this is false: {}", claim.sentence()));
     }
     judge.check_table(&picture.table.board)?;
+    judge.check_reassurances(&picture.table)?;
     if picture.topic == Topic::Finished && !session.is_followed_by_commands() {
         judge.check_congratulation()?;
     }
@@ -156,6 +161,7 @@ impl<'a> Judge<'a> {
             ServerFact::Killed => status.is_none_or(|status| status == ServerStatus::Killed),
             ServerFact::Crashed => status == Some(ServerStatus::Crashed),
             ServerFact::CutOff => status == Some(ServerStatus::Up) && !self.is_reachable(server),
+            ServerFact::Silent => !self.is_reachable(server) && self.of_cluster(&ClusterFact::Electing),
             ServerFact::Joined => status.is_some() && earlier_status().is_none(),
             ServerFact::Leaving => status.is_some() && !self.session.is_staying(server),
             ServerFact::Removed => status.is_none(),
@@ -169,7 +175,8 @@ impl<'a> Judge<'a> {
 
     fn of_file(&self, name: &str, fact: &FileFact) -> bool {
         match fact {
-            FileFact::StoredOn(servers) | FileFact::SurvivesOn(servers) => self.is_stored_on(name, servers),
+            FileFact::StoredOn(servers) => self.is_stored_on(name, servers),
+            FileFact::Redundant => self.usable(name).len() > 1,
             FileFact::OnlyOn(server) => {
                 self.is_stored_on(name, &[*server]) && self.on_disk(name).iter().all(|other| other == server)
             }
@@ -212,7 +219,6 @@ impl<'a> Judge<'a> {
     fn has_fate(&self, name: &str, fate: Fate) -> bool {
         let world = self.session.world();
         match fate {
-            Fate::Survived => !self.usable(name).is_empty(),
             Fate::Lost => self.anywhere(name).is_empty(),
             Fate::WriteLost => {
                 world.files().any(|file| world.file_name(file) == name && world.lost_write(file).is_some())
@@ -225,7 +231,7 @@ impl<'a> Judge<'a> {
         let mut operations = self.view.operations.iter().filter(|one| one.started == self.action_time());
         let Some(operation) = operations.rfind(|one| *one.name == *name && one.kind == kind) else { return false };
         match (fact, &operation.outcome) {
-            (RequestFact::Pending | RequestFact::GoesToReplicas, OutcomeView::Pending)
+            (RequestFact::Pending, OutcomeView::Pending)
             | (RequestFact::Acknowledged, OutcomeView::Ok { .. })
             | (RequestFact::TimedOut, OutcomeView::Unknown) => true,
             (RequestFact::NoServerAnswers, OutcomeView::Pending) => self.leader(name).is_none(),
@@ -242,6 +248,13 @@ impl<'a> Judge<'a> {
         let names = || self.view.ledger.rows.iter().map(|row| row.name.as_str());
         let recovery = self.session.recoveries().last();
         match fact {
+            ClusterFact::Holds { servers, files } => {
+                *servers == self.view.servers.len() && *files == self.files().count()
+            }
+            ClusterFact::IsFailover => self.has_happened(|kind| matches!(kind, EventKind::Promoted { .. })),
+            ClusterFact::TryingPairs => !self.is_at_rest,
+            ClusterFact::WouldLose(trial) => trial.lost.iter().all(|name| !self.outlasts(name, trial)),
+            ClusterFact::SurvivesAnyPair => self.check_congratulation().is_ok(),
             ClusterFact::Split => self.view.links.iter().any(|link| link.cut),
             ClusterFact::Healed => self.view.links.iter().all(|link| !link.cut),
             ClusterFact::Electing => !self.is_at_rest && names().any(|name| self.leader(name).is_none()),
@@ -298,6 +311,48 @@ impl<'a> Judge<'a> {
         exposed
             .find(|name| !warnings.contains(name))
             .map_or(Ok(()), |name| Err(format!("{name} is not named in: {warnings}")))
+    }
+
+    fn outlasts(&self, name: &str, trial: &Trial) -> bool {
+        self.current(name).iter().any(|server| !trial.killed.contains(server))
+    }
+
+    /// Whether an ack of a file's newest update has left this replica, as far as its disk can tell.
+    fn may_have_acked(&self, replica: ServerId, primary: ServerId, file: FileId) -> bool {
+        let stored = self.session.events().about(Subject::File(file));
+        let logged = stored.rev().find_map(|event| match event.kind {
+            EventKind::UpdateLogged { server, version, .. } if server == primary => Some(version),
+            _ => None,
+        });
+        self.session.durable_copy(replica, file).is_none_or(|copy| Some(copy.version) >= logged)
+    }
+
+    /// Checks each "survives", "would survive", filled slot and file that enters or leaves the backup.
+    fn check_reassurances(&self, table: &Table) -> Result<(), String> {
+        for row in table.board.files() {
+            if row.has_survived && self.usable(&row.name).len() < row.holders.len() {
+                return Err(format!("this is false of {}: {}", row.name, row.verdict()));
+            }
+            let mut trials = table.trials.passed.iter().chain(&table.trials.current);
+            let is_wrong = |trial: &Trial| !trial.lost.contains(&row.name) && !self.outlasts(&row.name, trial);
+            if trials.any(is_wrong) && !self.may_be_deleted(&row.name) {
+                return Err(format!("{} would not survive", row.name));
+            }
+        }
+        for panel in &table.acks {
+            let Some(update) = &panel.current else { continue };
+            let mut senders = update.slots.iter().filter(|slot| slot.is_filled).map(|slot| slot.server);
+            if !senders.all(|sender| sender.is_none_or(|one| self.may_have_acked(one, panel.server, update.file))) {
+                return Err(format!("a slot is filled too early: {panel:?}"));
+            }
+        }
+        for transfer in table.transfers.iter().filter(|one| [one.from, one.to].contains(&Place::Backup)) {
+            let kept = transfer.file.and_then(|file| self.in_backup(self.session.file_name(file)));
+            if kept.map(Payload::Content).as_ref() != Some(&transfer.payload) {
+                return Err(format!("the backup doesn't have this: {transfer:?}"));
+            }
+        }
+        Ok(())
     }
 
     /// Only a file on three servers survives any two kills.

@@ -4,6 +4,7 @@ mod controls;
 mod guide;
 mod judge;
 mod own_files;
+mod picture;
 mod random;
 mod saved;
 mod table;

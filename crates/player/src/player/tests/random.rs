@@ -26,7 +26,7 @@ use crate::free_play::guide::Topic;
 use crate::parallel;
 use crate::player::Environment;
 use crate::player::clicks::{Click, ClickGuard};
-use crate::player::dialog::{Dialog, Sheet};
+use crate::player::dialog::Dialog;
 use crate::player::message::{Control, Message};
 
 const ACTIONS: usize = 24;
@@ -129,24 +129,22 @@ impl Checked {
                 (None, None) => return Err(self.explain("there is nothing to do")),
             };
             let is_to_be_watched = matches!(message, Message::Follow(Step::WriteTwice(_)));
+            let is_trial = matches!(message, Message::Follow(Step::TryPairs));
             self.obey(message)?;
+            if is_trial {
+                self.skip_to_end()?;
+                if self.visitor.topic() == Topic::Challenge {
+                    self.add_redundancy()?;
+                }
+            }
             if is_to_be_watched {
                 self.watch(40, 40.0 * FRAME_MS)?;
             }
-            self.answer_sheet()?;
+            if self.visitor.sheet().is_some() {
+                self.obey(Message::Confirm)?;
+            }
         }
         Err(self.explain("the advice never ends"))
-    }
-
-    fn answer_sheet(&mut self) -> Result<(), String> {
-        match self.visitor.sheet() {
-            Some(Sheet::Pairs(_)) => {
-                self.press(Message::Close)?;
-                if self.visitor.topic() == Topic::Challenge { self.add_redundancy() } else { Ok(()) }
-            }
-            Some(_) => self.obey(Message::Confirm),
-            None => Ok(()),
-        }
     }
 
     /// The last step's task: three running servers, and three copies of each file.

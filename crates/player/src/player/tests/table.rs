@@ -17,30 +17,24 @@ use crate::player::message::Message;
 
 #[test]
 fn the_opening_shows_an_update_its_acks_and_the_next_update_in_a_queue() {
-    let captions = Visitor::new().wait();
+    let captions = Visitor::in_opening().wait();
     let expected = [
-        "A client writes",
-        "S1 sends the first update",
-        "Each replica stores",
+        "Both writes",
+        "S1 updates its replicas",
+        "The next update waits",
         "The acks have arrived",
         "notes.txt is on S1, S2 and S3.",
     ];
     assert_eq!(captions.len(), expected.len(), "{captions:#?}");
     assert!(captions.iter().zip(expected).all(|(caption, start)| caption.starts_with(start)), "{captions:#?}");
-
-    let mut visitor = Visitor::new();
-    visitor.wait_until(|visitor| visitor.caption().contains("queue"));
-    assert_eq!(visitor.board().columns[0].queue.as_ref().map(|queue| queue.updates), Some(1));
 }
 
 #[test]
 fn the_first_loss_leads_to_a_second_copy_and_to_the_same_kill_survived() {
-    for mut visitor in [Visitor::new(), Visitor::after_opening()] {
+    for mut visitor in [Visitor::in_opening(), Visitor::after_opening()] {
         visitor.give(Command::Kill { server: S1 });
-        assert_eq!(
-            visitor.caption(),
-            "S1 is gone, and so is its disk. A new primary is being chosen. notes.txt survives on S2 and S3. draft.txt is lost."
-        );
+        assert_eq!(visitor.caption(), "S1 is gone, and so is its disk. draft.txt is lost.");
+        assert_eq!(visitor.row("notes.txt").verdict(), "2 copies survive");
         visitor.wait();
         visitor.accept("Undo, and save it");
         visitor.accept("Copy it to S2");
@@ -182,7 +176,7 @@ fn limits_are_explained_and_a_dead_server_makes_room() {
 
 #[test]
 fn a_write_shows_on_a_server_within_a_second_and_a_half_even_during_the_opening() {
-    for mut visitor in [Visitor::new(), Visitor::after_opening()] {
+    for mut visitor in [Visitor::in_opening(), Visitor::after_opening()] {
         for name in ["notes.txt", "mine.txt"] {
             visitor.write(name);
             for _ in 0..30 {

@@ -84,15 +84,16 @@ impl Visitor {
         Self::open(Tab::default(), LOADED)
     }
 
-    pub(super) fn new() -> Self {
+    pub(super) fn after_opening() -> Self {
         let mut visitor = Self::guided();
         visitor.send(Message::SkipGuide);
         visitor
     }
 
-    pub(super) fn after_opening() -> Self {
-        let mut visitor = Self::new();
-        visitor.wait();
+    /// The page opens on the end of the scenario's two writes. This visitor replays them.
+    pub(super) fn in_opening() -> Self {
+        let mut visitor = Self::after_opening();
+        visitor.send(Message::Play(true));
         visitor
     }
 
@@ -133,7 +134,7 @@ impl Visitor {
                 }
                 Effect::AddHistoryEntry => self.can_go_back = true,
                 Effect::Report(Report::Error(error)) => panic!("{error}"),
-                Effect::Report(_) | Effect::StartNoticeTimer | Effect::FocusOfferPlace | Effect::SaveSpeed(_) => {}
+                Effect::Report(_) | Effect::StartNoticeTimer | Effect::SaveSpeed(_) => {}
             }
         }
         is_drawn

@@ -3,18 +3,15 @@
 use std::rc::Rc;
 
 use replicarium_engine::notation::Names;
-use replicarium_engine::sim::Content;
-use replicarium_engine::text::visible;
+use replicarium_engine::text::{listed, visible};
 use replicarium_engine::world::{Command, CopyCount};
-use replicarium_stage::hue::hue_index;
-use replicarium_stage::media::media_type;
-use replicarium_stage::scene::short_text;
-use replicarium_stage::view::Thumbnail;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{BackupRequest, DRAGGED_COPY, MEANT, Request};
-use crate::board::row::{Cell, CellState, Flaw, Row, Status};
+use super::contents::hue;
+use super::{BackupRequest, DRAGGED_COPY, MEANT, Request, cell};
+use crate::board::row::{Row, Status};
+use crate::board::trial::Trial;
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
@@ -23,6 +20,9 @@ pub(super) struct Props {
     pub(super) primary_mark: Option<&'static str>,
     /// Whether the row has the − and + buttons for its number of copies.
     pub(super) has_count: bool,
+    pub(super) has_backup_column: bool,
+    pub(super) is_being_backed_up: bool,
+    pub(super) trial: Option<Trial>,
     pub(super) names: Names,
     pub(super) request: Callback<Request>,
     pub(super) backup: Option<Callback<BackupRequest>>,
@@ -45,16 +45,13 @@ pub(super) fn FileRow(props: &Props) -> Html {
     let ask = |one: Request| request.reform(move |_| one.clone());
     let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
         html! {
-            <button type="button" class={command.is_err().then_some("at-limit")} aria-label={format!("{label} copies of {name}")}
+            <button type="button" tabindex="-1" class={command.is_err().then_some("at-limit")} aria-label={format!("{label} copies of {name}")}
                 data-testid={format!("{label}-{name}")} onclick={ask(command.into())}>{ sign }</button>
         }
     };
-    let tone = match row.status {
-        Status::Safe => "safe",
-        Status::BeingWritten | Status::Deleted => "quiet",
-        Status::AtRisk | Status::Unavailable | Status::NotAcknowledged => "risk",
-        Status::NotStored | Status::WriteLost | Status::Lost => "bad",
-    };
+    let would_be_lost =
+        props.trial.as_ref().map(|trial| trial.lost.contains(&row.name)).filter(|_| row.status != Status::Deleted);
+    let holders: Vec<String> = row.holders.iter().map(|server| props.names.label(*server)).collect();
     let wanted = match row.wanted {
         Some(CopyCount::EveryServer) => "all".to_owned(),
         Some(CopyCount::Exactly(count)) => count.to_string(),
@@ -69,25 +66,53 @@ pub(super) fn FileRow(props: &Props) -> Html {
             is_dragging.set(true);
         }
     };
-    let cells: Html = row.cells.iter().map(|one| cell(props, one, *is_dragging)).chain(backup_cell(props)).collect();
-    let class = classes!("board-row", format!("hue-{}", hue_index(row.file)), is_dragging.then_some("is-dragging"));
+    let cells: Html = row.cells.iter().map(|one| cell::on_server(props, one, *is_dragging)).collect();
+    let class = classes!(
+        "board-row",
+        hue(row.file),
+        is_dragging.then_some("is-dragging"),
+        (would_be_lost == Some(true)).then_some("would-be-lost")
+    );
     html! {
-        <div {class} ref={element} role="group" aria-label={name.clone()} {ondragstart} ondragend={move |_| is_dragging.set(false)}>
+        <div {class} ref={element} role="row" {ondragstart} ondragend={move |_| is_dragging.set(false)}>
             <div class="board-file">
-                <button type="button" class={classes!("board-name", is_deletion_meant.then_some(MEANT))} title={name.clone()} aria-haspopup="dialog" data-testid={format!("file-{name}")} onclick={open}>
-                    <b dir="auto">{ name.clone() }</b>
-                    <small class={tone} data-testid={format!("tally-{name}")}>{ row.verdict() }</small>
-                </button>
+                <div role="rowheader">
+                    <button type="button" tabindex="-1" class={classes!("board-name", is_deletion_meant.then_some(MEANT))} title={name.clone()} aria-haspopup="dialog" data-testid={format!("file-{name}")} onclick={open}>
+                        <b dir="auto" translate="no">{ name.clone() }</b>
+                        { tally(props, would_be_lost) }
+                        if !holders.is_empty() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
+                    </button>
+                </div>
                 if props.has_count {
-                    <div class="board-count">
+                    <div class="board-count" role="gridcell">
                         { step("−", "fewer", row.fewer()) }
                         <b data-testid={format!("wanted-{name}")}>{ wanted }</b>
                         { step("+", "more", row.more()) }
                     </div>
                 }
             </div>
-            <div class="board-columns">{ cells }</div>
+            <>{ cells }</>
+            if props.has_backup_column { { cell::in_backup(props) } }
         </div>
+    }
+}
+
+/// The row's result. During a trial, that is what would become of the file.
+fn tally(Props { row, names, .. }: &Props, would_be_lost: Option<bool>) -> Html {
+    let say = |class: &'static str, text: String| {
+        html! { <small {class} data-testid={format!("tally-{}", visible(&row.name))}>{ text }</small> }
+    };
+    let tone = match row.status {
+        Status::Safe if row.unfinished_change().is_none() => "safe",
+        Status::Unavailable if row.has_survived && row.holders.len() > 1 => "safe",
+        Status::Safe | Status::BeingWritten | Status::Deleted => "quiet",
+        Status::AtRisk | Status::Unavailable | Status::NotAcknowledged => "risk",
+        Status::NotStored | Status::WriteLost | Status::Lost => "bad",
+    };
+    match would_be_lost {
+        Some(true) => say("bad", "would be lost".to_owned()),
+        Some(false) => say("safe", "would survive".to_owned()),
+        None => say(tone, names.apply(row.verdict())),
     }
 }
 
@@ -95,78 +120,8 @@ pub(super) fn FileRow(props: &Props) -> Html {
 fn reveal(row: &Element) -> Option<()> {
     let board = row.closest(".board").ok()??;
     let top = board.query_selector(".board-top").ok()??.get_bounding_client_rect().bottom();
-    let place = row.get_bounding_client_rect();
+    let place = row.last_element_child()?.get_bounding_client_rect();
     let below = (place.bottom() - board.get_bounding_client_rect().bottom()).max(0.0).ceil();
     board.scroll_by_with_x_and_y(0.0, below.min(place.top() - top));
     Some(())
-}
-
-fn backup_cell(Props { row, backup, meant, .. }: &Props) -> Option<Html> {
-    let content = html! { <><span class="unseen">{ "In the backup: " }</span>{ preview(row.backup.as_ref()?) }</> };
-    let is_meant = !row.exists() && matches!(meant, Some(Command::Restore { .. }));
-    let class = classes!("board-cell", "is-fresh", "is-kept", is_meant.then_some(MEANT));
-    let onclick = backup.as_ref().map(|backup| backup.reform(|_| BackupRequest::Restore));
-    Some(html! {
-        <button key="backup" type="button" {class} disabled={backup.is_none()} data-testid={format!("backup-{}", visible(&row.name))} {onclick}>{ content }</button>
-    })
-}
-
-fn cell(Props { meant, row, primary_mark, names, request, .. }: &Props, cell: &Cell, is_dragging: bool) -> Html {
-    let Cell { server, state, .. } = cell;
-    let place = names.label(*server);
-    let preview = |content| cell.label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
-    let name = visible(&row.name);
-    let id = format!("copy-{server}-{name}");
-    let press = row.request_of_cell(cell).map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
-    let button = |class: &'static str, content: Html| {
-        let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
-        html! {
-            <button key={server.0} type="button" class={classes!("board-cell", class)} {draggable} data-testid={id.clone()}
-                onclick={press.reform(drop)}>
-                <span class="unseen">{ format!("On {place}: ") }</span>{ content }
-            </button>
-        }
-    };
-    match state {
-        CellState::Empty => html! { <div key={server.0} /> },
-        CellState::Coming => button("is-coming", html! { <small>{ "on its way…" }</small> }),
-        CellState::Deleted => button("is-gone", html! { <small>{ "deleted" }</small> }),
-        CellState::Missing => button("is-gone", html! { <small>{ "missing" }</small> }),
-        CellState::Gone if row.status == Status::Lost => button("is-lost", html! { <b>{ "lost" }</b> }),
-        CellState::Gone => button("is-gone", html! { <small>{ "gone" }</small> }),
-        CellState::Copy { content, flaw: None } if primary_mark.is_some() && row.primary == Some(*server) => {
-            button("is-fresh", html! { <>{ preview(content) }<small>{ *primary_mark }</small></> })
-        }
-        CellState::Copy { content, flaw: None } => button("is-fresh", preview(content)),
-        CellState::Copy { content, flaw: Some(flaw) } => {
-            button("is-flawed", html! { <>{ preview(content) }<small>{ label(*flaw) }</small></> })
-        }
-        CellState::Free => {
-            let is_meant = meant.clone().map(Request::Give) == row.request_of_cell(cell);
-            let class = classes!("board-cell", "is-free", is_meant.then_some(MEANT));
-            html! {
-                <button key={server.0} type="button" {class} aria-label={format!("Copy {name} to {place}")} data-testid={id}
-                    onclick={press.reform(drop)} ondrop={is_dragging.then(|| press.reform(drop))} />
-            }
-        }
-    }
-}
-
-fn preview(content: &Content) -> Html {
-    if media_type(content.bytes()).is_some() {
-        return html! { <Thumbnail content={content.clone()} /> };
-    }
-    let text = short_text(content).unwrap_or_else(|| format!("{} bytes", content.size_bytes()));
-    html! { <b dir="auto">{ text }</b> }
-}
-
-fn label(flaw: Flaw) -> &'static str {
-    match flaw {
-        Flaw::Corrupt => "corrupt",
-        Flaw::Stale => "stale",
-        Flaw::Unreachable => "offline",
-        Flaw::NotInSync => "not in sync",
-        Flaw::Surplus => "surplus",
-        Flaw::InMemory => "in memory",
-    }
 }

@@ -4,25 +4,27 @@ use yew::prelude::*;
 
 use super::screen::Screen;
 use super::transport;
+use crate::advice::Offer;
 use crate::free_play::guide::Topic;
 use crate::free_play::{FreePlay, Picture};
 use crate::player::free_play::toolbar;
 use crate::player::message::Message;
-use crate::view::board;
 use crate::view::caption::parts_with;
-use crate::view::terms::explained;
+use crate::view::terms::{definitions, explained};
 
 pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let player = screen.player;
     let picture = free_play.picture();
+    let announcer = free_play.announcer();
     let [write, back_up, search] = toolbar().map(|control| screen.button(control, false));
     html! {
         <>
             { prompt(screen, picture) }
             { screen.table(&picture.table, true) }
-            <div class="notices" role="status">{ screen.notice() }</div>
-            <div class="unsaved" aria-live="polite">
-                if let Some(warning) = player.saved().warning() { <p data-testid="unsaved">{ warning }</p> }
+            <div class="announcements" aria-live="polite">
+                <div class="unseen" data-testid="announcement"><p key={announcer.count()}>{ announcer.text().to_owned() }</p></div>
+                <div class="notices">{ screen.notice() }</div>
+                if let Some(warning) = player.saved().warning() { <p class="unsaved" data-testid="unsaved">{ warning }</p> }
             </div>
             <div class={classes!("controls", player.shows_all_controls().then_some("shows-all"))}>
                 <div class="actions">{ write }{ screen.upload_button("Add a file", false) }{ back_up }{ search }</div>
@@ -33,27 +35,44 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
 }
 
 fn prompt(screen: &Screen<'_>, picture: &Picture) -> Html {
-    let explain = screen.callback(Message::Notice);
     let advice = &picture.table.advice;
     html! {
         <div class="prompt">
+            <>{ bar(screen, picture.shown_topic) }</>
             <p class="caption">
-                <span aria-live="polite" aria-atomic="true" data-testid="caption">{ parts_with(&picture.caption(), |text| explained(text, &explain)) }</span>
+                <span data-testid="caption">{ parts_with(&picture.caption(), explained) }</span>
                 { " " }
-                <strong aria-live="polite" aria-atomic="true" data-testid="suggestion">{ explained(&advice.text, &explain) }</strong>
+                <strong data-testid="suggestion">{ explained(&advice.text) }</strong>
             </p>
-            { bar(screen, picture.topic) }
-            <div class="offer" tabindex="-1" ref={&screen.nodes.offer_place}>{ board::offer(advice, &screen.callback(Message::Follow)) }</div>
+            { offer(screen, advice.offer.clone()) }
+            { definitions() }
         </div>
     }
 }
 
+/// The button stays between two offers, so that it keeps the focus.
+fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
+    let is_idle = offer.is_none();
+    let label = offer.as_ref().map_or_else(|| "Watch the table".to_owned(), |offer| offer.label.clone());
+    let onclick = offer.map(|offer| screen.sends(Message::Follow(offer.step)));
+    // A key that is held down must not accept the next offer too.
+    let onkeydown = |event: KeyboardEvent| {
+        if event.repeat() && event.key() == "Enter" {
+            event.prevent_default();
+        }
+    };
+    html! {
+        <button type="button" class={classes!("prompt-offer", (!is_idle).then_some("next"))} aria-disabled={is_idle.then_some("true")}
+            data-testid={(!is_idle).then_some("offer")} {onclick} {onkeydown}>{ label }</button>
+    }
+}
+
 fn bar(screen: &Screen<'_>, topic: Topic) -> Option<Html> {
-    let place = format!("{} of {}: {}", topic.number()?, Topic::STEPS.len(), topic.title());
+    let place = topic.heading()?;
     Some(html! {
         <div class="guide" role="group" aria-label="Guide">
             <div aria-hidden="true">{ for Topic::STEPS.map(|step| html! { <i class={(step <= topic).then_some("is-reached")} /> }) }</div>
-            <span aria-live="polite" data-testid="guide-step">{ place }</span>
+            <span data-testid="guide-step">{ place }</span>
             <button type="button" aria-label="Skip the guide" data-testid="guide-skip" onclick={screen.sends(Message::SkipGuide)}>{ "Skip" }</button>
         </div>
     })

@@ -9,18 +9,10 @@ use yew::prelude::*;
 use super::{Input, PlayerView};
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::message::{Message, Move};
+use crate::view::media::{REDUCED_MOTION, media};
 
-const REDUCED_MOTION: &str = "(prefers-reduced-motion: reduce)";
 /// A click on a dialog itself is one on its backdrop, which closes it.
 const CONTROLS: &str = "button, a, label, summary, .sheet, dialog";
-
-fn media(query: &str) -> Option<web_sys::MediaQueryList> {
-    web_sys::window()?.match_media(query).ok()?
-}
-
-pub(super) fn prefers_reduced_motion() -> bool {
-    media(REDUCED_MOTION).is_some_and(|query| query.matches())
-}
 
 /// Follows the visitor's preferences, and on the front page takes dropped files and the arrow keys.
 pub(super) fn of_window(ctx: &Context<PlayerView>) -> Vec<EventListener> {

@@ -14,7 +14,7 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use gloo::timers::callback::Timeout;
 use replicarium_stage::geometry::Point;
 use replicarium_stage::view::Stage;
-use web_sys::{File, FileList, HtmlElement};
+use web_sys::{File, FileList};
 use yew::prelude::*;
 
 use self::screen::{Callbacks, Nodes, Screen};
@@ -96,7 +96,7 @@ pub(crate) struct PlayerView {
 
 fn environment(props: &Props) -> Environment {
     Environment {
-        reduces_motion: listeners::prefers_reduced_motion(),
+        reduces_motion: super::media::prefers_reduced_motion(),
         is_covered: props.is_covered,
         time_slice: || Box::new(time_slice()),
         tasks: sheets::GUIDE.get().map(|part| part.tasks),
@@ -251,12 +251,6 @@ impl PlayerView {
                 Effect::StartNoticeTimer => {
                     self.pending.notice = Some(Timeout::new(NOTICE_MS, later(Message::NoticeRead)));
                 }
-                Effect::FocusOfferPlace => {
-                    let place = self.nodes.offer_place.cast::<HtmlElement>();
-                    if let Some(place) = place.filter(|place| place.matches(":focus-within") == Ok(true)) {
-                        place.focus().ok();
-                    }
-                }
                 Effect::Save(record) => ctx.link().send_message(Message::Saved(record.write(&mut self.storage))),
                 Effect::SaveSpeed(index) => drop(saved_run::save_speed(index)),
                 Effect::AddHistoryEntry => {
@@ -291,7 +285,7 @@ impl PlayerView {
     fn paint(&mut self, player: &Player) {
         let Some(timeline) = player.mode().timeline() else { return };
         if let Some((table, root)) = player.mode().table().zip(self.nodes.board.cast()) {
-            board::lanes::move_messages(&root, table, timeline.session.now());
+            board::flights::move_all(&root, table, timeline.session.now());
         } else if let Some((story, part)) = player.mode().story().zip(STAGE.get()) {
             (part.paint)(&mut self.stage, story.run());
         }

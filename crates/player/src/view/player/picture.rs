@@ -11,7 +11,7 @@ use crate::player::mode::Mode;
 const PARTS: [&str; 2] = [".caption", ".history-panel"];
 /// The suggestion names a button, which a picture doesn't have.
 const OMITTED: &str =
-    "button:not(.board-cell, .board-name), .button, .board-count, .board-wanted, [data-testid=suggestion]";
+    "button:not(.board-cell, .board-name, .term), .button, .board-count, .board-wanted, [data-testid=suggestion]";
 const MARGIN: f64 = 12.0;
 
 type Take = fn(&PlayerView, &Mode) -> Option<Drawing>;

@@ -17,7 +17,6 @@ use crate::view::shared_run::SharedRun;
 pub(super) struct Nodes {
     pub(super) root: NodeRef,
     pub(super) board: NodeRef,
-    pub(super) offer_place: NodeRef,
     pub(super) timeline: NodeRef,
 }
 

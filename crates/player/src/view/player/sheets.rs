@@ -5,11 +5,9 @@ use yew::prelude::*;
 
 use super::screen::Screen;
 use crate::board::backup::RestorePreview;
-use crate::free_play::guide::pairs::{Trial, Trials};
 use crate::parts::{part, with_reader};
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
-use crate::story::list;
 
 #[derive(Clone, Copy)]
 pub(super) struct GuidePart {
@@ -23,7 +21,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
     match sheet {
         Sheet::Restore(_) => "Restore the backup",
         Sheet::Replace(_) => "Replace the backup?",
-        Sheet::Pairs(_) => "Any two kills",
+        Sheet::Recap => "What you saw",
         Sheet::Undo(_) => "Undo a captioned action?",
     }
 }
@@ -31,7 +29,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
 fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
     let buttons: Html = sheet.controls().into_iter().map(|control| screen.button(control, false)).collect();
     let question = match sheet {
-        Sheet::Pairs(trials) => return pairs(trials, buttons),
+        Sheet::Recap => return recap(buttons),
         Sheet::Restore(preview) => restore(preview),
         Sheet::Replace(files) => html! {
             <>
@@ -64,31 +62,20 @@ fn restore(preview: &RestorePreview) -> Html {
     }
 }
 
-fn pairs(trials: &Trials, buttons: Html) -> Html {
-    let item = |Trial { killed, lost }: &Trial| {
-        let (class, result) = if lost.is_empty() {
-            ("good", "nothing lost".to_owned())
-        } else {
-            ("bad", format!("{} lost", list(lost, 2, "files")))
-        };
-        html! { <li>{ listed(killed) }{ ": " }<span {class}>{ result }</span></li> }
-    };
+/// The course's first two lessons repeat the guide, so this leads to the third.
+fn recap(buttons: Html) -> Html {
     html! {
         <>
-            if let Some(Trial { killed, lost }) = trials.failure() {
-                <p data-testid="pairs-verdict">
-                    <b class="bad">{ format!("Killing {} would lose {}.", listed(killed), listed(lost)) }</b>
-                    { " Change your cluster, wait for the new copies, and try again." }
-                </p>
-            } else {
-                <p data-testid="pairs-verdict"><b class="good">{ "Every file survives any two kills." }</b>{ " You have finished the guide." }</p>
-                <div class="actions">
-                    <a class="button next" href="#/course" data-testid="guide-course">{ "Take the course" }</a>
-                    { buttons }
-                </div>
-            }
-            <p>{ "The page killed each pair of servers at once, in a copy of your cluster. The backup doesn't count." }</p>
-            <ul class="pairs">{ for trials.all.iter().map(item) }</ul>
+            <ul class="recap" tabindex="-1" autofocus=true data-testid="recap">
+                <li><b>{ "Redundancy" }</b>{ " removes a single point of failure." }</li>
+                <li><b>{ "Failover" }</b>{ " replaces a dead primary." }</li>
+                <li><b>{ "Replication" }</b>{ " copies every change, even mistakes." }</li>
+                <li><b>{ "Backups" }</b>{ " undo mistakes." }</li>
+            </ul>
+            <div class="actions">
+                <a class="button next" href="#/course/single-points" data-testid="guide-course">{ "Next: The weakest link" }</a>
+                { buttons }
+            </div>
         </>
     }
 }

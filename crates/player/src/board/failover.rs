@@ -1,0 +1,96 @@
+//! A primary that has stopped answering, and the server that takes its place.
+
+use replicarium_engine::sim::{GroupId, ServerId, Span, Time};
+use replicarium_engine::world::{Event, EventKind, View};
+use replicarium_session::Session;
+
+use super::Board;
+use super::recent::last_change;
+use super::row::Row;
+
+/// How long the badge travels once a server has become the primary. That is about one message's flight.
+pub(crate) const BADGE_FLIGHT: Span = Span::from_millis(8);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Phase {
+    /// Nobody has noticed yet.
+    Silent,
+    Noticed,
+    TakenOver {
+        by: ServerId,
+        at: Time,
+    },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Failover {
+    pub(crate) old: ServerId,
+    pub(crate) phase: Phase,
+}
+
+#[derive(Clone, Copy)]
+struct Appointment {
+    server: ServerId,
+    at: Time,
+}
+
+/// The primaries that a group has had, the latest first.
+fn appointments(of: GroupId, session: &Session) -> impl Iterator<Item = Appointment> {
+    session.events().incidents().iter().rev().filter_map(move |event: &Event| match event.kind {
+        EventKind::BecamePrimary { server, group, .. } if group == of => Some(Appointment { server, at: event.at }),
+        _ => None,
+    })
+}
+
+impl Failover {
+    /// The files of one old primary fail over together, as far as the slowest has come.
+    pub(super) fn all(board: &Board, session: &Session, view: &View) -> Vec<Self> {
+        let is_away = |server| board.column(server).is_some_and(|column| !column.is_running());
+        if !board.columns.iter().any(|column| is_away(column.id)) {
+            return Vec::new();
+        }
+        let mut of_files: Vec<Self> = board.files().filter_map(|row| Self::of(row, session, view)).collect();
+        of_files.retain(|failover| is_away(failover.old));
+        let mut all: Vec<Self> = Vec::new();
+        for failover in &of_files {
+            let is_ahead = of_files.iter().any(|other| other.old == failover.old && failover.is_ahead_of(*other));
+            if !is_ahead && !all.contains(failover) {
+                all.push(*failover);
+            }
+        }
+        all
+    }
+
+    fn of(row: &Row, session: &Session, view: &View) -> Option<Self> {
+        let group = session.world().group_of(row.file)?;
+        let mut appointments = appointments(group, session);
+        let Appointment { server, at } = appointments.next()?;
+        if row.is_failing_over {
+            let is_noticed = view.coordinator.suspects.contains(&server) || session.world().is_electing(group);
+            return Some(Self { old: server, phase: if is_noticed { Phase::Noticed } else { Phase::Silent } });
+        }
+        let is_recent = view.now < at + BADGE_FLIGHT || last_change(session, view).is_some_and(|last| last.at <= at);
+        let old = appointments.next()?.server;
+        (is_recent && row.exists() && row.primary == Some(server))
+            .then_some(Self { old, phase: Phase::TakenOver { by: server, at } })
+    }
+
+    fn is_ahead_of(self, other: Self) -> bool {
+        match (self.phase, other.phase) {
+            (Phase::TakenOver { by, at }, Phase::TakenOver { by: same, at: later }) => by == same && at < later,
+            (Phase::TakenOver { .. }, _) | (Phase::Noticed, Phase::Silent) => true,
+            _ => false,
+        }
+    }
+
+    pub(crate) fn successor(self) -> Option<ServerId> {
+        match self.phase {
+            Phase::TakenOver { by, .. } => Some(by),
+            Phase::Silent | Phase::Noticed => None,
+        }
+    }
+
+    pub(crate) fn is_badge_moving(self, now: Time) -> bool {
+        matches!(self.phase, Phase::TakenOver { at, .. } if now < at + BADGE_FLIGHT)
+    }
+}

@@ -1,0 +1,67 @@
+//! Plays the last step's trials on the table, one after the other, until one would lose a file.
+
+use crate::advice::{Advice, Step};
+use crate::board::claim::{Claim, ClusterFact};
+use crate::board::trial::{ShownTrials, Trial};
+
+const TRIAL_MS: f64 = 1_500.0;
+/// Each trial is shown for this share of the time of the one before, so that a large cluster ends soon too.
+const SPEED_UP: f64 = 0.88;
+
+#[derive(Clone)]
+pub(crate) struct TrialRun {
+    trials: Vec<Trial>,
+    passed: usize,
+    shown_ms: f64,
+    due_ms: f64,
+}
+
+impl TrialRun {
+    pub(crate) fn new(trials: Vec<Trial>) -> Self {
+        Self { trials, passed: 0, shown_ms: 0.0, due_ms: TRIAL_MS }
+    }
+
+    fn failure(&self) -> Option<&Trial> {
+        self.trials.get(self.passed).filter(|trial| !trial.lost.is_empty())
+    }
+
+    pub(crate) fn has_passed(&self) -> bool {
+        self.passed == self.trials.len()
+    }
+
+    pub(crate) fn is_playing(&self) -> bool {
+        !self.has_passed() && self.failure().is_none()
+    }
+
+    /// Returns whether the next trial is shown.
+    pub(crate) fn tick(&mut self, frame_ms: f64) -> bool {
+        self.shown_ms += frame_ms;
+        let before = self.passed;
+        while self.is_playing() && self.shown_ms >= self.due_ms {
+            self.passed += 1;
+            self.shown_ms -= self.due_ms;
+            self.due_ms *= SPEED_UP;
+        }
+        self.passed > before
+    }
+
+    pub(crate) fn shown(&self) -> ShownTrials {
+        ShownTrials { passed: self.trials[..self.passed].to_vec(), current: self.trials.get(self.passed).cloned() }
+    }
+
+    pub(crate) fn claim(&self) -> Claim {
+        Claim::Cluster(match self.failure() {
+            Some(trial) => ClusterFact::WouldLose(trial.clone()),
+            None if self.has_passed() => ClusterFact::SurvivesAnyPair,
+            None => ClusterFact::TryingPairs,
+        })
+    }
+
+    /// None once every trial has passed.
+    pub(crate) fn advice(&self) -> Option<Advice> {
+        match self.failure() {
+            Some(_) => Some(Advice::with_step("Add copies or servers.", "Try again", Step::TryPairs)),
+            None => self.is_playing().then(Advice::default),
+        }
+    }
+}

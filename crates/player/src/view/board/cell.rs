@@ -1,0 +1,107 @@
+//! A file's place on a server or in the backup. It is always a button, so that it keeps the focus as it changes.
+
+use replicarium_engine::text::visible;
+use replicarium_engine::world::Command;
+use yew::prelude::*;
+
+use super::contents::preview;
+use super::row::Props;
+use super::{BackupRequest, MEANT, Request};
+use crate::board::row::{Cell, CellState, Flaw, Row, Status};
+
+/// How a cell looks.
+struct Face {
+    class: &'static str,
+    content: Html,
+}
+
+impl Face {
+    fn empty(class: &'static str, spoken: String) -> Self {
+        Self { class, content: html! { <span class="unseen">{ spoken }</span> } }
+    }
+
+    /// On a phone, the cells are apart from their rows' names.
+    fn of(row: &Row, class: &'static str, content: Option<Html>, remark: Option<&'static str>) -> Self {
+        let content = html! {
+            <>
+                <small class="board-cell-name" aria-hidden="true" translate="no">{ visible(&row.name).to_string() }</small>
+                <>{ content }</>
+                if let Some(remark) = remark { <small class="board-remark">{ remark }</small> }
+            </>
+        };
+        Self { class, content }
+    }
+}
+
+fn face(Props { row, primary_mark, names, .. }: &Props, Cell { server, state, label }: &Cell) -> Face {
+    let without_copy = |class, remark| Face::of(row, class, None, Some(remark));
+    match state {
+        CellState::Empty => Face::empty("is-empty", "no copy".to_owned()),
+        CellState::Free => Face::empty("is-free", format!("Copy {} to {}", visible(&row.name), names.label(*server))),
+        CellState::Coming => without_copy("is-coming", "on its way…"),
+        CellState::Deleted => without_copy("is-deleted", "✗ deleted"),
+        CellState::Missing => without_copy("is-gone", "missing"),
+        CellState::Gone if row.status == Status::Lost => {
+            Face::of(row, "is-lost", Some(html! { <b>{ "lost" }</b> }), None)
+        }
+        CellState::Gone => without_copy("is-gone", "gone"),
+        CellState::Copy { content, flaw } => {
+            let content = label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
+            let remark = flaw.map(flaw_label).or(primary_mark.filter(|_| row.primary == Some(*server)));
+            Face::of(row, if flaw.is_some() { "is-flawed" } else { "is-fresh" }, Some(content), remark)
+        }
+    }
+}
+
+pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
+    let Props { meant, row, request, trial, .. } = props;
+    let Cell { server, state, .. } = cell;
+    let Face { class, content } = face(props, cell);
+    let asked = row.request_of_cell(cell);
+    let is_free = *state == CellState::Free;
+    let is_meant = is_free && meant.clone().map(Request::Give) == asked;
+    let is_tried = trial.as_ref().is_some_and(|trial| trial.killed.contains(server));
+    let class = classes!("board-cell", class, is_meant.then_some(MEANT), is_tried.then_some("is-discounted"));
+    let id = asked.is_some().then(|| format!("copy-{server}-{}", visible(&row.name)));
+    let disabled = asked.is_none().then_some("true");
+    let press = asked.map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
+    let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
+    html! {
+        <div key={server.0} class="board-place" role="gridcell">
+            <button type="button" tabindex="-1" {class} {draggable} aria-disabled={disabled} data-testid={id}
+                onclick={press.reform(drop)} ondrop={(is_free && is_dragging).then(|| press.reform(drop))}>{ content }</button>
+        </div>
+    }
+}
+
+pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .. }: &Props) -> Html {
+    let Face { class, content } = match &row.backup {
+        None => Face::empty("is-empty", "no copy".to_owned()),
+        Some(kept) => {
+            Face::of(row, if *is_being_backed_up { "is-coming" } else { "is-fresh" }, Some(preview(kept)), None)
+        }
+    };
+    let is_kept = row.backup.is_some();
+    let is_meant = is_kept && !row.exists() && matches!(meant, Some(Command::Restore { .. }));
+    let class = classes!("board-cell", class, is_meant.then_some(MEANT), trial.is_some().then_some("is-ignored"));
+    let onclick = backup.as_ref().filter(|_| is_kept).map(|backup| backup.reform(|_| BackupRequest::Restore));
+    let disabled = onclick.is_none().then_some("true");
+    let id = is_kept.then(|| format!("backup-{}", visible(&row.name)));
+    html! {
+        <div class="board-place" role="gridcell">
+            <button type="button" tabindex="-1" {class} aria-disabled={disabled} data-testid={id} {onclick}>{ content }</button>
+        </div>
+    }
+}
+
+fn flaw_label(flaw: Flaw) -> &'static str {
+    match flaw {
+        Flaw::Corrupt => "corrupt",
+        Flaw::Stale => "stale",
+        Flaw::Behind => "behind",
+        Flaw::Unreachable => "offline",
+        Flaw::NotInSync => "not in sync",
+        Flaw::Surplus => "surplus",
+        Flaw::InMemory => "in memory",
+    }
+}

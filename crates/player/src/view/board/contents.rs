@@ -1,0 +1,40 @@
+//! A file's contents, which look the same in a cell, in a queue and on their way.
+
+use replicarium_engine::sim::{Content, FileId};
+use replicarium_stage::hue::hue_index;
+use replicarium_stage::media::media_type;
+use replicarium_stage::scene::short_text;
+use replicarium_stage::view::Thumbnail;
+use replicarium_stage::words::size;
+use yew::prelude::*;
+
+use crate::board::payload::Payload;
+
+/// The class with a file's colour.
+pub(super) fn hue(file: FileId) -> String {
+    format!("hue-{}", hue_index(file))
+}
+
+pub(super) fn preview(content: &Content) -> Html {
+    if media_type(content.bytes()).is_some() {
+        return html! { <><Thumbnail content={content.clone()} /><span class="unseen">{ "a picture" }</span></> };
+    }
+    html! { <b dir="auto" translate="no">{ short_text(content).unwrap_or_else(|| size(content.size_bytes())) }</b> }
+}
+
+pub(super) fn chip(payload: &Payload) -> Html {
+    let word = |class: &'static str, text: &'static str| html! { <small {class}>{ text }</small> };
+    match payload {
+        Payload::Content(content) => html! { <span class="board-chip">{ preview(content) }</span> },
+        Payload::Deletion => html! { <span class="board-chip is-deletion"><b>{ "✗ delete" }</b></span> },
+        Payload::Ack => word("board-ack is-filled", "✓ ack"),
+        Payload::Role(role) => word("board-badge", role),
+        Payload::Other("") => mark(payload),
+        Payload::Other(name) => word("board-word", name),
+    }
+}
+
+/// What stands for a payload among many.
+pub(super) fn mark(payload: &Payload) -> Html {
+    html! { <i class={classes!("board-mark", payload.is_data().then_some("is-data"))} /> }
+}

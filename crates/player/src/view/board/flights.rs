@@ -1,0 +1,166 @@
+//! Draws what travels, and moves it: out of its cell, along its lane, and into the receiver's cell.
+
+use replicarium_engine::sim::Time;
+use replicarium_stage::geometry::Point;
+use replicarium_stage::view::placed;
+use web_sys::{DomRect, Element};
+use yew::prelude::*;
+
+use super::contents::{chip, hue, mark};
+use super::grid::all;
+use super::label::{Label, stack};
+use super::lanes::{Lane, column, number};
+use crate::board::Board;
+use crate::board::payload::Payload;
+use crate::board::transfer::{Place, Transfer};
+use crate::pace::milliseconds;
+use crate::table::Table;
+use crate::view::media::prefers_reduced_motion;
+
+/// The shares of a flight between a cell and the lane.
+const DEPARTURE: f64 = 0.15;
+const LANDING: f64 = 0.25;
+/// With reduced motion, a transfer rests this far along its way.
+const RESTING_SHARE: f64 = 0.55;
+/// The height of a lifted badge, as a share of the lanes from their top. `traffic.css` has the same.
+const LIFTED: f64 = 0.4;
+
+pub(super) fn draw(table: &Table) -> Html {
+    let flight = |transfer: &Transfer| {
+        let Transfer { from, to, payload, .. } = transfer;
+        let has_label = table.has_labels() || transfer.is_badge();
+        let is_leftward = column(&table.board, *to) < column(&table.board, *from);
+        let class = classes!(
+            transfer.file.map(hue),
+            transfer.is_doomed.then_some("is-doomed"),
+            is_leftward.then_some("is-leftward")
+        );
+        let arrow = if transfer.is_doomed {
+            "✗"
+        } else if is_leftward {
+            "←"
+        } else {
+            "→"
+        };
+        html! { <div {class}>if has_label { { chip(payload) }<small class="board-arrow">{ arrow }</small> } else { { mark(payload) } }</div> }
+    };
+    html! { <div class="board-messages" aria-hidden="true">{ for table.transfers.iter().map(flight) }</div> }
+}
+
+/// Moves the transfers to where they are now. This runs in every frame, so it bypasses Yew.
+pub(crate) fn move_all(sheet: &Element, table: &Table, now: Time) {
+    if table.transfers.is_empty() {
+        return;
+    }
+    let Some(layout) = Layout::of(sheet, &table.board) else { return };
+    let is_still = prefers_reduced_motion();
+    let elements = all(sheet, ".board-messages > *");
+    // Everything is measured before anything moves, so that the browser lays the page out only once.
+    let label = |(element, transfer): (&Element, &Transfer)| {
+        let centre = layout.position(transfer, if is_still { RESTING_SHARE } else { progress(transfer, now) });
+        let mut label = Label { centre, ..Label::of(element) };
+        layout.pass_acks(&mut label, transfer);
+        label.keep_within(&layout.sheet);
+        label
+    };
+    let mut labels: Vec<Label> = elements.iter().zip(&table.transfers).map(label).collect();
+    if table.has_labels() {
+        stack(&mut labels);
+    }
+    // Percentages stay right in a scaled slide, and nearly so when a paused table is resized.
+    for (element, Label { centre, .. }) in elements.iter().zip(labels) {
+        let x = 100.0 * (centre.x - layout.sheet.left()) / layout.sheet.width();
+        let y = 100.0 * (centre.y - layout.sheet.top()) / layout.sheet.height();
+        placed::set(element, "inset", &format!("{y:.2}% auto auto {x:.2}%"));
+    }
+}
+
+fn progress(transfer: &Transfer, now: Time) -> f64 {
+    let flown = milliseconds(transfer.lost.unwrap_or(now).min(now).since(transfer.sent));
+    (flown / milliseconds(transfer.arrives.since(transfer.sent)).max(0.001)).min(1.0)
+}
+
+/// Where the table's parts are in the window.
+struct Layout<'a> {
+    board: &'a Board,
+    sheet: DomRect,
+    lanes: DomRect,
+    /// The heights between which rows are in sight.
+    rows_top: f64,
+    rows_bottom: f64,
+    /// One cell of each row.
+    cells: Vec<Element>,
+    roles: Vec<Element>,
+    ack_panels: Vec<Label>,
+}
+
+fn between(from: Point, to: Point, share: f64) -> Point {
+    Point { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }
+}
+
+impl<'a> Layout<'a> {
+    fn of(sheet: &Element, board: &'a Board) -> Option<Self> {
+        let part = |selector| Some(sheet.query_selector(selector).ok()??.get_bounding_client_rect());
+        Some(Self {
+            board,
+            sheet: sheet.get_bounding_client_rect(),
+            lanes: part(".board-lanes")?,
+            rows_top: part(".board-top")?.bottom(),
+            rows_bottom: sheet.parent_element()?.get_bounding_client_rect().bottom(),
+            cells: all(sheet, ".board-file + .board-place"),
+            roles: all(sheet, ".board-role"),
+            ack_panels: all(sheet, ".board-acks").iter().map(Label::of).collect(),
+        })
+    }
+
+    fn middle(&self, place: Place) -> Option<f64> {
+        let share = (number(column(self.board, place)?) + 0.5) / number(self.board.width());
+        Some(self.lanes.left() + share * self.lanes.width())
+    }
+
+    fn cell(&self, transfer: &Transfer, place: Place) -> Option<Point> {
+        let row = self.board.shown_rows().position(|row| Some(row.file) == transfer.file)?;
+        let y = Label::of(self.cells.get(row)?).centre.y.max(self.rows_top).min(self.rows_bottom);
+        Some(Point { x: self.middle(place)?, y })
+    }
+
+    /// What a primary sends passes beside its acks, on the receiver's side.
+    fn pass_acks(&self, label: &mut Label, transfer: &Transfer) {
+        let Some(sender) = self.middle(transfer.from).filter(|_| transfer.payload != Payload::Ack) else { return };
+        if let Some(panel) = self.ack_panels.iter().find(|panel| panel.spans(sender)) {
+            label.pass_beside(panel, self.middle(transfer.to) > Some(sender));
+        }
+    }
+
+    /// The badge comes from above the old primary, which hands nothing over.
+    fn badge(&self, transfer: &Transfer, share: f64) -> Option<Point> {
+        let start = Point { x: self.middle(transfer.from)?, y: self.lanes.top() + LIFTED * self.lanes.height() };
+        let end = Label::of(self.roles.get(column(self.board, transfer.to)?)?).centre;
+        Some(Point { x: between(start, end, share).x, y: between(start, end, share.powi(3)).y })
+    }
+
+    fn position(&self, transfer: &Transfer, share: f64) -> Point {
+        if transfer.is_badge()
+            && let Some(point) = self.badge(transfer, share)
+        {
+            return point;
+        }
+        let lane = Lane::between(self.board, transfer.from, transfer.to);
+        let on_lane = |share: f64| {
+            let Point { x, y } = lane.at(share);
+            Point {
+                x: self.lanes.left() + x / 100.0 * self.lanes.width(),
+                y: self.lanes.top() + y / 100.0 * self.lanes.height(),
+            }
+        };
+        let source = self.cell(transfer, transfer.from).filter(|_| transfer.payload.is_data());
+        let target = self.cell(transfer, transfer.to).filter(|_| transfer.enters_cell);
+        let start = if source.is_some() { DEPARTURE } else { 0.0 };
+        let end = if target.is_some() { 1.0 - LANDING } else { 1.0 };
+        match (source, target) {
+            (Some(cell), _) if share < start => between(cell, on_lane(0.0), share / DEPARTURE),
+            (_, Some(cell)) if share > end => between(on_lane(1.0), cell, (share - end) / LANDING),
+            _ => on_lane((share - start) / (end - start)),
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! What stands above the columns: a primary's acks and queue, a failover, and the kills that were tried.
+
+use replicarium_engine::notation::Names;
+use replicarium_engine::sim::ServerId;
+use replicarium_engine::text::listed;
+use yew::prelude::*;
+
+use super::contents::{chip, hue};
+use crate::board::acks::{AckPanel, Slot, Update};
+use crate::board::failover::Phase;
+use crate::board::trial::{ShownTrials, Trial};
+use crate::table::Table;
+
+/// More slots than this have no room for their servers' names.
+const NAMED_SLOTS_LIMIT: usize = 3;
+/// Earlier trials are only counted.
+const PASSED_LIMIT: usize = 3;
+
+pub(super) fn above(server: ServerId, table: &Table) -> Html {
+    let panel = table.acks.iter().find(|panel| panel.server == server);
+    let note = panel.map(|panel| acks(panel, &table.board.names)).or_else(|| failover(server, table));
+    html! { <div key={server.0}>{ note }</div> }
+}
+
+fn failover(server: ServerId, Table { board, .. }: &Table) -> Option<Html> {
+    let failover = board.failovers.iter().find(|one| one.old == server || one.successor() == Some(server))?;
+    let role = board.roles.leader;
+    let silence = html! { <small class="bad" data-testid="silence">{ "stopped answering" }</small> };
+    Some(match failover.phase {
+        Phase::Silent => html! { <><small class="board-badge is-vacant">{ role }</small>{ silence }</> },
+        Phase::Noticed => {
+            html! { <><small class="board-badge is-vacant is-lifted">{ format!("new {role}?") }</small>{ silence }</> }
+        }
+        Phase::TakenOver { by, .. } if by == server => html! { <small class="good">{ "took over" }</small> },
+        Phase::TakenOver { .. } => html! { <small>{ format!("was the {role}") }</small> },
+    })
+}
+
+fn acks(AckPanel { answered, current, next, queued, .. }: &AckPanel, names: &Names) -> Html {
+    let line = |class: &'static str, update: &Update, state: Html| {
+        html! { <div key={class} class={classes!(class, hue(update.file))} data-testid={class}>{ chip(&update.payload) }{ state }</div> }
+    };
+    let waits = if *queued > 1 { format!("+{} wait", queued - 1) } else { "waits".to_owned() };
+    let lines = [
+        next.as_ref().map(|update| line("queue", update, html! { <small>{ waits }</small> })),
+        current.as_ref().map(|update| line("awaited-acks", update, slots(&update.slots, names))),
+        answered.as_ref().map(|update| line("complete-acks", update, slots(&update.slots, names))),
+    ];
+    html! { <div class="board-acks">{ for lines.into_iter().flatten() }</div> }
+}
+
+fn slots(slots: &[Slot], names: &Names) -> Html {
+    let slot = |Slot { server, is_filled }: &Slot| {
+        let name = server.map_or_else(|| "ack".to_owned(), |server| names.label(server));
+        let name = if slots.len() <= NAMED_SLOTS_LIMIT { name.as_str() } else { "" };
+        let mark = if *is_filled { "✓" } else { "○" };
+        html! { <small class={classes!("board-ack", is_filled.then_some("is-filled"))}>{ format!("{mark} {name}") }</small> }
+    };
+    html! { <span class="board-slots">{ for slots.iter().map(slot) }</span> }
+}
+
+pub(super) fn trials(table: &Table) -> Option<Html> {
+    let ShownTrials { passed, current } = &table.trials;
+    current.as_ref().or(passed.first())?;
+    let result = |trial: &Trial| {
+        let is_passed = trial.lost.is_empty();
+        let class =
+            classes!(if is_passed { "good" } else { "bad" }, (current.as_ref() == Some(trial)).then_some("is-current"));
+        let mark = if is_passed { "✓" } else { "✗" };
+        html! { <small {class}>{ format!("{mark} without {}", listed(&trial.killed)) }</small> }
+    };
+    let earlier = passed.len().saturating_sub(PASSED_LIMIT);
+    Some(html! {
+        <div class="board-trials" data-testid="trials">
+            if earlier > 0 { <small class="good">{ format!("✓ {earlier} more") }</small> }
+            { for passed[earlier..].iter().chain(current).map(result) }
+        </div>
+    })
+}
