@@ -23,8 +23,8 @@ export function keepFocus(root, within = "*") {
     for (const scope of path.filter((element) => element.isConnected)) {
       const controls = /** @type {HTMLElement[]} */ ([...scope.querySelectorAll(CONTROLS)]).filter((one) => one.getClientRects().length > 0);
       const twin = controls.find((one) => one.dataset.testid && one.dataset.testid === path[0].dataset.testid);
-      // A second press of Enter must not kill a server, and a glossary term would open its definition.
-      const safe = controls.filter((one) => !one.closest(".server, .board-server, .term, .term-word"));
+      // A second press of Enter must not kill a server or skip the guide, and a glossary term would open its definition.
+      const safe = controls.filter((one) => !one.closest(".server, .board-server, .guide, .term, .term-word"));
       const next = twin ?? safe.find((one) => one.matches(".next, .primary")) ?? safe[0];
       if (next) {
         return next.focus({ preventScroll: true });

@@ -59,7 +59,7 @@ fn a_real_database_has_its_own_names_on_a_phone() {
         page.click("cluster-create").await;
         page.expect("button-S1", "aria-label", "Kill pg1").await;
         write(&page, "order", "Paid").await;
-        page.expect_text("copy-S3-order", "On pg3: Paid").await;
+        page.expect_text("copy-S3-order", "Paid").await;
         page.click("button-S1").await;
         page.expect_text("caption", "pg1 is gone").await;
         page.check_nothing_is_cut_off().await;

@@ -67,6 +67,10 @@ impl Pace {
         self.highest_rate = highest_rate;
     }
 
+    pub(crate) fn is_limited(&self) -> bool {
+        self.highest_rate.is_finite()
+    }
+
     /// The virtual time for a frame of so many milliseconds.
     pub(crate) fn step(&mut self, frame_ms: f64, moment: PaceInput<'_>) -> Span {
         let is_background = -moment.unread_ms > if moment.is_following { 2.0 * PATIENCE_MS } else { PATIENCE_MS };

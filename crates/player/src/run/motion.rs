@@ -13,6 +13,8 @@ const HURRIED_SPEED: f64 = 1.5;
 const HURRY_DOUBLING_MS: f64 = 800.0;
 /// After this long, the run jumps to its target.
 const HURRY_MS_LIMIT: f64 = 4_000.0;
+/// A failover or a backup on the table is not hurried further, and only this share of its time counts towards the limit.
+const WATCHED_SHARE: f64 = 0.25;
 
 impl Run {
     /// Advances by one frame, at the usual speed.
@@ -78,8 +80,10 @@ impl Run {
         match target {
             Some(Target { at: target, hurried_ms: None }) if self.tick_towards(frame_ms, target) => self.target = None,
             Some(Target { at: target, hurried_ms: Some(moved_ms) }) => {
-                self.target = Some(Target { at: target, hurried_ms: Some(moved_ms + frame_ms) });
-                let speed = HURRIED_SPEED * (moved_ms / HURRY_DOUBLING_MS).exp2();
+                let is_watched = self.pace.is_limited();
+                let counted_ms = if is_watched { frame_ms * WATCHED_SHARE } else { frame_ms };
+                self.target = Some(Target { at: target, hurried_ms: Some(moved_ms + counted_ms) });
+                let speed = HURRIED_SPEED * if is_watched { 1.0 } else { (moved_ms / HURRY_DOUBLING_MS).exp2() };
                 // The run stops at each beat, so a fast one needs several ticks for a frame.
                 let ticks = speed.ceil();
                 let mut parts = (0_u8..).take_while(|part| f64::from(*part) < ticks);

@@ -74,7 +74,7 @@ impl Term {
 }
 
 fn place_definition(term: &Element, id: &str) -> Option<()> {
-    let definition = term.closest(".prompt").ok()??.query_selector(&format!("#{id}")).ok()??;
+    let definition = term.closest(".player").ok()??.query_selector(&format!("#{id}")).ok()??;
     let place = term.get_bounding_client_rect();
     placed::set(&definition, "--left", &format!("{:.0}px", place.left()));
     placed::set(&definition, "--top", &format!("{:.0}px", place.bottom()));
@@ -97,11 +97,11 @@ pub(super) fn explained(text: &str) -> Html {
     parts.into_iter().chain([Html::from(text[drawn..].to_owned())]).collect()
 }
 
-/// They are no part of the caption, so an open one outlasts its sentence.
+/// They are no part of the caption, so an open one outlasts its sentence. In a live region, it is spoken as it opens.
 pub(super) fn definitions() -> Html {
     let definition = |term: &Term| {
         html! {
-            <p class="definition" id={term.id()} popover="auto" tabindex="-1" autofocus=true><b>{ term.words }</b>{ ": " }{ term.meaning }</p>
+            <p class="definition" id={term.id()} popover="auto"><b>{ term.words }</b>{ ": " }{ term.meaning }</p>
         }
     };
     TERMS.iter().map(definition).collect()

@@ -61,6 +61,9 @@ pub(super) fn draw(
                 backup={backup.cloned()} meant={meant.cloned()} {watched_at} />
         }
     });
+    let warnings = board.warnings();
+    // A long list scrolls.
+    let tabindex = (files > FEW_FILES && !warnings.is_empty()).then_some("0");
     let add_class = classes!("board-add", matches!(meant, Some(Command::AddServer { .. })).then_some("is-offered"));
     let add = request.reform(|_| Request::Give(ADD_SERVER));
     html! {
@@ -76,7 +79,7 @@ pub(super) fn draw(
                 </div>
             </Grid>
             <div class="board-foot">
-                <p class={classes!("board-warnings", (files <= FEW_FILES).then_some("unseen"))} data-testid="warnings">{ board.warnings() }</p>
+                <p class={classes!("board-warnings", (files <= FEW_FILES).then_some("unseen"))} {tabindex} data-testid="warnings">{ warnings }</p>
                 <button type="button" class={add_class} data-testid="add" onclick={add}>{ "Add a server" }</button>
             </div>
         </>

@@ -24,6 +24,7 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
             <div class="announcements" aria-live="polite">
                 <div class="unseen" data-testid="announcement"><p key={announcer.count()}>{ announcer.text().to_owned() }</p></div>
                 <div class="notices">{ screen.notice() }</div>
+                { definitions() }
                 if let Some(warning) = player.saved().warning() { <p class="unsaved" data-testid="unsaved">{ warning }</p> }
             </div>
             <div class={classes!("controls", player.shows_all_controls().then_some("shows-all"))}>
@@ -45,7 +46,6 @@ fn prompt(screen: &Screen<'_>, picture: &Picture) -> Html {
                 <strong data-testid="suggestion">{ explained(&advice.text) }</strong>
             </p>
             { offer(screen, advice.offer.clone()) }
-            { definitions() }
         </div>
     }
 }
