@@ -117,7 +117,7 @@ impl Primary<'_> {
             return None;
         };
         let mut senders = Vec::new();
-        for event in events.after(logged.id).first(EVENTS_LIMIT).iter() {
+        for event in events.after(logged.id).first(EVENTS_LIMIT) {
             if let EventKind::AckCounted { server, group, by, index, .. } = event.kind
                 && (server == primary && group == own_group && index >= own_index)
                 && !senders.contains(&by)

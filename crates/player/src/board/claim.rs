@@ -172,9 +172,8 @@ impl Claim {
     fn tone(&self) -> Tone {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
-            | Self::Cluster(ClusterFact::SurvivesAnyPair)
             | Self::Request(.., RequestFact::Acknowledged)
-            | Self::Cluster(ClusterFact::Restored) => Tone::Good,
+            | Self::Cluster(ClusterFact::Restored | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
             | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
             | Self::Cluster(ClusterFact::RestoreFailed | ClusterFact::WouldLose(_)) => Tone::Bad,

@@ -91,7 +91,7 @@ pub(crate) struct Row {
     pub(crate) is_failing_over: bool,
     /// Whether the kill that has just happened took a copy, and running servers still have the file.
     pub(crate) has_survived: bool,
-    pub(crate) has_pending_request: bool,
+    pub(crate) pending_requests: usize,
     /// How many servers a write needs.
     pub(crate) fewest: usize,
     /// What the backup has of it.
@@ -130,7 +130,11 @@ impl Row {
                 && !description.leader.is_some_and(|leader| is_running(&leader))
                 && session.advice(entry.file).is_none(),
             has_survived: false,
-            has_pending_request: view.operations.iter().any(|one| one.file == entry.file && one.ended.is_none()),
+            pending_requests: view
+                .operations
+                .iter()
+                .filter(|one| one.file == entry.file && one.ended.is_none())
+                .count(),
             fewest: session.fewest_copies(entry.file),
             backup: None,
             is_written_since_backup: is_written_since_backup(&entry.name, session),
@@ -285,9 +289,9 @@ impl Row {
         let has_deletion = !self.servers_with(|state| *state == CellState::Deleted).is_empty();
         let is_on_primary = self.primary.is_some_and(|primary| self.has_copy_on(primary));
         Some(match self.status {
-            Status::Safe | Status::AtRisk if has_deletion && self.has_pending_request => "being deleted".to_owned(),
+            Status::Safe | Status::AtRisk if has_deletion && self.pending_requests > 0 => "being deleted".to_owned(),
             Status::Safe | Status::AtRisk if has_deletion => "deleted, no ack".to_owned(),
-            Status::Deleted if is_on_primary && self.has_pending_request => "being written".to_owned(),
+            Status::Deleted if is_on_primary && self.pending_requests > 0 => "being written".to_owned(),
             Status::Safe if behind.len() == 1 => format!("{} is behind", behind[0]),
             Status::Safe if !behind.is_empty() => format!("{} copies behind", behind.len()),
             Status::Safe | Status::AtRisk if !coming.is_empty() => {

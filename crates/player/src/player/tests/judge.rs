@@ -252,7 +252,6 @@ impl<'a> Judge<'a> {
                 *servers == self.view.servers.len() && *files == self.files().count()
             }
             ClusterFact::IsFailover => self.has_happened(|kind| matches!(kind, EventKind::Promoted { .. })),
-            ClusterFact::TryingPairs => !self.is_at_rest,
             ClusterFact::WouldLose(trial) => trial.lost.iter().all(|name| !self.outlasts(name, trial)),
             ClusterFact::SurvivesAnyPair => self.check_congratulation().is_ok(),
             ClusterFact::Split => self.view.links.iter().any(|link| link.cut),
@@ -271,7 +270,7 @@ impl<'a> Judge<'a> {
                 let leaders: Vec<ServerId> = files.filter_map(|name| self.leader(name)).collect();
                 leaders.iter().min() != leaders.iter().max()
             }
-            ClusterFact::CopyingSeveral => !self.is_at_rest,
+            ClusterFact::CopyingSeveral | ClusterFact::TryingPairs => !self.is_at_rest,
             ClusterFact::SafeFiles { safe, .. } => {
                 *safe <= names().filter(|name| self.current(name).len() > 1 || self.may_be_deleted(name)).count()
             }

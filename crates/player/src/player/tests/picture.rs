@@ -13,7 +13,7 @@ use crate::board::acks::Update;
 use crate::board::failover::Phase;
 use crate::board::payload::Payload;
 use crate::board::row::{CellState, Flaw};
-use crate::board::transfer::Place;
+use crate::board::transfer::{Place, Transfer};
 use crate::free_play::Picture;
 use crate::free_play::guide::Topic;
 use crate::player::message::Message;
@@ -101,7 +101,7 @@ fn the_badge_moves_only_after_the_silence_is_noticed_and_any_table_of_that_momen
         if !visitor.free_play().is_picture_behind() {
             assert_eq!(Overview::of(visitor.session()).table.board.failovers, board.failovers);
         }
-        let state = match (board.failovers[0].phase, transfers.iter().any(|one| one.is_badge())) {
+        let state = match (board.failovers[0].phase, transfers.iter().any(Transfer::is_badge)) {
             (Phase::Silent, false) => "silent",
             (Phase::Noticed, false) => "noticed",
             (Phase::TakenOver { by: S2, .. }, true) => "moving",
