@@ -1,6 +1,6 @@
 //! What in a run comes from the front page: its scenario, the visitor's commands and the visitor's backup.
 
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 
@@ -20,6 +20,14 @@ pub(crate) fn suits(session: &Session) -> bool {
 /// Whether the visitor has changed nothing.
 pub(crate) fn is_untouched(session: &Session) -> bool {
     session.commands().is_empty() && session.scenario().overrides.is_empty()
+}
+
+/// Where a replay begins. A visitor who acted on the front page's still picture never saw the writes that led to it.
+pub(crate) fn replay_start(session: &Session) -> Time {
+    let still = session.start() + session.scenario().until;
+    let began_there =
+        session.scenario().slug == SLUG && session.commands().first().is_some_and(|first| first.at > still);
+    if began_there { still } else { session.start() }
 }
 
 /// The visitor's commands until now.

@@ -26,7 +26,7 @@ use crate::board::caption::{claims, is_writing_twice};
 use crate::board::claim::{self, Claim, FileFact};
 use crate::board::row::Status;
 use crate::board::trial::Trial;
-use crate::board::{Board, backup, is_drawn};
+use crate::board::{Board, backup, is_drawn, origin};
 use crate::story::{Caption, takeover_time};
 use crate::table::Table;
 use crate::timeline::{JUMPS_LIMIT, Timeline};
@@ -230,6 +230,10 @@ impl FreePlay {
             }
             self.seek(self.motion.horizon());
         }
+    }
+
+    pub(crate) fn rewind(&mut self) {
+        self.seek(origin::replay_start(&self.session));
     }
 
     fn seek(&mut self, to: Time) {

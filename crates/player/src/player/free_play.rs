@@ -35,7 +35,7 @@ pub(super) fn update(free_play: &mut FreePlay, message: Message, context: &mut C
         }
         Message::Play(is_playing) => {
             if is_playing && free_play.is_over() {
-                free_play.seek_share(0.0);
+                free_play.rewind();
             }
             context.playback.set_playing(is_playing);
         }

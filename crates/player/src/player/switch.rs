@@ -35,7 +35,7 @@ impl Player {
         };
         // A link names a moment. A figure that plays shows how the run got there.
         if self.context.playback.is_playing && !matches!(opener.source, Source::Saved(_)) {
-            session.seek(session.start());
+            session.seek(origin::replay_start(&session));
         }
         if let Some(notice) = session.engine_notice().or_else(|| session.opening_notice()) {
             self.context.show_notice(notice);

@@ -192,7 +192,8 @@ fn a_replay_names_the_files_that_an_action_would_discard() {
     let mut visitor = Visitor::after_opening();
     visitor.write("mine.txt");
     visitor.wait();
-    visitor.send(Message::Seek(0.0));
+    visitor.send(Message::Play(true));
+    assert_eq!(visitor.caption(), Visitor::after_opening().caption(), "it begins with the first picture");
     assert!(visitor.advice().text.ends_with("including your writes of mine.txt."));
     assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::BackToNow));
 }
