@@ -13,6 +13,9 @@ const WIDE: f64 = 900.0;
 const NAMES_LIMIT: usize = 4;
 const NAME_WIDTH: f64 = 80.0;
 
+/// A stage of this width is enlarged so much that even short links can be followed.
+const PROJECTOR_WIDTH: f64 = 1_500.0;
+
 /// The most detailed style that leaves the links long, or else the arrangement with the longest links.
 /// One in which every copy has its name comes first.
 pub(super) fn best(input: &Input, bounds: Rect) -> Option<Vec<Node>> {
@@ -33,7 +36,14 @@ pub(super) fn has_names(node: &Node, copies: usize) -> bool {
 
 fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> {
     // A small mesh is about which files its cards have.
-    let longest = if input.topology == Topology::Mesh && input.servers.len() <= 3 { 30.0 } else { 135.0 };
+    let is_small_mesh = input.topology == Topology::Mesh && input.servers.len() <= 3;
+    let longest = if is_small_mesh {
+        30.0
+    } else if input.width > PROJECTOR_WIDTH && !input.is_lab {
+        62.0
+    } else {
+        135.0
+    };
     let long_enough = (bounds.width * 0.2).max(bounds.height * 0.15).max(62.0).min(longest);
     // All cards are judged as tall as the tallest, so that the arrangement stays while a copy spreads.
     let copies = input.servers.iter().map(|server| server.copies).max().unwrap_or(0).max(1);

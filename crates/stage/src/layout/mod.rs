@@ -51,6 +51,13 @@ const ZOOMS: [f64; 2] = [1.3, 1.15];
 /// The narrowest stage that is zoomed. A cluster fills a narrower one without zoom.
 const ZOOMED_WIDTH: f64 = 760.0;
 
+/// The least scale of a stage that fills a large screen. It grows from 1 on a laptop to 2 at 1920×1080, where the
+/// smallest labels then have 20 px.
+fn projector_scale(input: &Input) -> f64 {
+    let beyond_laptop = 1.0 + (input.width - 1_400.0) / 480.0;
+    beyond_laptop.min(input.width / 940.0).min(input.height / 370.0)
+}
+
 /// How links are routed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Routing {
@@ -98,6 +105,9 @@ impl Layout {
         if input.may_zoom && input.servers.len() <= 3 && input.width > ZOOMED_WIDTH {
             let mut zoomed = ZOOMS.into_iter().map(|zoom| Self::of_cluster(&cluster, layout.scale * zoom));
             layout = zoomed.find(|zoomed| zoomed.shows_as_much_as(&layout)).unwrap_or(layout);
+        }
+        if !input.is_lab && layout.scale.max(1.0) < projector_scale(input) {
+            layout = Self::of_cluster(&cluster, projector_scale(input));
         }
         let scale = layout.scale;
         let in_units = |Rect { x, y, width, height }| Rect {
