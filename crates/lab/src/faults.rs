@@ -109,7 +109,7 @@ pub(crate) fn link(own: NodeId, link: &LinkView) -> Choices {
 pub(crate) fn cut_off(node: NodeId, view: &View) -> Offer {
     let mut own = view.links.iter().filter(|link| link.first == node || link.second == node);
     if own.all(|link| link.cut) {
-        return Offer { slug: "heal-all", label: "Heal all links".to_owned(), command: Command::HealAll };
+        return Offer { slug: "heal-all", label: "Restore the links".to_owned(), command: Command::HealAll };
     }
     let command = Command::Partition { side: vec![node], direction: Direction::Both };
     Offer { slug: "partition", label: format!("Isolate {}", labels::node_name(node, view)), command }

@@ -68,7 +68,7 @@ const HELP: [(&str, &str); 25] = [
     ("W", "Write a file, or call the service if there are no files"),
     ("A", "Add a server"),
     ("P", "Partition the network (on a server: promote it)"),
-    ("H", "Heal all links"),
+    ("H", "Restore the links"),
     ("E", "Open the policy editor"),
     ("C", "Chaos and workload (on a server: crash it)"),
     ("O", "Open a scenario file"),

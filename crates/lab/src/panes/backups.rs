@@ -30,7 +30,7 @@ impl Backups {
                 suggested.clone().filter(|one| matches!(one, Command::Restore { backup: Some(of), .. } if *of == name));
             let restore = own.unwrap_or_else(|| Command::Restore { backup: Some(name.clone()), to: None });
             let command = |action| Command::Backup { backup: name.clone(), action };
-            let mut actions = vec![("Snapshot", command(BackupAction::Snapshot))];
+            let mut actions = vec![("Back up", command(BackupAction::Snapshot))];
             if status != BackupStatus::Empty {
                 actions.extend([("Restore", restore), ("Destroy", command(BackupAction::Destroy))]);
             }
@@ -52,7 +52,7 @@ impl Backups {
                 let title = labels::sentence(&command_label(&command));
                 let locked = locks.mark(&command);
                 let onclick = act.reform(move |_: MouseEvent| Act::Apply(command.clone()));
-                let id = format!("{}-{name}", label.to_lowercase());
+                let id = format!("{}-{name}", label.to_lowercase().replace(' ', "-"));
                 html! { <button key={label} class="quiet" data-testid={id} aria-disabled={locked} {title} {onclick}>{ label }</button> }
             });
             html! {

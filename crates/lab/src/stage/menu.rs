@@ -304,10 +304,10 @@ impl MenuContext<'_> {
             self.item("open-copy", "Open", view_hint, vec![Act::Open(Dialog::Preview(file_preview.clone()))]),
             self.item("download-copy", "Download", download_hint, vec![Act::Download(file_preview)]),
             self.apply("read-copy", format!("Read it from {}", server.id), read_hint, read),
-            self.item("overwrite-copy", "Write a new version", write_hint, vec![Act::Overwrite(copy.file)]),
+            self.item("overwrite-copy", "Overwrite", write_hint, vec![Act::Overwrite(copy.file)]),
         ];
         if copy.on_disk {
-            items.push(Item { danger: true, ..self.apply("rot-copy", "Rot", "silently flip one bit", rot) });
+            items.push(Item { danger: true, ..self.apply("rot-copy", "Flip a bit", "the copy rots silently", rot) });
         }
         items.push(self.submenu("back", format!("Back to {}", server.id), "", Target::Server(server.id)));
         Menu {
@@ -392,7 +392,7 @@ impl MenuContext<'_> {
         let cut = Command::Partition { side: vec![node], direction: Direction::Both };
         let mut items = Vec::new();
         if is_cut {
-            items.push(self.apply("heal-all", "Heal all links", "", Command::HealAll));
+            items.push(self.apply("heal-all", "Restore the links", "", Command::HealAll));
         } else {
             items.push(self.apply("cut-client", format!("Cut {client} off"), "from all servers", cut));
         }

@@ -75,12 +75,12 @@ impl Component for Tools {
                         <kbd>{ "W" }</kbd>{ "Write a file" }</button>
                 }
                 <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
-                    <kbd>{ "A" }</kbd>{ "Add server" }</button>
+                    <kbd>{ "A" }</kbd>{ "Add a server" }</button>
                 <button key="partition" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest"
                     onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
                 <button key="heal" class={(!can_heal).then_some("idle")} data-testid="heal-all" aria-disabled={locks.mark(&Command::HealAll)}
                     title={if *can_heal { "Restore every link" } else { "All links are healthy" }} onclick={send(|| Act::Apply(Command::HealAll))}>
-                    <kbd>{ "H" }</kbd>{ "Heal all" }</button>
+                    <kbd>{ "H" }</kbd>{ "Restore the links" }</button>
                 <button key="command" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Type a command or change a setting"
                     onclick={send(|| Act::Open(Dialog::Command))}><kbd>{ ":" }</kbd>{ "Command" }</button>
                 <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Change the protocol and its settings"
@@ -89,7 +89,7 @@ impl Component for Tools {
                     onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}><kbd>{ "C" }</kbd>{ "Chaos" }</button>
                 if service.is_none() {
                     <button key="choose" class="choose" aria-disabled={write} onclick={choose} title="Store any file up to 4 MiB. You can also drop it anywhere on the page">
-                        <b>{ "File…" }</b></button>
+                        { "Add a file" }</button>
                 }
                 <input key="file" class="hidden" type="file" multiple=true tabindex="-1" aria-label="Choose a file" data-testid="file-input"
                     ref={self.file.clone()} {onchange} />

@@ -28,7 +28,7 @@ const VERBS: [(&str, &str); 27] = [
     ("cut_one_way", "Cut one way"),
     ("partition", "Partition"),
     ("heal", "Restore a link"),
-    ("heal_all", "Restore all links"),
+    ("heal_all", "Restore the links"),
     ("drop_message", "Drop a message"),
     ("force_timeout", "Time out"),
     ("zone_outage", "Cut the power"),

@@ -63,7 +63,7 @@ impl Actions<'_> {
                     }
                     if has(Button::Restore) { { act("Restore", Action::Restore) } }
                     if has(Button::Split) && view.servers.len() > 1 {
-                        if view.links.iter().any(|link| link.cut) { { act("Heal the network", Action::Heal) } } else { { act("Split the network", Action::Split) } }
+                        if view.links.iter().any(|link| link.cut) { { act("Restore the links", Action::Heal) } } else { { act("Partition", Action::Split) } }
                     }
                     if has(Button::Drop) {
                         <button type="button" class="drop" data-testid="drop" onclick={screen.callbacks.input.reform(|_| Input::Drop(None))}>{ "Drop a message" }</button>
