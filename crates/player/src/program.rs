@@ -161,10 +161,11 @@ impl Figure {
     }
 
     /// The present picture as a blob. `format` is `svg` or `png`.
-    pub fn picture(&self, format: String) -> Promise {
+    pub fn picture(&self, format: &str) -> Promise {
+        let format = if format == "svg" { save::Format::Svg } else { save::Format::Png };
         let run = self.run.clone();
         wasm_bindgen_futures::future_to_promise(async move {
-            save::file(&run, &format).await.map(JsValue::from).map_err(|error| JsError::new(error).into())
+            save::file(&run, format).await.map(JsValue::from).map_err(|error| JsError::new(error).into())
         })
     }
 

@@ -138,7 +138,7 @@ impl Player {
         self.playback().is_playing && (loops || !self.mode.is_over())
     }
 
-    fn is_covered(&self) -> bool {
+    pub(crate) fn is_covered(&self) -> bool {
         self.environment.is_covered || self.dialog.is_some()
     }
 

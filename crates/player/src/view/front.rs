@@ -14,6 +14,7 @@ use super::copy_field::Field;
 use super::database::{self, address};
 use super::dialog::Dialog;
 use super::examples::{self, EXAMPLES};
+use super::handout::{self, HANDOUT};
 use super::lab_link::LabLink;
 use super::player::PlayerView;
 use super::player::story::STAGE;
@@ -21,7 +22,7 @@ use super::save::Save;
 use super::saved_run::TabStorage;
 use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
-use super::{loading, saved_run, share};
+use super::{loading, presenting, saved_run, share};
 use crate::action::Button;
 use crate::board::origin;
 use crate::demo::snippet::TABLE_SUFFIX;
@@ -67,6 +68,9 @@ pub(crate) enum Message {
 pub(crate) enum Sheet {
     About(Arc<Scenario>),
     Share(Page, Option<RunSnapshot>),
+    Handout {
+        prints_at_once: bool,
+    },
     Warning(String),
     /// The address of the run that this tab has in the lab.
     LabRun(String),
@@ -92,6 +96,7 @@ pub(crate) struct Front {
     /// The title of the story that the address has opened.
     story_title: Option<String>,
     sheet: Option<Sheet>,
+    print_key: Option<EventListener>,
     _route: Option<EventListener>,
 }
 
@@ -138,6 +143,7 @@ impl Component for Front {
             run: SharedRun::default(),
             story_title: None,
             sheet: None,
+            print_key: None,
             _route: route,
         };
         front.route();
@@ -194,6 +200,12 @@ impl Component for Front {
                             <button type="button" class="about" data-testid="about" onclick={open(Sheet::About(Arc::clone(scenario)))}>{ "About" }</button>
                             { EXAMPLES.get().map(|examples| (examples.links)(&scenario.slug)) }
                         }
+                        if self.is_demo() {
+                            <div class="presenting">
+                                { presenting::full_screen_button(&self.root) }
+                                { presenting::handout_button("handout-open", &open_handout(ctx, false)) }
+                            </div>
+                        }
                         if self.example().is_none() && !address::is_route(&self.fragment) {
                             <button type="button" class="add-caption" data-testid="caption-open" onclick={share(Page::Caption)}>{ Page::Caption.title() }</button>
                         }
@@ -210,7 +222,9 @@ impl Component for Front {
         }
     }
 
-    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+    fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
+        self.print_key =
+            (self.is_demo() && self.sheet.is_none()).then(|| presenting::on_print_key(open_handout(ctx, true)));
         if let Some(document) = web_sys::window().and_then(|window| window.document()) {
             document.set_title(&format!("{} · Replicarium", self.title().trim_end_matches('.')));
         }
@@ -252,6 +266,10 @@ impl Front {
 
     fn find(&self, selector: &str) -> Option<Element> {
         self.root.cast::<Element>()?.query_selector(selector).ok()?
+    }
+
+    fn is_demo(&self) -> bool {
+        self.story_title.is_some() && self.examples.is_none()
     }
 
     fn title(&self) -> &str {
@@ -321,12 +339,21 @@ impl Front {
                 (scenario.title.clone(), examples.map_or_else(wait, |examples| (examples.about)(scenario)))
             }
             Sheet::Share(page, run) => (page.title().to_owned(), self.sharing(ctx, *page, run.clone())),
+            Sheet::Handout { prints_at_once } => (handout::TITLE.to_owned(), self.handout(ctx, *prints_at_once)),
             Sheet::Warning(text) => ("Open the lab".to_owned(), html! { <p>{ text.clone() }</p> }),
             Sheet::LabRun(address) => ("Open the lab".to_owned(), self.choice_of_run(ctx, address)),
         };
         let is_form = matches!(sheet, Sheet::Share(Page::Caption, _));
         let class = classes!(matches!(sheet, Sheet::Share(..)).then_some("share-dialog"));
         html! { <Dialog key="dialog" {title} {class} {is_form} {closed}>{ content }</Dialog> }
+    }
+
+    fn handout(&self, ctx: &Context<Self>, prints_at_once: bool) -> Html {
+        let Some(draw) = HANDOUT.get() else {
+            return loading::wait_for(&HANDOUT, ctx.link().callback(|()| Message::Loaded));
+        };
+        let Some(demo) = self.run.read(|player| player.options().clone()) else { return Html::default() };
+        draw(handout::Props { demo, title: self.title().to_owned(), slug: self.run.slug(), prints_at_once })
     }
 
     fn choice_of_run(&self, ctx: &Context<Self>, address: &str) -> Html {
@@ -365,9 +392,19 @@ impl Front {
                 }
                 { content }
                 if has_picture { <Save run={self.run.clone()} /> }
+                if has_picture && self.is_demo() {
+                    <div class="save-row">
+                        <p>{ "A picture of each step of this page's demo" }</p>
+                        { presenting::handout_button("share-handout", &open_handout(ctx, false)) }
+                    </div>
+                }
             </>
         }
     }
+}
+
+fn open_handout<T>(ctx: &Context<Front>, prints_at_once: bool) -> Callback<T> {
+    ctx.link().callback(move |_| Message::Open(Some(Sheet::Handout { prints_at_once })))
 }
 
 fn failure(error: String) -> Html {

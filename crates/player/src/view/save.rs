@@ -1,6 +1,6 @@
 //! Saves the picture of a run as a file.
 
-use replicarium_stage::export::download;
+use replicarium_stage::export::{self, Drawing};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Blob, Element, HtmlElement};
 use yew::prelude::*;
@@ -11,34 +11,67 @@ use crate::parts::{NOT_LOADED, NotLoaded};
 const NOT_DRAWN: &str = "There is no picture to save, because the figure isn't displayed.";
 const NO_PNG: &str = "The browser can't create the PNG. A content security policy must allow img-src blob:.";
 
-/// The file of a picture. `format` is `svg` or `png`.
-pub(crate) async fn file(run: &SharedRun, format: &str) -> Result<Blob, &'static str> {
+#[derive(Clone, Copy)]
+pub(crate) enum Format {
+    Png,
+    Svg,
+}
+
+impl Format {
+    pub(super) const ALL: [Self; 2] = [Self::Png, Self::Svg];
+
+    pub(super) fn extension(self) -> &'static str {
+        match self {
+            Self::Png => "png",
+            Self::Svg => "svg",
+        }
+    }
+
+    pub(super) fn label(self) -> &'static str {
+        match self {
+            Self::Png => "Save as PNG",
+            Self::Svg => "Save as SVG",
+        }
+    }
+
+    pub(super) async fn encode(self, picture: &Drawing) -> Result<Blob, &'static str> {
+        match self {
+            Self::Png => picture.to_png().await.ok_or(NO_PNG),
+            Self::Svg => Ok(picture.to_svg().into()),
+        }
+    }
+}
+
+pub(crate) async fn file(run: &SharedRun, format: Format) -> Result<Blob, &'static str> {
     let picture = run.picture().await.map_err(|NotLoaded| NOT_LOADED)?.ok_or(NOT_DRAWN)?;
-    if format == "svg" { Ok(picture.to_svg().into()) } else { picture.to_png().await.ok_or(NO_PNG) }
+    format.encode(&picture).await
+}
+
+/// Returns the message to show.
+pub(super) fn download(name: &str, file: gloo::file::Blob) -> String {
+    match export::download(name, file) {
+        Some(()) => format!("Saved {name}."),
+        None => format!("The browser can't save {name}."),
+    }
 }
 
 /// A button for each format. `done` gets the message to show.
 fn buttons(run: &SharedRun, done: &Callback<String>) -> Html {
-    let button = |(format, label): (&'static str, &'static str)| {
+    let button = |format: Format| {
         let run = run.clone();
         let done = done.clone();
         let onclick = Callback::from(move |_| {
-            let slug = run.session(|session| session.scenario().slug.clone()).unwrap_or_default();
-            let name = format!("{slug}.{format}");
+            let name = format!("{}.{}", run.slug(), format.extension());
             let run = run.clone();
             let done = done.clone();
             done.emit(format!("Preparing {name}…"));
             wasm_bindgen_futures::spawn_local(async move {
-                done.emit(match file(&run, format).await.map(|blob| download(&name, blob.into())) {
-                    Ok(Some(())) => format!("Saved {name}."),
-                    Ok(None) => format!("The browser can't save {name}."),
-                    Err(error) => error.to_owned(),
-                });
+                done.emit(file(&run, format).await.map_or_else(str::to_owned, |file| download(&name, file.into())));
             });
         });
-        html! { <button type="button" data-testid={format!("save-{format}")} {onclick}>{ label }</button> }
+        html! { <button type="button" data-testid={format!("save-{}", format.extension())} {onclick}>{ format.label() }</button> }
     };
-    [("png", "Save as PNG"), ("svg", "Save as SVG")].into_iter().map(button).collect()
+    Format::ALL.into_iter().map(button).collect()
 }
 
 #[derive(PartialEq, Properties)]

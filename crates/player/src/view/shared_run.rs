@@ -42,6 +42,11 @@ impl SharedRun {
         self.read(|player| player.mode().session().map(read))?
     }
 
+    /// The beginning of the names of its files.
+    pub(super) fn slug(&self) -> String {
+        self.session(|session| session.scenario().slug.clone()).unwrap_or_default()
+    }
+
     pub(crate) fn story<T>(&self, read: impl FnOnce(&Story) -> T) -> Option<T> {
         self.read(|player| player.mode().story().map(read))?
     }

@@ -4,7 +4,7 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 15] = [
+const STYLES: &[&str] = &[
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
@@ -17,6 +17,7 @@ const STYLES: [&str; 15] = [
     include_str!("steps.css"),
     history::STYLES,
     include_str!("save.css"),
+    include_str!("presenting.css"),
     include_str!("share/share.css"),
     include_str!("search/search.css"),
     include_str!("variables.css"),

@@ -12,6 +12,24 @@ use crate::shapes::colour_of;
 /// The stage and its surroundings as a drawing. The SVG elements of `messages` pass behind the cards.
 #[must_use]
 pub fn drawing(stage: &Element, messages: &str, surroundings: &Surroundings<'_>) -> Option<Drawing> {
+    // In a scrolled table, the sticky heads would cover a row.
+    let ancestors = std::iter::successors(Some(stage.clone()), |one| one.parent_element());
+    let scrolled: Vec<_> = ancestors
+        .filter(|one| one.tag_name() != "HTML")
+        .map(|one| (one.scroll_top(), one))
+        .filter(|(top, _)| *top != 0)
+        .collect();
+    for (_, element) in &scrolled {
+        element.set_scroll_top(0);
+    }
+    let drawing = as_laid_out(stage, messages, surroundings);
+    for (top, element) in scrolled {
+        element.set_scroll_top(top);
+    }
+    drawing
+}
+
+fn as_laid_out(stage: &Element, messages: &str, surroundings: &Surroundings<'_>) -> Option<Drawing> {
     let Surroundings { parts, omitted, margin } = *surroundings;
     let bounds = |element: &Element| {
         let rect = element.get_bounding_client_rect();
@@ -51,6 +69,16 @@ impl Writer<'_> {
         format!(r#"x="{x:.1}" y="{y:.1}" width="{:.1}" height="{:.1}""#, rect.width(), rect.height())
     }
 
+    /// The outline of a box without its bottom edge.
+    fn arch(&self, rect: &DomRect, radius: f64) -> String {
+        let left = rect.left() - self.origin.0;
+        let bottom = rect.bottom() - self.origin.1;
+        let side = rect.height() - radius;
+        let top = rect.width() - 2.0 * radius;
+        let corner = format!("a{radius:.1} {radius:.1} 0 0 1 {radius:.1}");
+        format!("M{left:.1} {bottom:.1}v-{side:.1}{corner} -{radius:.1}h{top:.1}{corner} {radius:.1}v{side:.1}")
+    }
+
     fn element(&mut self, element: &Element, layer: usize, opacity: f64) -> Option<()> {
         let style = style_of(element)?;
         let rect = element.get_bounding_client_rect();
@@ -63,7 +91,8 @@ impl Writer<'_> {
         {
             return Some(());
         }
-        let layer = value("z-index").parse().unwrap_or(layer).min(self.layers.len() - 1);
+        // A child's `z-index` counts only within its parent, so it never goes behind that.
+        let layer = value("z-index").parse().unwrap_or(layer).clamp(layer, self.layers.len() - 1);
         let opacity = opacity * value("opacity").parse::<f64>().unwrap_or(1.0);
         let faded = if opacity < 1.0 { format!(r#" opacity="{opacity:.2}""#) } else { String::new() };
         let place = self.place(&rect) + &faded;
@@ -91,15 +120,24 @@ impl Writer<'_> {
             let dashes = if value("border-top-style") == "solid" { "none" } else { "4 3" };
             let looks =
                 format!(r#"fill="{fill}" stroke="{stroke}" stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
-            write!(self.layers[layer], r#"<rect {place} rx="{radius:.1}" {looks}/>"#).ok()?;
+            let is_open_below = length("border-bottom-width") == Some(0.0) && length("border-left-width") > Some(0.0);
+            if is_open_below {
+                let outline = self.arch(&rect, radius);
+                write!(self.layers[layer], r#"<path d="{outline}" {looks}{faded}/>"#).ok()?;
+            } else {
+                write!(self.layers[layer], r#"<rect {place} rx="{radius:.1}" {looks}/>"#).ok()?;
+            }
         }
+        let struck =
+            if value("text-decoration-line") == "line-through" { r#" text-decoration="line-through""# } else { "" };
         let font = format!(
-            r#"font-weight="{}" font-size="{:.1}" font-family="{}" fill="{}"{faded}"#,
+            r#"font-weight="{}" font-size="{:.1}" font-family="{}" fill="{}"{struck}{faded}"#,
             value("font-weight"),
             length("font-size")?,
             value("font-family"),
             value("color")
         );
+        self.mark(element, &font, layer);
         for child in std::iter::successors(element.first_child(), Node::next_sibling) {
             match child.dyn_ref::<Element>() {
                 Some(child) => self.element(child, layer, opacity)?,
@@ -107,6 +145,32 @@ impl Writer<'_> {
             }
         }
         Some(())
+    }
+
+    /// Writes the sign that a style sheet puts before an element's text, or in its place.
+    fn mark(&mut self, element: &Element, font: &str, layer: usize) -> Option<()> {
+        let style = web_sys::window()?.get_computed_style_with_pseudo_elt(element, "::before").ok()??;
+        let content = style.get_property_value("content").ok()?;
+        let sign = content.strip_prefix('"')?.split('"').next().filter(|sign| !sign.is_empty())?;
+        if computed(&style, "display") == "none" {
+            return None;
+        }
+        let (rect, x, anchor) = if let Some(letter) = first_letter(element) {
+            let x = letter.left();
+            (letter, x, "end")
+        } else {
+            let whole = element.get_bounding_client_rect();
+            let x = whole.left() + whole.width() / 2.0;
+            (whole, x, "middle")
+        };
+        let x = x - self.origin.0;
+        let y = rect.top() + rect.height() / 2.0 - self.origin.1;
+        write!(
+            self.layers[layer],
+            r#"<text x="{x:.1}" y="{y:.1}" dy=".35em" text-anchor="{anchor}" xml:space="preserve" {font}>{}</text>"#,
+            escaped(sign)
+        )
+        .ok()
     }
 
     /// Writes a text node line by line, with an ellipsis for the characters that are outside `clip`.
@@ -152,6 +216,14 @@ impl Writer<'_> {
         }
         Some(())
     }
+}
+
+fn first_letter(element: &Element) -> Option<DomRect> {
+    let text = element.first_child().filter(|child| child.node_type() == Node::TEXT_NODE)?;
+    let range = text.owner_document()?.create_range().ok()?;
+    range.set_start(&text, 0).ok()?;
+    range.set_end(&text, 1).ok()?;
+    Some(range.get_bounding_client_rect())
 }
 
 /// A picture as a PNG inside an address, twice as sharp as it is shown.

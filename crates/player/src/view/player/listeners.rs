@@ -7,6 +7,7 @@ use web_sys::{Element, Node};
 use yew::prelude::*;
 
 use super::{Input, PlayerView};
+use crate::player::Player;
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::message::{Message, Move};
 use crate::view::media::{REDUCED_MOTION, media};
@@ -37,17 +38,40 @@ pub(super) fn of_window(ctx: &Context<PlayerView>) -> Vec<EventListener> {
             link.send_message(Message::Key(to));
         }
     }));
+    listeners.push(follow_remote(&window, ctx));
     listeners
 }
 
-/// What an arrow key asks for, unless it belongs to a field or to the browser.
-fn move_of_key(event: &KeyboardEvent) -> Option<Move> {
+/// A presentation remote sends Page Down and Page Up. Outside a story's steps, they scroll as usual.
+fn follow_remote(window: &web_sys::Window, ctx: &Context<PlayerView>) -> EventListener {
+    let link = ctx.link().clone();
+    let run = ctx.props().run.clone();
+    EventListener::new_with_options(window, "keydown", EventListenerOptions::enable_prevent_default(), move |event| {
+        let to = match event.dyn_ref().and_then(free_key).as_deref() {
+            Some("PageDown") => Move::Next,
+            Some("PageUp") => Move::Back,
+            _ => return,
+        };
+        let shows_steps = run.story(|story| story.walkthrough().is_some()) == Some(true);
+        if shows_steps && run.read(Player::is_covered) == Some(false) {
+            event.prevent_default();
+            link.send_message(Message::Key(to));
+        }
+    })
+}
+
+/// The key, unless it belongs to a field or to the browser.
+fn free_key(event: &KeyboardEvent) -> Option<String> {
     let target = event.composed_path().get(0).dyn_into::<Element>().ok();
     let is_field = target.is_some_and(|target| ["INPUT", "SELECT", "TEXTAREA"].contains(&target.tag_name().as_str()));
     if is_field || event.alt_key() || event.ctrl_key() || event.meta_key() || event.shift_key() {
         return None;
     }
-    match event.key().as_str() {
+    Some(event.key())
+}
+
+fn move_of_key(event: &KeyboardEvent) -> Option<Move> {
+    match free_key(event)?.as_str() {
         "ArrowRight" => Some(Move::Next),
         "ArrowLeft" => Some(Move::Back),
         _ => None,

@@ -3,7 +3,7 @@
 mod dialogs;
 mod free_play;
 mod listeners;
-mod picture;
+pub(super) mod picture;
 mod screen;
 mod sheets;
 pub(crate) mod story;

@@ -8,10 +8,11 @@ use super::PlayerView;
 use crate::parts::part;
 use crate::player::mode::Mode;
 
-const PARTS: [&str; 2] = [".caption", ".history-panel"];
+const PARTS: [&str; 3] = [".caption", ".history-panel", ".rerun"];
 /// The suggestion names a button, which a picture doesn't have.
-const OMITTED: &str =
-    "button:not(.board-cell, .board-name, .term), .button, .board-count, .board-wanted, [data-testid=suggestion]";
+const STAGE_CONTROLS: &str = "button, .button, [data-testid=suggestion]";
+/// A table's copies and files are buttons too, but they contain more than a label.
+const TABLE_CONTROLS: &str = "button:not(:has(*), .term), .button, [data-testid=suggestion]";
 const MARGIN: f64 = 12.0;
 
 type Take = fn(&PlayerView, &Mode) -> Option<Drawing>;
@@ -34,10 +35,16 @@ fn take(view: &PlayerView, mode: &Mode) -> Option<Drawing> {
     let stage = if mode.table().is_some() { view.nodes.board.cast::<Element>()? } else { view.stage.element()? };
     let root = stage.closest(".player").ok()??;
     let parts: Vec<_> = PARTS.into_iter().filter_map(|part| root.query_selector(part).ok()?).collect();
-    let surroundings = Surroundings { parts: &parts, omitted: Some(OMITTED), margin: MARGIN };
+    let surroundings = Surroundings { parts: &parts, omitted: Some(STAGE_CONTROLS), margin: MARGIN };
     if mode.table().is_some() {
-        return export::drawing(&stage, "", &surroundings);
+        return of_table(&stage, &parts);
     }
     let run = mode.story()?.run();
     view.stage.picture(run.scene(), run.view(), run.traffic(), &surroundings)
+}
+
+/// A picture of a table with all its rows, and of the elements around it.
+#[must_use]
+pub fn of_table(table: &Element, parts: &[Element]) -> Option<Drawing> {
+    export::drawing(table, "", &Surroundings { parts, omitted: Some(TABLE_CONTROLS), margin: MARGIN })
 }

@@ -1,0 +1,57 @@
+// A demo that has the whole page: in a lecture hall, as pictures and on paper.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+
+import { dist, folder, require, serve, visit } from "./browser.mjs";
+
+const { origin } = await serve({ "/": folder(dist) });
+const atStep = (page, step) => page.locator(`[data-testid=story][data-step="${step}"][data-moving=false]`).waitFor();
+
+/** Runs in the page. The height of the smallest type on a stage, in pixels. */
+function smallestType(stage) {
+  const labels = [...stage.querySelectorAll("*")].filter((one) => one.childElementCount === 0 && one.textContent.trim());
+  return Math.min(...labels.map((one) => parseFloat(getComputedStyle(one).fontSize))) * stage.style.getPropertyValue("--scale");
+}
+
+test("a demo fills a projector, follows a remote, and saves and prints its steps", async (context) => {
+  const page = await visit(`${origin}/#/example/raft-election`, { width: 1920, height: 1080 });
+  context.after(() => page.context().close());
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.getByTestId("server-S1").waitFor();
+  const { width, height } = await page.getByTestId("stage").boundingBox();
+  assert.ok(width * height >= 1920 * 1080 / 2);
+  assert.ok(await page.getByTestId("stage").evaluate(smallestType) >= 20);
+
+  await page.getByRole("button", { name: "Full screen" }).click();
+  await page.waitForFunction(() => document.fullscreenElement);
+  for (const [key, step] of [["PageDown", 2], ["PageDown", 3], ["PageUp", 2]]) {
+    await page.keyboard.press(key);
+    await atStep(page, step);
+  }
+  await page.getByRole("button", { name: "Exit full screen" }).click();
+  await page.waitForFunction(() => !document.fullscreenElement);
+  const caption = await page.getByTestId("caption").textContent();
+
+  await page.evaluate(() => {
+    window.print = () => (window.printed = [...document.images].filter((image) => image.naturalWidth > 0).map((image) => image.alt));
+  });
+  await page.keyboard.press("Control+p");
+  const printed = await (await page.waitForFunction(() => window.printed)).jsonValue();
+  assert.deepEqual([printed.length, printed[1]], [6, caption]);
+  await page.keyboard.press("PageDown");
+  await atStep(page, 2);
+
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("steps-svg").click()]);
+  const files = require("fflate").unzipSync(readFileSync(await download.path()));
+  assert.deepEqual(Object.keys(files), printed.map((_, index) => `raft-election-0${index + 1}.svg`));
+  const second = Buffer.from(files["raft-election-02.svg"]).toString();
+  assert.match(second, /Step 2 of 6.*S1 crashes.*>crashed</s);
+  assert.ok(second.indexOf(">Meet at 5<") > second.indexOf(">S1<"), "a copy is drawn in front of its server");
+
+  await page.emulateMedia({ media: "print" });
+  await page.getByTestId("handout").waitFor();
+  assert.ok(await page.locator("#front").isHidden());
+  assert.deepEqual(page.complaints, []);
+});
