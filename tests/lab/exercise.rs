@@ -107,6 +107,7 @@ fn a_name_is_remembered_and_part_of_the_submission() {
     with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
+        page.click("save-answers").await;
         page.find("submission-name").await.send_keys("Zoë Lee\t").await.expect("a name can be typed");
         let keep = "window.saved = []; const make = URL.createObjectURL;
             URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved.push(text)); return make.call(URL, blob); };

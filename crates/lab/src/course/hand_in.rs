@@ -6,20 +6,39 @@ use yew::prelude::*;
 
 use crate::act::Act;
 use crate::act::course::ExerciseAct;
+use crate::browser::dom;
 use crate::course::progress::Progress;
-use crate::course::{CourseAct, assignment};
+use crate::course::{CourseAct, assignment, source};
 
 /// With more unanswered exercises than this, only their number is shown.
 const TITLES_LIMIT: usize = 5;
 
-/// The field for the student's name, and the button that saves the open exercise.
+/// Whether a teacher has led the student here: by a link, a course of their own or a learning platform.
+fn has_teacher() -> bool {
+    assignment::key().is_some()
+        || assignment::is_assessment()
+        || source::is_course_site()
+        || dom::exists("html[data-embedded]")
+        || !source::is_built_in()
+}
+
+/// The field for the student's name, and the button that saves the open exercise. Without a teacher they are folded.
 pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
     let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Exercise(ExerciseAct::Download)));
-    html! {
+    let controls = html! {
         <key="hand-in">
             <NameField key="name" name={name.map(str::to_owned)} act={act.clone()} />
             <button key="download" data-testid="submission" {onclick}>{ "Save the submission" }</button>
         </>
+    };
+    if has_teacher() {
+        return controls;
+    }
+    html! {
+        <details key="hand-in" class="save-answers">
+            <summary data-testid="save-answers">{ "Save my answers" }</summary>
+            <div class="ways">{ controls }</div>
+        </details>
     }
 }
 
@@ -32,11 +51,12 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<
         return Html::default();
     }
     let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::DownloadAll));
+    let title = if has_teacher() { "Hand in" } else { "Your answers" };
     html! {
-        <section class="hand-in" aria-label="Hand in">
-            <h2>{ "Hand in" }</h2>
+        <section class="hand-in" aria-label={title}>
+            <h2>{ title }</h2>
             <p data-testid="hand-in-contents">
-                { format!("One file for your teacher, with your answers to {} of {} exercises.", answered.len(), course.entries.len()) }
+                { format!("One file with your answers to {} of {} exercises.", answered.len(), course.entries.len()) }
                 if (1..=TITLES_LIMIT).contains(&open.len()) { { format!(" Not answered yet: {}.", titles(&open)) } }
             </p>
             { for file.as_ref().ok().and_then(|file| under_assignment(file, &answered)) }

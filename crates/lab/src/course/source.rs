@@ -159,6 +159,11 @@ pub(crate) fn is_course_site() -> bool {
     dom::exists("html[data-course]")
 }
 
+/// Whether neither the address nor this tab has a course of its own.
+pub(crate) fn is_built_in() -> bool {
+    asked().is_none() && storage().is_none_or(|storage| !matches!(storage.get_item(FILES), Ok(Some(_))))
+}
+
 /// The name of the file at an address.
 fn file_of(address: &str) -> &str {
     let path = address.split(['?', '#']).next().unwrap_or(address);
