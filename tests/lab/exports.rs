@@ -50,12 +50,13 @@ fn events_metrics_and_the_scenario_are_exported() {
 }
 
 #[test]
-fn svg_exports_are_self_contained_and_png_exports_are_png() {
+fn the_view_on_the_screen_is_exported_as_a_self_contained_svg_and_as_a_png() {
     with_page(DESKTOP, "", async |page| {
-        for (slug, word) in [("stage-svg", "S1"), ("diagram-svg", "S1")] {
-            let (name, drawing) = save(&page, slug).await;
+        for (view, slug) in [("table", "table"), ("stage", "stage"), ("spacetime", "space-time")] {
+            page.click(&format!("view-{view}")).await;
+            let (name, drawing) = save(&page, "svg").await;
             assert!(
-                name.rsplit('.').next() == Some("svg") && drawing.starts_with("<svg") && drawing.contains(word),
+                name == format!("three-copies-{slug}.svg") && drawing.starts_with("<svg") && drawing.contains("S1"),
                 "{name}: {drawing}"
             );
             let check = "const parsed = new DOMParser().parseFromString(arguments[0], 'image/svg+xml');
@@ -66,9 +67,7 @@ fn svg_exports_are_self_contained_and_png_exports_are_png() {
             for part in foreign {
                 assert!(!own.contains(part), "{slug} asks for something else: {part}");
             }
-        }
-        for slug in ["stage-png", "diagram-png"] {
-            let (name, head) = save(&page, slug).await;
+            let (name, head) = save(&page, "png").await;
             assert!(name.rsplit('.').next() == Some("png") && head.contains("PNG"), "{name}");
         }
     });

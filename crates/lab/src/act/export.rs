@@ -1,7 +1,5 @@
 //! The messages of exports.
 
-use super::spacetime::View;
-
 /// An export format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Export {
@@ -10,9 +8,9 @@ pub(crate) enum Export {
     /// The metrics, as CSV.
     Figures,
     Scenario,
-    /// An image of the current moment in one of the two views.
-    Svg(View),
-    Png(View),
+    /// An image of the current moment in the view that is shown.
+    Svg,
+    Png,
 }
 
 pub(crate) enum ExportAct {

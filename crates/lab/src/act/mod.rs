@@ -155,6 +155,7 @@ pub(crate) enum Act {
     Arrange(Move),
     OnServer(ServerId, ServerAct),
     ShowTab(Tab),
+    ToggleSidebar,
     /// Indexes more events of a newly opened run.
     IndexSlice,
     Open(Dialog),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replicarium_player::table::is_free_play;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 use yew::prelude::*;
@@ -28,6 +29,7 @@ impl StoryPanel {
         let scenario = Arc::clone(session.scenario());
         let story = design::story(&scenario);
         out.push(Effect::PreferTable(story.is_none()));
+        out.push(Effect::FoldSidebar(is_free_play(&scenario)));
         Self { software: Software::of(&scenario), story, scenario, attempts: Attempts::new(session) }
     }
 
@@ -39,6 +41,7 @@ impl StoryPanel {
         // The user's choice of a view holds through reruns of the same scenario.
         if scenario.source != self.scenario.source {
             out.push(Effect::PreferTable(self.story.is_none()));
+            out.push(Effect::FoldSidebar(is_free_play(scenario)));
         }
         self.scenario = Arc::clone(scenario);
         self.attempts.begin(session);

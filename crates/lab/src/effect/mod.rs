@@ -63,6 +63,7 @@ pub(crate) enum Effect {
     /// The diagram has appeared (`true`) or disappeared.
     DiagramToggled(bool),
     PreferTable(bool),
+    FoldSidebar(bool),
     SaveViewSettings,
     CloseMenu,
     /// Closes the dialog without resuming playback.

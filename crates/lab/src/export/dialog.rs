@@ -18,7 +18,7 @@ struct Format {
     slug: &'static str,
 }
 
-const ROWS: [ExportRow; 5] = [
+const ROWS: [ExportRow; 3] = [
     ExportRow {
         title: "The run",
         description: "Every event so far, one object per line, with its time, cause and description.",
@@ -34,26 +34,26 @@ const ROWS: [ExportRow; 5] = [
         description: "A file that you can open again, edit, or run as a test.",
         formats: &[Format { export: Export::Scenario, label: "TOML", slug: "toml" }],
     },
-    ExportRow {
-        title: "The stage",
-        description: "The stage as it looks now, in the current theme.",
-        formats: &[
-            Format { export: Export::Svg(View::Stage), label: "SVG", slug: "stage-svg" },
-            Format { export: Export::Png(View::Stage), label: "PNG", slug: "stage-png" },
-        ],
-    },
-    ExportRow {
-        title: "The space-time diagram",
-        description: "The visible part of the diagram, in light colours for printing.",
-        formats: &[
-            Format { export: Export::Svg(View::SpaceTime), label: "SVG", slug: "diagram-svg" },
-            Format { export: Export::Png(View::SpaceTime), label: "PNG", slug: "diagram-png" },
-        ],
-    },
 ];
 
-pub(crate) fn draw(act: &Callback<Act>) -> Html {
-    let rows = ROWS.iter().map(|ExportRow { title, description, formats }| {
+fn picture_row(view: View) -> ExportRow {
+    let (title, description) = match view {
+        View::Table => ("The table", "The table as it looks now, with its caption and all its files."),
+        View::Stage => ("The stage", "The stage as it looks now, in the current theme."),
+        View::SpaceTime => {
+            ("The space-time diagram", "The visible part of the diagram, in light colours for printing.")
+        }
+    };
+    let formats = &[
+        Format { export: Export::Svg, label: "SVG", slug: "svg" },
+        Format { export: Export::Png, label: "PNG", slug: "png" },
+    ];
+    ExportRow { title, description, formats }
+}
+
+pub(crate) fn draw(view: View, act: &Callback<Act>) -> Html {
+    let picture = picture_row(view);
+    let rows = ROWS.iter().chain([&picture]).map(|ExportRow { title, description, formats }| {
         let buttons = formats.iter().map(|Format { export, label, slug }| {
             let act = act.clone();
             let export = *export;

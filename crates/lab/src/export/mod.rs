@@ -11,21 +11,18 @@ use replicarium_stage::export::Drawing;
 use yew::prelude::*;
 
 use self::events::EventExport;
-use crate::act::spacetime::{SpaceTimeAct, View};
+use crate::act::spacetime::View;
 use crate::act::{Act, Export, ExportAct};
 use crate::browser::{files, slice};
 use crate::effect::{Effect, Effects};
 use crate::spacetime;
-
-/// How long to wait for a view to be drawn after switching to it.
-const DRAWN_AFTER_MS: u32 = 120;
 
 pub(crate) struct ExportSource<'a> {
     pub(crate) session: &'a Session,
     pub(crate) is_exercise: bool,
     /// `None` during a comparison.
     pub(crate) view: Option<View>,
-    pub(crate) draw_stage: &'a dyn Fn() -> Option<Drawing>,
+    pub(crate) draw_cluster: &'a dyn Fn() -> Option<Drawing>,
 }
 
 #[derive(Default)]
@@ -69,25 +66,7 @@ impl Exporter {
             // In an exercise, the outcome would give the answer away.
             Export::Scenario if source.is_exercise => save(&format!("{slug}.toml"), &session.scenario().to_toml(), out),
             Export::Scenario => out.send(Act::Share(Page::File)),
-            Export::Svg(view) | Export::Png(view) if source.view.is_none() => {
-                let what = if view == View::Stage { "stage" } else { "diagram" };
-                out.error(format!("Close the comparison before you export a picture of the {what}."));
-            }
-            Export::Svg(view) | Export::Png(view) if source.view != Some(view) => {
-                out.push(Effect::SendAsUser(Act::SpaceTime(SpaceTimeAct::Show(view))));
-                out.after(DRAWN_AFTER_MS, Act::Export(ExportAct::Start(format)));
-            }
-            Export::Svg(view) => {
-                if let Some(drawing) = draw(view, source, out) {
-                    save(&format!("{slug}-{}.svg", name(view)), &drawing.svg, out);
-                }
-            }
-            Export::Png(view) => {
-                if let Some(drawing) = draw(view, source, out) {
-                    let name = format!("{slug}-{}.png", name(view));
-                    out.spawn(async move { Act::Export(ExportAct::PngReady(name, drawing.to_png().await)) });
-                }
-            }
+            Export::Svg | Export::Png => save_picture(format, source, out),
         }
     }
 
@@ -121,16 +100,20 @@ fn report_download(name: &str, is_saved: bool, out: &mut Effects) {
     }
 }
 
-fn draw(view: View, source: &ExportSource<'_>, out: &mut Effects) -> Option<Drawing> {
-    let drawing = match view {
-        View::Stage => (source.draw_stage)(),
-        View::SpaceTime => spacetime::export::drawing(),
-        View::Table => None,
+fn save_picture(format: Export, source: &ExportSource<'_>, out: &mut Effects) {
+    let Some(view) = source.view else {
+        return out.error("Close the comparison before you export a picture.".to_owned());
     };
-    if drawing.is_none() {
-        out.error(format!("The browser can't export the {}.", name(view)));
+    let drawing = if view == View::SpaceTime { spacetime::export::drawing() } else { (source.draw_cluster)() };
+    let Some(drawing) = drawing else {
+        return out.error(format!("The browser can't export the {}.", name(view)));
+    };
+    let stem = format!("{}-{}", source.session.scenario().slug(), name(view));
+    if format == Export::Svg {
+        save(&format!("{stem}.svg"), &drawing.svg, out);
+    } else {
+        out.spawn(async move { Act::Export(ExportAct::PngReady(format!("{stem}.png"), drawing.to_png().await)) });
     }
-    drawing
 }
 
 fn name(view: View) -> &'static str {

@@ -24,6 +24,8 @@ use crate::stage::snapshot::Snapshot;
 const METRICS_EVERY_MS: f64 = 250.0;
 
 pub(crate) struct Sidebar {
+    /// Whether it leaves its room to the table, while that is shown.
+    is_folded: bool,
     tab: Tab,
     tab_before_diagram: Option<Tab>,
     metrics: Shared<Figures>,
@@ -53,6 +55,7 @@ impl ServerDetails {
 impl Sidebar {
     pub(crate) fn new(session: &Session, view: &View) -> Self {
         Self {
+            is_folded: false,
             tab: Tab::Ledger,
             tab_before_diagram: None,
             metrics: Shared::new(Figures::of(session, view)),
@@ -68,6 +71,25 @@ impl Sidebar {
 
     pub(crate) fn show_tab(&mut self, tab: Tab) {
         self.tab = tab;
+        self.is_folded = false;
+    }
+
+    pub(crate) fn is_folded(&self) -> bool {
+        self.is_folded
+    }
+
+    pub(crate) fn set_folded(&mut self, is_folded: bool) {
+        self.is_folded = is_folded;
+    }
+
+    pub(crate) fn view_toggle(&self, has_violation: bool, act: &Callback<Act>) -> Html {
+        html! {
+            <button key="details" class="view-chip details-toggle" aria-expanded={(!self.is_folded).to_string()} data-testid="details-toggle"
+                title="The ledger, the metrics and the event log" onclick={act.reform(|_| Act::ToggleSidebar)}>
+                { if self.is_folded { "Show details" } else { "Hide details" } }
+                if has_violation { <b class="alarm" role="img" aria-label=": an invariant is violated">{ " ✕" }</b> }
+            </button>
+        }
     }
 
     pub(crate) fn inspect(&mut self, server: Option<ServerId>) {

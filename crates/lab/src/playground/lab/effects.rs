@@ -68,6 +68,7 @@ impl Lab {
 
             Effect::DiagramToggled(is_shown) => self.sidebar.follow_diagram(is_shown),
             Effect::PreferTable(prefers_table) => self.cluster.prefer_table(prefers_table),
+            Effect::FoldSidebar(is_folded) => self.sidebar.set_folded(is_folded),
             Effect::SaveViewSettings => self.save_view_settings(),
             Effect::CloseMenu => self.cluster.close_menu(),
             Effect::HideDialog => self.dialogs.hide(),

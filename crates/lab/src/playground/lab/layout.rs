@@ -60,8 +60,9 @@ impl Lab {
         let branches = self.runs.branches();
         let session = self.runs.session();
         let locks = self.course.locks();
+        let is_folded = self.sidebar.is_folded() && self.current_view() == View::Table;
         html! {
-            <div class="page">
+            <div class={classes!("page", is_folded.then_some("details-folded"))}>
                 <div key="header" class={classes!("top", self.runs.is_attempt().then_some("in-exercise"))}>
                     <Header key="header" scenario={session.scenario().clone()} seed={session.seed()} theme={theme::shown()} in_course={self.course.is_open()}
                         undo={branches.undo_label().map(str::to_owned)} redo={branches.redo_label().map(str::to_owned)} act={act.clone()} />
@@ -134,7 +135,8 @@ impl Lab {
         let snapshot = self.monitor.snapshot();
         let view = self.current_view();
         let status = if view == View::Table {
-            self.story.view_design(snapshot)
+            let toggle = self.sidebar.view_toggle(!self.monitor.violations().is_empty(), &self.act);
+            html! { <>{ self.story.view_design(snapshot) }{ toggle }</> }
         } else {
             self.cluster.view_status(self.runs.session(), snapshot, self.playback.can_follow_updates(), &self.act)
         };
@@ -205,7 +207,7 @@ impl Lab {
             Dialog::Search(searched) => dialogs::search::draw(searched, &act),
             Dialog::Share { page, host, run, .. } => dialogs::share::draw(*page, *host, run, &act),
             Dialog::ScenarioFile(candidate) => dialogs::scenario_file::draw(candidate, &act),
-            Dialog::Export => export::dialog::draw(&act),
+            Dialog::Export => export::dialog::draw(self.current_view(), &act),
             Dialog::Runs(list) => saved_runs::dialog::draw(list, &act),
             Dialog::Preview(file) => html! { <Preview key="preview" file_preview={file.clone()} {act} /> },
             Dialog::Command => {

@@ -99,6 +99,7 @@ impl Lab {
             Act::Select(server) => self.cluster.select(server, out),
             Act::Arrange(step) => self.cluster.arrange(step, session, snapshot, out),
             Act::Inspect(server) => self.sidebar.inspect(Some(server)),
+            Act::ToggleSidebar => self.sidebar.set_folded(!self.sidebar.is_folded()),
             Act::ShowTab(tab) => self.sidebar.show_tab(tab),
             Act::ShowAll(all) => self.monitor.log_all_events(all, session),
 
@@ -146,7 +147,7 @@ impl Lab {
             session: self.runs.session(),
             is_exercise: self.runs.is_attempt(),
             view: self.comparison.current().is_none().then(|| self.current_view()),
-            draw_stage: &|| self.cluster.picture(self.monitor.snapshot()),
+            draw_cluster: &|| self.cluster.picture(self.monitor.snapshot()),
         };
         self.exporter.update(act, &source, out)
     }

@@ -104,7 +104,7 @@ impl DiagramPanel {
                     out.push(Effect::SendAsUser(Act::Playback(PlaybackAct::Seek(details.at))));
                 }
             }
-            SpaceTimeAct::Export => out.send(Act::Export(ExportAct::Start(Export::Svg(View::SpaceTime)))),
+            SpaceTimeAct::Export => out.send(Act::Export(ExportAct::Start(Export::Svg))),
             SpaceTimeAct::Why(file, at) => {
                 out.push(Effect::SendAsUser(Act::Playback(PlaybackAct::Seek(at))));
                 out.push(Effect::SendAsUser(Act::Analysis(AnalysisAct::Why(file))));

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world;
 use replicarium_player::table::{self, FILES_LIMIT, Overview, SERVERS_LIMIT};
+use replicarium_player::view::picture_of_table;
 use replicarium_player::view::table::move_messages;
 use replicarium_session::Session;
 use replicarium_stage::export::{Drawing, Surroundings};
@@ -123,6 +124,10 @@ impl ClusterView {
     }
 
     pub(crate) fn picture(&self, snapshot: &Snapshot) -> Option<Drawing> {
+        if self.table.is_some() {
+            let caption = gloo::utils::document().query_selector(".table-box [data-testid=caption]").ok()?;
+            return picture_of_table(&self.table_root.cast()?, caption.as_slice());
+        }
         self.stage.stage().picture(&snapshot.scene, &snapshot.live, snapshot.traffic(), &Surroundings::default())
     }
 }
