@@ -37,7 +37,7 @@
     isRestoring = false;
     page = show(record, {
       student: record.anonymousId,
-      isAnonymous: true,
+      needsSubmit: record.hasNewId,
       onChange() {
         saving = saving.then(async () => {
           const text = await next.text(STATE_LIMIT);
