@@ -21,7 +21,7 @@ const RECOVERIES = {
     keys: /^replicarium-free-play/,
   },
   exercise: {
-    advice: "Reload to continue. If it stops again, start over from the course's map.",
+    advice: "Reload to continue. If it stops again, start over from the course's map, with a new attempt.",
     fragment: "#/course",
     keys: LAB_RUN_KEYS,
   },
@@ -50,6 +50,18 @@ function removeSessionKeys(pattern) {
   }
 }
 
+/** The saved attempt may be what panics. `course/abandoned.rs` reads this, and begins a new one. */
+function abandonAttempt() {
+  const id = /^#\/course\/([\w-]+)/.exec(location.hash)?.[1];
+  try {
+    if (id) {
+      sessionStorage.setItem(`replicarium-abandoned:${id}`, "");
+    }
+  } catch {
+    // Without storage, the tab can't tell its next page.
+  }
+}
+
 /** @param {Recovery} recovery */
 function startOver(recovery) {
   const address = new URL(location.href);
@@ -59,6 +71,7 @@ function startOver(recovery) {
     address.searchParams.delete("course");
     address.searchParams.set("lab", "");
   }
+  abandonAttempt();
   removeSessionKeys(recovery.keys);
   // What is left of the program may save its run once more as the page unloads.
   addEventListener("visibilitychange", () => removeSessionKeys(recovery.keys));

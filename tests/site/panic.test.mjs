@@ -89,17 +89,21 @@ test("the lab reloads its run, and keeps it under Your runs after starting over"
   await serverOne(page, "killed").waitFor();
 });
 
-test("an exercise starts over on the map, with its progress and its assignment", async (context) => {
+test("an exercise starts over on the map, with its progress and its assignment, but without its attempt", async (context) => {
   const query = "?assignment=week-1&student=1001";
-  const page = await open(context, `${query}#/course/one-copy`);
+  const page = await open(context, `${query}#/course/lose-an-ok`);
   const progress = () => page.evaluate(() => localStorage.getItem("replicarium-course"));
-  await until(progress, "there is progress");
+  await page.getByTestId("button-S1").click();
+  await until(async () => /kill/.test(await progress()), "the attempt is saved");
   await panicInLab(page);
   const before = await progress();
   await loadWith(page, "Start over");
   await page.getByTestId("course").waitFor();
   assert.equal(page.url(), `${origin}/${query}#/course`);
   assert.equal(await progress(), before);
+  await page.getByTestId("challenge-lose-an-ok").click();
+  await serverOne(page, "up").waitFor();
+  assert.doesNotMatch(await progress(), /kill/);
 });
 
 test("a figure's own page reloads the reader's run, and starts over without it", async (context) => {

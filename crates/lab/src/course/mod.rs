@@ -1,5 +1,6 @@
 //! The course: its map, and an exercise beside the live cluster.
 
+mod abandoned;
 mod allowance;
 pub(crate) mod ask;
 pub(crate) mod assignment;

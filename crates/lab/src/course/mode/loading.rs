@@ -11,7 +11,7 @@ use crate::act::course::LoadedCourse;
 use crate::act::load_error::LoadError;
 use crate::browser::embedding;
 use crate::course::source::{Source, is_course_site};
-use crate::course::{CourseAct, assignment};
+use crate::course::{CourseAct, abandoned, assignment};
 use crate::effect::Effects;
 use crate::labels::Shared;
 
@@ -96,7 +96,12 @@ impl CourseState {
         match drawn {
             Ok(exercise) => {
                 self.error = None;
-                self.begin_exercise(exercise, submitted.map_or(InitialState::Saved, InitialState::Submitted), out);
+                let initial = match submitted {
+                    Some(submission) => InitialState::Submitted(submission),
+                    None if abandoned::take(id) => InitialState::Fresh,
+                    None => InitialState::Saved,
+                };
+                self.begin_exercise(exercise, initial, out);
             }
             Err(failure) => {
                 let failure = failure.of_exercise(is_course_site() && !is_revision);
