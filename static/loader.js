@@ -4,6 +4,7 @@ import { hasSavedRun, showPlaceholder } from "./placeholder/placeholder.js";
 import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { showPanicDialog } from "./site/panic-dialog.js";
+import { allowTranslation } from "./site/translation.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
 import { requestPersistence } from "./workshop/persistence.js";
 
@@ -79,6 +80,7 @@ function showFront(bindings) {
   const shadow = front.attachShadow({ mode: "open" });
   shadow.append(root);
   keepFocus(shadow);
+  allowTranslation(root);
   bindings.onPanic(() => {
     showPanicDialog();
     root.remove();
@@ -122,6 +124,7 @@ if (isLab) {
   addEventListener("replicarium-work-stored", requestPersistence);
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
+  allowTranslation(/** @type {HTMLElement} */ (document.querySelector("#app")));
 } else {
   front.append(/** @type {HTMLElement} */ (statusLine.parentElement));
   document.querySelector("#app")?.remove();

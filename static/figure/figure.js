@@ -2,6 +2,7 @@
 
 import { keepFocus } from "../site/focus.js";
 import { unlessLeaving } from "../site/leaving.js";
+import { allowTranslation } from "../site/translation.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
 import { panicMessage } from "../workshop/panic-message.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
@@ -318,6 +319,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     }
     const root = Object.assign(document.createElement("div"), { className: "root" });
     this.#shadow.replaceChildren(root);
+    allowTranslation(root);
     this.#stopFollowingTheme = followTheme(this, root, () => this.#figure?.restyle());
     try {
       // Listeners run after the simulator has returned, so they may call it.
