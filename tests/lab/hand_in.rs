@@ -22,6 +22,7 @@ fn a_design_is_attacked_by_hand_and_submitted_without_being_applied() {
         page.find("policy-pending").await;
         page.click("hand-in").await;
         page.expect("grade", "data-passed", "true").await;
+        page.click("save-answers").await;
         let submission =
             Submission::read("a.toml", &saved_submission(&page, "through-the-storm").await).expect("it reads");
         assert_eq!((submission.overrides[0].to_string().as_str(), submission.commands.len()), ("protocol.acks=1", 0));
