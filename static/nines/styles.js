@@ -24,6 +24,7 @@ p { margin: 0 }
 .unseen { position: absolute; top: 0; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 2px }
 button, select, input { font: inherit; color: inherit; min-height: var(--control); padding: 0 .6em; background: var(--panel); border: 1px solid var(--line-2); border-radius: 8px }
+input { border-color: var(--ink-2) }
 button, select, summary, .design { cursor: pointer }
 button:hover, select:hover { border-color: var(--ink-2) }
 button[aria-pressed="true"] { border-color: var(--ink); box-shadow: inset 0 0 0 1px var(--ink) }

@@ -1,6 +1,9 @@
 //! Glossary terms that show their definition in a tooltip.
 
+use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
+use gloo::timers::callback::Timeout;
 pub(crate) use replicarium_course::glossary::{entries, meaning};
+use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -11,6 +14,8 @@ use crate::browser::dom;
 const LIMIT: usize = 200;
 /// The gap between a term and its tooltip, in pixels.
 const GAP: f64 = 6.0;
+/// The time that the pointer has to get from the term to its definition.
+const CROSSING_MS: u32 = 200;
 /// The space that a tooltip needs above its term, in pixels.
 const ROOM: f64 = 130.0;
 
@@ -97,6 +102,8 @@ pub(crate) struct Props {
 pub(crate) enum Message {
     Show,
     Hide,
+    /// The pointer has left the term or its definition.
+    Leave,
 }
 
 /// A term with a dotted underline. Its definition appears on hover, focus or tap, and Escape hides it. The tooltip
@@ -105,6 +112,8 @@ pub(crate) struct Term {
     word: NodeRef,
     /// The tooltip's position while it is shown.
     style: Option<String>,
+    hiding: Option<Timeout>,
+    escape: Option<EventListener>,
 }
 
 impl Component for Term {
@@ -112,17 +121,25 @@ impl Component for Term {
     type Properties = Props;
 
     fn create(_: &Context<Self>) -> Self {
-        Self { word: NodeRef::default(), style: None }
+        Self { word: NodeRef::default(), style: None, hiding: None, escape: None }
     }
 
-    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        let hide = ctx.link().callback(|()| Message::Hide);
+        self.hiding = None;
         let shows = match message {
             Message::Show => true,
             Message::Hide => false,
+            Message::Leave => {
+                let has_focus = dom::focused() == self.word.cast();
+                self.hiding = (!has_focus).then(|| Timeout::new(CROSSING_MS, move || hide.emit(())));
+                return false;
+            }
         };
         if shows == self.style.is_some() {
             return false;
         }
+        self.escape = shows.then(|| on_escape(hide));
         self.style = shows.then(|| self.word.cast::<HtmlElement>().map_or_else(String::new, |word| place(&word)));
         true
     }
@@ -132,28 +149,34 @@ impl Component for Term {
         let link = ctx.link();
         let id = format!("term-{}", word.replace(' ', "-"));
         let is_shown = self.style.is_some();
-        let onkeydown = link.batch_callback(move |event: KeyboardEvent| {
-            (event.key() == "Escape" && is_shown).then(|| {
-                event.prevent_default();
-                event.stop_propagation();
-                Message::Hide
-            })
-        });
         html! {
             <>
                 <button key="word" type="button" class="term-word" ref={self.word.clone()} data-term={word.clone()}
-                    aria-describedby={is_shown.then(|| id.clone())} {onkeydown}
-                    onmouseenter={link.callback(|_: MouseEvent| Message::Show)} onmouseleave={link.callback(|_: MouseEvent| Message::Hide)}
+                    aria-describedby={is_shown.then(|| id.clone())}
+                    onmouseenter={link.callback(|_: MouseEvent| Message::Show)} onmouseleave={link.callback(|_: MouseEvent| Message::Leave)}
                     onfocus={link.callback(|_: FocusEvent| Message::Show)} onblur={link.callback(|_: FocusEvent| Message::Hide)}
                     onclick={link.callback(|_: MouseEvent| Message::Show)}>{ shown.as_ref().unwrap_or(word) }</button>
                 if let Some(style) = &self.style {
-                    <span key="tip" role="tooltip" class="term-tip" {id} style={style.clone()}>
+                    <span key="tip" role="tooltip" class="term-tip" {id} style={style.clone()}
+                        onmouseenter={link.callback(|_| Message::Show)} onmouseleave={link.callback(|_| Message::Leave)}>
                         <b>{ word }</b>{ meaning(word).unwrap_or_default() }
                     </span>
                 }
             </>
         }
     }
+}
+
+/// Takes Escape wherever the focus is, before it closes anything else.
+fn on_escape(hide: Callback<()>) -> EventListener {
+    let options = EventListenerOptions { phase: EventListenerPhase::Capture, passive: false };
+    EventListener::new_with_options(&gloo::utils::window(), "keydown", options, move |event| {
+        if event.dyn_ref::<KeyboardEvent>().is_some_and(|event| event.key() == "Escape") {
+            event.prevent_default();
+            event.stop_propagation();
+            hide.emit(());
+        }
+    })
 }
 
 /// Places the tooltip above the term, so that it doesn't hide the text that follows, or below if there is no room.

@@ -14,6 +14,7 @@ use crate::browser::crash;
 use crate::browser::dom;
 use crate::browser::folder;
 use crate::browser::history;
+use crate::browser::shortcuts;
 use crate::course::CourseAct;
 use crate::keys::{self, Focus};
 
@@ -86,6 +87,8 @@ fn on_key(act: &Callback<Act>, event: &KeyboardEvent, typing: &Typing) {
     }
     let message = if has_control {
         keys::interpret_with_control(&event.key(), event.shift_key(), focus)
+    } else if event.key().trim().chars().count() == 1 && !shortcuts::are_on() {
+        None
     } else {
         keys::interpret(&event.key(), focus)
     };

@@ -10,6 +10,7 @@ pub(crate) mod history;
 pub(crate) mod memory;
 pub(crate) mod persistence;
 pub(crate) mod saved_runs;
+pub(crate) mod shortcuts;
 pub(crate) mod slice;
 pub(crate) mod tab;
 pub(crate) mod theme;

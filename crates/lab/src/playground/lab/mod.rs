@@ -15,6 +15,7 @@ use crate::act::Act;
 use crate::act::spacetime::View;
 use crate::analyses::Analyses;
 use crate::browser::dom;
+use crate::browser::ticker::Ticker;
 use crate::card::panel::StoryPanel;
 use crate::compare::mode::ComparisonMode;
 use crate::compare::state::ComparisonState;
@@ -72,7 +73,7 @@ impl Lab {
         let monitor = Monitor::new(runs.session());
         let settings = ViewSettings::load();
         let mut lab = Self {
-            playback: Playback::new(!initial.is_restored, settings.speed),
+            playback: Playback::new(!initial.is_restored && !Ticker::is_motion_reduced(), settings.speed),
             opener: Opener::default(),
             saved_runs: SavedRuns::new(initial.id),
             importer: Importer::default(),
