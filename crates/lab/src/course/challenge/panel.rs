@@ -18,7 +18,7 @@ use crate::policy::rows::{Setting, ZONES};
 use crate::{labels, names};
 
 /// The most settings that are all shown. A longer list is collapsed to its first few.
-const SETTINGS_LIMIT: usize = 6;
+const SETTINGS_LIMIT: usize = 5;
 const FIRST_SETTINGS: usize = 3;
 
 pub(super) struct Panel<'a> {
