@@ -28,6 +28,7 @@ pub struct LessonPlan {
 /// The optional parts of the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Details {
     /// Leaves out which server is the primary.
     pub hides_roles: bool,
@@ -35,6 +36,8 @@ pub struct Details {
     pub hides_acks: bool,
     /// Adds the clients' operations as bars in time.
     pub shows_history: bool,
+    /// Shows the front page's table of files and servers in place of the stage.
+    pub shows_table: bool,
 }
 
 /// A moment at which a lesson's run waits for the student.

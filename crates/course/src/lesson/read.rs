@@ -75,14 +75,20 @@ impl LessonPlan {
 
 fn details(form: &ExerciseForm) -> Result<Details, Problem> {
     for (field, words, known) in
-        [("show", &form.show, &["history"][..]), ("hide", &form.hide, &["roles", "ack messages"])]
+        [("show", &form.show, &["history", "table"][..]), ("hide", &form.hide, &["roles", "ack messages"])]
     {
         if let Some(word) = words.iter().find(|word| !known.contains(&word.as_str())) {
             return Err(Problem::new(field, format!("expected {}, not {}", known.join(" or "), quoted(word))));
         }
     }
     let hides = |word: &str| form.hide.iter().any(|hidden| hidden == word);
-    Ok(Details { hides_roles: hides("roles"), hides_acks: hides("ack messages"), shows_history: !form.show.is_empty() })
+    let shows = |word: &str| form.show.iter().any(|shown| shown == word);
+    Ok(Details {
+        hides_roles: hides("roles"),
+        hides_acks: hides("ack messages"),
+        shows_history: shows("history"),
+        shows_table: shows("table"),
+    })
 }
 
 fn planned_at(scenario: &Scenario, at: Span) -> Vec<Command> {

@@ -79,6 +79,7 @@ pub struct Run {
     hidden: Hidden,
     hides_anomalies: bool,
     has_left_story: bool,
+    prefers_table: bool,
     judge: Option<Judge>,
     /// What is shown even if the story doesn't need it.
     detail: Detail,
@@ -117,6 +118,7 @@ impl Run {
             hidden,
             hides_anomalies: false,
             has_left_story: false,
+            prefers_table: false,
             judge: None,
             detail: Detail::default(),
             highlight: None,
@@ -134,6 +136,22 @@ impl Run {
     #[must_use]
     pub fn with_history(self, is_shown: bool) -> Self {
         self.judged_by(is_shown.then_some(HistoryPanel::of))
+    }
+
+    /// Sets whether an exercise shows the run in the table.
+    #[must_use]
+    pub fn with_table(self, prefers_table: bool) -> Self {
+        Self { prefers_table, ..self }
+    }
+
+    /// Whether an exercise shows it in the table now.
+    #[must_use]
+    pub fn shows_table(&self) -> bool {
+        self.prefers_table && crate::table::has_room(&self.view)
+    }
+
+    pub(crate) fn hidden(&self) -> Hidden {
+        self.hidden
     }
 
     pub(crate) fn judged_by(mut self, judge: Option<Judge>) -> Self {

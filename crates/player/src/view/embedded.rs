@@ -1,4 +1,6 @@
-//! The stage alone, inside a page that has its own styles and drives the run itself.
+//! The stage or the table alone, inside a page that has its own styles and drives the run itself.
+
+use std::rc::Rc;
 
 use replicarium_engine::sim::ServerId;
 use replicarium_stage::layout::Adjustments;
@@ -6,6 +8,8 @@ use replicarium_stage::view::{Controls, ServerButton, Stage, diagrams};
 use web_sys::{Element, ShadowRootInit, ShadowRootMode};
 use yew::prelude::*;
 
+use super::exercise_table::{Contents, ExerciseTable, OfferedButton};
+use super::table::move_messages;
 use super::{history, style};
 use crate::run::{Run, Shown};
 
@@ -15,6 +19,8 @@ pub struct EmbeddedStage {
     /// The shadow host, and the element in its tree.
     elements: Option<(Element, Element)>,
     drawn: Option<Shown>,
+    table: Option<Rc<Contents>>,
+    table_root: NodeRef,
 }
 
 impl EmbeddedStage {
@@ -31,7 +37,7 @@ impl EmbeddedStage {
             style::adopt(&root);
             Some((host, root))
         };
-        Self { stage: Stage::default(), elements: elements(), drawn: None }
+        Self { stage: Stage::default(), elements: elements(), drawn: None, table: None, table_root: NodeRef::default() }
     }
 
     /// Reads its size and the page's colours again.
@@ -42,11 +48,13 @@ impl EmbeddedStage {
     /// Follows the run; returns whether it must be drawn again. If not, the messages have been moved.
     pub fn update(&mut self, run: &Run) -> bool {
         self.stage.prepare(run.scene(), &Adjustments::default());
-        if self.drawn.as_ref() == Some(run.shown()) {
-            self.stage.paint(run.scene(), run.view(), run.traffic());
+        let table = run.shows_table().then(|| Rc::new(Contents::of(run)));
+        if self.drawn.as_ref() == Some(run.shown()) && self.table == table {
+            self.paint(run);
             return false;
         }
         self.drawn = Some(run.shown().clone());
+        self.table = table;
         true
     }
 
@@ -59,16 +67,28 @@ impl EmbeddedStage {
         seek: Option<&Callback<u64>>,
     ) -> Html {
         let Some((host, root)) = self.elements.clone() else { return Html::default() };
-        let stage = self.stage.draw(
-            run.scene(),
-            &Controls { button: Some(button), next, diagrams: Some(diagrams::ALL), ..Controls::default() },
-        );
+        let stage = if let Some(contents) = self.table.clone() {
+            let buttons = OfferedButton::all(&contents, button, next);
+            html! { <ExerciseTable {contents} {buttons} root={&self.table_root} /> }
+        } else {
+            self.stage.draw(
+                run.scene(),
+                &Controls { button: Some(button), next, diagrams: Some(diagrams::ALL), ..Controls::default() },
+            )
+        };
         html! { <>{ Html::VRef(host.into()) }{ create_portal(html! { <>{ stage }{ history::draw(run, seek) }</> }, root) }</> }
     }
 
     /// See [`Stage::rendered`].
     pub fn rendered(&mut self, run: &Run, resized: &Callback<()>) {
         self.stage.rendered(run.scene(), resized);
-        self.stage.paint(run.scene(), run.view(), run.traffic());
+        self.paint(run);
+    }
+
+    fn paint(&mut self, run: &Run) {
+        match &self.table {
+            Some(table) => move_messages(&table.overview, &self.table_root, run.session().now()),
+            None => self.stage.paint(run.scene(), run.view(), run.traffic()),
+        }
     }
 }

@@ -9,6 +9,7 @@ mod dialog;
 mod edits;
 pub mod embedded;
 mod examples;
+mod exercise_table;
 pub mod file;
 mod file_draft;
 pub(crate) mod front;

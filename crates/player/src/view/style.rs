@@ -18,6 +18,7 @@ const STYLES: &[&str] = &[
     history::STYLES,
     include_str!("save.css"),
     include_str!("presenting.css"),
+    include_str!("exercise_table/exercise_table.css"),
     include_str!("share/share.css"),
     include_str!("search/search.css"),
     include_str!("variables.css"),

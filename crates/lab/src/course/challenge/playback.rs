@@ -39,9 +39,10 @@ pub(super) struct Playback {
 
 impl Playback {
     pub(super) fn new(exercise: &Exercise, session: Session) -> Self {
-        let shows_history = exercise.lesson_plan().is_ok_and(|plan| plan.details.shows_history);
+        let details = exercise.lesson_plan().map(|plan| plan.details).unwrap_or_default();
         let run = Run::without(session, Hidden { captions: true, ..Hidden::default() })
-            .with_history(shows_history)
+            .with_history(details.shows_history)
+            .with_table(details.shows_table)
             .without_anomalies(!exercise.questions.is_empty())
             .with_detail(detail(exercise));
         Self { run, moment: None, settled: None }

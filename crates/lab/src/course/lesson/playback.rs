@@ -31,6 +31,7 @@ fn run_of(plan: &LessonPlan, session: Session) -> Run {
     let details = plan.details;
     Run::without(session, Hidden { captions: plan.has_captions, roles: details.hides_roles, acks: details.hides_acks })
         .with_history(details.shows_history)
+        .with_table(details.shows_table)
 }
 
 impl Playback {

@@ -1,0 +1,59 @@
+//! What an exercise's table shows: only the ideas that have been taught, and the facts that the table has no place for.
+
+use replicarium_engine::sim::NodeId;
+use replicarium_engine::world::MessageKind;
+use replicarium_stage::scene::{Client, Link, Scene};
+
+use crate::board::column::ServerRole;
+use crate::run::Run;
+use crate::table::{Overview, Table};
+
+#[derive(PartialEq, Eq)]
+pub(crate) struct Contents {
+    pub(crate) overview: Overview,
+    /// The clients, with their last results.
+    pub(super) clients: Vec<Client>,
+    /// What is wrong with links and disks.
+    pub(super) faults: Vec<String>,
+}
+
+impl Contents {
+    pub(crate) fn of(run: &Run) -> Self {
+        let mut overview = Overview::of(run.session());
+        let table = &mut overview.table;
+        table.advice.meant = None;
+        for column in &mut table.board.columns {
+            column.zone.take_if(|_| !run.scene().detail.zones);
+        }
+        if run.hidden().roles {
+            hide_roles(table);
+        }
+        if run.hidden().acks {
+            hide_acks(table);
+        }
+        Self { overview, clients: run.scene().clients.clone(), faults: faults(run.scene()) }
+    }
+}
+
+fn hide_roles(table: &mut Table) {
+    for column in &mut table.board.columns {
+        column.role = Some(ServerRole { title: "running", is_leader: false });
+    }
+}
+
+fn hide_acks(table: &mut Table) {
+    table.messages.retain(|message| message.kind != MessageKind::Ack);
+    for column in &mut table.board.columns {
+        column.queue = None;
+    }
+}
+
+fn faults(scene: &Scene) -> Vec<String> {
+    let of_link = |link: &Link| {
+        let state = if link.is_cut() { "cut" } else { link.fault };
+        let (NodeId::Server(from), NodeId::Server(to)) = (link.from, link.to) else { return None };
+        (!state.is_empty()).then(|| scene.names.apply(format!("Link {from}–{to}: {state}")))
+    };
+    let of_servers = scene.cards.iter().filter_map(|card| Some(format!("{}: {}", card.name, card.notes.first()?)));
+    scene.links.iter().filter_map(of_link).chain(of_servers).collect()
+}
