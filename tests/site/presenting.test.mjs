@@ -53,5 +53,11 @@ test("a demo fills a projector, follows a remote, and saves and prints its steps
   await page.emulateMedia({ media: "print" });
   await page.getByTestId("handout").waitFor();
   assert.ok(await page.locator("#front").isHidden());
+
+  // This story begins in a variation.
+  await page.emulateMedia({ media: "screen" });
+  await page.goto(`${origin}/#/example/ack-one`);
+  await atStep(page, 1);
+  await page.getByTestId("handout-open").waitFor();
   assert.deepEqual(page.complaints, []);
 });

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use gloo::events::EventListener;
 use replicarium_engine::sim::Time;
 use replicarium_scenario::Scenario;
-use replicarium_session::Session;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlDialogElement, HtmlElement};
 use yew::prelude::*;
@@ -31,6 +30,7 @@ use crate::options::Options;
 use crate::parts::{part, with_reader};
 use crate::player::effect::Report;
 use crate::player::message::Message as PlayerMessage;
+use crate::player::story::Story;
 use crate::source::{STORIES, Source};
 
 const TAGLINE: &str = "Break a storage cluster. See which copies survive.";
@@ -160,8 +160,10 @@ impl Component for Front {
             }
             Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
             Message::Ready => {
-                let title = |session: &Session| (!session.steps().is_empty()).then(|| session.scenario().title.clone());
-                self.story_title = self.run.session(title).flatten();
+                // The first step may show a variation, whose own session has no steps.
+                let title =
+                    |story: &Story| story.steps_button().map(|_| story.run().session().scenario().title.clone());
+                self.story_title = self.run.story(title).flatten();
             }
             Message::Open(sheet) => self.sheet = sheet,
             Message::Share(page) => {

@@ -117,7 +117,7 @@ impl Writer<'_> {
         if fill != "rgba(0, 0, 0, 0)" || border > 0.0 {
             let radius = length("border-top-left-radius").unwrap_or(f64::MAX).min(rect.height() / 2.0);
             let stroke = value("border-top-color");
-            let dashes = if value("border-top-style") == "solid" { "none" } else { "4 3" };
+            let dashes = if ["solid", "double"].contains(&value("border-top-style").as_str()) { "none" } else { "4 3" };
             let looks =
                 format!(r#"fill="{fill}" stroke="{stroke}" stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
             let is_open_below = length("border-bottom-width") == Some(0.0) && length("border-left-width") > Some(0.0);
