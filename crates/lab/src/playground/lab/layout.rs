@@ -16,7 +16,6 @@ use crate::dialogs::new_cluster::NewClusterDialog;
 use crate::dialogs::partition::PartitionDialog;
 use crate::dialogs::preview::Preview;
 use crate::header::Header;
-use crate::stage::cluster::ClusterView;
 use crate::{compare, dialogs, export, names, saved_runs};
 
 impl Lab {
@@ -106,7 +105,7 @@ impl Lab {
         let tools = if self.diagram.is_shown() {
             self.diagram.view_legend(session)
         } else {
-            ClusterView::view_tools(snapshot, locks.clone(), act)
+            self.cluster.view_tools(session, snapshot, locks.clone(), act)
         };
         let class = classes!(
             "center",

@@ -53,10 +53,12 @@ impl ClusterView {
         html! { <>{ status }{ for reset }</> }
     }
 
-    pub(crate) fn view_tools(snapshot: &Snapshot, locks: Locks, act: &Callback<Act>) -> Html {
+    pub(crate) fn view_tools(&self, session: &Session, snapshot: &Snapshot, locks: Locks, act: &Callback<Act>) -> Html {
+        let backup =
+            self.table.as_ref().and_then(|_| session.backups().into_iter().next()).map(|one| one.settings.name);
         html! {
             <Tools key="tools" can_heal={faults::is_anything_to_heal(&snapshot.last_changed)} service={service::only(&snapshot.last_changed)}
-                protocol={snapshot.scene.protocol} topology={snapshot.scene.topology} {locks} act={act.clone()} />
+                protocol={snapshot.scene.protocol} topology={snapshot.scene.topology} {backup} {locks} act={act.clone()} />
         }
     }
 }
