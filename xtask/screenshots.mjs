@@ -88,7 +88,7 @@ await take("gradebook", { width: 1000, height: 1092 }, (page) => page.setContent
 
 await take("lesson", { width: 1100, height: 620 }, async (page) => {
   await page.goto(`${site}?variant=first#/course/waiting-for-some`);
-  await page.locator(".lesson-stage .server").first().waitFor();
+  await page.getByTestId("server-S1").waitFor();
 });
 
 await take("lab", { width: 1200, height: 700 }, async (page) => {

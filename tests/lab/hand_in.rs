@@ -137,6 +137,7 @@ fn questions_pass_only_after_a_streak_and_every_try_is_counted() {
         }
         answer(true).await;
         page.expect("grade", "data-passed", "true").await;
+        page.click("save-answers").await;
         let (submission, provenance) =
             Submission::read_with_provenance("a.toml", &saved_submission(&page, "how-long").await).expect("it reads");
         assert_eq!(provenance.tries, Some(needed + 2));

@@ -77,7 +77,7 @@ fn every_prediction_is_visible_with_the_whole_cluster() {
             let count = if screen.width == SMALL_PHONE.width { course().lessons().count() } else { 3 };
             for entry in sample(course().lessons(), count) {
                 open(&page, entry).await;
-                let is_whole = format!("(() => {{ const room = {STAGE}.host.getBoundingClientRect(), cards = [...{STAGE}.querySelectorAll('.server')];
+                let is_whole = format!("(() => {{ const room = {STAGE}.host.getBoundingClientRect(), cards = [...{STAGE}.querySelectorAll('.server, .board-server, .board-cell')];
                     return cards.length && cards.map(card => card.getBoundingClientRect()).every(box => box.width > 40 && box.top >= room.top - 1 && box.bottom <= room.bottom + 1); }})()");
                 page.until(&is_whole, &format!("the cluster of {} doesn't fit {screen:?}", entry.id)).await;
                 let parts =

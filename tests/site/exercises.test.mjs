@@ -38,7 +38,7 @@ function recordDescriptions() {
 test("a newcomer takes the first lesson by mouse", async () => {
   await withLab(DESKTOP, exercise("one-copy"), async (lab) => {
     const stage = lab.page.locator(".lesson-stage");
-    await stage.locator(".server").waitFor();
+    await stage.getByTestId("server-S1").waitFor();
     const laterTerms = /coordinator|replica |primary|epoch|zone|seed/i;
     assert.doesNotMatch(await lab.evaluate(visibleText), laterTerms);
     await lab.assertAccessible();
@@ -46,9 +46,9 @@ test("a newcomer takes the first lesson by mouse", async () => {
     await lab.click("answer-restart");
     const controls = await lab.evaluate(countControls);
     assert.ok(controls <= 12, `the lesson shows ${controls} controls`);
-    await stage.locator(".server.next").getByTestId("button-S1").click();
+    await stage.locator("[data-testid=button-S1][data-next]").click();
     await lab.expect("exercise", "data-step", "observe");
-    await stage.locator(".copy.lost").waitFor();
+    await stage.getByTestId("copy-S1-draft.txt").getByText("lost").waitFor();
     // Don't skip ahead here: the run must reach its next pause by itself.
     await lab.find("go-on");
     assert.match(await lab.text("caption"), /\S/);
