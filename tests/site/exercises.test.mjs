@@ -12,7 +12,7 @@ const exercise = (path) => `?variant=first#/course/${path}`;
 
 function visibleText() {
   const stage = document.querySelector(".lesson-stage").shadowRoot;
-  return document.querySelector(".page").innerText + stage.querySelector(".stage").innerText;
+  return document.querySelector(".page").innerText + stage.querySelector("[data-testid=table]").innerText;
 }
 
 function countControls() {
