@@ -144,10 +144,10 @@ impl Run {
         Self { prefers_table, ..self }
     }
 
-    /// Whether an exercise shows it in the table now.
+    /// Whether an exercise shows it in the table, as long as that has room for it.
     #[must_use]
-    pub fn shows_table(&self) -> bool {
-        self.prefers_table && crate::table::has_room(&self.view)
+    pub fn prefers_table(&self) -> bool {
+        self.prefers_table
     }
 
     pub(crate) fn hidden(&self) -> Hidden {

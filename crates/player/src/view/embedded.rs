@@ -12,6 +12,7 @@ use super::exercise_table::{Contents, ExerciseTable, OfferedButton};
 use super::table::move_messages;
 use super::{history, style};
 use crate::run::{Run, Shown};
+use crate::table::has_room;
 
 /// A stage in a shadow tree of its own. It takes its colours from the page.
 pub struct EmbeddedStage {
@@ -48,7 +49,7 @@ impl EmbeddedStage {
     /// Follows the run; returns whether it must be drawn again. If not, the messages have been moved.
     pub fn update(&mut self, run: &Run) -> bool {
         self.stage.prepare(run.scene(), &Adjustments::default());
-        let table = run.shows_table().then(|| Rc::new(Contents::of(run)));
+        let table = (run.prefers_table() && has_room(run.view())).then(|| Rc::new(Contents::of(run)));
         if self.drawn.as_ref() == Some(run.shown()) && self.table == table {
             self.paint(run);
             return false;

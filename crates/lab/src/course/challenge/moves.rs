@@ -152,7 +152,7 @@ impl Moves<'_> {
     /// The verbs that need a button in the panel, because the servers' cards lack one of their targets.
     pub(super) fn panel_verbs(&self) -> Vec<Verb> {
         // The table's columns have fewer kinds of buttons than the stage's cards.
-        if self.playback.run.shows_table() {
+        if self.playback.run.prefers_table() {
             return self.verbs();
         }
         let on_cards: Vec<Command> =
