@@ -96,7 +96,7 @@ fn solution(id: &str) -> &'static [&'static str] {
         }
         "two-primaries-one-cut" => &["Partition > S1 > C1 > Cut them off", "Write"],
         "serve-rot" => {
-            &["Flip a bit > on S1", "Partition > S2 > S3 > Cut them off", "settle", "settle", "Restore all links"]
+            &["Flip a bit > on S1", "Partition > S2 > S3 > Cut them off", "settle", "settle", "Restore the links"]
         }
         "stop-all-writes" => &["Slow or fill a disk > Fill the disk of S1"],
         "lose-it-despite-three" => &["Partition > S2 > S3 > Cut them off", "settle", "Write", "settle", "Kill > S1"],
@@ -107,7 +107,7 @@ fn solution(id: &str) -> &'static [&'static str] {
             "Write",
             "settle",
             "Crash > S1",
-            "Restore all links",
+            "Restore the links",
             "Time out > S2",
             "settle",
             "Write",
