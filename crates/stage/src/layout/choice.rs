@@ -13,7 +13,7 @@ const WIDE: f64 = 900.0;
 const NAMES_LIMIT: usize = 4;
 const NAME_WIDTH: f64 = 80.0;
 
-/// A stage of this width is enlarged so much that even short links can be followed.
+/// A stage of this width is enlarged so much that a chain needs short links to keep its cards' contents.
 const PROJECTOR_WIDTH: f64 = 1_500.0;
 
 /// The most detailed style that leaves the links long, or else the arrangement with the longest links.
@@ -39,7 +39,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
     let is_small_mesh = input.topology == Topology::Mesh && input.servers.len() <= 3;
     let longest = if is_small_mesh {
         30.0
-    } else if input.width > PROJECTOR_WIDTH && !input.is_lab {
+    } else if input.topology == Topology::Line && input.width > PROJECTOR_WIDTH && !input.is_lab {
         62.0
     } else {
         135.0
