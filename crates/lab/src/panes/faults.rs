@@ -97,7 +97,7 @@ pub(crate) fn rot(server: ServerId, file: &str, locks: &Locks, act: &Callback<Ac
     html! {
         <button key="rot" class="quiet" data-testid="rot" data-file={file.to_owned()} aria-disabled={is_locked}
             aria-describedby={is_locked.map(|_| LOCKS_NOTE)} {onclick}
-            aria-label={format!("Rot one bit of {file} on {server}")} title="Silently flips one bit on the disk">{ "Rot" }</button>
+            aria-label={format!("Flip a bit of {file} on {server}")} title="Silently flips one bit on the disk">{ "Flip a bit" }</button>
     }
 }
 

@@ -304,7 +304,7 @@ impl MenuContext<'_> {
             self.item("open-copy", "Open", view_hint, vec![Act::Open(Dialog::Preview(file_preview.clone()))]),
             self.item("download-copy", "Download", download_hint, vec![Act::Download(file_preview)]),
             self.apply("read-copy", format!("Read it from {}", server.id), read_hint, read),
-            self.item("overwrite-copy", "Overwrite", write_hint, vec![Act::Overwrite(copy.file)]),
+            self.item("overwrite-copy", "Write a new version", write_hint, vec![Act::Overwrite(copy.file)]),
         ];
         if copy.on_disk {
             items.push(Item { danger: true, ..self.apply("rot-copy", "Flip a bit", "the copy rots silently", rot) });
