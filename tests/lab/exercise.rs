@@ -133,7 +133,7 @@ fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
             "return [...document.querySelectorAll('[data-testid=allowance] button')].map(one => one.textContent);";
         let Value::Array(links) = page.script(links, vec![]).await else { panic!("a list") };
         assert!(links.contains(&json!("copies of draft.txt")), "{links:?}");
-        page.script("[...document.querySelectorAll('[data-testid=allowance] button')].at(-1).click()", vec![]).await;
+        page.script("[...document.querySelectorAll('[data-testid=allowance] button')].find(one => one.textContent === 'copies of draft.txt').click()", vec![]).await;
         page.find("policy-locks").await;
         let focused = "return document.activeElement.closest('.control')?.dataset.testid;";
         assert_eq!(page.script(focused, vec![]).await, json!("set-files-2--copies"));
