@@ -1,10 +1,13 @@
 //! What an exercise's table shows: only the ideas that have been taught, and the facts that the table has no place for.
 
-use replicarium_engine::sim::NodeId;
-use replicarium_engine::world::MessageKind;
+use std::rc::Rc;
+
+use replicarium_engine::sim::{Content, NodeId};
 use replicarium_stage::scene::{Client, Link, Scene};
 
 use crate::board::column::ServerRole;
+use crate::board::payload::Payload;
+use crate::board::row::Status;
 use crate::run::Run;
 use crate::table::{Overview, Table};
 
@@ -22,6 +25,7 @@ impl Contents {
         let mut overview = Overview::of(run.session());
         let table = &mut overview.table;
         table.advice.meant = None;
+        keep_deleted_rows(table);
         for column in &mut table.board.columns {
             column.zone.take_if(|_| !run.scene().detail.zones);
         }
@@ -36,15 +40,25 @@ impl Contents {
 }
 
 fn hide_roles(table: &mut Table) {
+    table.board.failovers.clear();
+    table.transfers.retain(|transfer| !transfer.is_badge());
     for column in &mut table.board.columns {
         column.role = Some(ServerRole { title: "running", is_leader: false });
     }
 }
 
 fn hide_acks(table: &mut Table) {
-    table.messages.retain(|message| message.kind != MessageKind::Ack);
-    for column in &mut table.board.columns {
-        column.queue = None;
+    table.transfers.retain(|transfer| transfer.payload != Payload::Ack);
+    table.acks.clear();
+}
+
+/// A lesson about a deletion needs the file's row. The table keeps that only for a file of the backup, whose cell it
+/// doesn't draw without the backup's column.
+fn keep_deleted_rows(table: &mut Table) {
+    for row in &mut table.board.rows {
+        if row.status == Status::Deleted && table.backup_age.is_none() {
+            Rc::make_mut(row).backup = Some(Content::new(&[][..]));
+        }
     }
 }
 
