@@ -179,6 +179,7 @@ test("a dropped picture shows on each server that has a copy, and goes along to 
   await until(async () => (await widths()).length === 2, "the killed server's copy is gone");
 
   await page.getByTestId("open-lab").click();
+  await page.getByTestId("details-toggle").click();
   await page.getByTestId("ledger-row-me-scaled.jpg").waitFor();
   assert.equal(await page.getByTestId("server-S2").getAttribute("data-status"), "killed");
   await says(page.getByTestId("caption"), /^S2 is gone, and so is its disk/);
