@@ -59,7 +59,12 @@ fn a_primary_has_a_long_clear_link_to_each_of_up_to_seven_replicas() {
             let input = input(Topology::Fan, servers, hub, copies, stage);
             let layout = Layout::new(&input);
             let hub = NodeId::Server(ServerId(hub));
-            let least = if stage.0 > 1_000.0 { 110.0 } else { 45.0 };
+            let least = match stage.0 {
+                // A projector's units are much larger than its pixels.
+                1_500.0.. => 161.0 / layout.scale,
+                1_000.0.. => 110.0,
+                _ => 45.0,
+            };
             for other in layout.nodes.iter().filter(|node| node.id != hub) {
                 let route = layout.route(hub, other.id).unwrap();
                 assert!(route.length() >= least, "{} to {} in {input:?}", route.length(), other.id);
