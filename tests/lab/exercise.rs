@@ -107,6 +107,7 @@ fn a_name_is_remembered_and_part_of_the_submission() {
     with_page(DESKTOP, "#/course/lose-an-ok/lab", async |page| {
         page.expect("exercise", "data-step", "work").await;
         page.click("hand-in").await;
+        page.click("save-answers").await;
         page.find("submission-name").await.send_keys("Zoë Lee\t").await.expect("a name can be typed");
         let keep = "window.saved = []; const make = URL.createObjectURL;
             URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved.push(text)); return make.call(URL, blob); };
@@ -132,7 +133,7 @@ fn locked_settings_have_no_control_and_allowed_ones_are_linked() {
             "return [...document.querySelectorAll('[data-testid=allowance] button')].map(one => one.textContent);";
         let Value::Array(links) = page.script(links, vec![]).await else { panic!("a list") };
         assert!(links.contains(&json!("copies of draft.txt")), "{links:?}");
-        page.script("[...document.querySelectorAll('[data-testid=allowance] button')].at(-1).click()", vec![]).await;
+        page.script("[...document.querySelectorAll('[data-testid=allowance] button')].find(one => one.textContent === 'copies of draft.txt').click()", vec![]).await;
         page.find("policy-locks").await;
         let focused = "return document.activeElement.closest('.control')?.dataset.testid;";
         assert_eq!(page.script(focused, vec![]).await, json!("set-files-2--copies"));

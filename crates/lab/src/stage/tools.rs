@@ -1,7 +1,7 @@
 //! The toolbar below the stage, including the legend.
 
 use replicarium_engine::replication::Description;
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{BackupAction, Command};
 use replicarium_stage::layout::{Adjustments, BOXES_LIMIT};
 use replicarium_stage::scene::{Scene, Topology};
 use web_sys::HtmlInputElement;
@@ -23,6 +23,9 @@ pub(crate) struct Props {
     /// The service to call, if the cluster stores no files.
     #[prop_or_default]
     pub(crate) service: Option<String>,
+    /// The backup whose column the table shows.
+    #[prop_or_default]
+    pub(crate) backup: Option<String>,
     /// The current exercise's locks.
     #[prop_or_default]
     pub(crate) locks: Locks,
@@ -45,7 +48,7 @@ impl Component for Tools {
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
-        let Props { can_heal, service, locks, protocol, topology, act } = ctx.props();
+        let Props { can_heal, service, backup, locks, protocol, topology, act } = ctx.props();
         let write = locks.marks(&Act::Open(Dialog::Write(Draft::default())));
         let send = |make: fn() -> Act| {
             let act = act.clone();
@@ -75,12 +78,15 @@ impl Component for Tools {
                         <kbd>{ "W" }</kbd>{ "Write a file" }</button>
                 }
                 <button key="add" data-testid="add-server" aria-disabled={locks.mark(&Command::AddServer { zone: None })} onclick={send(|| Act::Apply(Command::AddServer { zone: None }))}>
-                    <kbd>{ "A" }</kbd>{ "Add server" }</button>
+                    <kbd>{ "A" }</kbd>{ "Add a server" }</button>
+                if let Some(backup) = backup {
+                    <button key="back-up" data-testid="back-up" onclick={back_up(backup, act)}>{ "Back up" }</button>
+                }
                 <button key="partition" data-testid="partition-open" aria-disabled={locks.marks(&Act::Open(Dialog::Partition))} title="Cut some servers off from the rest"
                     onclick={send(|| Act::Open(Dialog::Partition))}><kbd>{ "P" }</kbd>{ "Partition" }</button>
                 <button key="heal" class={(!can_heal).then_some("idle")} data-testid="heal-all" aria-disabled={locks.mark(&Command::HealAll)}
                     title={if *can_heal { "Restore every link" } else { "All links are healthy" }} onclick={send(|| Act::Apply(Command::HealAll))}>
-                    <kbd>{ "H" }</kbd>{ "Heal all" }</button>
+                    <kbd>{ "H" }</kbd>{ "Restore the links" }</button>
                 <button key="command" data-testid="command-open" aria-disabled={locks.marks(&Act::Open(Dialog::Command))} title="Type a command or change a setting"
                     onclick={send(|| Act::Open(Dialog::Command))}><kbd>{ ":" }</kbd>{ "Command" }</button>
                 <button key="policy" data-testid="policy-open" aria-disabled={locks.marks(&Act::Policy(PolicyAct::Open))} title="Change the protocol and its settings"
@@ -89,7 +95,7 @@ impl Component for Tools {
                     onclick={send(|| Act::Policy(PolicyAct::ToggleChaos))}><kbd>{ "C" }</kbd>{ "Chaos" }</button>
                 if service.is_none() {
                     <button key="choose" class="choose" aria-disabled={write} onclick={choose} title="Store any file up to 4 MiB. You can also drop it anywhere on the page">
-                        <b>{ "File…" }</b></button>
+                        { "Add a file" }</button>
                 }
                 <input key="file" class="hidden" type="file" multiple=true tabindex="-1" aria-label="Choose a file" data-testid="file-input"
                     ref={self.file.clone()} {onchange} />
@@ -125,6 +131,11 @@ pub(crate) fn reset(act: &Callback<Act>) -> Html {
         <button key="reset" class="icon reset" data-testid="reset-arrangement" aria-label="Reset the layout of servers and zones"
             title="Reset the layout of servers and zones" {onclick}>{ "↺" }</button>
     }
+}
+
+fn back_up(backup: &str, act: &Callback<Act>) -> Callback<MouseEvent> {
+    let command = Command::Backup { backup: backup.to_owned(), action: BackupAction::Snapshot };
+    act.reform(move |_| Act::Apply(command.clone()))
 }
 
 fn call(service: &str, act: &Callback<Act>) -> Callback<MouseEvent> {

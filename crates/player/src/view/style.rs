@@ -4,7 +4,7 @@ use replicarium_stage::{history, view};
 use wasm_bindgen::JsCast as _;
 use web_sys::{CssStyleSheet, Element, ShadowRoot};
 
-const STYLES: [&str; 14] = [
+const STYLES: &[&str] = &[
     include_str!("player.css"),
     view::STYLES[0],
     view::STYLES[1],
@@ -12,10 +12,13 @@ const STYLES: [&str; 14] = [
     include_str!("front.css"),
     include_str!("file.css"),
     include_str!("board/board.css"),
+    include_str!("board/traffic.css"),
     include_str!("free_play.css"),
     include_str!("steps.css"),
     history::STYLES,
     include_str!("save.css"),
+    include_str!("presenting.css"),
+    include_str!("exercise_table/exercise_table.css"),
     include_str!("share/share.css"),
     include_str!("search/search.css"),
     include_str!("variables.css"),

@@ -1,0 +1,73 @@
+//! What an exercise's table shows: only the ideas that have been taught, and the facts that the table has no place for.
+
+use std::rc::Rc;
+
+use replicarium_engine::sim::{Content, NodeId};
+use replicarium_stage::scene::{Client, Link, Scene};
+
+use crate::board::column::ServerRole;
+use crate::board::payload::Payload;
+use crate::board::row::Status;
+use crate::run::Run;
+use crate::table::{Overview, Table};
+
+#[derive(PartialEq, Eq)]
+pub(crate) struct Contents {
+    pub(crate) overview: Overview,
+    /// The clients, with their last results.
+    pub(super) clients: Vec<Client>,
+    /// What is wrong with links and disks.
+    pub(super) faults: Vec<String>,
+}
+
+impl Contents {
+    pub(crate) fn of(run: &Run) -> Self {
+        let mut overview = Overview::of(run.session());
+        let table = &mut overview.table;
+        table.advice.meant = None;
+        keep_deleted_rows(table);
+        for column in &mut table.board.columns {
+            column.zone.take_if(|_| !run.scene().detail.zones);
+        }
+        if run.hidden().roles {
+            hide_roles(table);
+        }
+        if run.hidden().acks {
+            hide_acks(table);
+        }
+        Self { overview, clients: run.scene().clients.clone(), faults: faults(run.scene()) }
+    }
+}
+
+fn hide_roles(table: &mut Table) {
+    table.board.failovers.clear();
+    table.transfers.retain(|transfer| !transfer.is_badge());
+    for column in &mut table.board.columns {
+        column.role = Some(ServerRole { title: "running", is_leader: false });
+    }
+}
+
+fn hide_acks(table: &mut Table) {
+    table.transfers.retain(|transfer| transfer.payload != Payload::Ack);
+    table.acks.clear();
+}
+
+/// A lesson about a deletion needs the file's row. The table keeps that only for a file of the backup, whose cell it
+/// doesn't draw without the backup's column.
+fn keep_deleted_rows(table: &mut Table) {
+    for row in &mut table.board.rows {
+        if row.status == Status::Deleted && table.backup_age.is_none() {
+            Rc::make_mut(row).backup = Some(Content::new(&[][..]));
+        }
+    }
+}
+
+fn faults(scene: &Scene) -> Vec<String> {
+    let of_link = |link: &Link| {
+        let state = if link.is_cut() { "cut" } else { link.fault };
+        let (NodeId::Server(from), NodeId::Server(to)) = (link.from, link.to) else { return None };
+        (!state.is_empty()).then(|| scene.names.apply(format!("Link {from}–{to}: {state}")))
+    };
+    let of_servers = scene.cards.iter().filter_map(|card| Some(format!("{}: {}", card.name, card.notes.first()?)));
+    scene.links.iter().filter_map(of_link).chain(of_servers).collect()
+}
