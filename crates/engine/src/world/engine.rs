@@ -58,6 +58,8 @@ pub struct World {
     pub(super) log: EventLog,
     /// The servers that are to be removed once no group that elects its own leader counts them as voters.
     pub(super) leaving: Vec<ServerId>,
+    /// The servers that the coordinator has let go, but that have the last copy of a file.
+    pub(crate) drained: Vec<ServerId>,
     /// The zones that have lost their power. No server starts there.
     pub(super) zones_without_power: BTreeSet<ZoneId>,
     /// The links that lose their next message.
@@ -92,6 +94,7 @@ impl World {
             chaos_until: None,
             log: EventLog::new(),
             leaving: Vec::new(),
+            drained: Vec::new(),
             zones_without_power: BTreeSet::new(),
             pending_drops: Vec::new(),
             forcings: Forcings::default(),

@@ -79,6 +79,11 @@ impl FileModel {
         self.acknowledged().is_some_and(|last| self.excused.contains(&last.operation))
     }
 
+    /// A lost write takes with it the earlier ones that it had replaced.
+    pub fn explains(&self, lost: &BTreeSet<OperationId>) -> bool {
+        lost.last().is_none_or(|last| self.excused.contains(last))
+    }
+
     pub fn is_current(&self, copy: &Copy) -> bool {
         self.changes.iter().any(|change| change.operation == copy.write.operation)
     }
@@ -111,7 +116,7 @@ impl FileModel {
                 }
             }
             EventKind::OperationDone { operation, version, .. } => {
-                self.on_acknowledged(world.now(), operation, version)
+                self.on_acknowledged(world.now(), operation, version);
             }
             EventKind::Promoted { server, group, by_hand: true, .. }
             | EventKind::ConfigurationForced { server, group }

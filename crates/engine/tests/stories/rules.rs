@@ -84,7 +84,7 @@ pub fn check_value(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
     require(story.checker.violations().is_empty(), Violation::BrokenInvariant)?;
     require(!story.has_wrong_restore, Violation::WrongRestore)?;
     let lost = lost_writes(story, file);
-    require(lost.is_subset(&file.excused), Violation::UnexplainedLoss)?;
+    require(file.explains(&lost), Violation::UnexplainedLoss)?;
     let verdict = story.world.ledger_reason(file.id).0;
     let Ok(copy) = &probe.read else { return require(verdict != Verdict::Safe, Violation::SafeIsUnreadable) };
     require(verdict != Verdict::Unavailable, Violation::FalseOutage)?;

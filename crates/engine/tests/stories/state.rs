@@ -196,9 +196,7 @@ impl State {
             is_lost: !lost.is_empty(),
             is_excused: file.is_excused(),
             had_free_choice: file.had_free_choice,
-            is_faulty: story.has_wrong_restore
-                || !story.checker.violations().is_empty()
-                || !lost.is_subset(&file.excused),
+            is_faulty: story.has_wrong_restore || !story.checker.violations().is_empty() || !file.explains(&lost),
             advice: advice.map(|advice| advice.to_string().replace(char::is_numeric, "")),
         }
     }

@@ -48,9 +48,12 @@ impl World {
         Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention })
     }
 
-    /// A chain takes in a new server before it can know that its disk is faulty.
+    /// A chain takes in a new server before it can know that its disk is faulty, or that clients can't reach it.
     fn servers_in_path(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<ServerId> {
-        let blocks_chain = |server: &ServerId| self.reads_at_tail(group) && self.has_faulty_disk(*server);
+        let blocks_chain = |server: &ServerId| {
+            self.reads_at_tail(group)
+                && (self.has_faulty_disk(*server) || (self.is_available(*server) && !self.has_client(*server)))
+        };
         if self.needs_new_start(file, group) {
             let faulty = self.servers.ids().filter(blocks_chain);
             return faulty

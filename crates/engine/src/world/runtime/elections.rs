@@ -169,7 +169,7 @@ impl World {
 
     /// Removes the leaving servers whose removal every group has committed.
     pub(super) fn finish_removals(&mut self) {
-        while let Some(server) = self.held_by_unused_group() {
+        while let Some(server) = self.held_by_unused_group().or_else(|| self.drained_and_free()) {
             self.decommission(server);
         }
         while let Some(place) = self.leaving.iter().position(|server| self.is_released(*server)) {
@@ -182,6 +182,13 @@ impl World {
             }
             self.decommission(server);
         }
+    }
+
+    fn drained_and_free(&self) -> Option<ServerId> {
+        let is_member = |server: ServerId| {
+            self.groups().into_iter().any(|group| self.membership(group).is_some_and(|members| members.has(server)))
+        };
+        self.drained.iter().copied().find(|server| !is_member(*server) && !self.has_last_copy(*server))
     }
 
     /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.

@@ -106,8 +106,8 @@ impl World {
     pub(super) fn emit_coordinator_note(&mut self, node: CoordinatorId, group: Option<GroupId>, note: CoordinatorNote) {
         let group = group.unwrap_or(MAIN_GROUP);
         match note {
-            // The coordinator has not noticed yet that the other copies are gone. It reports again after the hand-over.
-            CoordinatorNote::Drained(server) if self.has_last_copy(server) => {}
+            // The coordinator has not noticed yet that the other copies are gone.
+            CoordinatorNote::Drained(server) if self.has_last_copy(server) => self.drained.push(server),
             CoordinatorNote::Drained(server) => self.decommission(server),
             // The first term's leader is not worth an event.
             CoordinatorNote::CoordinatorElected { term: 1 } => {}

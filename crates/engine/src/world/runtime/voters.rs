@@ -123,7 +123,16 @@ impl World {
             if let Some(server) = self.servers.get_mut(id) {
                 server.retire_voter(group);
             }
+            // Without its copy, it no longer keeps a place that it can't fill.
+            if self.has_faulty_disk(id) && self.has_place(id, group) {
+                self.reassign_copies(None);
+            }
         }
+    }
+
+    fn has_place(&self, server: ServerId, group: GroupId) -> bool {
+        let placement = self.catalogue.spec(group).map(|spec| &spec.placement);
+        matches!(placement, Some(GroupPlacement::Adjustable(wanted)) if wanted.contains(&server))
     }
 
     fn may_drop(&self, server: ServerId, leader: ServerId, group: GroupId) -> bool {

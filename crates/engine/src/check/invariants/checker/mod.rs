@@ -249,7 +249,7 @@ impl Checker {
                 }
             }
             EventKind::FileRecreated { group, .. } if world.description(*group).has_elections() => {
-                self.group(world, *group).on_forced()
+                self.group(world, *group).on_forced();
             }
             EventKind::ConfigurationForced { group, .. } => self.group(world, *group).on_forced(),
             EventKind::InSyncChanged { group, servers } => {

@@ -223,9 +223,7 @@ impl Manager {
                     || state.last_holders(cluster).any(|holder| holder == *server)
             };
             let is_needed = self.groups.values().any(needs);
-            if is_needed {
-                self.drained.remove(server);
-            } else if self.drained.insert(*server) {
+            if !is_needed && self.drained.insert(*server) {
                 out.note(None, CoordinatorNote::Drained(*server));
             }
         }

@@ -123,6 +123,7 @@ impl World {
     /// Removes a server that no group needs any more.
     pub(crate) fn decommission(&mut self, server: ServerId) {
         self.leaving.retain(|other| *other != server);
+        self.drained.retain(|other| *other != server);
         if !self.servers.remove(server) {
             return;
         }
