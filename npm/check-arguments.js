@@ -8,7 +8,9 @@
 
 /** Any further text would be a second command, zone or design. */
 const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "zoneOutage", "zoneReturn"];
-const TAKES_ONE_FILE = ["delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes"];
+const TAKES_ONE_FILE = [
+  "delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes", "restore",
+];
 /** A further number would be a duration, a delay or a count. */
 const TAKES_NO_NUMBER = [
   "kill", "crash", "crashProcess", "restart", "pause", "resume", "wipe", "promote", "addServer", "removeServer", "forceTimeout",

@@ -105,6 +105,6 @@ test("the second click of a double click reaches no other control", async () => 
   await page.getByTestId("back-up").click();
   await page.getByTestId("backup-draft.txt").dblclick({ delay: 30 });
   await page.getByTestId("restore-confirm").click();
-  await says(page.getByTestId("caption"), /^Every file is back/);
+  await says(page.getByTestId("caption"), /^draft.txt is back/);
   await close(page);
 });

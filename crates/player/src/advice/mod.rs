@@ -8,7 +8,7 @@ mod remedy;
 pub(crate) mod stage;
 mod table;
 
-use replicarium_engine::sim::ServerId;
+use replicarium_engine::sim::{FileId, ServerId};
 use replicarium_engine::world::Command;
 use serde::{Deserialize, Serialize};
 
@@ -31,8 +31,8 @@ pub(crate) enum Step {
     WriteTwice(String),
     /// Makes a backup, after asking if the old one has the last copy of a file.
     BackUp,
-    /// Restores the backup, after asking if that would undo writes.
-    Restore,
+    /// Restores a file, after asking if that would undo writes.
+    Restore(FileId),
     TryPairs,
     /// Sums up the guide.
     Recap,

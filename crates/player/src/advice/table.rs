@@ -6,7 +6,7 @@ use replicarium_session::Session;
 use super::remedy::{self, Remedy};
 use super::{Advice, Rescue, Step};
 use crate::board::Board;
-use crate::board::backup::{RESTORE, RestorePreview};
+use crate::board::backup::RestorePreview;
 use crate::board::caption::receivers;
 use crate::board::claim::{Claim, FileFact};
 use crate::board::column::{Column, ServerState};
@@ -106,8 +106,11 @@ impl<'a> Situation<'a> {
         let is_request = |command: &Command| {
             matches!(command, Command::Write { .. } | Command::Read { .. } | Command::Delete { .. })
         };
-        let last =
-            given(self.session).rfind(|command| is_request(command) || command.is_fault() || **command == RESTORE)?;
+        let last = given(self.session).rfind(|command| {
+            is_request(command)
+                || command.is_fault()
+                || matches!(command, Command::Restore { .. } | Command::RestoreFile { .. })
+        })?;
         is_request(last).then_some((self.board.row(&operation.name)?, last))
     }
 
@@ -153,7 +156,7 @@ impl<'a> Situation<'a> {
 
     /// Offers the backup for a lost file, or else to take back the action that has lost it.
     fn recover_loss(&self) -> Option<Advice> {
-        // A restore would delete a file that the backup lacks, so its undo comes first.
+        // Only the undo can save a file that the backup lacks, so it comes first.
         self.undo_loss().or_else(|| {
             self.restore(self.board.files().find(|row| row.status == Status::Lost && row.backup.is_some())?)
         })
@@ -232,8 +235,8 @@ impl<'a> Situation<'a> {
             return None;
         }
         let advice = if self.has_staying_server() {
-            let label = RestorePreview::of(self.view, self.board).label();
-            Advice::with_step("", label, Step::Restore).pointing_at(RESTORE)
+            let preview = RestorePreview::of(self.view, self.board, Some(row.file));
+            Advice::with_step("", preview.label(), Step::Restore(row.file)).pointing_at(preview.command())
         } else {
             let reason = "A restore needs a running server.";
             remedy::end_outage(self.view).map_or_else(|| self.another_server(reason), |remedy| because(reason, remedy))

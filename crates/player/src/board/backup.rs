@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use replicarium_engine::sim::FileId;
 use replicarium_engine::world::{BackupAction, BackupStatus, Command, OperationKind, View};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::{Opening, Session};
@@ -11,8 +12,6 @@ use super::origin::BACKUP_NAME;
 use crate::action::refusal;
 use crate::story::short_name;
 use crate::{settings, source};
-
-pub(crate) const RESTORE: Command = Command::Restore { backup: None, to: None };
 
 /// Free play gets its backup when the visitor first asks for it. Until then, nothing may claim that a file has one.
 pub(crate) fn setting() -> Override {
@@ -51,9 +50,11 @@ pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
     Ok(is_taken.then_some(prepared))
 }
 
-/// The names of the files that a restore would change. It takes every file back to the backup.
+/// The names of the files that a restore would change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct RestorePreview {
+    /// The whole name of the one file that goes back to the backup. None if all do.
+    pub(crate) only: Option<String>,
     /// These are deleted or lost.
     pub(crate) recovered: Vec<String>,
     /// These have been written since the backup.
@@ -63,9 +64,10 @@ pub(crate) struct RestorePreview {
 }
 
 impl RestorePreview {
-    pub(crate) fn of(view: &View, board: &Board) -> Self {
+    pub(crate) fn of(view: &View, board: &Board, only: Option<FileId>) -> Self {
         let mut preview = Self::default();
-        for row in &board.rows {
+        for row in board.rows.iter().filter(|row| only.is_none_or(|file| file == row.file)) {
+            preview.only = only.map(|_| row.name.clone());
             let name = short_name(&row.name);
             let is_being_written = view
                 .operations
@@ -90,10 +92,18 @@ impl RestorePreview {
         !self.reverted.is_empty() || !self.removed.is_empty()
     }
 
+    pub(crate) fn is_empty(&self) -> bool {
+        self.recovered.is_empty() && !self.undoes_writes()
+    }
+
     pub(crate) fn label(&self) -> String {
-        match &self.recovered[..] {
-            [only] if !self.undoes_writes() => format!("Restore {only}"),
-            _ => "Restore all files".to_owned(),
+        format!("Restore {}", self.only.as_deref().map_or_else(|| "all files".to_owned(), short_name))
+    }
+
+    pub(crate) fn command(&self) -> Command {
+        match self.only.clone() {
+            Some(file) => Command::RestoreFile { file, backup: None, to: None },
+            None => Command::Restore { backup: None, to: None },
         }
     }
 }

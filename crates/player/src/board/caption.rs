@@ -118,7 +118,7 @@ impl<'a> Writer<'a> {
             {
                 self.say(ClusterFact::BackedUp);
             }
-            Command::Restore { .. } => self.restore(),
+            Command::Restore { .. } | Command::RestoreFile { .. } => self.restore(),
             Command::Write { .. } | Command::Read { .. } | Command::Delete { .. } => {
                 match self.view.operations.iter().rfind(|operation| operation.started == self.action_time()) {
                     Some(operation) => self.request(operation),
@@ -167,7 +167,8 @@ impl<'a> Writer<'a> {
         if self.session.world().is_restoring() {
             self.say(ClusterFact::Restoring);
         } else if self.has_happened(|kind| matches!(kind, EventKind::RestoreFinished { .. })) {
-            self.say(ClusterFact::Restored);
+            let only = self.session.recoveries().last().and_then(|restore| restore.file.clone());
+            self.say(ClusterFact::Restored(only));
         } else {
             self.say(ClusterFact::RestoreFailed);
         }

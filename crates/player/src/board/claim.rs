@@ -123,7 +123,8 @@ pub(crate) enum ClusterFact {
     WriteUnanswered,
     BackedUp,
     Restoring,
-    Restored,
+    /// One file, or all.
+    Restored(Option<String>),
     RestoreFailed,
 }
 
@@ -173,7 +174,7 @@ impl Claim {
         match self {
             Self::File(_, FileFact::SurvivesUnacknowledged(_))
             | Self::Request(.., RequestFact::Acknowledged)
-            | Self::Cluster(ClusterFact::Restored | ClusterFact::SurvivesAnyPair) => Tone::Good,
+            | Self::Cluster(ClusterFact::Restored(_) | ClusterFact::SurvivesAnyPair) => Tone::Good,
             Self::Files(_, Fate::Lost | Fate::WriteLost)
             | Self::Request(.., RequestFact::Refused(_) | RequestFact::TimedOut)
             | Self::Cluster(ClusterFact::RestoreFailed | ClusterFact::WouldLose(_)) => Tone::Bad,
@@ -307,7 +308,8 @@ impl ClusterFact {
             Self::WriteUnanswered => "A write got no ack.".to_owned(),
             Self::BackedUp => "Later changes won't reach this backup.".to_owned(),
             Self::Restoring => "The backup is being restored.".to_owned(),
-            Self::Restored => "Every file is back as it was in the backup.".to_owned(),
+            Self::Restored(Some(file)) => format!("{} is back as it was in the backup.", short_name(file)),
+            Self::Restored(None) => "Every file is back as it was in the backup.".to_owned(),
             Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
         }
     }

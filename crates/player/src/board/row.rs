@@ -381,8 +381,10 @@ impl Row {
 }
 
 fn is_written_since_backup(name: &str, session: &Session) -> bool {
-    let mut since =
-        given(session).rev().take_while(|command| !matches!(command, Command::Backup { .. } | Command::Restore { .. }));
+    let mut since = given(session).rev().take_while(|command| match command {
+        Command::RestoreFile { file, .. } => file != name,
+        _ => !matches!(command, Command::Backup { .. } | Command::Restore { .. }),
+    });
     since.any(|command| matches!(command, Command::Write { file, .. } if file == name))
 }
 

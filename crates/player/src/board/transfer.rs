@@ -106,8 +106,11 @@ fn may_be_queued(request: &OperationView, session: &Session, view: &View) -> boo
     earlier.any(|one| one.ended.is_none() && one.kind != OperationKind::Read && group(one) == group(request))
 }
 
-/// During a restore, every other write is refused before it is sent.
+/// During a restore, every other write of its files is refused before it is sent.
 fn is_of_restore(request: &OperationView, session: &Session) -> bool {
     session.is_restoring()
-        && session.recoveries().last().is_some_and(|restore| request.started >= session.start() + restore.started)
+        && session.recoveries().last().is_some_and(|restore| {
+            request.started >= session.start() + restore.started
+                && restore.file.as_ref().is_none_or(|file| **file == *request.name)
+        })
 }

@@ -40,7 +40,13 @@ impl Sheet {
     /// Its buttons, beside *Close*.
     pub(crate) fn controls(&self) -> Vec<Control> {
         match self {
-            Self::Restore(preview) => vec![Control::new("restore-confirm", &preview.label(), Message::Confirm)],
+            Self::Restore(preview) => {
+                let all = preview
+                    .only
+                    .as_ref()
+                    .map(|_| Control::new("restore-all", "Restore all files…", Message::PreviewRestore(None)));
+                [Control::new("restore-confirm", &preview.label(), Message::Confirm)].into_iter().chain(all).collect()
+            }
             Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
             Self::Undo(_) => vec![Control::new("undo-confirm", "Undo anyway", Message::Confirm)],
             Self::Recap => vec![

@@ -86,7 +86,7 @@ fn follow(free_play: &mut FreePlay, step: Step) -> Outcome {
             Ok(Response::Nothing)
         }
         Step::BackUp => Ok(Response::Start(Task::BackUp)),
-        Step::Restore => Ok(Response::Start(Task::Restore)),
+        Step::Restore(file) => Ok(Response::Start(Task::Restore(Some(file)))),
         Step::TryPairs => {
             // Copies may still be made or dropped, and then the advice may be another.
             free_play.seek_share(1.0);

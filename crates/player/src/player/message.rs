@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::{Content, Time};
+use replicarium_engine::sim::{Content, FileId, Time};
 use replicarium_scenario::{Override, Scenario};
 
 use crate::action::Action;
@@ -55,8 +55,8 @@ pub(crate) enum Message {
 
     /// Opens the form for a new file.
     NewFile,
-    /// Says what a restore would change.
-    PreviewRestore,
+    /// Says what a restore of one file, or of all, would change.
+    PreviewRestore(Option<FileId>),
     /// Explains the loss of a file.
     Why(String),
     /// Says yes to the open question.

@@ -30,7 +30,7 @@ use self::search::Search;
 use self::story::{MakeTable, Narration, Story};
 use self::task::{Decision, Task, Tasks};
 use crate::action::Action;
-use crate::board::backup::{self, RESTORE};
+use crate::board::backup;
 use crate::board::request::Request;
 use crate::free_play::FreePlay;
 use crate::free_play::saved::{Record, Saved};
@@ -193,7 +193,7 @@ impl Player {
                 return self.pass_on(Message::Uploaded(upload));
             }
             Message::BackUp => return Ok(Response::Start(Task::BackUp)),
-            Message::PreviewRestore => return Ok(Response::Start(Task::PreviewRestore)),
+            Message::PreviewRestore(file) => return Ok(Response::Start(Task::PreviewRestore(file))),
             Message::NewFile => return Ok(Response::Show(Dialog::NewFile)),
             Message::Why(file) => return Ok(Response::Show(Dialog::Why(file))),
             Message::Confirm => return self.confirm(),
@@ -294,7 +294,7 @@ impl Player {
     fn confirm(&mut self) -> Outcome {
         let Some(Dialog::Sheet(sheet)) = self.dialog.take() else { return Ok(Response::Nothing) };
         match (sheet, &mut self.mode) {
-            (Sheet::Restore(_), _) => self.carry_out(Decision::Restore),
+            (Sheet::Restore(preview), _) => self.carry_out(Decision::Restore(preview)),
             (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
             (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
             (Sheet::Undo(_), _) => self.pass_on(Message::Confirm),
@@ -334,7 +334,7 @@ impl Player {
                 free_play.back_up(*prepared).map(|()| Response::Acted)
             }
             (Decision::BackUp(prepared), _) => self.pass_on(Message::Act(Action::Give(backup::snapshot(&prepared)))),
-            (Decision::Restore, _) => self.pass_on(Message::Act(Action::Give(RESTORE))),
+            (Decision::Restore(preview), _) => self.pass_on(Message::Act(Action::Give(preview.command()))),
         }
     }
 

@@ -1,5 +1,6 @@
 //! What the visitor can ask for once the guide's later steps have been downloaded. Each decision reads only the world.
 
+use replicarium_engine::sim::FileId;
 use replicarium_session::Session;
 
 use super::dialog::Sheet;
@@ -14,9 +15,9 @@ pub(super) enum Task {
     /// Makes a backup, after asking if the old one has the last copy of a file.
     BackUp,
     ReplaceBackup,
-    /// Restores the backup, after asking if that would undo writes.
-    Restore,
-    PreviewRestore,
+    /// Restores one file or all, after asking if that would undo writes.
+    Restore(Option<FileId>),
+    PreviewRestore(Option<FileId>),
     TryPairs,
 }
 
@@ -25,7 +26,7 @@ pub(super) enum Decision {
     PlayTrials(Vec<Trial>),
     /// Takes a snapshot in this copy of the session.
     BackUp(Box<Session>),
-    Restore,
+    Restore(RestorePreview),
 }
 
 #[derive(Clone, Copy)]
@@ -39,7 +40,8 @@ pub(crate) const TASKS: Tasks = Tasks { steps: later::STEPS, decide };
 fn decide(task: Task, session: &Session) -> Result<Decision, String> {
     let view = session.view();
     let board = Board::of(session, &view);
-    let preview = RestorePreview::of(&view, &board);
+    let only = if let Task::Restore(file) | Task::PreviewRestore(file) = task { file } else { None };
+    let preview = RestorePreview::of(&view, &board, only);
     Ok(match task {
         Task::BackUp | Task::ReplaceBackup => {
             let prepared = backup::prepared(session)?
@@ -50,8 +52,8 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
                 Decision::BackUp(Box::new(prepared))
             }
         }
-        Task::Restore if !preview.undoes_writes() => Decision::Restore,
-        Task::Restore | Task::PreviewRestore => Decision::Show(Sheet::Restore(preview)),
+        Task::Restore(_) if !preview.undoes_writes() => Decision::Restore(preview),
+        Task::Restore(_) | Task::PreviewRestore(_) => Decision::Show(Sheet::Restore(preview)),
         Task::TryPairs => Decision::PlayTrials(pairs::try_all(session)),
     })
 }

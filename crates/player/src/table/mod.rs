@@ -84,6 +84,7 @@ impl Table {
                 row.placed.contains(server) && row.holders.is_empty()
             }
             Some(Command::Restore { .. }) => !row.exists(),
+            Some(Command::RestoreFile { file, .. }) => *file == row.name,
             _ => false,
         };
         let watched = last_action
@@ -179,6 +180,7 @@ fn is_as_on_front_page(session: &Session) -> bool {
         | Command::RemoveServer { .. }
         | Command::Backup { action: BackupAction::Snapshot, .. }
         | Command::Restore { .. }
+        | Command::RestoreFile { .. }
         | Command::HealAll => true,
         _ => false,
     };

@@ -78,7 +78,7 @@ fn write_twice(sample: &Row, now: &Situation<'_>) -> Advice {
 fn make_a_mistake(sample: &Row, now: &Situation<'_>) -> Advice {
     let name = &sample.name;
     // With an older backup, the restore would also undo the visitor's own writes.
-    let is_backup_current = !RestorePreview::of(now.view, now.board).undoes_writes()
+    let is_backup_current = !RestorePreview::of(now.view, now.board, None).undoes_writes()
         || matches!(given(now.session).next_back(), Some(Command::Backup { .. }));
     if sample.backup.is_some() && is_backup_current {
         let delete = Command::Delete { file: name.clone() };

@@ -163,7 +163,9 @@ impl Story {
                 self.run.seek(to);
                 self.run.mark_captioned();
             }
-            Message::Act(Action::Restore) if self.has_backup_controls() => return Ok(Response::Start(Task::Restore)),
+            Message::Act(Action::Restore) if self.has_backup_controls() => {
+                return Ok(Response::Start(Task::Restore(None)));
+            }
             Message::Act(action) => return self.act(action, context),
             Message::Uploaded(upload) if self.is_erasure_coded() => {
                 self.own_file = Some(Action::Store(upload.name, upload.content));

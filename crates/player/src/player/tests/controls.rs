@@ -50,7 +50,11 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     controls.extend(offer.map(|offer| Control::new("offer", &offer.label, Message::Follow(offer.step))));
     controls.extend(visitor.topic().number().map(|_| control("guide-skip", Message::SkipGuide)));
     controls.extend(
-        board.rows.iter().filter(|row| row.backup.is_some()).map(|_| control("backup", Message::PreviewRestore)),
+        board
+            .rows
+            .iter()
+            .filter(|row| row.backup.is_some())
+            .map(|row| control("backup", Message::PreviewRestore(Some(row.file)))),
     );
     controls.extend(toolbar());
     controls.extend(free_play.can_undo().then(|| control("undo", Message::Undo)));

@@ -133,7 +133,7 @@ fn a_lost_file_is_offered_from_the_backup_before_the_step_continues() {
     for server in [S2, S3, S4] {
         visitor.give(Command::Kill { server });
     }
-    for label in ["Add a server", "Restore all files"] {
+    for label in ["Add a server", "Restore notes.txt", "Restore draft.txt"] {
         visitor.accept(label);
     }
     assert_eq!(visitor.row("draft.txt").holders, [ServerId(5)]);

@@ -281,10 +281,12 @@ impl<'a> Judge<'a> {
             }
             ClusterFact::Restoring => recovery.is_some_and(|last| last.finished.is_none() && last.failure.is_none()),
             ClusterFact::RestoreFailed => recovery.is_some_and(|last| last.failure.is_some()),
-            ClusterFact::Restored => names().all(|name| {
-                let served = self.leader(name).and_then(|leader| copy_on(self.server(leader)?, name));
-                self.leader(name).is_none() || served.map(|copy| copy.content.clone()) == self.in_backup(name)
-            }),
+            ClusterFact::Restored(only) => {
+                names().filter(|name| only.as_ref().is_none_or(|only| only == *name)).all(|name| {
+                    let served = self.leader(name).and_then(|leader| copy_on(self.server(leader)?, name));
+                    self.leader(name).is_none() || served.map(|copy| copy.content.clone()) == self.in_backup(name)
+                })
+            }
         }
     }
 
@@ -385,7 +387,7 @@ fn the_judge_notices_false_claims() {
         Claim::Request(notes(), OperationKind::Write, RequestFact::TimedOut),
         Claim::Cluster(ClusterFact::SafeFiles { safe: 2, total: 2 }),
         Claim::Cluster(ClusterFact::Electing),
-        Claim::Cluster(ClusterFact::Restored),
+        Claim::Cluster(ClusterFact::Restored(None)),
     ] {
         assert!(!judge.holds(&claim), "{claim:?}");
     }

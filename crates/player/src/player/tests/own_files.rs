@@ -78,7 +78,7 @@ impl OwnFiles {
                 }
                 (Message::Confirm, Some(Sheet::Restore(preview))) => {
                     let is_named = preview.reverted.iter().chain(&preview.removed).any(|name| name == file);
-                    is_named.then_some(crate::board::backup::RESTORE)
+                    is_named.then(|| preview.command())
                 }
                 _ => None,
             };

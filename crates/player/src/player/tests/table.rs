@@ -208,14 +208,14 @@ fn a_restore_changes_the_files_that_its_preview_names() {
     visitor.write("notes.txt");
     visitor.write("mine.txt");
     visitor.wait();
-    visitor.press_offer("Restore all files");
-    let Some(Sheet::Restore(RestorePreview { recovered, reverted, removed })) = visitor.sheet().cloned() else {
+    visitor.send(Message::PreviewRestore(None));
+    let Some(Sheet::Restore(RestorePreview { recovered, reverted, removed, .. })) = visitor.sheet().cloned() else {
         panic!("it doesn't ask");
     };
     assert_eq!([recovered, reverted, removed], [["draft.txt"], ["notes.txt"], ["mine.txt"]]);
     visitor.send(Message::Confirm);
     visitor.wait();
-    visitor.send(Message::PreviewRestore);
+    visitor.send(Message::PreviewRestore(None));
     assert!(matches!(visitor.sheet(), Some(Sheet::Restore(preview)) if *preview == RestorePreview::default()));
 }
 
@@ -266,7 +266,10 @@ fn the_offer_to_restore_stays_while_another_file_is_copied() {
     visitor.wait();
     visitor.give(visitor.row("draft.txt").more().unwrap());
     visitor.wait_until(|visitor| {
-        assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::Restore));
+        assert_eq!(
+            visitor.advice().offer.as_ref().map(|offer| &offer.step),
+            Some(&Step::Restore(visitor.row("notes.txt").file))
+        );
         visitor.row("draft.txt").holders.len() == 2
     });
 }
@@ -299,4 +302,20 @@ fn no_rescue_is_offered_for_a_file_whose_latest_version_was_already_lost() {
     }
     assert_eq!(visitor.row("notes.txt").status, Status::Lost);
     assert!(matches!(visitor.advice().offer.as_ref().unwrap().step, Step::Give(_)));
+}
+
+#[test]
+fn a_lost_file_is_restored_without_undoing_newer_work() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(Message::BackUp);
+    visitor.give(Command::Kill { server: S1 });
+    visitor.wait();
+    visitor.write("notes.txt");
+    visitor.write("mine.txt");
+    visitor.wait();
+    visitor.press_offer("Restore draft.txt");
+    visitor.wait();
+    assert!(visitor.row("draft.txt").exists() && visitor.row("mine.txt").exists());
+    let notes = visitor.row("notes.txt");
+    assert_ne!(notes.content_on(S2), notes.backup.as_ref());
 }

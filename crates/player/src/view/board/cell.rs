@@ -82,9 +82,12 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
         }
     };
     let is_kept = row.backup.is_some();
-    let is_meant = is_kept && !row.exists() && matches!(meant, Some(Command::Restore { .. }));
+    let is_meant =
+        is_kept && !row.exists() && matches!(meant, Some(Command::RestoreFile { file, .. }) if *file == row.name);
+    let file = row.file;
     let class = classes!("board-cell", class, is_meant.then_some(MEANT), trial.is_some().then_some("is-ignored"));
-    let onclick = backup.as_ref().filter(|_| is_kept).map(|backup| backup.reform(|_| BackupRequest::Restore));
+    let onclick =
+        backup.as_ref().filter(|_| is_kept).map(|backup| backup.reform(move |_| BackupRequest::Restore(file)));
     let disabled = onclick.is_none().then_some("true");
     let id = is_kept.then(|| format!("backup-{}", visible(&row.name)));
     html! {

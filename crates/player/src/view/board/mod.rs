@@ -12,6 +12,7 @@ pub(super) mod menu;
 mod notes;
 mod row;
 
+use replicarium_engine::sim::FileId;
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
@@ -33,7 +34,7 @@ pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 #[derive(Clone, Copy)]
 pub(super) enum BackupRequest {
     Snapshot,
-    Restore,
+    Restore(FileId),
 }
 
 /// Without `backup`, the backup's column has no buttons.

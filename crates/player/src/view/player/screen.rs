@@ -31,7 +31,7 @@ impl Callbacks {
     pub(super) fn new(input: Callback<Input>) -> Self {
         let backup = input.reform(|request| match request {
             BackupRequest::Snapshot => Message::BackUp.into(),
-            BackupRequest::Restore => Message::PreviewRestore.into(),
+            BackupRequest::Restore(file) => Message::PreviewRestore(Some(file)).into(),
         });
         Self { request: input.reform(|request| Message::Request(request).into()), backup, input }
     }

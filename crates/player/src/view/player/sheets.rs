@@ -53,8 +53,12 @@ fn restore(preview: &RestorePreview) -> Html {
     };
     html! {
         <>
-            <p>{ "A restore takes every file back to the time of the backup." }</p>
-            if *preview == RestorePreview::default() { <p>{ "No file has changed since." }</p> }
+            if preview.only.is_some() {
+                <p>{ "This takes one file back to the time of the backup. The others stay as they are." }</p>
+            } else {
+                <p>{ "This takes every file back to the time of the backup." }</p>
+            }
+            if preview.is_empty() { <p>{ "There is no change to undo." }</p> }
             { line("good", "It brings back", &preview.recovered) }
             { line("bad", "It undoes your newer writes of", &preview.reverted) }
             { line("bad", "It deletes the files that are not in the backup:", &preview.removed) }
