@@ -13,8 +13,12 @@ const WIDE: f64 = 900.0;
 const NAMES_LIMIT: usize = 4;
 const NAME_WIDTH: f64 = 80.0;
 
-/// A stage of this width is enlarged so much that a chain needs short links to keep its cards' contents.
+/// A stage of this width is enlarged so much that its cards and links compete for the room.
 const PROJECTOR_WIDTH: f64 = 1_500.0;
+
+fn is_projected(input: &Input) -> bool {
+    input.width > PROJECTOR_WIDTH && !input.is_lab
+}
 
 /// The most detailed style that leaves the links long, or else the arrangement with the longest links.
 /// One in which every copy has its name comes first.
@@ -39,7 +43,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
     let is_small_mesh = input.topology == Topology::Mesh && input.servers.len() <= 3;
     let longest = if is_small_mesh {
         30.0
-    } else if input.topology == Topology::Line && input.width > PROJECTOR_WIDTH && !input.is_lab {
+    } else if input.topology == Topology::Line && is_projected(input) {
         62.0
     } else {
         135.0
@@ -57,7 +61,7 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
             if needs_names && !arrangement.nodes.iter().all(|node| has_names(node, copies)) {
                 continue;
             }
-            let Some(length) = shortest_link(arrangement, input.headroom(), bounds) else { continue };
+            let Some(length) = shortest_link(arrangement, input, bounds) else { continue };
             // Among those that are long enough, the weight counts for more than the length.
             let score = if length * arrangement.weight.min(1.0) < long_enough {
                 length * arrangement.weight.min(1.0)
@@ -77,11 +81,12 @@ fn best_of(input: &Input, bounds: Rect, needs_names: bool) -> Option<Vec<Node>> 
 }
 
 /// The length of the shortest important link. Returns `None` if a node doesn't fit, or such a link has no clear route.
-fn shortest_link(arrangement: &Arrangement, headroom: f64, bounds: Rect) -> Option<f64> {
+fn shortest_link(arrangement: &Arrangement, input: &Input, bounds: Rect) -> Option<f64> {
     let Arrangement { nodes, links, spare_link, .. } = arrangement;
-    if !fits(nodes, headroom, bounds) {
+    if !fits(nodes, input.headroom(), bounds) {
         return None;
     }
+    let spare_weight = if is_projected(input) { 1.6 } else { 2.0 };
     let mut shortest = f64::MAX;
     for ((from, to), is_spare) in
         links.iter().map(|link| (link, false)).chain(spare_link.iter().map(|link| (link, true)))
@@ -99,7 +104,7 @@ fn shortest_link(arrangement: &Arrangement, headroom: f64, bounds: Rect) -> Opti
         shortest = shortest.min(
             length
                 * if is_spare {
-                    2.0
+                    spare_weight
                 } else if has_client {
                     1.3
                 } else {
