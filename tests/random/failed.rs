@@ -79,7 +79,7 @@ pub const FAILED: [Failed; 112] = [
     (Family::Anything, 50_001_573, Some((Mutation::ElectUnasked, "promoted-for-a-cause"))),
     (Family::Anything, 70_001_336, Some((Mutation::AnswerRepeatedEarly, "ack-means-what-it-says"))),
     (Family::Anything, 70_002_450, Some((Mutation::CountJoining, "ack-means-what-it-says"))),
-    (Family::Anything, 80_007_940, Some((Mutation::DenyEarlierTry, "refused-means-not-done"))),
+    (Family::Anything, 80_007_940, None),
     (Family::Anything, 90_001_888, Some((Mutation::ServeCorrupt, "corrupt-is-not-served"))),
     (Family::Anything, 90_004_481, Some((Mutation::DenyUnderWay, "refused-means-not-done"))),
     (Family::Anything, 110_001_990, Some((Mutation::DenyEarlierTry, "refused-means-not-done"))),

@@ -175,7 +175,7 @@ fn manual_promotion_of_a_server_that_lacks_updates() {
     run(&mut session, 400);
     give(&mut session, Command::Promote { server: S3 });
     run(&mut session, 900);
-    assert_eq!(verdict(&session, "notes.txt"), Verdict::Unavailable, "the disks of S1 and S2 may come back");
+    assert_eq!(verdict(&session, "notes.txt"), Verdict::LostAcknowledged, "S1 and S2 would discard it");
     write(&mut session, "in the place of it");
     run(&mut session, 900);
     let found = explained(&session, "notes.txt");

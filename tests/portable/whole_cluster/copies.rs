@@ -168,7 +168,7 @@ fn the_named_server_gains_or_loses_the_copy() {
         assert_eq!(cluster.give("copies a 1 S1").settle().holders(), [3]);
         assert_eq!(cluster.give("copies a 1 S1").settle().holders(), [1]);
         assert!(cluster.reads("one"));
-        assert!(cluster.has_said("a should have 2 copies, so it belongs on S1 and S3."));
+        assert!(cluster.has_said("a should have 2 copies, so the cluster reserves a place for it on S1 and S3."));
         assert!(cluster.has_said("S3 dropped its copy of a."));
         assert!(cluster.0.events().iter().all(|event| !cluster.0.sentence(&event).contains("group")));
     }
@@ -517,7 +517,7 @@ fn a_crashed_server_reserves_no_copy_of_a_new_file() {
 fn the_ledger_says_what_a_change_waits_for_and_its_advice_ends_the_wait() {
     for mut cluster in each(&MANAGED, EVERYWHERE) {
         cluster.give("kill S3").wait(1_000).give("copies a 2 S2").settle();
-        assert_eq!(cluster.follow_advice(), "S2 keeps a while the cluster waits for a free server. Add a server.");
+        assert_eq!(cluster.follow_advice(), "The removal of a from S2 waits for a free server. Add a server.");
         assert_eq!(cluster.holders(), [1, 4]);
     }
 }

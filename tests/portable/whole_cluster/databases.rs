@@ -84,7 +84,7 @@ fn a_primary_steps_down_while_the_coordinator_is_away() {
 fn a_replica_that_answers_but_stays_behind_can_be_dropped() {
     for drops in [true, false] {
         let session = played(&format!(
-            "{FILE}until = '3 s'\nprotocol = {{ acks = 'none', window = 1, drop_after = '1 s' }}\npolicy.drop_lagging = {drops}
+            "{FILE}until = '3 s'\nprotocol = {{ acks = 'none', window = 1, log_limit = 10000, drop_after = '1 s' }}\npolicy.drop_lagging = {drops}
             clients = [{{ workload = {{ rate = 200 }} }}]"
         ));
         let is_alone =

@@ -49,7 +49,7 @@ fn every_kind_of_backup_has_a_committed_write_whose_ack_was_lost() {
         let mut session =
             opened(&format!("{FILES}\nprotocol = {{ {protocol} }}\nbackups = [{{ name = 'vault', {kind} }}]"));
         for server in ["S1", "S2", "S3"] {
-            try_to_give(&mut session, &format!("cut_one_way = ['{server}', 'client']")).expect("it is possible");
+            try_to_give(&mut session, &format!("cut_one_way = ['{server}', 'client 1']")).expect("it is possible");
         }
         give(&mut session, &["write a 2"]);
         assert_eq!(session.view().operations.pop().expect("a write").outcome, OutcomeView::Unknown);
@@ -117,4 +117,14 @@ fn the_ledger_tells_apart_two_writes_with_one_number() {
     assert!(session.ledger().rows[0].reason.ends_with("would bring back v1."));
     give(&mut session, &["snapshot vault"]);
     assert!(session.ledger().rows[0].reason.ends_with("v1 (a later write with the same number)."));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_restore_of_one_file_waits_rather_than_lose_a_write_of_another() {
+    let mut session = opened(&format!("{FILES}\nbackups = [{{ name = 'vault' }}]"));
+    give(&mut session, &["crash S3", "write a 2", "crash S2", "crash S1", "restart S3"]);
+    assert!(session.ledger().rows[1].reason.ends_with("Restart S1."));
+    give(&mut session, &["restore file b", "read a", "restart S1"]);
+    assert_eq!(read(&mut session, "a"), "2");
+    assert!(session.recoveries()[0].finished.is_some());
 }

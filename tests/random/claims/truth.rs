@@ -142,7 +142,7 @@ impl<'a> Moment<'a> {
             }
             Claim::Restorable { backup, to, version } => {
                 let restore = Command::Restore { backup: Some(backup.clone()), to: *to };
-                self.was_acknowledged(*version) && self.world.clone().apply(restore).is_ok()
+                self.confirms(&Claim::Written(*version)) && self.world.clone().apply(restore).is_ok()
             }
             Claim::NotRestorable => self.world.backups().iter().all(|backup| {
                 let restore = Command::Restore { backup: Some(backup.settings.name.clone()), to: None };

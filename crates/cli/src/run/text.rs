@@ -133,6 +133,9 @@ impl RunReport {
             &["backup", "place", "status", "oldest", "newest", "bytes"],
             self.backups.iter().map(row),
         ));
+        for failure in self.backups.iter().filter_map(|backup| backup.failure.as_ref()) {
+            lines.add(failure);
+        }
         for recovery in &self.recoveries {
             lines.add(&recovery.sentence);
         }

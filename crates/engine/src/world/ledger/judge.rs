@@ -88,7 +88,8 @@ impl World {
         let mut reason = self.with_restorable(file, verdict, reason).to_string();
         let is_stored = verdict != Verdict::Deleted
             && evidence.holdings.iter().any(|holding| holding.health != CopyHealth::Missing);
-        if self.is_adjustable(file)
+        let blocks_restore = || self.restorable(file).is_some() && self.restore_condition(file).is_some();
+        if (self.is_adjustable(file) || blocks_restore())
             && let Some(advice) = self.advice(file)
             && (is_stored || advice.blocker != Blocker::MissingCopy)
         {

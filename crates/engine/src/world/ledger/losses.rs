@@ -85,17 +85,18 @@ impl World {
         })
     }
 
-    /// Whether some file is intact only because of this server's disk.
+    /// Whether some file that the coordinator manages is intact only because of this server's disk.
     pub(crate) fn has_last_copy(&self, server: ServerId) -> bool {
         self.history.files().any(|file| {
             let exists = self.history.last_acknowledged(file).is_some_and(|last| !last.deletes);
             let is_stale_elsewhere = |group| {
                 self.servers.ids().any(|other| other != server && self.copy_on_disk(other, group, file).is_some())
             };
-            self.catalogue
-                .group(file)
-                .is_some_and(|group| self.needs_disk(file, group, server) && (exists || is_stale_elsewhere(group)))
-                && !self.is_data_lost(file)
+            self.catalogue.group(file).is_some_and(|group| {
+                self.is_appointed(group)
+                    && self.needs_disk(file, group, server)
+                    && (exists || is_stale_elsewhere(group))
+            }) && !self.is_data_lost(file)
         })
     }
 

@@ -43,6 +43,7 @@ impl World {
         // A leader's log decides what the group keeps, so restarting the servers that have the write won't bring it back.
         if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
             && verdict == Verdict::Unavailable
+            && (self.is_appointed(group) || self.has_older_cluster(group))
         {
             (verdict, reason) = evidence.assess_leader(roles, leader);
         }

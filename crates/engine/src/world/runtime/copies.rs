@@ -58,11 +58,6 @@ impl World {
         let group = self.add_group(&spec);
         let file = self.catalogue.add_file(name, placement, group);
         self.catalogue.set_wanted_copies(file, copies);
-        // Clients would otherwise look for the first leader on a server that doesn't answer.
-        let reachable: Vec<ServerId> = servers.iter().copied().filter(|server| self.is_reachable(*server)).collect();
-        if self.elects_leader(group) && (1..servers.len()).contains(&reachable.len()) {
-            self.clients.set_members(group, &reachable);
-        }
         // A kill before the first adjustable file has planned no replacement.
         if self.catalogue.adjustable_files().len() == 1 {
             for killed in self.servers.ids().filter(|server| self.is_killed(*server)).collect::<Vec<_>>() {

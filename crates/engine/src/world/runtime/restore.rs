@@ -6,10 +6,11 @@ use core::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::apply::CommandError;
-use crate::check::Oracle as _;
+use crate::check::{Oracle as _, Statement};
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
 use crate::replication::{Change, Instance, Update, WriteOrder};
+use crate::say;
 use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::engine::{CLIENT, World};
 use crate::world::placement::advice::{Blocker, Intervention};
@@ -256,6 +257,10 @@ impl World {
         if !(is_stuck || is_destroyed) || !restore.intervened_at.is_none_or(is_overdue) {
             return;
         }
+        let is_for_one_file = restore.file.is_some();
+        if is_for_one_file && self.takeover_risks_others(file, group) {
+            return;
+        }
         let Some(server) = self.successor(file, group) else { return };
         if let Some(restore) = &mut self.backups.restore {
             restore.intervened_at = Some(self.now);
@@ -263,19 +268,23 @@ impl World {
         if is_destroyed {
             self.recreate(file, group, server);
         } else {
-            self.take_over(group, server);
+            self.take_over(group, server, is_for_one_file);
         }
     }
 
     /// What must be true before a restore can write a file, as a clause. None if the restore needs no help.
-    pub(crate) fn restore_condition(&self, file: FileId) -> Option<&'static str> {
+    pub(crate) fn restore_condition(&self, file: FileId) -> Option<Statement> {
         let group = self.catalogue.group(file)?;
         let servers = self.all_candidates(Some(file));
         let mut ready = servers.iter().filter(|server| server.condition == Condition::Ready);
         if !self.description(group).has_leader() {
             let needed = self.catalogue.protocol(group)?.members_needed(&self.settings.policy).max(1);
             let members = ready.filter(|server| self.catalogue.members(group).contains(&server.id));
-            return (members.count() < needed).then_some("enough of its servers can take a write");
+            let who = match self.catalogue.members(group) {
+                [_] => "its only server runs, and",
+                _ => "enough of its servers",
+            };
+            return (members.count() < needed).then(|| say![who, " can take a write"]);
         }
         let advice = self.advice(file).filter(|advice| advice.blocker.stops_requests())?;
         let is_blocked = |server: &Candidate| server.is_running() && server.condition != Condition::Ready;
@@ -292,8 +301,9 @@ impl World {
             _ => self.is_appointed(group) && self.current_primary(group).is_none(),
         };
         let has_enough = ready.nth(self.fewest_members(group).saturating_sub(1)).is_some();
-        let is_certain = takes_over && has_enough && !servers.iter().any(is_blocked);
-        (!is_certain).then_some("its servers can take a write")
+        let is_certain =
+            takes_over && has_enough && !servers.iter().any(is_blocked) && !self.takeover_risks_others(file, group);
+        (!is_certain).then(|| say!["its servers can take a write"])
     }
 
     /// An operation has ended. If it was a write of the restore that failed, the file is written again later.

@@ -103,12 +103,23 @@ impl World {
         behind
     }
 
-    pub(super) fn take_over(&mut self, group: GroupId, server: ServerId) {
+    /// Whether a file shares its log with others, and a server that is away has more of that log than any usable one.
+    pub(super) fn takeover_risks_others(&self, file: FileId, group: GroupId) -> bool {
+        let log_end =
+            |server: &Candidate| self.servers.instance(server.id, group)?.log_end().filter(|end| end.index > 0);
+        let servers = self.all_candidates(Some(file));
+        let newest = servers.iter().max_by_key(|server| (log_end(server), Reverse(server.condition)));
+        newest.is_some_and(|server| server.condition != Condition::Ready)
+            && !self.catalogue.is_adjustable(group)
+            && self.files().any(|other| other != file && self.catalogue.group(other) == Some(group))
+    }
+
+    pub(super) fn take_over(&mut self, group: GroupId, server: ServerId, is_for_one_file: bool) {
         if self.elects_leader(group) {
             return self.force_groups(server, vec![group]);
         }
         self.emit_as_cause(EventKind::PromotionAsked { server });
-        if self.catalogue.is_adjustable(group) {
+        if is_for_one_file || self.catalogue.is_adjustable(group) {
             self.with_coordinators(|node, now, out| node.promote_in(now, group, server, out));
         } else {
             self.promote_everywhere(group, server);

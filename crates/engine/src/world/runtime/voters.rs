@@ -56,8 +56,16 @@ impl World {
         }
         let is_ready = wanted.iter().all(|server| voters.contains(server)) && !self.are_all_corrupt(group, &wanted);
         // A surplus voter may lead until the end.
-        self.clients.change_members(group, &all);
+        let contacts = self.contacts(group, &all);
+        self.clients.change_members(group, &contacts);
         self.catalogue.set_members(group, if is_ready { wanted } else { all });
+    }
+
+    /// The members that clients are told of. They must not look for a new file's leader on a server that doesn't answer.
+    fn contacts(&self, group: GroupId, members: &[ServerId]) -> Vec<ServerId> {
+        let is_new = self.catalogue.adjustable_file(group).is_none_or(|file| self.acknowledged(file).is_none());
+        let reachable: Vec<ServerId> = members.iter().copied().filter(|server| self.is_reachable(*server)).collect();
+        if is_new && reachable.len() >= majority(members.len()) { reachable } else { members.to_vec() }
     }
 
     /// Whether the leader has just lost its majority, and the change that is under way gives it a new one.

@@ -5,7 +5,7 @@ use replicarium_engine::world::Command;
 use yew::prelude::*;
 
 use super::contents::preview;
-use super::row::Props;
+use super::row_props::Props;
 use super::{BackupRequest, MEANT, Request};
 use crate::board::row::{Cell, CellState, Flaw, Row, Status};
 

@@ -11,6 +11,7 @@ mod lanes;
 pub(super) mod menu;
 mod notes;
 mod row;
+mod row_props;
 
 use replicarium_engine::sim::FileId;
 use replicarium_engine::world::Command;

@@ -1,36 +1,14 @@
 //! A file's row. It is drawn again only when that file has changed.
 
-use std::rc::Rc;
-
-use replicarium_engine::notation::Names;
 use replicarium_engine::text::{listed, visible};
 use replicarium_engine::world::{Command, CopyCount};
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::contents::hue;
-use super::{BackupRequest, DRAGGED_COPY, MEANT, Request, cell};
-use crate::board::row::{Row, Status};
-use crate::board::trial::Trial;
-
-#[derive(PartialEq, Properties)]
-pub(super) struct Props {
-    pub(super) row: Rc<Row>,
-    /// The word for a primary, if the files have different ones, so that each row has to show its own.
-    pub(super) primary_mark: Option<&'static str>,
-    /// Whether the row has the − and + buttons for its number of copies.
-    pub(super) has_count: bool,
-    pub(super) has_backup_column: bool,
-    pub(super) is_being_backed_up: bool,
-    pub(super) trial: Option<Trial>,
-    pub(super) names: Names,
-    pub(super) request: Callback<Request>,
-    pub(super) backup: Option<Callback<BackupRequest>>,
-    /// The command that the advice means.
-    pub(super) meant: Option<Command>,
-    /// The row scrolls into sight whenever this changes to a number.
-    pub(super) watched_at: Option<usize>,
-}
+use super::row_props::Props;
+use super::{DRAGGED_COPY, MEANT, Request, cell};
+use crate::board::row::Status;
 
 #[function_component]
 pub(super) fn FileRow(props: &Props) -> Html {

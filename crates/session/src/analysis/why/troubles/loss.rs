@@ -359,8 +359,14 @@ fn list_promotion(steps: &mut Steps<'_>, session: &Session, trace: &Trace, promo
         return Some(say![lacks, " became ", roles(trace).leader, " without it", how]);
     }
     let asks = |event: &&Event| event.kind == EventKind::PromotionAsked { server };
-    steps.list_all(session.events().before(promoted).incidents().iter().rfind(asks).map(|event| event.id));
-    Some(say![lacks, " was promoted manually without it"])
+    let asked = session.events().before(promoted).incidents().iter().rfind(asks);
+    // An operator's command has no cause in the run.
+    let restore = asked.and_then(|event| event.cause);
+    steps.list_all(restore.or(asked.map(|event| event.id)));
+    Some(say![
+        lacks,
+        if restore.is_some() { " was promoted by a restore without it" } else { " was promoted manually without it" }
+    ])
 }
 
 /// Lists the source of the value that undid a deletion, and describes it. Returns none if a new leader brought it.

@@ -1,0 +1,30 @@
+//! What a file's row and its cells are drawn from.
+
+use std::rc::Rc;
+
+use replicarium_engine::notation::Names;
+use replicarium_engine::world::Command;
+use yew::prelude::*;
+
+use super::{BackupRequest, Request};
+use crate::board::row::Row;
+use crate::board::trial::Trial;
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) row: Rc<Row>,
+    /// The word for a primary, if the files have different ones, so that each row has to show its own.
+    pub(super) primary_mark: Option<&'static str>,
+    /// Whether the row has the − and + buttons for its number of copies.
+    pub(super) has_count: bool,
+    pub(super) has_backup_column: bool,
+    pub(super) is_being_backed_up: bool,
+    pub(super) trial: Option<Trial>,
+    pub(super) names: Names,
+    pub(super) request: Callback<Request>,
+    pub(super) backup: Option<Callback<BackupRequest>>,
+    /// The command that the advice means.
+    pub(super) meant: Option<Command>,
+    /// The row scrolls into sight whenever this changes to a number.
+    pub(super) watched_at: Option<usize>,
+}
