@@ -52,7 +52,7 @@ fn a_new_copy_is_followed_until_it_counts() {
     assert_eq!(
         captions_after("free-play", set_copies("draft.txt", 2, None)),
         [
-            "draft.txt should have 2 copies, so the cluster reserves a place for it on S1 and S2.",
+            "draft.txt should have 2 copies, so it belongs on S1 and S2.",
             "S1 sends S2 a copy of draft.txt.",
             "S2's copy of draft.txt is now in sync.",
             "notes.txt and draft.txt each have at least 2 copies.",
