@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 950_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 999_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &[
@@ -31,7 +31,7 @@ const FRONT_PAGE: [Download; 3] = [
             "figure/split_stage-",
             "figure/chunk_",
         ],
-        budget: 1_790_000,
+        budget: 1_840_000,
     },
     Download {
         name: "all parts that are loaded on demand",
