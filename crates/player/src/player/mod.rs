@@ -193,7 +193,11 @@ impl Player {
                 return self.pass_on(Message::Uploaded(upload));
             }
             Message::BackUp => return Ok(Response::Start(Task::BackUp)),
-            Message::PreviewRestore(file) => return Ok(Response::Start(Task::PreviewRestore(file))),
+            Message::PreviewRestore(file) => {
+                // A task waits while a dialog is open.
+                self.dialog = None;
+                return Ok(Response::Start(Task::PreviewRestore(file)));
+            }
             Message::NewFile => return Ok(Response::Show(Dialog::NewFile)),
             Message::Why(file) => return Ok(Response::Show(Dialog::Why(file))),
             Message::Confirm => return self.confirm(),

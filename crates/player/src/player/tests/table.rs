@@ -208,6 +208,7 @@ fn a_restore_changes_the_files_that_its_preview_names() {
     visitor.write("notes.txt");
     visitor.write("mine.txt");
     visitor.wait();
+    visitor.send(Message::PreviewRestore(Some(visitor.row("notes.txt").file)));
     visitor.send(Message::PreviewRestore(None));
     let Some(Sheet::Restore(RestorePreview { recovered, reverted, removed, .. })) = visitor.sheet().cloned() else {
         panic!("it doesn't ask");

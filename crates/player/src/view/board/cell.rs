@@ -89,10 +89,11 @@ pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .
     let onclick =
         backup.as_ref().filter(|_| is_kept).map(|backup| backup.reform(move |_| BackupRequest::Restore(file)));
     let disabled = onclick.is_none().then_some("true");
+    let title = onclick.as_ref().map(|_| format!("Restore {}…", visible(&row.name)));
     let id = is_kept.then(|| format!("backup-{}", visible(&row.name)));
     html! {
         <div class="board-place" role="gridcell">
-            <button type="button" tabindex="-1" {class} aria-disabled={disabled} data-testid={id} {onclick}>{ content }</button>
+            <button type="button" tabindex="-1" {class} {title} aria-disabled={disabled} data-testid={id} {onclick}>{ content }</button>
         </div>
     }
 }
