@@ -24,7 +24,7 @@ test("serve prints an address whose front page plays, and its links work before 
   const lab = await visit(`${address}?lab`);
   const front = await visit(address);
   await front.getByTestId("button-S1").click();
-  await hasSaid(front.getByTestId("caption"), /S1 is gone/);
+  await hasSaid(front.getByTestId("caption"), /draft.txt is lost/);
   await printed(/^The whole site is ready/);
   await within(lab)("server-S1").waitFor();
   const nines = await visit(`${address}nines/`);

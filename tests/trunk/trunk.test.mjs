@@ -47,7 +47,7 @@ test("trunk serve plays the front page, and reloads it and the manual after an e
   assert.equal((await fetch(`${address}exercises/none.toml`)).status, 404);
   const [front, manual] = [await visit(address), await visit(`${address}manual/install.html`)];
   await front.getByTestId("button-S1").click();
-  await hasSaid(front.getByTestId("caption"), /S1 is gone/);
+  await hasSaid(front.getByTestId("caption"), /draft.txt is lost/);
 
   // The file keeps its bytes, so the checkout stays as it is.
   const edited = join(cwd, "static/base.css");
