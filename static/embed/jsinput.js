@@ -37,7 +37,7 @@
     isRestoring = false;
     page = show(record, {
       student: record.anonymousId,
-      needsSubmit: record.hasNewId,
+      isAnonymous: true,
       onChange() {
         saving = saving.then(async () => {
           const text = await next.text(STATE_LIMIT);

@@ -24,7 +24,7 @@ export function notice(text, topic = "page") {
 }
 
 /** Shows the exercise of an assignment, or the map if there are several, and has the record follow what is done. */
-export function show(record, { student, needsSubmit = false, onChange, onResult }) {
+export function show(record, { student, isAnonymous = false, onChange, onResult }) {
   const [first, ...others] = record.exercises;
   /** Progress that the record has not taken yet, so that no report has it without the score that it earned. */
   let pending = null;
@@ -62,6 +62,6 @@ export function show(record, { student, needsSubmit = false, onChange, onResult 
   });
   // `workshop/student.js` reads it. In the frame's address it could end up in shared links.
   page.frame.dataset.student = student ?? "";
-  page.frame.toggleAttribute("data-needs-submit", needsSubmit);
+  page.frame.toggleAttribute("data-anonymous", isAnonymous);
   return page;
 }

@@ -62,8 +62,6 @@ export class Record {
   #weights;
   /** Stands in for the student's ID on a platform that gives none. It is saved with the submissions. */
   anonymousId = crypto.getRandomValues(new Uint32Array(2)).join("-");
-  /** Whether the platform has yet to store that ID. */
-  hasNewId = true;
 
   /** An empty record of the site's assignment. */
   static async of(site, options = {}) {
@@ -87,7 +85,6 @@ export class Record {
         return false;
       }
       const { best, progress, submissions = {}, anonymousId = this.anonymousId } = await unpacked(text);
-      this.hasNewId = anonymousId === this.anonymousId;
       this.anonymousId = anonymousId;
       this.#progress = merged(this.#progress, progress);
       for (const [exercise, share] of Object.entries(best)) {

@@ -8,7 +8,6 @@ import { showPanic, takeStartOver } from "./recovery.js";
 import { ask } from "./runner.js";
 import * as saved from "./saved.js";
 import { currentLink, show } from "./stage.js";
-import { needsSubmit } from "./student.js";
 
 /** How long after the last key the code is checked. */
 const PAUSE_MS = 700;
@@ -44,9 +43,6 @@ function say(text, kind = "") {
 function storageNote() {
   if (saved.read(id).source === undefined) {
     return saved.otherDrafts(id).length > 0 ? "This browser has an earlier draft. If it is yours, open it under “Other code…”." : "";
-  }
-  if (needsSubmit) {
-    return "Press the platform's Submit button before you leave, or this code won't open again. “Share or hand in” gives you a copy.";
   }
   return saved.hasUnsaved() ? "" : "Browsers can erase saved code. Keep a copy with “Share or hand in”.";
 }
@@ -282,11 +278,7 @@ replacements.onfocus = listReplacements;
 replacements.onchange = () => replacements.value && replaceCode(replacements.value);
 addEventListener("replicarium-panic", showPanic);
 addEventListener("hashchange", () => perform(open));
-addEventListener("beforeunload", (event) => {
-  if (saved.hasUnsaved() || (needsSubmit && saved.read(id).source !== undefined)) {
-    event.preventDefault();
-  }
-});
+addEventListener("beforeunload", (event) => saved.hasUnsaved() && event.preventDefault());
 // Without this, the next key here would overwrite what was typed in another tab.
 addEventListener("storage", ({ key }) => {
   const { source = editor.text } = saved.read(id);

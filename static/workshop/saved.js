@@ -3,7 +3,7 @@
 import { task } from "./course.js";
 import { requestPersistence } from "./persistence.js";
 import { canOffer, draftKey } from "./storage-keys.js";
-import { ensureStudentId, platformFrame, studentId } from "./student.js";
+import { ensureStudentId, isAnonymous, platformFrame, studentId } from "./student.js";
 
 /**
  * @typedef {object} Saved
@@ -22,6 +22,18 @@ const unsaved = (owner.replicariumUnsaved ??= new Map());
 
 /** @type {(id: string) => string} */
 export const keyOf = (id) => draftKey(id, { course: task?.course, student: studentId() });
+
+/** In session storage, it lists the random IDs that have saved drafts in this tab. */
+const TAB_IDS_KEY = "replicarium-workshop-ids";
+
+/** @returns {string[]} */
+const idsOfTab = () => JSON.parse(sessionStorage.getItem(TAB_IDS_KEY) ?? "[]");
+
+/** Lets the tab offer a draft whose random ID doesn't survive a reload. */
+function rememberId() {
+  const ids = new Set([...idsOfTab(), studentId()]);
+  sessionStorage.setItem(TAB_IDS_KEY, JSON.stringify([...ids]));
+}
 
 /**
  * @param {string | null} text
@@ -64,7 +76,8 @@ export function read(id) {
 export function otherDrafts(id) {
   try {
     const own = read(id);
-    const keys = Object.keys(localStorage).filter((key) => canOffer(key, id, studentId()));
+    const students = isAnonymous ? [studentId(), ...idsOfTab()] : [studentId()];
+    const keys = Object.keys(localStorage).filter((key) => students.some((student) => canOffer(key, id, student)));
     const drafts = keys.sort().map((key) => parse(localStorage.getItem(key)));
     const sources = new Set(drafts.flatMap(({ source, earlier }) => (source ? [source, ...earlier] : earlier)));
     return [...sources].filter((source) => source !== own.source && !own.earlier.includes(source));
@@ -87,6 +100,9 @@ export function write(id, changes) {
   }
   try {
     localStorage.setItem(keyOf(id), text);
+    if (isAnonymous) {
+      rememberId();
+    }
     unsaved.delete(id);
     requestPersistence();
   } catch {

@@ -19,8 +19,8 @@ export const platformFrame = [window, parent].find(hasEmbeddedProgress);
 /** The student's ID on that platform, if it gives one. */
 const platformId = platformFrame?.frameElement?.getAttribute("data-student") || new URLSearchParams(platformFrame?.location.search).get("student");
 
-/** Whether the ID, and so the way to the drafts, is lost unless the student submits. Open edX saves only on Submit. */
-export const needsSubmit = Boolean(platformFrame?.frameElement?.hasAttribute("data-needs-submit"));
+/** Whether the ID is a random one, which is lost unless the platform saves the progress. Open edX saves only on Submit. */
+export const isAnonymous = Boolean(platformFrame && (!platformId || platformFrame.frameElement?.hasAttribute("data-anonymous")));
 
 /** @returns {string | undefined} the platform's ID, or else the random one in the progress */
 export function studentId() {

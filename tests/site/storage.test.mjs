@@ -88,15 +88,11 @@ for (const [platform, open] of Object.entries(PLATFORMS)) {
     for (const student of ["A", "B"]) {
       await addToStarter(page, await open(page, student), `written by ${student}`);
     }
-    const note = page.frameLocator("iframe").frameLocator("iframe").frameLocator("iframe").locator("#storage-note");
-    if (platform === "Open edX") {
-      await says(note, /Submit/);
-    }
     const course = await open(page, "A");
     await says(editorOf(course), /written by A/);
-    await says(course.frameLocator("iframe").locator("#storage-note"), /Keep a copy/);
     assert.match(await offersOf(course), /written by a visitor/);
-    assert.doesNotMatch(await offersOf(course), /written by B/);
+    // Open edX gives no ID, so B could be A before the first Submit.
+    assert.equal(/written by B/.test(await offersOf(course)), platform === "Open edX");
     await page.context().close();
   });
 }
@@ -107,6 +103,8 @@ test("without an ID, the state brings a student's draft back, and an earlier dra
   await page.waitForFunction(() => window.state.includes("# drafts: "));
   const state = await page.evaluate(() => window.state);
 
+  // The next student has a new tab.
+  await page.evaluate(() => sessionStorage.clear());
   const course = await embed(page, "");
   const workshop = course.frameLocator("iframe");
   await says(workshop.locator("#storage-note"), /earlier draft/);
@@ -117,7 +115,7 @@ test("without an ID, the state brings a student's draft back, and an earlier dra
   await says(workshop.locator("#storage-note"), /Keep a copy/);
 
   await says(editorOf(await embed(page, "", state)), /written by A/);
-  assert.doesNotMatch(await offersOf(course), /written by B/);
+  assert.match(await offersOf(course), /written by B/, "the tab offers a draft whose state was not stored");
   await page.waitForFunction((expected) => window.state === expected, state);
   await page.context().close();
 });
