@@ -11,12 +11,6 @@ const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "zoneOutag
 const TAKES_ONE_FILE = [
   "delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes", "restore",
 ];
-/** A further number would be a duration, a delay or a count. */
-const TAKES_NO_NUMBER = [
-  "kill", "crash", "crashProcess", "restart", "pause", "resume", "wipe", "promote", "addServer", "removeServer", "forceTimeout",
-  "zoneOutage", "zoneReturn", "cut", "cutOneWay", "partition", "heal", "healAll", "dropMessage", "slowLink", "loseMessages",
-  "rot", "fillDisk", "stallDisk", "slowDisk", "repairDisk", "skewClock", "apply",
-];
 const NODE_NAME = /^([SC]\d+|coordinator( \d+)?)$/i;
 const OTHER_ENCODING_OR_UNIT = /^(hex|base64(url)?|utf-?16le|s|seconds?|min|minutes?)$/;
 
@@ -46,9 +40,6 @@ function changesMeaning(cluster, method, extra) {
     const options = Object.keys(extra).filter((name) => name !== "encoding" && name !== "message");
     return options.length > 0 || OTHER_ENCODING_OR_UNIT.test(extra.encoding);
   }
-  if (typeof extra === "number") {
-    return extra !== 0 && TAKES_NO_NUMBER.includes(method);
-  }
   if (typeof extra !== "string") {
     return false;
   }
@@ -64,23 +55,6 @@ function changesMeaning(cluster, method, extra) {
  */
 function isIteration([value, key, collection]) {
   return Object(collection) === collection && (collection[key] === value || collection.has?.(key) === true);
-}
-
-/** The index that each method got last. @type {Map<string, number>} */
-const lastIndices = new Map();
-
-/**
- * `Array.from` and an iterator's `forEach` pass an index without its collection. Unlike a duration, it counts up from 0.
- * @param {string} method
- * @param {any[]} values
- */
-function isNextIndex(method, values) {
-  const [, index] = values;
-  const isNext = values.length === 2 && (index === 0 || (typeof index === "number" && index - 1 === lastIndices.get(method)));
-  if (isNext) {
-    lastIndices.set(method, index);
-  }
-  return isNext;
 }
 
 /**
@@ -104,7 +78,7 @@ function isTwoWaySplit(cluster, sides) {
  */
 export function checkArguments(cluster, method, count, given) {
   const values = Array.from(given);
-  if (isIteration(values) || isNextIndex(method, values) || (method === "partition" && isTwoWaySplit(cluster, values))) {
+  if (isIteration(values) || (method === "partition" && isTwoWaySplit(cluster, values))) {
     return;
   }
   if (values.slice(count).some((extra) => changesMeaning(cluster, method, extra))) {

@@ -137,7 +137,7 @@ test("every method of a cluster refuses an extra server or option", () => {
   assert.deepEqual(cluster.copies("a"), ["S1", "S2", "S3"]);
 });
 
-test("a cluster refuses a second file, zone or command, a third side, a duration or count, and another encoding or unit", () => {
+test("a cluster refuses a second file, zone or command, a third side, and another encoding or unit", () => {
   const cluster = withFile(3);
   cluster.write("b", "two");
   for (const call of [
@@ -145,8 +145,6 @@ test("a cluster refuses a second file, zone or command, a third side, a duration
     () => cluster.zoneOutage("A", "B"),
     () => cluster.apply("kill S1", "kill S2"),
     () => cluster.partition(["S1"], ["S2"]),
-    () => cluster.crash("S1", 500),
-    () => cluster.addServer("A", 2),
     () => cluster.read("a", "hex"),
     () => cluster.advance(5, "s"),
     () => new Cluster(3, "raft"),
@@ -173,7 +171,6 @@ test("a cluster's methods work as callbacks, and with a trailing undefined", () 
   const cluster = withFile(5);
   assert.deepEqual(Array.from(["a", "a", "a"], cluster.read, cluster), ["one", "one", "one"]);
   cluster.settle(new Event("click"));
-  Array.from(["S2", "S3"], cluster.crash, cluster);
   ["S2", "S3"].forEach(cluster.kill, cluster);
   new Set(["S4"]).forEach(cluster.kill, cluster);
   cluster.kill("S5", undefined);
