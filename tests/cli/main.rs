@@ -42,7 +42,6 @@ mod run;
 mod search;
 mod shards;
 mod sweep;
-mod teaching;
 mod verdicts;
 
 use std::io::Write as _;
