@@ -1,5 +1,6 @@
 //! A backup holds what the servers have committed, and a restore can bring back a single file.
 
+use replicarium::report::BackupReport;
 use replicarium::session::{Session, command_from_line};
 use replicarium::sim::{ClientId, FileId, Span};
 use replicarium::world::{CommandError, OutcomeView};
@@ -127,4 +128,13 @@ fn the_restore_of_one_file_waits_rather_than_lose_a_write_of_another() {
     give(&mut session, &["restore file b", "read a", "restart S1"]);
     assert_eq!(read(&mut session, "a"), "2");
     assert!(session.recoveries()[0].finished.is_some());
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_failing_backup_says_why() {
+    let mut session = opened(&ON_S1.replace("'vault'", "'vault', every = '1 s'"));
+    assert_eq!(BackupReport::all(&session)[0].failure, None);
+    give(&mut session, &["crash S1"]);
+    let failure = BackupReport::all(&session).remove(0).failure.expect("it fails");
+    assert!(failure.contains("Bring back the servers"), "{failure}");
 }

@@ -2,7 +2,7 @@
 
 use replicarium::check::Verdict;
 use replicarium::session::Session;
-use replicarium::sim::{FileId, Span};
+use replicarium::sim::{FileId, ServerId, Span};
 use replicarium::world::EventKind;
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -161,4 +161,18 @@ fn the_first_write_of_a_file_avoids_a_voter_that_is_cut_off() {
             ]"
         ));
     }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_new_server_is_cut_off_from_an_isolated_one_until_the_isolation_ends() {
+    let is_cut_after = |commands: &str| {
+        let session = played(&format!(
+            "{EVERYWHERE}\nuntil = '4 s'
+            at = [{{ time = '1 s', partition = ['S3'] }}, {{ time = '2 s', add_server = 'A' }}, {commands}]"
+        ));
+        session.world().is_cut(ServerId(3).into(), ServerId(4).into())
+    };
+    assert!(is_cut_after(""));
+    assert!(!is_cut_after("{ time = '3 s', heal = ['S1', 'S3'] }"));
+    assert!(is_cut_after("{ time = '2.5 s', cut = ['S3', 'S4'] }, { time = '3 s', heal = ['S1', 'S3'] }"));
 }

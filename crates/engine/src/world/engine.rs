@@ -1,6 +1,6 @@
 //! The world's state and its event loop.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::settings::WorldSettings;
@@ -56,10 +56,14 @@ pub struct World {
     /// When the chaos that a command started ends.
     pub(super) chaos_until: Option<Time>,
     pub(super) log: EventLog,
+    /// The events at which a server stored another's corrupt copy, which happens only without checksums.
+    pub(super) corrupt_stores: BTreeSet<EventId>,
     /// The servers that are to be removed once no group that elects its own leader counts them as voters.
     pub(super) leaving: Vec<ServerId>,
     /// The servers that the coordinator has let go, but that have the last copy of a file.
     pub(crate) drained: Vec<ServerId>,
+    /// The cuts that no command has asked for, each with the isolated server that it comes from.
+    pub(super) inherited_cuts: BTreeMap<(NodeId, NodeId), NodeId>,
     /// The zones that have lost their power. No server starts there.
     pub(super) zones_without_power: BTreeSet<ZoneId>,
     /// The links that lose their next message.
@@ -95,6 +99,8 @@ impl World {
             log: EventLog::new(),
             leaving: Vec::new(),
             drained: Vec::new(),
+            corrupt_stores: BTreeSet::new(),
+            inherited_cuts: BTreeMap::new(),
             zones_without_power: BTreeSet::new(),
             pending_drops: Vec::new(),
             forcings: Forcings::default(),

@@ -1,6 +1,6 @@
 //! What a user knows of a file from the clients' answers and from looking at the disks. It never asks the ledger.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::replication::{Copy, Version};
@@ -41,6 +41,10 @@ pub struct FileModel {
     pub had_free_choice: bool,
     /// The acknowledged changes that the newest snapshot may lack.
     since_backup: BTreeSet<OperationId>,
+    /// The servers whose surplus copies the cluster has given up. They may not have erased them yet.
+    released: BTreeSet<ServerId>,
+    /// For a change that was ordered before one that started earlier, that other change.
+    overtaken: BTreeMap<OperationId, OperationId>,
 }
 
 impl FileModel {
@@ -55,6 +59,8 @@ impl FileModel {
             backed_up: BTreeSet::new(),
             had_free_choice: true,
             since_backup: BTreeSet::new(),
+            released: BTreeSet::new(),
+            overtaken: BTreeMap::new(),
         }
     }
 
@@ -81,7 +87,9 @@ impl FileModel {
 
     /// A lost write takes with it the earlier ones that it had replaced.
     pub fn explains(&self, lost: &BTreeSet<OperationId>) -> bool {
-        lost.last().is_none_or(|last| self.excused.contains(last))
+        lost.last().is_none_or(|last| {
+            [last].into_iter().chain(self.overtaken.get(last)).any(|change| self.excused.contains(change))
+        })
     }
 
     pub fn is_current(&self, copy: &Copy) -> bool {
@@ -126,6 +134,16 @@ impl FileModel {
                 let lacked: Vec<OperationId> = lacked.map(|change| change.operation).collect();
                 self.excused.extend(lacked);
             }
+            EventKind::Trimmed { server, group } if group == self.group(world) => {
+                self.released.insert(server);
+            }
+            EventKind::InSyncChanged { group, ref servers } if group == self.group(world) => {
+                self.released.retain(|server| !servers.contains(server));
+                // Only a destroyed disk leaves the set empty.
+                if servers.is_empty() {
+                    self.excuse_released(world);
+                }
+            }
             EventKind::BackupTaken { .. } => {
                 self.backed_up = self.possible();
                 self.since_backup.clear();
@@ -140,6 +158,9 @@ impl FileModel {
         change.acknowledged_as = Some(version);
         let started = change.started;
         self.since_backup.insert(operation);
+        let is_replaced =
+            |other: &&Change| other.operation > operation && other.acknowledged_as.is_some_and(|older| older < version);
+        self.overtaken.extend(self.changes.iter().filter(is_replaced).map(|other| (other.operation, operation)));
         self.changes.retain(|other| other.ended.is_none_or(|ended| ended > started));
         // Versions order the changes that overlap, unless a loss has made them start again.
         if self.changes.iter().all(|change| !self.excused.contains(&change.operation)) {
@@ -153,6 +174,15 @@ impl FileModel {
         let is_only_there = |change: &&Change| world.servers().filter(|id| self.has(world, *id, change)).eq([server]);
         let destroyed: Vec<OperationId> = self.changes.iter().filter(is_only_there).map(|one| one.operation).collect();
         self.excused.extend(destroyed);
+    }
+
+    fn excuse_released(&mut self, world: &World) {
+        let is_given_up = |change: &&Change| {
+            let holders: BTreeSet<ServerId> = world.servers().filter(|id| self.has(world, *id, change)).collect();
+            !holders.is_empty() && holders.is_subset(&self.released)
+        };
+        let given_up: Vec<OperationId> = self.changes.iter().filter(is_given_up).map(|one| one.operation).collect();
+        self.excused.extend(given_up);
     }
 
     /// A restore explains the loss of the changes since its snapshot.

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::check::Claim;
+use replicarium_engine::check::{Claim, Oracle as _};
 use replicarium_engine::sim::{OperationId, ZoneId};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Blocker, CopyCount, Intervention};
 
 use crate::action::{Action, OnFile};
 use crate::model::{FileModel, value_of};
-use crate::state::{Condition, Disk, Process, ServerState};
+use crate::state::{Condition, Disk, Links, Process, ServerState};
 use crate::story::{Probe, Story};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -70,10 +70,22 @@ pub fn check_maintenance(before: &Story, after: &Story) -> Checked {
         let is_abandoned = needs_new_server && !conditions(&settled, file).any(Condition::can_take_copy);
         // No cluster can keep clients away from a server whose fault it can't see.
         let has_gray_failure = conditions(&settled, file).any(Condition::has_gray_failure);
-        require(is_abandoned || has_gray_failure, Violation::MaintenanceCausesOutage)?;
+        require(is_abandoned || has_gray_failure || was_being_freed(before, file), Violation::MaintenanceCausesOutage)?;
         check(&settled, file, &probe)?;
     }
     Ok(())
+}
+
+/// Whether a fault was holding the file up, and only a restore or a move that the change can cancel would have ended that.
+fn was_being_freed(story: &Story, file: &FileModel) -> bool {
+    if story.world.is_restoring() {
+        let mut servers = story.files.iter().flat_map(|one| conditions(story, one));
+        return servers.any(|server| {
+            server.is_member() && (server.process == Process::DiskFull || server.links == Links::CutOff)
+        });
+    }
+    conditions(story, file).any(|server| server.is_member() && server.process == Process::DiskFull)
+        && conditions(story, file).any(Condition::is_surplus)
 }
 
 pub fn lost_writes(story: &Story, file: &FileModel) -> BTreeSet<OperationId> {
@@ -87,12 +99,22 @@ pub fn check_value(story: &Story, file: &FileModel, probe: &Probe) -> Checked {
     require(file.explains(&lost), Violation::UnexplainedLoss)?;
     let verdict = story.world.ledger_reason(file.id).0;
     let Ok(copy) = &probe.read else { return require(verdict != Verdict::Safe, Violation::SafeIsUnreadable) };
-    require(verdict != Verdict::Unavailable, Violation::FalseOutage)?;
+    require(verdict != Verdict::Unavailable || keeps_changing_leader(story, file), Violation::FalseOutage)?;
     if let Some(last) = file.acknowledged().filter(|last| lost.contains(&last.operation)) {
         return require(copy.as_ref().is_none_or(|copy| copy.write.operation != last.operation), Violation::FalseLoss);
     }
     let value = copy.as_ref().and_then(|copy| value_of(copy.content.as_ref()));
     require(file.possible().contains(&value), Violation::WrongValue)
+}
+
+/// Such a group never settles, and a client's retry can outlast the outage of the moment.
+fn keeps_changing_leader(story: &Story, file: &FileModel) -> bool {
+    let leader_term = |story: &Story| {
+        let status = story.world.group_status(file.group(&story.world))?;
+        status.leader.and(Some(status.epoch))
+    };
+    let moments = std::iter::successors(Some(story.clone()), |story| story.with(Action::Wait(100)));
+    moments.take(30).filter_map(|story| leader_term(&story)).collect::<BTreeSet<_>>().len() > 2
 }
 
 fn conditions(story: &Story, file: &FileModel) -> impl Iterator<Item = Condition> + Clone + use<> {
@@ -108,7 +130,10 @@ fn check_copies(story: &Story, file: &FileModel) -> Checked {
     // The cluster rightly avoids the server that the user has just taken the copy from.
     let mut allowed = empty().filter(|server| !is_named(server) || server.condition.is_assigned);
     let has_source = servers.iter().any(|server| server.condition.has_copy() && server.condition.is_usable());
-    let is_any_free = has_source && allowed.any(|server| server.condition.can_take_copy());
+    // A chain takes in one server at a time.
+    let is_stuck_joining = |server: &ServerState| server.condition.has_gray_failure() && !server.condition.is_member();
+    let is_queued = story.start.protocol == "chain" && servers.iter().any(is_stuck_joining);
+    let is_any_free = has_source && !is_queued && allowed.any(|server| server.condition.can_take_copy());
     // The cluster rightly waits for the server that the user asked for.
     let is_awaited =
         |server: &&ServerState| is_named(server) && server.condition.is_assigned && !server.condition.is_usable();
@@ -166,7 +191,12 @@ pub fn follow_advice(story: &mut Story, name: &str) -> Checked<bool> {
         let limit = if advice.intervention == Intervention::AddServer { wanted } else { 1 };
         let command = advice.command();
         require(followed.iter().filter(|earlier| **earlier == command).count() < limit, Violation::AdviceInVain)?;
-        let all_lost = |story: &Story| story.files.iter().flat_map(|file| lost_writes(story, file)).collect();
+        // A file whose last write is lost has no intact one.
+        let is_intact = |file: &&FileModel| {
+            file.acknowledged().is_none_or(|last| !lost_writes(story, file).contains(&last.operation))
+        };
+        let intact: Vec<FileModel> = story.files.iter().filter(is_intact).cloned().collect();
+        let all_lost = |story: &Story| intact.iter().flat_map(|file| lost_writes(story, file)).collect();
         let mut lost_before: BTreeSet<OperationId> = all_lost(story);
         lost_before.extend(story.files.iter().filter_map(|file| write_in_transit(story, file)));
         if story.start.is_traced {
@@ -184,7 +214,10 @@ fn check_recovery(before: &Story, file: &FileModel, probe: &Probe) -> Checked {
     let name = file.name;
     let mut story = before.clone();
     let mut has_changed = follow_advice(&mut story, name)?;
-    if story.is_on_no_disk(file) {
+    // A file that its leader has lost has no copies to complete until it is written again.
+    let is_left_behind =
+        || file.is_excused() && !is_complete(&story, story.file(name)) && matches!(story.read(file), Ok(None));
+    if story.is_on_no_disk(file) || is_left_behind() {
         story = story.with(Action::File(OnFile::Write, name)).ok_or(Violation::NoRecovery)?.settled();
         require(!story.is_on_no_disk(file), Violation::NoRecovery)?;
         follow_advice(&mut story, name)?;

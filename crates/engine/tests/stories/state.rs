@@ -23,8 +23,8 @@ pub enum Disk {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Process {
     Running,
-    /// Its disk is full or stalled.
-    Impaired,
+    DiskFull,
+    DiskStalled,
     Paused,
     Crashed,
     Killed,
@@ -39,7 +39,7 @@ enum Role {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Links {
+pub enum Links {
     Whole,
     PartlyCut,
     CutOff,
@@ -50,7 +50,7 @@ enum Links {
 pub struct Condition {
     pub process: Process,
     pub disk: Disk,
-    links: Links,
+    pub links: Links,
     pub is_staying: bool,
     pub is_assigned: bool,
     role: Role,
@@ -64,9 +64,17 @@ impl Condition {
 
     /// Whether it has a fault that its heartbeats don't reveal, and a part in the file.
     pub fn has_gray_failure(self) -> bool {
-        let is_gray =
-            self.process == Process::Impaired || (self.process == Process::Running && self.links == Links::PartlyCut);
+        let is_gray = self.process == Process::DiskStalled
+            || (matches!(self.process, Process::Running | Process::DiskFull) && self.links == Links::PartlyCut);
         is_gray && self.role != Role::Outsider
+    }
+
+    pub fn is_member(self) -> bool {
+        matches!(self.role, Role::Leader | Role::Member)
+    }
+
+    pub fn is_surplus(self) -> bool {
+        self.role != Role::Outsider && !self.is_assigned
     }
 
     pub fn can_take_copy(self) -> bool {
@@ -109,12 +117,13 @@ impl ServerState {
         let Some(GroupPlacement::Adjustable(assigned)) = world.group_spec(group).map(|spec| &spec.placement) else {
             panic!("the file is adjustable");
         };
-        let condition = |id, status, disk| Condition {
+        let condition = |id, status, disk: DiskCondition| Condition {
             process: match status {
                 ServerStatus::Crashed => Process::Crashed,
                 ServerStatus::Killed => Process::Killed,
                 ServerStatus::Up if disk == DiskCondition::default() => Process::Running,
-                ServerStatus::Up => Process::Impaired,
+                ServerStatus::Up if disk.full => Process::DiskFull,
+                ServerStatus::Up => Process::DiskStalled,
                 ServerStatus::Paused => Process::Paused,
             },
             disk: match file.copy_on(world, id) {

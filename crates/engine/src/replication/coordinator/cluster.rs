@@ -1,5 +1,7 @@
 //! The manager's read-only view of the cluster.
 
+use std::collections::BTreeSet;
+
 use super::configuration::Configuration;
 use super::failure_detection::FailureDetection;
 use super::placement::Placer;
@@ -102,6 +104,21 @@ impl<'a> Cluster<'a> {
         let needed = spec.fewest_members(&self.configuration.policy).min(most);
         let reachable = self.wanted(group).into_iter().filter(|server| self.is_heard(*server));
         needed > 1 && reachable.count() < needed
+    }
+
+    /// Whether an adjustable group must not come to depend on this server, because its disk is full.
+    pub fn avoids(self, group: GroupId, server: ServerId) -> bool {
+        self.configuration.servers.get(&server).is_some_and(|place| place.has_full_disk) && self.is_adjustable(group)
+    }
+
+    /// The servers that should become the primary rather than any other.
+    pub fn preferred_leaders(self, group: GroupId, candidates: impl Iterator<Item = ServerId>) -> BTreeSet<ServerId> {
+        let mut usable: BTreeSet<ServerId> = candidates.filter(|server| !self.avoids(group, *server)).collect();
+        let wanted: BTreeSet<ServerId> = self.wanted(group).into_iter().collect();
+        if !usable.is_disjoint(&wanted) {
+            usable.retain(|server| wanted.contains(server));
+        }
+        usable
     }
 
     /// The servers that should be members of a group.

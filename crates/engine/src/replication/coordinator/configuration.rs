@@ -11,6 +11,13 @@ pub(super) struct ServerConfig {
     pub(super) zone: ZoneId,
     /// Whether it will be removed once no group needs it.
     pub(super) draining: bool,
+    pub(super) has_full_disk: bool,
+}
+
+impl ServerConfig {
+    pub(super) fn new(zone: ZoneId) -> Self {
+        Self { zone, draining: false, has_full_disk: false }
+    }
 }
 
 /// The configuration that operators have set. Every node knows it.

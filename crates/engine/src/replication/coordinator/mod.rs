@@ -126,8 +126,7 @@ impl Coordinator {
         ring: RingSettings,
         servers: impl IntoIterator<Item = (ServerId, ZoneId)>,
     ) -> Self {
-        let servers =
-            servers.into_iter().map(|(server, zone)| (server, ServerConfig { zone, draining: false })).collect();
+        let servers = servers.into_iter().map(|(server, zone)| (server, ServerConfig::new(zone))).collect();
         let timing = Timing::of_heartbeats(policy.control.heartbeat_every);
         let configuration = Configuration { policy, timing, ring, servers, groups: BTreeMap::new() };
         let node = Self {
@@ -242,7 +241,7 @@ impl Coordinator {
 
     /// Adds a server, which joins its groups when its first heartbeat arrives.
     pub(crate) fn add_server(&mut self, now: Time, server: ServerId, zone: ZoneId, out: &mut CoordinatorOut) {
-        self.configuration.servers.insert(server, ServerConfig { zone, draining: false });
+        self.configuration.servers.insert(server, ServerConfig::new(zone));
         if let Some(quorum) = &mut self.suspicion_quorum {
             quorum.detection.add(now, self.configuration.policy.control.heartbeat_every, server);
         }
@@ -257,6 +256,18 @@ impl Coordinator {
             place.draining = true;
         }
         self.with_controller(out, |controller, configuration, out| controller.on_configured(configuration, now, out));
+    }
+
+    /// Monitoring reports whether a server's disk is full.
+    pub(crate) fn set_full_disk(&mut self, now: Time, server: ServerId, is_full: bool, out: &mut CoordinatorOut) {
+        if let Some(place) = self.configuration.servers.get_mut(&server) {
+            place.has_full_disk = is_full;
+        }
+        self.manage(now, out, |manager, cluster, _| {
+            for group in cluster.configuration.groups.keys().filter(|group| cluster.is_adjustable(**group)) {
+                manager.replan(*group);
+            }
+        });
     }
 
     /// Removes a server permanently.

@@ -48,6 +48,11 @@ impl Candidate {
         self.condition < Condition::Paused
     }
 
+    /// A member with a faulty disk that is on its way out would hold up the writes if it stayed.
+    fn may_fill_place(&self) -> bool {
+        self.is_running() && (self.condition != Condition::DiskFaulty || self.standing == Standing::Empty)
+    }
+
     pub fn has_disk(&self) -> bool {
         self.condition < Condition::Killed
     }
@@ -144,7 +149,8 @@ impl Choice<'_> {
             }
         }
         while chosen.len() < self.count
-            && let Some(spare) = self.best_spare(&chosen, |spare| spare.is_running() || chosen.len() < self.required)
+            && let Some(spare) =
+                self.best_spare(&chosen, |spare| spare.may_fill_place() || chosen.len() < self.required)
         {
             chosen.push(spare);
         }

@@ -1,6 +1,6 @@
 //! Whether a file reaches its chosen servers by itself, or else what it waits for.
 
-use super::advice::{Blocker, Intervention, TakeoverRisk};
+use super::advice::{Blocker, Intervention};
 use super::choice::{Candidate, Condition, Standing};
 use crate::sim::{CoordinatorId, ServerId};
 
@@ -19,6 +19,7 @@ pub(crate) enum Leadership {
     /// The server that would lead next lacks an acknowledged write, and would erase it from this one.
     Endangered {
         holder: ServerId,
+        takeover: Intervention,
     },
     /// No server has anything of the file, so its next write can start it again anywhere.
     Destroyed,
@@ -63,7 +64,7 @@ impl Progress<'_> {
             (None, Leadership::Awaiting(id)) => {
                 self.servers.iter().filter(|server| server.id == id).find_map(bring_back)?
             }
-            (None, Leadership::Endangered { holder }) => self.rescue(holder),
+            (None, Leadership::Endangered { holder, takeover }) => self.rescue(holder, takeover),
             (None, Leadership::Destroyed) => {
                 one_more_of(self.staying()).or_else(|| self.blocked_members().find_map(bring_back))?
             }
@@ -113,9 +114,9 @@ impl Progress<'_> {
     }
 
     /// The holder is named before any link is restored, or the other server would take over first.
-    fn rescue(&self, holder: ServerId) -> Intervention {
+    fn rescue(&self, holder: ServerId, takeover: Intervention) -> Intervention {
         let stopped = self.servers.iter().find(|server| server.id == holder && !server.is_running());
-        stopped.and_then(bring_back).unwrap_or(Intervention::Promote(holder, TakeoverRisk::Unconfirmed))
+        stopped.and_then(bring_back).unwrap_or(takeover)
     }
 
     fn find_server(&self, blocker: Blocker) -> Option<Intervention> {

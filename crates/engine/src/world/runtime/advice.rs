@@ -16,6 +16,35 @@ impl World {
     /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
     #[must_use]
     pub fn advice(&self, file: FileId) -> Option<Advice> {
+        let own = self.own_advice(file)?;
+        // A server that comes back for one file may complete a takeover that erases another's write.
+        let brings_back = matches!(
+            own.intervention,
+            Intervention::RestoreLinks
+                | Intervention::Resume(_)
+                | Intervention::Restart(_)
+                | Intervention::RepairDisk(_)
+        );
+        let endangered = brings_back.then(|| self.endangered_by_takeover()).flatten();
+        endangered.and_then(|other| self.own_advice(other)).or(Some(own))
+    }
+
+    fn endangered_by_takeover(&self) -> Option<FileId> {
+        // Only a restore forces a configuration on a server that lacks the file.
+        let has_unfinished_restore = self.recoveries().iter().any(|restore| restore.finished.is_none());
+        self.files().find(|file| {
+            let Some(group) = self.catalogue.group(*file) else { return false };
+            let servers = || self.all_candidates(Some(*file));
+            if self.only_candidate(group).is_some() {
+                return self.endangered_holder(*file, group, &servers()).is_some();
+            }
+            has_unfinished_restore
+                && self.has_older_cluster(group)
+                && self.holder_left_behind(*file, group, &servers()).is_some()
+        })
+    }
+
+    fn own_advice(&self, file: FileId) -> Option<Advice> {
         let group = self.catalogue.group(file).filter(|group| self.description(*group).has_leader())?;
         let unformed = || GroupStatus::from(&Membership::default());
         let status = self.group_status(group).unwrap_or_else(unformed);
@@ -89,7 +118,16 @@ impl World {
             return Leadership::Destroyed;
         }
         if let Some(holder) = self.endangered_holder(file, group, servers) {
-            return Leadership::Endangered { holder };
+            return Leadership::Endangered {
+                holder,
+                takeover: Intervention::Promote(holder, TakeoverRisk::Unconfirmed),
+            };
+        }
+        if let Some(holder) = self.holder_left_behind(file, group, servers) {
+            return Leadership::Endangered {
+                holder,
+                takeover: Intervention::ForceConfiguration(holder, TakeoverRisk::Unconfirmed),
+            };
         }
         let is_ready =
             |id: &ServerId| servers.iter().any(|server| server.id == *id && server.condition == Condition::Ready);
@@ -139,6 +177,19 @@ impl World {
             return None;
         }
         servers.iter().filter(|server| has_write(server)).min_by_key(|server| server.condition).map(|server| server.id)
+    }
+
+    /// The best server with the last acknowledged write, if a forced configuration lacks it and has lost its majority.
+    fn holder_left_behind(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
+        if !self.forcings.any() || self.acknowledged(file).is_none() || !self.catalogue.is_adjustable(group) {
+            return None;
+        }
+        self.votes(group).filter(|votes| votes.running < votes.quorum)?;
+        let left_behind = self.left_behind(group);
+        let holders =
+            servers.iter().filter(|server| self.has_acknowledged(file, self.copy_on_disk(server.id, group, file)));
+        let best = holders.clone().min_by_key(|server| server.condition)?;
+        holders.map(|server| server.id).all(|id| left_behind.contains(&id)).then_some(best.id)
     }
 
     pub(super) fn only_candidate(&self, group: GroupId) -> Option<ServerId> {

@@ -16,12 +16,10 @@ impl World {
         let leader = status.as_ref().and_then(|status| status.leader);
         let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
         let has_stopped_copying = |id: ServerId| {
-            let is_copied =
-                |group: GroupId| self.catalogue.is_adjustable(group) && self.current_primary(group).is_some();
-            !self.can_store(id)
-                && file
-                    .zip(group)
-                    .is_some_and(|(file, group)| is_copied(group) && self.copy_on_disk(id, group, file).is_none())
+            let Some((file, group)) = file.zip(group).filter(|_| !self.can_store(id)) else { return false };
+            let has_copy = |server: ServerId| self.copy_on_disk(server, group, file).is_some();
+            let has_source = self.current_primary(group).is_some() || self.servers.ids().any(has_copy);
+            self.catalogue.is_adjustable(group) && has_source && !has_copy(id)
         };
         let standing = |id: ServerId| {
             let has_updates = group.is_some_and(|group| self.has_updates(id, group));

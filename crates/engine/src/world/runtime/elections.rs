@@ -200,11 +200,17 @@ impl World {
         leaving.peek()?;
         let main = self.group_status(MAIN_GROUP)?;
         let is_reachable = |server: &ServerId| self.is_reachable(*server) && self.can_store(*server);
-        let has_cut_link = |server: ServerId| {
-            self.is_reachable(server)
-                && self.servers.ids().any(|other| self.is_reachable(other) && self.is_cut(server.into(), other.into()))
+        let peers =
+            |server: ServerId| self.servers.ids().filter(move |other| *other != server && self.servers.is_up(*other));
+        let is_connected = |server: ServerId| {
+            self.servers.is_up(server)
+                && (self.has_client(server) || peers(server).any(|other| !self.is_cut(server.into(), other.into())))
         };
-        let is_main_stuck = self.servers.ids().any(has_cut_link)
+        let has_cut_link = |server: ServerId| {
+            is_connected(server)
+                && peers(server).any(|other| is_connected(other) && self.is_cut(server.into(), other.into()))
+        };
+        let is_main_stuck = self.servers.ids().any(|server| has_cut_link(server) || self.has_faulty_disk(server))
             || match main.quorum {
                 Some(quorum) => {
                     let usable = main.members.iter().filter(|voter| is_reachable(voter) && self.is_staying(**voter));
@@ -212,7 +218,7 @@ impl World {
                     usable.count() < quorum || (!has_leader && !self.servers.ids().all(|server| is_reachable(&server)))
                 }
                 None => {
-                    !self.staying_servers().all(|server| is_reachable(&server))
+                    !self.staying_servers().all(|server| is_reachable(&server) && self.is_available(server))
                         || self.current_primary(MAIN_GROUP).is_none()
                 }
             };

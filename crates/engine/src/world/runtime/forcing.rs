@@ -13,7 +13,8 @@ impl World {
         groups.retain(|group| {
             let status = self.elected_status(*group);
             // A voter whose removal can never be committed may have the last copy.
-            let is_stranded = status.has_lost_quorum() && self.has_entries(server, *group);
+            let is_stranded = (status.has_lost_quorum() && self.has_entries(server, *group))
+                || self.left_behind(*group).contains(&server);
             let is_surplus_voter =
                 self.catalogue.is_adjustable(*group) && (status.members.contains(&server) || is_stranded);
             self.catalogue.members(*group).contains(&server) || is_surplus_voter

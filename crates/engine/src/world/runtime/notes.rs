@@ -58,6 +58,9 @@ impl World {
                 let epoch = rank.map_or(update.position.epoch, |rank| rank.epoch);
                 self.history.on_answered(update, self.ack_rank(server, group, epoch));
             }
+            Note::OnDisk(update) if !self.settings.policy.control.checksums && update.copy().is_corrupt() => {
+                self.corrupt_stores.insert(self.log.next_id());
+            }
             Note::BecamePrimary(epoch) => self.forcings.on_leader(*epoch),
             Note::BecameCandidate(_)
             | Note::EntryOnDisk(_)

@@ -73,10 +73,12 @@ impl World {
         let rank = |&Candidate { id, .. }: &Candidate| {
             let log_end = self.servers.instance(id, group).and_then(Instance::log_end).filter(|end| end.index > 0);
             let is_member = self.membership(group).is_some_and(|membership| membership.has(id));
-            (log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
+            (may_lead(&id), log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
         };
         let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.condition == Condition::Ready);
-        ready.filter(|server| may_lead(&server.id)).max_by_key(rank).map(|server| server.id)
+        // A former voter may have the last copy.
+        let is_stranded = |server: ServerId| self.catalogue.is_adjustable(group) && self.has_entries(server, group);
+        ready.filter(|server| may_lead(&server.id) || is_stranded(server.id)).max_by_key(rank).map(|server| server.id)
     }
 
     /// The adjustable files that an operator's takeover by this server leaves alone. The command names no file, so it must

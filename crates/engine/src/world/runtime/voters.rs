@@ -7,6 +7,7 @@ use crate::event::EventKind;
 use crate::replication::{ConsensusRole, Copy, GroupPlacement, Input, Instance, OperatorRequest, Voter, majority};
 use crate::sim::{GroupId, NodeId, ServerId};
 use crate::world::engine::World;
+use crate::world::placement::choice::Condition;
 use crate::world::state::server::Server;
 
 impl World {
@@ -50,15 +51,22 @@ impl World {
             all.retain(|server| !is_given_up(*server));
         }
         // A server that can't store entries would only raise the majority too.
-        let may_join = |server: &ServerId| voters.contains(server) || !self.has_faulty_disk(*server);
+        let is_kept = |server: &ServerId| voters.contains(server) && self.catalogue.members(group).contains(server);
+        let may_join = |server: &ServerId| is_kept(server) || !self.has_faulty_disk(*server);
         if !self.catalogue.founders(group).is_empty() && all.iter().any(may_join) {
             all.retain(may_join);
         }
-        let is_ready = wanted.iter().all(|server| voters.contains(server)) && !self.are_all_corrupt(group, &wanted);
+        let is_voting = |server: &ServerId| voters.contains(server) && !self.has_faulty_disk(*server);
+        let is_ready = wanted.iter().all(is_voting) && !self.are_all_corrupt(group, &wanted);
         // A surplus voter may lead until the end.
         let contacts = self.contacts(group, &all);
         self.clients.change_members(group, &contacts);
-        self.catalogue.set_members(group, if is_ready { wanted } else { all });
+        // A surplus voter that can't store entries leaves first, while the others still make a majority.
+        let has_faulty_voter = voters.iter().any(|voter| self.has_faulty_disk(*voter));
+        if is_ready {
+            all.retain(|server| !self.has_faulty_disk(*server));
+        }
+        self.catalogue.set_members(group, if is_ready && !has_faulty_voter { wanted } else { all });
     }
 
     /// The members that clients are told of. They must not look for a new file's leader on a server that doesn't answer.
@@ -131,16 +139,21 @@ impl World {
             if let Some(server) = self.servers.get_mut(id) {
                 server.retire_voter(group);
             }
-            // Without its copy, it no longer keeps a place that it can't fill.
-            if self.has_faulty_disk(id) && self.has_place(id, group) {
+            // Without its copy, it gives up a place that it can't fill, or is free to take another server's.
+            if self.has_blocked_place(group) {
                 self.reassign_copies(None);
             }
         }
     }
 
-    fn has_place(&self, server: ServerId, group: GroupId) -> bool {
-        let placement = self.catalogue.spec(group).map(|spec| &spec.placement);
-        matches!(placement, Some(GroupPlacement::Adjustable(wanted)) if wanted.contains(&server))
+    /// Whether a server that should have the file lacks it, and can't get it now.
+    fn has_blocked_place(&self, group: GroupId) -> bool {
+        let Some(GroupPlacement::Adjustable(wanted)) = self.catalogue.spec(group).map(|spec| &spec.placement) else {
+            return false;
+        };
+        let servers = self.all_candidates(self.catalogue.adjustable_file(group));
+        let mut blocked = servers.iter().filter(|server| server.has_disk() && server.condition != Condition::Ready);
+        blocked.any(|server| wanted.contains(&server.id) && !self.has_entries(server.id, group))
     }
 
     fn may_drop(&self, server: ServerId, leader: ServerId, group: GroupId) -> bool {
@@ -164,7 +177,8 @@ impl World {
             return false;
         }
         let quorum = self.supporters(server, group).1;
-        self.left_behind(group).len() < quorum
+        let has_no_file = self.left_behind(group).iter().all(|old| self.copy_on_disk(*old, group, file).is_none());
+        (self.left_behind(group).len() < quorum || has_no_file)
             && self.health(file, self.copy_on_disk(leader, group, file)) == CopyHealth::Fresh
             && self.servers.is_up(server)
             && self.can_communicate(leader.into(), server.into())

@@ -144,7 +144,9 @@ impl World {
     }
 
     /// A ledger's reason, followed by what a restore would bring back.
-    pub(crate) fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
         // If a deletion was undone, the trouble is that the content is back.
         if self.backups.all.is_empty() || (verdict == Verdict::LostAcknowledged && self.is_about_deletion(file)) {
             reason

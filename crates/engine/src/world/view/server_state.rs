@@ -2,8 +2,9 @@
 
 use core::ops::Range;
 
+use super::types::WaitingView;
 use crate::replication::{Copy, Instance, Version};
-use crate::sim::{FileId, ServerId, Span, Time};
+use crate::sim::{EventId, FileId, ServerId, Span, Time};
 use crate::world::engine::World;
 
 /// The updates that a server has sent and not yet acknowledged, and the writes that wait for room.
@@ -60,6 +61,20 @@ impl World {
     pub fn window(&self, server: ServerId) -> Option<WindowView> {
         let windows = self.servers.get(server)?.instances().filter_map(|(_, instance)| WindowView::of(instance));
         windows.max_by_key(|window| window.in_flight.len() + window.queued.len())
+    }
+
+    /// What a server waits for in the group of this file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn waiting(&self, server: ServerId, file: FileId) -> Option<WaitingView> {
+        self.waiting_view(self.servers.instance(server, self.catalogue.group(file)?)?)
+    }
+
+    /// Whether this event stored a copy that was corrupt when it arrived.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn stored_corrupt_copy(&self, event: EventId) -> bool {
+        self.corrupt_stores.contains(&event)
     }
 
     /// The version of a file that a running server shows its readers. It may hold a newer one.

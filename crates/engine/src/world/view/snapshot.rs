@@ -177,7 +177,7 @@ impl World {
         if self.history.frontier(file).iter().all(has) { CopyHealth::Fresh } else { CopyHealth::Stale }
     }
 
-    fn waiting_view(&self, instance: &Instance) -> Option<WaitingView> {
+    pub(super) fn waiting_view(&self, instance: &Instance) -> Option<WaitingView> {
         let waiting = instance.waiting()?;
         Some(WaitingView {
             queued: waiting.queued.len(),

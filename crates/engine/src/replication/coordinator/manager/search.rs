@@ -313,7 +313,7 @@ impl Manager {
             && membership.in_sync.is_empty()
             && promised.iter().any(|(_, last)| last.index > 0);
         let enough = only.is_some() || takes_any || (promised.len() >= needed && has_heard_holders && !needs_operator);
-        let wanted: BTreeSet<ServerId> = cluster.wanted(group).into_iter().collect();
+        let wanted = cluster.preferred_leaders(group, promised.iter().map(|(server, _)| *server));
         let all_have_all = acks == Acks::All && !membership.in_sync.is_empty();
         let is_handed_over = match election.candidates() {
             Candidates::AfterHandOver(primary) => !election.awaits_hand_over_of(primary),
@@ -386,7 +386,8 @@ impl Manager {
         membership.admitted.clear();
         let in_sync = &membership.in_sync;
         let before = core::mem::take(&mut membership.joining);
-        let may_join = |one: &&ServerId| alive.contains(*one) && !in_sync.contains(*one);
+        let may_join =
+            |one: &&ServerId| alive.contains(*one) && !in_sync.contains(*one) && !cluster.avoids(group, **one);
         membership.joining = wanted.iter().chain(&before).filter(may_join).copied().collect();
         membership.epoch = election.epoch();
         membership.primary = Some(server);

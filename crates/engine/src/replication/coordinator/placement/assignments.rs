@@ -83,7 +83,7 @@ mod tests {
         let ring = Ring::new(settings, places.clone());
         let protocol = ProtocolKind::default();
         let spec = |shard| GroupSpec { placement: GroupPlacement::Ring { shard, factor: 3 }, protocol };
-        let servers = places.map(|(server, zone)| (server, ServerConfig { zone, draining: false })).collect();
+        let servers = places.map(|(server, zone)| (server, ServerConfig::new(zone))).collect();
         let groups = (1..=20).map(|number| (GroupId(number), spec(number))).collect();
         let policy = Policy::default();
         let timing = crate::replication::Timing::of_heartbeats(policy.control.heartbeat_every);

@@ -28,7 +28,7 @@ pub(super) const OFFERED: &[Offered] = &[
                 ("\"on disk\"", "disk"),
                 ("\"applied\"", "applied"),
             ]),
-            "A later ack is safer but slower. A write that is only in memory does not survive a power cut.",
+            "A replica receives an update, has it in memory, saves it to disk, and then applies it for readers. A later ack is safer but slower.",
         )
     },
     Offered::new(

@@ -142,6 +142,7 @@ impl World {
         let was_stalled = server.disk_condition().is_stalled();
         server.set_disk_condition(condition);
         self.emit_as_cause(EventKind::DiskChanged { server: id, condition });
+        self.with_coordinators(|node, now, out| node.set_full_disk(now, id, condition.full, out));
         if was_stalled {
             self.begin_sync(id);
         }

@@ -22,7 +22,7 @@ impl World {
 
     pub(super) fn cut_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
         self.check_link(first, second)?;
-        if self.network.is_cut(first, second) && self.network.is_cut(second, first) {
+        if self.is_cut_by_command(first, second) && self.is_cut_by_command(second, first) {
             return Err(CommandError::AlreadyCut { first, second });
         }
         self.emit_as_cause(EventKind::LinkCut { first, second });
@@ -32,7 +32,7 @@ impl World {
 
     pub(super) fn cut_one_way(&mut self, from: NodeId, to: NodeId) -> Result<(), CommandError> {
         self.check_link(from, to)?;
-        if self.network.is_cut(from, to) {
+        if self.is_cut_by_command(from, to) {
             return Err(CommandError::AlreadyCutOneWay { from, to });
         }
         self.emit_as_cause(EventKind::LinkCutOneWay { from, to });
@@ -65,8 +65,34 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn lose(&mut self, cuts: &[(NodeId, NodeId)]) {
+    fn is_cut_by_command(&self, from: NodeId, to: NodeId) -> bool {
+        self.network.is_cut(from, to) && !self.inherited_cuts.contains_key(&(from, to))
+    }
+
+    /// A server that is cut off from every other node is cut off from a new one too, until any of its links is healed.
+    pub(super) fn keep_isolated(&mut self, new: NodeId) {
+        let is_isolated = |server: &NodeId| {
+            let mut others = self.network.nodes().filter(|node| node != server && *node != new);
+            others.all(|node| self.network.is_cut(*server, node) && self.network.is_cut(node, *server))
+        };
+        let isolated: Vec<NodeId> = self.servers.ids().map(NodeId::Server).filter(is_isolated).collect();
+        for server in isolated {
+            let cuts = [(server, new), (new, server)];
+            self.lose(&cuts);
+            self.inherited_cuts.extend(cuts.map(|cut| (cut, server)));
+        }
+    }
+
+    fn end_isolation(&mut self, node: NodeId) {
+        for ((from, to), _) in self.inherited_cuts.iter().filter(|(_, isolated)| **isolated == node) {
+            self.network.heal(*from, *to);
+        }
+        self.inherited_cuts.retain(|_, isolated| *isolated != node);
+    }
+
+    fn lose(&mut self, cuts: &[(NodeId, NodeId)]) {
         for (from, to) in cuts {
+            self.inherited_cuts.remove(&(*from, *to));
             let lost = self.network.cut(*from, *to, self.now);
             self.emit_lost(&lost);
         }
@@ -80,6 +106,7 @@ impl World {
             return Err(CommandError::NotCut { first, second });
         }
         for (from, to) in [(first, second), (second, first)] {
+            self.end_isolation(from);
             self.network.heal(from, to);
             self.network.set_quality(from, to, LinkQuality::default());
         }
@@ -96,6 +123,7 @@ impl World {
         for (from, to) in cuts {
             self.network.heal(from, to);
         }
+        self.inherited_cuts.clear();
         for (from, to) in bad {
             self.network.set_quality(from, to, LinkQuality::default());
         }

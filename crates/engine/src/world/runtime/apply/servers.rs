@@ -21,21 +21,10 @@ impl World {
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
         self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
         self.place_server(server, zone);
-        self.keep_isolated(server);
+        self.keep_isolated(server.into());
         self.update_client_neighbours();
         self.settle_all_members();
         Ok(())
-    }
-
-    /// A server that is cut off from every other node is cut off from a new one too.
-    fn keep_isolated(&mut self, new: ServerId) {
-        let is_isolated = |server: &NodeId| {
-            let mut others = self.network.nodes().filter(|node| node != server && *node != new.into());
-            others.all(|node| self.network.is_cut(*server, node) && self.network.is_cut(node, *server))
-        };
-        let isolated = self.servers.ids().map(NodeId::Server).filter(is_isolated);
-        let cuts: Vec<_> = isolated.flat_map(|server| [(server, new.into()), (new.into(), server)]).collect();
-        self.lose(&cuts);
     }
 
     /// The first of the zones with the fewest servers, preferring those that have power. An initial zone counts even if
