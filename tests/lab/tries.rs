@@ -126,9 +126,9 @@ fn a_loss_that_needs_writes_in_flight_is_shown() {
         page.click("audit").await;
         page.find("audit-report").await;
         page.speed("1×").await;
-        let show_me = page.find_css("[data-testid='show-me'][aria-label*='With writes in flight, crashing S1']").await;
+        let show_me = page.find_css("[data-testid='show-me'][aria-label*='With writes in flight, killing S1']").await;
         show_me.click().await.expect("a click");
-        page.expect("server-S1", "data-status", "crashed").await;
+        page.expect("server-S1", "data-status", "killed").await;
         page.click("tab-ledger").await;
         page.expect("ledger-row-notes.txt", "data-verdict", "lost-acknowledged").await;
     });

@@ -69,16 +69,23 @@ fn asynchronous_replication_does_not_survive_the_death_of_its_primary() {
     let found: Vec<&str> = in_flight(&report).iter().map(|finding| finding.sentence.as_str()).collect();
     let reason =
         "an acknowledged write to notes.txt because the client got its ack before enough servers had the write on disk";
-    assert_eq!(found[0], format!("With writes in flight, crashing S1 loses {reason}."));
+    assert_eq!(
+        found[..2],
+        ["killing", "crashing"].map(|fault| format!("With writes in flight, {fault} S1 loses {reason}."))
+    );
     assert!(
-        matches!(found[1..], [cut] if cut.contains("because clients keep writing while the fault lasts")),
+        matches!(found[2..], [cut] if cut.contains("because clients keep writing while the fault lasts")),
         "{found:?}"
     );
     for fault in [kill(S1), crash(S1), Fault::Wipe { server: S1 }, Fault::Pause { server: S1 }] {
         assert!(!report.survived.contains(&fault), "{fault:?}");
     }
     assert!(report.survived.contains(&kill(S2)));
-    assert_eq!(replayed(&session, AuditSettings::default()), [[crash(S1)], [CUT_OFF]], "no pair repeats it");
+    assert_eq!(
+        replayed(&session, AuditSettings::default()),
+        [[kill(S1)], [crash(S1)], [CUT_OFF]],
+        "no pair repeats it"
+    );
 }
 
 #[test]
@@ -112,7 +119,7 @@ fn a_write_quorum_of_one_loses_a_write_with_the_server_that_took_it() {
 #[test]
 fn a_replica_that_lags_loses_a_write_although_updates_are_sent_at_once() {
     let session = cluster(&format!("{ONE_FILE}\nprotocol = {{ acks = \"none\", window = 100 }}"));
-    assert_eq!(replayed(&session, SINGLES), [[crash(S1)], [CUT_OFF]]);
+    assert_eq!(replayed(&session, SINGLES), [[kill(S1)], [crash(S1)], [CUT_OFF]]);
     let zones = "cluster = { zones = [\"A\", \"A\", \"B\"] }";
     let session = cluster(&format!("{ONE_FILE}\n{zones}\nprotocol = {{ acks = 1, window = 100 }}"));
     assert!(replayed(&session, SINGLES).contains(&vec![Fault::ZoneLoss { zone: ZoneId(0) }]));

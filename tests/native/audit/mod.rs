@@ -210,7 +210,7 @@ fn without_acks_the_primary_is_a_single_point_of_failure_right_after_a_write() {
     write(&mut session, "notes.txt", "two");
     run(&mut session, 30);
     let early = singles(&session);
-    assert_eq!(harmed(&early, &[crash(S1)], Harm::LosesData), ["notes.txt"], "{:#?}", sentences(&early));
+    assert_eq!(harmed(&early, &[kill(S1)], Harm::LosesData), ["notes.txt"], "{:#?}", sentences(&early));
     run(&mut session, 500);
     let late = singles(&session);
     assert!(inside(&late).iter().all(|finding| finding.needs_writes_in_flight()), "{:#?}", sentences(&late));

@@ -2,7 +2,7 @@
 
 use replicarium::session::{RemedyChange, Session};
 
-use super::texts::{FILE, at, lines, remedy_by_settings, run_text};
+use super::texts::{FILE, at, lines, remedy_by_settings, run_text, write_a};
 use super::{changes, explained};
 
 const ON_S1: &str = "copies = \"one server S1\"\n";
@@ -59,4 +59,24 @@ fn a_change_of_copies_is_part_of_the_story() {
 fn the_default_of_a_rule_that_caused_the_loss_is_offered() {
     let faults = [at("2 s", "wipe = \"S1\""), "[policy]\nafter_restart = \"always resume\"\n".to_owned()];
     assert_eq!(changes(&story("", "copies = 3", &faults), "a"), [RemedyChange::DefaultRule("after_restart")]);
+}
+
+#[test]
+fn a_remedy_drops_the_server_that_was_told_to_give_up_its_copy() {
+    let kills = [at("2 s", "kill = \"S1\""), at("2 s", "kill = \"S2\"")];
+    let session = story("", "copies = 2, server = \"S3\"", &kills);
+    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["at[1].set_copies={ file = \"a\", copies = 3 }"]);
+}
+
+#[test]
+fn the_explanation_of_a_loss_names_the_backup_that_has_the_file() {
+    let faults = [at("2 s", "kill = \"S1\""), "[[backups]]\nname = \"vault\"\n".to_owned()];
+    let summary = explained(&story("", "copies = 1", &faults), "a").summary;
+    assert!(summary.ends_with("the disk of S1 was lost. A restore from vault would bring back v1."), "{summary}");
+}
+
+#[test]
+fn a_file_that_is_written_again_is_not_blamed_on_a_promotion() {
+    let summary = explained(&story("", "copies = 1", &[at("2 s", "kill = \"S1\""), write_a("3 s")]), "a").summary;
+    assert!(summary.contains("a new request started the file again on S2"), "{summary}");
 }

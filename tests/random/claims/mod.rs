@@ -120,7 +120,7 @@ fn seeds_that_once_found_a_false_claim() {
     let seeds = [
         (chain, &[320, 358, 370][..]),
         (raft, &[21, 67, 2_482_777_003]),
-        (quorum, &[16, 25, 394]),
+        (quorum, &[16, 25, 394, 2_878_940_007, 2_878_940_009]),
         (erasure, &[48, 59, 389]),
         (real_systems, &[24, 53, 88, 148, 212, 271, 515]),
         (multi_primary, &[30, 37, 94, 192]),

@@ -51,7 +51,7 @@ enum NextRequests {
 pub(crate) struct Examination {
     prober: ProbeClient,
     subjects: Arc<Subjects>,
-    /// The files that are not lost.
+    /// The files that are neither lost nor deleted.
     readable: Vec<ProbedFile>,
     /// The files of each [`ProbedFile::write_path`], of which one is written.
     groups: BTreeMap<(GroupId, Option<FileId>), Vec<ProbedFile>>,
@@ -72,7 +72,9 @@ impl Examination {
         for subject in subjects.files.iter().filter(is_out_of_reach) {
             outcome.unreadable.insert(subject.name.clone(), SITES_LACK_A_WRITE.to_owned());
         }
-        let is_left = |subject: &&ProbedFile| !outcome.lost.contains_key(&subject.name);
+        let is_left = |subject: &&ProbedFile| {
+            !outcome.lost.contains_key(&subject.name) && world.ledger_reason(subject.file).0 != Verdict::Deleted
+        };
         let readable = subjects.files.iter().filter(is_left).cloned().collect();
         let subjects = Arc::clone(subjects);
         Self { prober, subjects, readable, groups: BTreeMap::new(), next: NextRequests::Read(0), batch: None, outcome }

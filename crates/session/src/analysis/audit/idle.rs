@@ -109,6 +109,10 @@ impl IdleCase {
         ControlFlow::Continue(())
     }
 
+    pub fn has_deferred_loss(&self) -> bool {
+        probe::has_deferred_loss(&self.trial.world)
+    }
+
     fn probing(&self, harms: Harms) -> IdleStage {
         let hit: Vec<ClientId> = self.faults.iter().flat_map(|fault| fault.clients()).collect();
         IdleStage::Probing(probe_clients(&self.trial.world, &hit).into(), None, harms)

@@ -14,7 +14,7 @@ use super::examination::NEW_FILE;
 use super::fault::{Fault, Topology};
 use super::harmed::{Harmed, Harms};
 use super::idle::injection;
-use super::probe::Subjects;
+use super::probe::{self, Subjects};
 use super::report::{Harm, IN_FLIGHT};
 use crate::analysis::experiment::{Action, Awaited, Experiment, Failure, Load, Onsets, Rehearsal, Trial, Write};
 use crate::session::Session;
@@ -141,6 +141,10 @@ impl InFlightCase {
         let worst =
             |trial: &Trial| harms(trial, rehearsal, &self.hit, &self.idle).map(|harmed| Reverse(harmed.harm)).max();
         self.experiment.step(worst) || matches!(self.experiment.worst, Some((Reverse(Harm::LosesData), _)))
+    }
+
+    pub(super) fn has_deferred_loss(&self) -> bool {
+        self.experiment.worst.as_ref().is_some_and(|(_, trial)| probe::has_deferred_loss(&trial.world))
     }
 
     /// The harms of the worst kind, and how to replay them.

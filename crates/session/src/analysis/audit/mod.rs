@@ -124,6 +124,8 @@ pub struct Audit {
     rehearsal: Option<Rehearsal>,
     /// The cases that harm a write in flight.
     in_flight: Vec<(Case, WritesInFlight, Harms)>,
+    /// The cases whose lost write is still on a stopped server's disk. They don't cover a case that destroys it.
+    deferred_losses: BTreeSet<Case>,
     /// The single faults after which a running site gets no updates from another.
     stop_replication: Vec<Fault>,
     notes: Vec<String>,
@@ -190,6 +192,7 @@ impl Audit {
             tried: BTreeMap::new(),
             rehearsal,
             in_flight: Vec::new(),
+            deferred_losses: BTreeSet::new(),
             stop_replication: Vec::new(),
             notes,
             names: session.names(),
@@ -228,6 +231,9 @@ impl Audit {
         let harms = match &mut work {
             CaseWork::Idle(case) => {
                 let ControlFlow::Break(harms) = case.step(&self.initial) else { return Some(work) };
+                if self.already.is_some() && case.has_deferred_loss() {
+                    self.deferred_losses.extend(self.waiting.last());
+                }
                 if let Some(next) = harms.as_ref().and_then(|harms| self.second_part(harms)) {
                     return Some(next);
                 }
@@ -243,6 +249,9 @@ impl Audit {
                 let rehearsal = self.rehearsal.as_ref()?;
                 if !in_flight.step(rehearsal) {
                     return Some(work);
+                }
+                if in_flight.has_deferred_loss() {
+                    self.deferred_losses.extend(self.waiting.last());
                 }
                 self.record_in_flight(in_flight.found(rehearsal));
                 if let Some(next) = self.third_part(&in_flight.idle) {
@@ -436,7 +445,7 @@ impl Audit {
     /// A case's harm to writes in flight, and whether it shows only in the recovery. Less is worse.
     fn rank_in_flight(&self, case: Case) -> Option<(Harm, bool)> {
         let (_, writes, harms) = self.in_flight.iter().find(|(other, ..)| *other == case)?;
-        Some((harms.keys().next()?.harm, !writes.repairs().is_empty()))
+        Some((harms.keys().next()?.harm, !writes.repairs().is_empty() || self.deferred_losses.contains(&case)))
     }
 
     /// Whether a weaker case does this harm or a worse one. The file doesn't matter, since it depends on the moment.
@@ -446,8 +455,13 @@ impl Audit {
 
     /// The harms that smaller or weaker cases cause.
     fn covered(&self, case: Case) -> BTreeSet<Harmed> {
-        let weaker = self.weaker_cases(case).into_iter();
-        weaker.filter_map(|case| self.tried.get(&case)).flat_map(BTreeMap::keys).cloned().collect()
+        let mut covered = BTreeSet::new();
+        for weaker in self.weaker_cases(case) {
+            let covers_losses = self.deferred_losses.contains(&case) || !self.deferred_losses.contains(&weaker);
+            let harms = self.tried.get(&weaker).into_iter().flat_map(BTreeMap::keys);
+            covered.extend(harms.filter(|harmed| covers_losses || harmed.harm != Harm::LosesData).cloned());
+        }
+        covered
     }
 
     fn weaker_cases(&self, (first, second): Case) -> Vec<Case> {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use replicarium_engine::check::{CopyHealth, Oracle as _};
 use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{FileId, GroupId};
 use replicarium_engine::world::ledger::Verdict;
@@ -26,7 +27,7 @@ impl ProbedFile {
 /// The files and services to probe in a settled world.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Subjects {
-    /// The acknowledged files that have not been deleted.
+    /// The acknowledged files. A fault can undo a deletion that was not acknowledged, so such a file counts too.
     pub(crate) files: Vec<ProbedFile>,
     /// The number of files that are skipped because of the limit.
     pub(crate) left_out: usize,
@@ -47,7 +48,7 @@ impl Subjects {
     pub(crate) fn of(world: &World, limit: usize) -> Self {
         let rows = world.ledger().rows.into_iter();
         let mut files: Vec<ProbedFile> = rows
-            .filter(|row| row.acknowledged.is_some() && row.verdict != Verdict::Deleted)
+            .filter(|row| row.acknowledged.is_some() && !(row.verdict == Verdict::Deleted && row.is_deletion))
             .map(|row| ProbedFile { file: row.file, name: row.name })
             .collect();
         let left_out = files.len().saturating_sub(limit);
@@ -61,4 +62,10 @@ impl Subjects {
 pub(crate) fn losses(world: &World) -> BTreeMap<String, String> {
     let rows = world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
     rows.map(|row| (row.name, row.reason)).collect()
+}
+
+/// Whether a stopped server still has a lost write on its disk, and will discard it only when it returns.
+pub(super) fn has_deferred_loss(world: &World) -> bool {
+    let lost = world.ledger().rows.into_iter().filter(|row| row.verdict == Verdict::LostAcknowledged);
+    lost.flat_map(|row| row.copies).any(|(server, health)| health == CopyHealth::Fresh && !world.is_up(server))
 }

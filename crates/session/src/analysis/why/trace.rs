@@ -110,7 +110,7 @@ impl Trace {
         let mut all: Vec<Event> = of_it.chain(since.incidents().iter().cloned()).collect();
         all.sort_by_key(|event| event.id);
         all.dedup_by_key(|event| event.id);
-        for event in &all {
+        for event in all.iter().filter(|event| !session.world.stored_corrupt_copy(event.id)) {
             trace.follow(events, event);
         }
         trace.replaced = trace.replaced_after(events);

@@ -161,7 +161,8 @@ fn explain(steps: &mut Steps<'_>, session: &Session, file: FileId, attribution: 
         ".",
         needed
     ];
-    Some(say![headline, acknowledgement, end, list_survivors(steps, session, &trace, &reason)])
+    let summary = say![headline, acknowledgement, end, list_survivors(steps, session, &trace, &reason)];
+    Some(session.world.with_restorable(file, Verdict::LostAcknowledged, summary))
 }
 
 /// How an unacknowledged write was lost.
