@@ -25,11 +25,11 @@ macro_rules! files {
 
 files![
     "three-copies" + 1,
-    "at-work" + 1 + 2,
+    "at-work" + 1 + 2 + 3,
     "ack-none" + 1,
     "ack-one" + 1,
     "ack-all-window" + 1,
-    "one-copy",
+    "one-copy" + 1,
     "slow-disk" + 1,
     "semi-sync" + 1,
     "min-in-sync" + 1,
