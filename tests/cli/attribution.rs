@@ -37,6 +37,7 @@ fn every_disagreement_gets_a_note() {
     for (path, typed, note) in [
         ("1002/1001.toml", "", "the file name"),
         ("1002/1001/a.toml", "", "the folder"),
+        ("Student A 1002/a.toml", "Student B", "the folder"),
         ("1002-a.toml", "Student A", "the typed name"),
         ("1002/a.toml", "Guest", "is not on the roster"),
         ("Student B_7_assignsubmission_file/a.toml", "Student A", "the typed name"),

@@ -152,7 +152,9 @@ impl<'a, 'r> Attributor<'a, 'r> {
 
     fn disagreement(&self, upload: &'a Upload, mut clues: Vec<Clue<'a>>, owners: &Lines) -> Option<String> {
         clues.extend(Clue::typed(self.directory, &[upload]));
-        let conflicts = clues.iter().filter(|clue| clue.lines.is_disjoint(owners));
+        let conflicts = clues
+            .iter()
+            .filter(|clue| clue.lines.is_disjoint(owners) || (clue.is_contradictory && !clue.lines.is_subset(owners)));
         let conflicts: Vec<String> =
             conflicts.map(|clue| format!("{} matches {}", clue.describe(), self.students(&clue.lines))).collect();
         let file = quoted(upload.place.name());

@@ -29,6 +29,8 @@ pub struct Clue<'a> {
     pub key: String,
     /// Whether the text has other words too.
     pub is_partial: bool,
+    /// Whether its words name different students, such as one by name and another by ID.
+    pub is_contradictory: bool,
     pub lines: Lines,
 }
 
@@ -54,7 +56,7 @@ impl<'a> Clue<'a> {
     fn whole(directory: &Directory<'_>, source: Source, text: &'a str) -> Option<Self> {
         let key = names::key(text);
         let lines = directory.by_key(&key);
-        (!lines.is_empty()).then_some(Self { source, text, key, is_partial: false, lines })
+        (!lines.is_empty()).then_some(Self { source, text, key, is_partial: false, is_contradictory: false, lines })
     }
 
     fn partial(directory: &Directory<'_>, source: Source, text: &'a str, words: &[String]) -> Option<Self> {
@@ -62,12 +64,13 @@ impl<'a> Clue<'a> {
         let mut keys: Vec<String> = runs.filter(|run| is_distinctive(run)).map(<[String]>::concat).collect();
         keys.retain(|key| !directory.by_key(key).is_empty());
         let mut lines = keys.iter().map(|key| directory.by_key(key)).reduce(|common, next| &common & &next)?;
-        if lines.is_empty() {
+        let is_contradictory = lines.is_empty();
+        if is_contradictory {
             keys.retain(|key| !is_year(key));
             lines = keys.iter().flat_map(|key| directory.by_key(key)).collect();
         }
         let key = keys.into_iter().max_by_key(String::len)?;
-        Some(Self { source, text, key, is_partial: true, lines })
+        Some(Self { source, text, key, is_partial: true, is_contradictory, lines })
     }
 
     pub fn is_folder(&self) -> bool {
