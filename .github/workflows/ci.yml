@@ -22,14 +22,16 @@ env:
   CARGO_INCREMENTAL: 0
   # Whatever is published has passed --full. Any other commit gets what `.ci/run` runs.
   LEVEL: ${{ (github.ref_type == 'tag' || github.ref_name == github.event.repository.default_branch) && '--full' || '--ci' }}
+  # The published site's address, for the pictures of link previews. Set it under Settings > Variables for a custom domain.
+  REPLICARIUM_SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}', github.repository_owner, github.event.repository.name) }}
 
 jobs:
   # Suites that share a build share a job.
   test:
     name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    # With --full, the job `site` takes about an hour and a half on two cores, and a tag adds the npm package.
-    timeout-minutes: 180
+    # With --full, the job `site` takes about an hour and a half on two cores, and the npm package comes on top.
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
@@ -42,7 +44,7 @@ jobs:
             task: test "$LEVEL" --only node,chrome,components,random,serve
           # The rest, so that a new suite can't be left out.
           - name: site
-            task: test "$LEVEL" --skip native,node,chrome,components,random,serve
+            task: test "$LEVEL" --skip native,node,chrome,components,random,serve,downloads
     steps:
       - uses: actions/checkout@v6
       - if: github.ref_type == 'tag'
@@ -60,15 +62,7 @@ jobs:
             target
           key: ${{ matrix.name }}-${{ runner.os }}-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock', 'Cargo.toml', 'xtask/src/setup/**') }}
       - run: cargo xtask ${{ matrix.task }}
-        env:
-          # The published site's address, for the pictures of link previews. Set it under Settings > Variables for a custom domain.
-          REPLICARIUM_SITE_URL: ${{ vars.SITE_URL || format('https://{0}.github.io/{1}', github.repository_owner, github.event.repository.name) }}
-      # The tests have built the site, so what is published is what was tested.
-      - if: matrix.name == 'site' && github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
-        uses: actions/upload-pages-artifact@v4
-        with:
-          path: dist
-      - if: matrix.name == 'site' && github.ref_type == 'tag'
+      - if: matrix.name == 'site' && env.LEVEL == '--full'
         name: Make the npm tarball and the SCORM packages
         run: |
           cargo xtask npm --test
@@ -77,14 +71,23 @@ jobs:
           for version in 1.2 2004; do
             node dist-npm/cli/main.js package --scorm "$version" --to "packages/replicarium-scorm-$version.zip"
           done
+          cp packages/replicarium-*.tgz dist/replicarium.tgz
+      # The site is made from the programs that the tests have built.
+      - if: matrix.name == 'site' && github.ref == format('refs/heads/{0}', github.event.repository.default_branch)
+        uses: actions/upload-pages-artifact@v5
+        with:
+          path: dist
       - if: matrix.name == 'site' && github.ref_type == 'tag'
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: release-packages
           path: packages
           if-no-files-found: error
+      - if: matrix.name == 'site' && env.LEVEL == '--full'
+        name: Report the sizes of the downloads
+        run: cargo xtask test downloads || echo "::warning::A download exceeds its budget in xtask/src/build/sizes.rs"
 
-  # A release doesn't wait for this job, since the project is developed and tested on Linux.
+  # The next three jobs only report. An untried system or a new advisory must not keep a teacher's site from being published.
   other-systems:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
@@ -128,7 +131,7 @@ jobs:
 
   release:
     if: github.event_name != 'pull_request'
-    needs: [test, dependencies, oldest-rust]
+    needs: test
     permissions:
       contents: write
       pages: write

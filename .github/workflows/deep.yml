@@ -41,7 +41,7 @@ jobs:
       - run: cargo xtask test --deep ${{ matrix.suites }}
       - if: failure() && matrix.name == 'native'
         name: Keep the scenarios of the seeds that failed
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: failed-seeds
           path: target/tmp/random-*.toml

@@ -1,5 +1,5 @@
-# Publishes a commit whose tests have passed in ci.yml. The default branch goes to GitHub Pages, and a tag such as v0.1.0
-# becomes a release with the binaries, the npm tarball and the SCORM packages.
+# Publishes a commit whose tests have passed in ci.yml. The default branch goes to GitHub Pages with its npm tarball.
+# A tag such as v0.1.0 becomes a release with the binaries, the npm tarball and the SCORM packages.
 # To enable Pages, choose "GitHub Actions" as the source under Settings > Pages.
 name: release
 
@@ -23,13 +23,14 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
 
   binaries:
     if: github.ref_type == 'tag'
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 45
     strategy:
+      fail-fast: false
       matrix:
         include:
           # Linked statically, so that they start on any distribution.
@@ -57,7 +58,7 @@ jobs:
           cp LICENSE-APACHE LICENSE-MIT THIRD-PARTY-NOTICES.txt installed/bin
           if [ "$RUNNER_OS" = Linux ]; then cp /usr/share/doc/musl/copyright installed/bin/COPYRIGHT-musl; fi
           tar -czf "replicarium-$GITHUB_REF_NAME-$TARGET.tar.gz" -C installed/bin .
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release-${{ matrix.target }}
           path: replicarium-*.tar.gz
@@ -65,12 +66,14 @@ jobs:
 
   attach:
     needs: binaries
+    # A binary that fails to build is left out, and withholds nothing else.
+    if: ${{ !cancelled() && github.ref_type == 'tag' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: release-*
           merge-multiple: true
