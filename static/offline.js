@@ -15,6 +15,7 @@ const REPLY_MS = 5_000;
 const PAGE = "./";
 /** The version of the site, and its files with their checksums. The page itself is known by the version in it. */
 const LIST = "offline.json";
+const CHECKSUM_IN_NAME = /-[0-9a-f]{12,}[._]/;
 
 /** The names of this site's caches, one for each version. */
 const cacheNames = async () => (await caches.keys()).filter((name) => name.startsWith(PREFIX));
@@ -28,13 +29,24 @@ async function fetched(path, integrity) {
   return answer;
 }
 
+/** Some hosts rewrite the links in a page, so its checksum says nothing. It must only name no file of another version. */
+async function fetchedPage(path, files) {
+  const answer = await fetched(path);
+  const checksums = (await answer.clone().text()).match(new RegExp(CHECKSUM_IN_NAME, "g")) ?? [];
+  if (!checksums.every((checksum) => Object.keys(files).some((name) => name.includes(checksum)))) {
+    throw new Error(`${path} is of another version`);
+  }
+  return answer;
+}
+
 /** Stores all files of a version. If one is missing, or of another version, it stores none. */
 async function store(version, files) {
   const page = await fetched(PAGE);
   if (!(await page.clone().text()).includes(version)) {
     throw new Error("the site is being updated");
   }
-  const answers = await Promise.all(Object.entries(files).map(async (file) => [file[0], await fetched(...file)]));
+  const get = (path) => (path.endsWith(".html") ? fetchedPage(path, files) : fetched(path, files[path]));
+  const answers = await Promise.all(Object.keys(files).map(async (path) => [path, await get(path)]));
   const cache = await caches.open(PREFIX + version);
   await Promise.all(answers.map(([path, answer]) => cache.put(path, answer)));
   // The page comes last, so a cache that has it is complete.
@@ -104,7 +116,7 @@ function networkFirst(request) {
 
 async function file(request, clientId) {
   // A name that carries the checksum of its content means the same in every version.
-  const isUnique = /-[0-9a-f]{12,}[._]/.test(request.url);
+  const isUnique = CHECKSUM_IN_NAME.test(request.url);
   if (isUnique) {
     return (await caches.match(request.url)) ?? fetch(request);
   }
@@ -120,7 +132,7 @@ async function file(request, clientId) {
 addEventListener("install", (event) => event.waitUntil(keep().then(() => skipWaiting())));
 addEventListener("activate", (event) => event.waitUntil(clients.claim()));
 // Without a network, or in the middle of an update, the version that is here stays. The next page asks again.
-addEventListener("message", (event) => event.waitUntil(keep().catch(() => {})));
+addEventListener("message", (event) => event.waitUntil(keep().catch((error) => console.info(`No new version is stored: ${error.message}`))));
 addEventListener("fetch", (event) => {
   const { request, clientId } = event;
   if (request.method !== "GET" || !request.url.startsWith(registration.scope)) {

@@ -33,7 +33,10 @@ const rests = (page) => until(() => page.evaluate(async () => (await navigator.l
 
 test("it works without a network after a visit, and follows an update at once", async () => {
   let current = files;
-  const site = await serve({ "/some/path/": (path) => current(path) });
+  // Like Netlify, this host rewrites the links in pages.
+  const rewritten = (path) => (path === "nines/index.html" ? String(current(path)).replace(/href="([^"']*)"/g, "href='$1'") : current(path));
+  assert.notEqual(rewritten("nines/index.html"), String(files("nines/index.html")));
+  const site = await serve({ "/some/path/": rewritten });
   const address = `${site.origin}/some/path/?lab`;
   const window = await visit(address, { allowed: /ERR_|Failed to load/ });
   await isKept(window);
