@@ -130,7 +130,7 @@ async function followTheCaptions(browser) {
     await page.says(byId("offer"), label);
     await page.click(byId("offer"));
   }
-  await page.says(byId("suggestion"), /^Now replace S1/);
+  await page.says(byId("suggestion"), /Now replace S1/);
   await page.says(byId("server-S2"), /primary/);
   await page.click(byId("write"));
   await page.says(byId("file-write"), /^Write/);

@@ -201,7 +201,7 @@ impl<'a> Situation<'a> {
         }
         if has_standby {
             return Some(Advice::offer(
-                format!("Does {} survive the same failure now?", short_name(file)),
+                format!("Does {} survive now?", short_name(file)),
                 format!("Kill {server} again"),
                 kill,
             ));

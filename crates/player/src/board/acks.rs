@@ -2,8 +2,7 @@
 
 use replicarium_engine::replication::Version;
 use replicarium_engine::sim::{FileId, ServerId};
-use replicarium_engine::world::ledger::LedgerRow;
-use replicarium_engine::world::{EventKind, MessageKind, OperationKind, ServerStatus, ServerView, View};
+use replicarium_engine::world::{EventKind, MessageKind, ServerStatus, ServerView, View};
 use replicarium_session::{Session, Subject};
 use replicarium_stage::scene::first_queued_write;
 
@@ -68,30 +67,13 @@ struct Primary<'a> {
 
 impl Primary<'_> {
     fn current(&self) -> Option<Update> {
-        let waiting = self.server.waiting.as_ref().filter(|waiting| waiting.acks_needed > 0)?;
         let (file, version) = *self.session.window(self.server.id)?.in_flight.first()?;
-        if self.may_wait_in_another_group(file) {
-            return None;
-        }
+        let waiting = self.session.world().waiting(self.server.id, file).filter(|waiting| waiting.acks_needed > 0)?;
         let mut update = self.with_acks(file, version, waiting.acks.min(waiting.acks_needed))?;
         let open = waiting.acks_needed - update.slots.len();
         let awaited = |index: usize| (waiting.missing.len() == open).then(|| waiting.missing[index]);
         update.slots.extend((0..open).map(|index| Slot { server: awaited(index), is_filled: false }));
         Some(update.in_order())
-    }
-
-    /// The view counts the acks of only one of a server's groups, and doesn't say of which.
-    fn may_wait_in_another_group(&self, file: FileId) -> bool {
-        let world = self.session.world();
-        let is_other = |other| world.group_of(other) != world.group_of(file);
-        let is_unacknowledged = |row: &LedgerRow| {
-            self.session.durable_copy(self.server.id, row.file).map(|copy| copy.version) > row.acknowledged
-        };
-        self.view
-            .operations
-            .iter()
-            .any(|one| one.ended.is_none() && one.kind != OperationKind::Read && is_other(one.file))
-            || self.view.ledger.rows.iter().any(|row| is_other(row.file) && is_unacknowledged(row))
     }
 
     fn answered(&self) -> Option<Update> {

@@ -46,6 +46,8 @@ pub(crate) enum FileFact {
     OnlyOn(ServerId),
     /// Several running servers have its latest version.
     Redundant,
+    /// It has several copies, and each is the latest version.
+    UpToDate,
     SurvivesUnacknowledged(Vec<ServerId>),
     InBackup,
     /// The last action has killed this server, and neither another nor the backup had the file.
@@ -211,6 +213,7 @@ impl FileFact {
             Self::StoredOn(servers) => format!("{name} is on {}.", server_names(servers)),
             Self::OnlyOn(server) => format!("{name} is only on {server}."),
             Self::Redundant => format!("{name} has a spare copy. That is redundancy."),
+            Self::UpToDate => format!("All copies of {name} match."),
             Self::SurvivesUnacknowledged(servers) => {
                 format!("{name} survives on {}, but the client was never told.", server_names(servers))
             }
@@ -308,7 +311,7 @@ impl ClusterFact {
             Self::WriteUnanswered => "A write got no ack.".to_owned(),
             Self::BackedUp => "Later changes won't reach this backup.".to_owned(),
             Self::Restoring => "The backup is being restored.".to_owned(),
-            Self::Restored(Some(file)) => format!("{} is back as it was in the backup.", short_name(file)),
+            Self::Restored(Some(file)) => format!("{} is back from the backup.", short_name(file)),
             Self::Restored(None) => "Every file is back as it was in the backup.".to_owned(),
             Self::RestoreFailed => "The restore failed, because a file could not be written.".to_owned(),
         }

@@ -1,7 +1,7 @@
 //! One server in the table.
 
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
-use replicarium_engine::world::{ServerStatus, ServerView, View};
+use replicarium_engine::world::{EventKind, ServerStatus, ServerView, View};
 use replicarium_session::Session;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -25,6 +25,8 @@ pub(crate) struct Column {
     pub(crate) id: ServerId,
     pub(crate) state: ServerState,
     pub(crate) is_leaving: bool,
+    /// A killed server makes room once another has been added, so that nothing moves at the kill itself.
+    pub(crate) is_narrow: bool,
     /// Whether updates wait here for the acks of an earlier one.
     pub(crate) has_queue: bool,
     /// None if its role follows from the rows.
@@ -43,7 +45,16 @@ impl Column {
             ServerStatus::Killed => ServerState::Killed,
         };
         let has_queue = server.waiting.as_ref().is_some_and(|waiting| waiting.queued > 0);
-        Self { id: server.id, state, is_leaving: !session.is_staying(server.id), has_queue, role: None, zone: None }
+        let is_narrow = state == ServerState::Killed && is_replaced(server.id, session);
+        Self {
+            id: server.id,
+            state,
+            is_narrow,
+            is_leaving: !session.is_staying(server.id),
+            has_queue,
+            role: None,
+            zone: None,
+        }
     }
 
     pub(crate) fn is_running(&self) -> bool {
@@ -55,4 +66,10 @@ fn is_cut_off(server: ServerId, view: &View) -> bool {
     view.links
         .iter()
         .any(|link| link.cut && link.first == server.into() && matches!(link.second, NodeId::Coordinator(_)))
+}
+
+fn is_replaced(server: ServerId, session: &Session) -> bool {
+    let newest_first = session.events().incidents().iter().rev().map(|event| &event.kind);
+    let mut since_kill = newest_first.take_while(|kind| **kind != EventKind::ServerKilled { server });
+    since_kill.any(|kind| matches!(kind, EventKind::ServerAdded { .. }))
 }

@@ -50,6 +50,8 @@ pub(crate) struct Board {
     pub(crate) failovers: Vec<Failover>,
     pub(crate) roles: Roles,
     pub(crate) names: Names,
+    /// Whether a deleted file keeps its row, as in a lesson about deletions.
+    pub(crate) shows_deleted: bool,
     /// The lanes that are drawn even without a message. None if they follow from the rows.
     pub(crate) lanes: Option<BTreeSet<[NodeId; 2]>>,
 }
@@ -96,8 +98,16 @@ impl Board {
             entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(with_backup).collect();
         let backup_time = backup.and_then(|backup| backup.point);
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
-        let mut board =
-            Self { columns, rows, backup_time, failovers: Vec::new(), roles, names: Names::default(), lanes: None };
+        let mut board = Self {
+            columns,
+            rows,
+            backup_time,
+            failovers: Vec::new(),
+            roles,
+            names: Names::default(),
+            shows_deleted: false,
+            lanes: None,
+        };
         board.failovers = Failover::all(&board, session, view);
         board
     }
@@ -137,7 +147,7 @@ impl Board {
 
     /// A deleted file keeps its row while the backup has it.
     pub(crate) fn shown_rows(&self) -> impl Iterator<Item = &Rc<Row>> {
-        self.rows.iter().filter(|row| row.status != Status::Deleted || row.backup.is_some())
+        self.rows.iter().filter(|row| row.status != Status::Deleted || row.backup.is_some() || self.shows_deleted)
     }
 
     /// The number of columns, including the backup's.
@@ -155,6 +165,13 @@ impl Board {
 
     pub(crate) fn has_several_primaries(&self) -> bool {
         self.columns.iter().filter(|column| column.role.is_none() && self.is_primary(column.id)).count() > 1
+    }
+
+    /// Whether a server with the badge also holds a file that has no primary, and is not about to get one.
+    pub(crate) fn has_partial_primary(&self) -> bool {
+        let mut without_primary = self.files().filter(|row| row.primary.is_none() && !row.is_failing_over);
+        let has_own_badge = |column: &Column| column.role.is_none() && self.is_primary(column.id);
+        without_primary.any(|row| self.columns.iter().any(|column| has_own_badge(column) && row.has_copy_on(column.id)))
     }
 
     /// The word below a server's name.
@@ -180,6 +197,7 @@ impl Board {
             (Status::AtRisk, "At risk"),
             (Status::Unavailable, "Unavailable"),
             (Status::NotAcknowledged, "Not acknowledged"),
+            (Status::NotStored, "Not stored"),
             (Status::WriteLost, "A write was lost"),
             (Status::Lost, "Lost"),
         ];

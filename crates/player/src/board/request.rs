@@ -76,7 +76,7 @@ impl Column {
                 command: self.is_running().then_some(cut_off),
             },
             MenuItem {
-                label: "Reconnect",
+                label: "Restore the links",
                 effect: "Every server that is cut off can be reached again.",
                 command: is_cut_off.then_some(Command::HealAll),
             },

@@ -11,6 +11,8 @@ const ROWS_LIMIT: usize = 3;
 pub(crate) struct Announcer {
     /// The results since the visitor's last action.
     said: Vec<String>,
+    /// Those that are on the screen.
+    shown: Vec<String>,
     prompt: String,
     step: Option<String>,
     text: String,
@@ -32,17 +34,24 @@ impl Announcer {
         self.said.clear();
     }
 
+    /// After a seek, any other result is new again.
+    pub(super) fn forget_earlier_results(&mut self) {
+        self.said.retain(|sentence| self.shown.contains(sentence));
+    }
+
     pub(super) fn observe(&mut self, picture: &Picture) {
         let board = &picture.table.board;
         let advice = &picture.table.advice;
         let mut sentences: Vec<String> = picture.claims.iter().map(Claim::sentence).collect();
         let survivors = board.files().filter(|row| row.has_survived && board.files().count() <= ROWS_LIMIT);
         sentences.extend(survivors.map(|row| format!("{} survives.", short_name(&row.name))));
+        self.shown.clone_from(&sentences);
         sentences.retain(|sentence| !self.said.contains(sentence));
         self.said.extend(sentences.iter().cloned());
 
         let step = picture.shown_topic.heading();
-        if std::mem::replace(&mut self.step, step) != self.step {
+        // A title without its task would be cut off by it.
+        if !advice.text.is_empty() && std::mem::replace(&mut self.step, step) != self.step {
             sentences.extend(self.step.iter().map(|step| format!("Step {step}.")));
         }
         let prompt = match &advice.offer {

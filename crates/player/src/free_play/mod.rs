@@ -110,6 +110,11 @@ impl FreePlay {
         &self.announcer
     }
 
+    /// One message may change the picture several times, and only the last is drawn.
+    pub(crate) fn announce(&mut self) {
+        self.announcer.observe(&self.picture);
+    }
+
     pub(crate) fn timeline(&self) -> Timeline<'_> {
         Timeline { session: &self.session, horizon: self.motion.horizon() }
     }
@@ -168,7 +173,12 @@ impl FreePlay {
     pub(crate) fn act(&mut self, action: Action) -> Result<(), String> {
         let is_write = action.is_write();
         let command = action.command(&self.session, &self.session.view());
-        let operation = self.apply(self.session_at_playhead()?, vec![command])?;
+        let mut next = self.session_at_playhead()?;
+        // The cluster would refuse the write, and the visitor's text would be gone.
+        while is_write && next.world().is_restoring() && next.check_room().is_ok() {
+            next.advance(next.now() + Span::from_millis(1));
+        }
+        let operation = self.apply(next, vec![command])?;
         if is_write && let Some(write) = operation {
             self.motion.hurry(write);
         }
@@ -238,7 +248,7 @@ impl FreePlay {
 
     fn seek(&mut self, to: Time) {
         self.trial_run = None;
-        self.announcer.restart();
+        self.announcer.forget_earlier_results();
         self.session.seek(to);
         self.session.advance(to);
         self.motion.jump(self.session.now());
@@ -287,7 +297,7 @@ impl FreePlay {
         let board = Board::of(session, &view);
         let claims = match &self.trial_run {
             Some(run) => vec![run.claim()],
-            None => headline(claims(session, &view, &board), self.progress.guide.topic, session),
+            None => headline(claims(session, &view, &board), self.progress.guide.topic, session, &board),
         };
         let caption = claim::caption(&claims);
         let new_caption = (caption != self.picture.caption()).then_some(&caption);
@@ -308,7 +318,7 @@ impl FreePlay {
         let loss = loss.as_ref().filter(is_lost).filter(|_| !self.undo.is_empty());
         let situation = Situation { session, view: &view, board: &board, is_at_rest, loss, rescue: rescue.as_ref() };
         guide.observe(&situation, self.later);
-        let of_trials = self.trial_run.as_ref().and_then(TrialRun::advice);
+        let of_trials = self.trial_run.as_ref().and_then(|run| run.advice(&situation));
         let mut advice = of_trials.unwrap_or_else(|| situation.advice(|| guide.prompt(&situation, self.later)));
         // The guide says one thing at a time, and the row shows this risk.
         if guide.topic.number().is_some() && matches!(advice.claims[..], [Claim::File(_, FileFact::Exposed)]) {
@@ -322,7 +332,6 @@ impl FreePlay {
             table.show_trials(run.shown());
         }
         let picture = Picture { claims, table, topic: guide.topic, shown_topic, is_at_rest };
-        self.announcer.observe(&picture);
         std::mem::replace(&mut self.picture, picture) != self.picture
     }
 }

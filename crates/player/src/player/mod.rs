@@ -171,6 +171,11 @@ impl Player {
         self.respond(outcome);
         self.continue_after_download();
         self.refresh();
+        if let Mode::FreePlay(free_play) = &mut self.mode
+            && self.context.effects.iter().any(|effect| matches!(effect, Effect::Draw))
+        {
+            free_play.announce();
+        }
         std::mem::take(&mut self.context.effects)
     }
 

@@ -19,6 +19,7 @@ use crate::board::row::Row;
 use crate::board::transfer::Transfer;
 use crate::board::trial::ShownTrials;
 use crate::board::{Board, claim};
+use crate::run::Run;
 use crate::story::Caption;
 use crate::timeline::AFTER_ACTION;
 
@@ -142,6 +143,15 @@ impl Overview {
             caption: claim::caption(&claims(session, &view, &board)),
             table: Table::new(session, &view, board, advice, messages),
         }
+    }
+
+    /// Like its stage, a story's table shows zones only if they matter.
+    pub(crate) fn of_story(run: &Run) -> Self {
+        let mut overview = Self::of(run.session());
+        for column in &mut overview.table.board.columns {
+            column.zone.take_if(|_| !run.scene().detail.zones);
+        }
+        overview
     }
 
     /// Whether it is up to date with these messages in flight.

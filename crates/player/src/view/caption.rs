@@ -2,11 +2,12 @@
 
 use yew::prelude::*;
 
+use super::verbatim::verbatim;
 use crate::story::{Caption, Tone};
 
 /// The parts of a caption.
 pub fn parts(caption: &Caption) -> Html {
-    parts_with(caption, |text| Html::from(text.to_owned()))
+    parts_with(caption, verbatim)
 }
 
 pub(super) fn parts_with(caption: &Caption, draw: impl Fn(&str) -> Html) -> Html {

@@ -1,5 +1,6 @@
 //! A modal dialog of the front page.
 
+use crate::view::verbatim::verbatim;
 use yew::prelude::*;
 
 use super::modal::Modal;
@@ -22,7 +23,7 @@ pub(super) fn Dialog(Props { title, class, is_form, closed, children }: &Props) 
         <Modal label={title} class={class.clone()} {closed} has_closing_backdrop={!is_form}>
             <div class="sheet">
                 <div class="title">
-                    <h2>{ title }</h2>
+                    <h2>{ verbatim(title) }</h2>
                     <button type="button" data-testid="close" onclick={closed.reform(drop)}>{ "Close" }</button>
                 </div>
                 { children.clone() }

@@ -1,14 +1,12 @@
 //! The stage or the table alone, inside a page that has its own styles and drives the run itself.
 
-use std::rc::Rc;
-
 use replicarium_engine::sim::ServerId;
 use replicarium_stage::layout::Adjustments;
 use replicarium_stage::view::{Controls, ServerButton, Stage, diagrams};
 use web_sys::{Element, ShadowRootInit, ShadowRootMode};
 use yew::prelude::*;
 
-use super::exercise_table::{Contents, ExerciseTable, OfferedButton};
+use super::exercise_table::{self, Contents};
 use super::table::move_messages;
 use super::{history, style};
 use crate::run::{Run, Shown};
@@ -20,7 +18,7 @@ pub struct EmbeddedStage {
     /// The shadow host, and the element in its tree.
     elements: Option<(Element, Element)>,
     drawn: Option<Shown>,
-    table: Option<Rc<Contents>>,
+    table: Option<Contents>,
     table_root: NodeRef,
 }
 
@@ -48,8 +46,8 @@ impl EmbeddedStage {
 
     /// Follows the run; returns whether it must be drawn again. If not, the messages have been moved.
     pub fn update(&mut self, run: &Run) -> bool {
-        self.stage.prepare(run.scene(), &Adjustments::default());
-        let table = (run.prefers_table() && has_room(run.view())).then(|| Rc::new(Contents::of(run)));
+        self.stage.prepare(run.scene(), &Adjustments { keeps_order: true, ..Adjustments::default() });
+        let table = (run.prefers_table() && has_room(run.view())).then(|| Contents::of(run));
         if self.drawn.as_ref() == Some(run.shown()) && self.table == table {
             self.paint(run);
             return false;
@@ -68,9 +66,8 @@ impl EmbeddedStage {
         seek: Option<&Callback<u64>>,
     ) -> Html {
         let Some((host, root)) = self.elements.clone() else { return Html::default() };
-        let stage = if let Some(contents) = self.table.clone() {
-            let buttons = OfferedButton::all(&contents, button, next);
-            html! { <ExerciseTable {contents} {buttons} root={&self.table_root} /> }
+        let stage = if let Some(contents) = &self.table {
+            exercise_table::draw(contents, &self.table_root, button, next)
         } else {
             self.stage.draw(
                 run.scene(),

@@ -31,6 +31,7 @@ pub mod style;
 pub mod table;
 mod terms;
 mod time_slice;
+pub mod verbatim;
 mod why;
 
 pub use self::player::picture::of_table as picture_of_table;

@@ -9,6 +9,7 @@ use super::caption::parts;
 use crate::advice::Step;
 pub use crate::board::request::Request;
 use crate::table::Overview;
+use crate::view::verbatim::verbatim;
 
 /// Draws the caption and the table. `root` gets the element that [`move_messages`] needs.
 pub fn draw(overview: &Overview, root: &NodeRef, request: &Callback<Request>) -> Html {
@@ -17,17 +18,18 @@ pub fn draw(overview: &Overview, root: &NodeRef, request: &Callback<Request>) ->
         _ => None,
     });
     let follow = Callback::from(move |step| follow.emit(step).unwrap_or_default());
+    let controls = board::Controls { request: Some(request), ..board::Controls::default() };
     let advice = &overview.table.advice;
     html! {
         <>
             <div class="table-caption">
                 <p class="caption free-play">
                     <span data-testid="caption">{ parts(&overview.caption) }</span>
-                    <strong data-testid="suggestion">{ advice.text.clone() }</strong>
+                    <strong data-testid="suggestion">{ verbatim(&advice.text) }</strong>
                     { " " }{ board::offer(advice, &follow) }
                 </p>
             </div>
-            { board::draw(&overview.table, root, request, None) }
+            { board::draw(&overview.table, root, controls) }
         </>
     }
 }

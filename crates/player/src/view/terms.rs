@@ -89,8 +89,10 @@ pub(super) fn explained(text: &str) -> Html {
         for term in &TERMS {
             if let Some(length) = term.length_in(&text[start..]).filter(|_| start >= drawn) {
                 parts.push(Html::from(text[drawn..start].to_owned()));
-                drawn = start + length;
-                parts.push(term.button(&text[start..drawn]));
+                let end = start + length;
+                // A line may break after a button, even before its full stop.
+                drawn = text[end..].find(' ').map_or(text.len(), |space| end + space);
+                parts.push(html! { <span class="unbroken">{ term.button(&text[start..end]) }{ text[end..drawn].to_owned() }</span> });
             }
         }
     }

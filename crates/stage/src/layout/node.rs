@@ -65,6 +65,8 @@ pub struct Adjustments {
     pub heat_map: Option<bool>,
     /// Each card has room for at least so many copies, so that it keeps its size and place while they arrive.
     pub reserved_copies: usize,
+    /// Whether the servers of a fan stay in their order, so that moving one to another zone moves no card.
+    pub keeps_order: bool,
 }
 
 impl Adjustments {
@@ -135,7 +137,10 @@ impl Input {
         });
         let servers = if scene.topology == Topology::Ring {
             in_ring(all.collect(), scene)
-        } else if zones.is_empty() || !scene.topology.groups_zones() {
+        } else if zones.is_empty()
+            || !scene.topology.groups_zones()
+            || (adjustments.keeps_order && scene.topology == Topology::Fan)
+        {
             // The members of a chain take its places in their order; any other server keeps its own.
             let mut members = scene.chain.iter().filter_map(|id| all.clone().find(|server| server.id == *id));
             let place = |server: Server| {

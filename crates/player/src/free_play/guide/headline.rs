@@ -1,14 +1,16 @@
 //! During the guide, the caption says one thing at a time, and names the idea that the picture shows.
 
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, OperationKind};
 use replicarium_session::Session;
 
 use super::Topic;
-use crate::board::claim::{Claim, ClusterFact, FileFact, ServerFact};
+use crate::board::Board;
+use crate::board::claim::{Claim, ClusterFact, FileFact, RequestFact, ServerFact};
 use crate::board::origin::given;
+use crate::board::row::Row;
 
 /// Chooses among the claims of free play. No bad news is left out.
-pub(crate) fn headline(mut claims: Vec<Claim>, topic: Topic, session: &Session) -> Vec<Claim> {
+pub(crate) fn headline(mut claims: Vec<Claim>, topic: Topic, session: &Session, board: &Board) -> Vec<Claim> {
     if topic.number().is_none() {
         return claims;
     }
@@ -17,11 +19,11 @@ pub(crate) fn headline(mut claims: Vec<Claim>, topic: Topic, session: &Session) 
         // The picture shows a kill.
         claims.retain(|claim| !matches!(claim, Claim::Server(_, ServerFact::Killed)));
     }
-    [named(claims.into_iter().min_by_key(rank), topic, session), bad_news].concat()
+    [named(claims.into_iter().min_by_key(rank), topic, session, board), bad_news].concat()
 }
 
 /// A claim in the words of the guide's step.
-fn named(claim: Option<Claim>, topic: Topic, session: &Session) -> Vec<Claim> {
+fn named(claim: Option<Claim>, topic: Topic, session: &Session, board: &Board) -> Vec<Claim> {
     let last_action = given(session).next_back();
     let is_before_acks = topic <= Topic::Repair;
     match claim {
@@ -37,8 +39,17 @@ fn named(claim: Option<Claim>, topic: Topic, session: &Session) -> Vec<Claim> {
         Some(claim @ Claim::Cluster(ClusterFact::TookOver { .. })) if is_before_acks => {
             vec![claim, Claim::Cluster(ClusterFact::IsFailover)]
         }
+        Some(Claim::Request(file, OperationKind::Write, RequestFact::Acknowledged))
+            if matches!(topic, Topic::Acks | Topic::Backups) && board.row(&file).is_some_and(is_up_to_date) =>
+        {
+            vec![Claim::File(file, FileFact::UpToDate)]
+        }
         claim => claim.into_iter().collect(),
     }
+}
+
+fn is_up_to_date(row: &Row) -> bool {
+    row.holders.len() > 1 && row.holders.len() == row.contents().count() && row.unfinished_change().is_none()
 }
 
 /// The first claim of the lowest rank is the headline.

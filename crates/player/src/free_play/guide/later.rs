@@ -39,7 +39,7 @@ fn prompt(guide: &Guide, now: &Situation<'_>) -> Advice {
     }
     match guide.topic {
         Topic::Repair if has_new_server(guide, now) => Advice::default(),
-        Topic::Repair => add_a_server(now),
+        Topic::Repair => now.saved_file().into_iter().fold(add_a_server(now), Advice::after_claim),
         Topic::Acks => with_sample(now, write_twice),
         Topic::Backups => now.restore_missing_file().unwrap_or_else(|| with_sample(now, make_a_mistake)),
         Topic::Challenge if now.board.files().next().is_none() => sample::create(now),

@@ -1,7 +1,8 @@
 //! Plays the last step's trials on the table, one after the other, until one would lose a file.
 
-use crate::advice::{Advice, Step};
+use crate::advice::{Advice, Situation, Step};
 use crate::board::claim::{Claim, ClusterFact};
+use crate::board::request::ADD_SERVER;
 use crate::board::trial::{ShownTrials, Trial};
 
 const TRIAL_MS: f64 = 1_500.0;
@@ -57,11 +58,13 @@ impl TrialRun {
         })
     }
 
-    /// None once every trial has passed.
-    pub(crate) fn advice(&self) -> Option<Advice> {
-        match self.failure() {
-            Some(_) => Some(Advice::with_step("Add copies or servers.", "Try again", Step::TryPairs)),
-            None => self.is_playing().then(Advice::default),
-        }
+    /// None once every trial has passed. The advice points at the cure, and leaves it to the visitor.
+    pub(crate) fn advice(&self, now: &Situation<'_>) -> Option<Advice> {
+        let Some(trial) = self.failure() else { return self.is_playing().then(Advice::default) };
+        let cure = now.second_copy(now.board.row(&trial.lost[0])?);
+        Some(Advice {
+            meant: cure.meant.filter(|command| *command != ADD_SERVER),
+            ..Advice::with_step(cure.text, "Try again", Step::TryPairs)
+        })
     }
 }

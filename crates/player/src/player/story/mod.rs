@@ -28,7 +28,7 @@ use crate::source::{Source, varied};
 use crate::table::{self, Table};
 use crate::walkthrough::Walkthrough;
 
-pub(crate) type MakeTable = fn(&Session) -> Table;
+pub(crate) type MakeTable = fn(&Run) -> Table;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Narration {

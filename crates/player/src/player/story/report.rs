@@ -29,7 +29,7 @@ impl Story {
     }
 
     pub(super) fn report_changes(&mut self, make_table: Option<MakeTable>, context: &mut Context) {
-        let table = make_table.map(|make| make(self.run.session()));
+        let table = make_table.map(|make| make(&self.run));
         self.run.limit_rate(table.as_ref().map_or(f64::INFINITY, |table| table.rate_for_events(self.run.session())));
         if std::mem::replace(&mut self.table, table) != self.table {
             context.effects.push(Effect::Draw);

@@ -35,7 +35,7 @@ fn each_step_ends_when_the_run_shows_its_result() {
     for label in ["Undo, and save it", "Copy it to S2", "Kill S1 again"] {
         visitor.accept(label);
     }
-    assert_eq!(visitor.advice().text, "Now replace S1.");
+    assert_eq!(visitor.advice().text, "The second copy saved draft.txt. Now replace S1.");
     visitor.give(Command::AddServer { zone: None });
     visitor.wait_until(|visitor| visitor.topic() == Topic::Acks);
     assert_eq!(visitor.row("notes.txt").holders, [S2, S3, S4]);

@@ -177,6 +177,7 @@ impl<'a> Judge<'a> {
         match fact {
             FileFact::StoredOn(servers) => self.is_stored_on(name, servers),
             FileFact::Redundant => self.usable(name).len() > 1,
+            FileFact::UpToDate => self.current(name).len() > 1 && self.current(name) == self.anywhere(name),
             FileFact::OnlyOn(server) => {
                 self.is_stored_on(name, &[*server]) && self.on_disk(name).iter().all(|other| other == server)
             }

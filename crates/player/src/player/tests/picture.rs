@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use replicarium_engine::sim::Content;
-use replicarium_engine::world::Command;
+use replicarium_engine::world::{Command, Placement};
 
 use super::judge::check_page;
 use super::visitor::{FRAME_MS, Visitor};
 use super::{S1, S2, S3, S4};
+use crate::action::Action;
 use crate::board::acks::Update;
 use crate::board::failover::Phase;
 use crate::board::payload::Payload;
@@ -156,4 +157,50 @@ fn a_screen_reader_hears_each_result_once_and_then_what_to_do() {
         announcer.text(),
         "draft.txt is lost. notes.txt survives. S1 had the only copy of draft.txt: a single point of failure. Next: Undo, and save it."
     );
+    let undo = visitor.advice().offer.clone().expect("it is offered").step;
+    visitor.send(Message::Follow(undo));
+    assert_eq!(
+        visitor.free_play().announcer().text(),
+        "draft.txt is only on S1. Step 2 of 6: Failover. Give draft.txt a second copy. Next: Copy it to S2."
+    );
+}
+
+#[test]
+fn a_killed_server_becomes_narrow_only_when_another_is_added() {
+    let narrow = |visitor: &Visitor| -> Vec<_> {
+        visitor.board().columns.iter().filter(|column| column.is_narrow).map(|column| column.id).collect()
+    };
+    let mut visitor = Visitor::at(Topic::Repair);
+    assert_eq!(narrow(&visitor), []);
+    visitor.give(Command::AddServer { zone: None });
+    visitor.give(Command::Kill { server: S2 });
+    assert_eq!(narrow(&visitor), [S1]);
+}
+
+#[test]
+fn ack_slots_are_shown_while_several_files_change() {
+    let mut visitor = Visitor::at(Topic::Acks);
+    for file in ["notes.txt", "draft.txt"] {
+        visitor.give(Command::Write {
+            file: file.to_owned(),
+            content: Content::new(b"new"),
+            placement: Placement::EveryServer,
+        });
+    }
+    let open_requests = watch(&mut visitor, |visitor| {
+        let operations = visitor.free_play().session().view().operations;
+        let open = operations.iter().filter(|operation| operation.ended.is_none()).count();
+        table(visitor).acks.iter().filter(|panel| panel.current.is_some()).map(|_| open).collect()
+    });
+    assert!(open_requests.contains(&2), "{open_requests:?}");
+}
+
+#[test]
+fn a_write_during_a_restore_waits_for_it() {
+    let mut visitor = Visitor::at(Topic::Challenge);
+    visitor.give(Command::Restore { backup: None, to: None });
+    assert!(visitor.session().world().is_restoring());
+    visitor.send(Message::Act(Action::Store("todo.txt".to_owned(), Content::new(b"mine"))));
+    visitor.wait();
+    assert_eq!(visitor.row("todo.txt").verdict(), "3 copies");
 }

@@ -36,7 +36,7 @@ pub(super) const LOADED: Environment = Environment {
     time_slice: || Box::new(|| true),
     tasks: Some(TASKS),
     narration: Some(NARRATION),
-    make_table: Some(|session| Overview::of(session).table),
+    make_table: Some(|run| Overview::of_story(run).table),
     judge: None,
 };
 

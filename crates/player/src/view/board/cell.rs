@@ -1,4 +1,4 @@
-//! A file's place on a server or in the backup. It is always a button, so that it keeps the focus as it changes.
+//! A file's place on a server or in the backup. Its element stays the same, so that it keeps the focus as it changes.
 
 use replicarium_engine::text::visible;
 use replicarium_engine::world::Command;
@@ -8,6 +8,7 @@ use super::contents::preview;
 use super::row_props::Props;
 use super::{BackupRequest, MEANT, Request};
 use crate::board::row::{Cell, CellState, Flaw, Row, Status};
+use crate::view::verbatim::verbatim;
 
 /// How a cell looks.
 struct Face {
@@ -16,8 +17,8 @@ struct Face {
 }
 
 impl Face {
-    fn empty(class: &'static str, spoken: String) -> Self {
-        Self { class, content: html! { <span class="unseen">{ spoken }</span> } }
+    fn empty(class: &'static str, spoken: &str) -> Self {
+        Self { class, content: html! { <span class="unseen">{ verbatim(spoken) }</span> } }
     }
 
     /// On a phone, the cells are apart from their rows' names.
@@ -33,11 +34,13 @@ impl Face {
     }
 }
 
-fn face(Props { row, primary_mark, names, .. }: &Props, Cell { server, state, label }: &Cell) -> Face {
+fn face(Props { row, primary_mark, names, request, .. }: &Props, Cell { server, state, label }: &Cell) -> Face {
     let without_copy = |class, remark| Face::of(row, class, None, Some(remark));
     match state {
-        CellState::Empty => Face::empty("is-empty", "no copy".to_owned()),
-        CellState::Free => Face::empty("is-free", format!("Copy {} to {}", visible(&row.name), names.label(*server))),
+        CellState::Free if request.is_some() => {
+            Face::empty("is-free", &format!("Copy {} to {}", visible(&row.name), names.label(*server)))
+        }
+        CellState::Empty | CellState::Free => Face::empty("is-empty", "no copy"),
         CellState::Coming => without_copy("is-coming", "on its way…"),
         CellState::Deleted => without_copy("is-deleted", "✗ deleted"),
         CellState::Missing => without_copy("is-gone", "missing"),
@@ -47,7 +50,11 @@ fn face(Props { row, primary_mark, names, .. }: &Props, Cell { server, state, la
         CellState::Gone => without_copy("is-gone", "gone"),
         CellState::Copy { content, flaw } => {
             let content = label.clone().map_or_else(|| preview(content), |text| html! { <b>{ text }</b> });
-            let remark = flaw.map(flaw_label).or(primary_mark.filter(|_| row.primary == Some(*server)));
+            let role = match row.primary {
+                Some(primary) => primary_mark.filter(|_| primary == *server),
+                None => primary_mark.and(row.protocol.roles()).map(|roles| roles.follower),
+            };
+            let remark = flaw.map(flaw_label).or(role);
             Face::of(row, if flaw.is_some() { "is-flawed" } else { "is-fresh" }, Some(content), remark)
         }
     }
@@ -63,37 +70,50 @@ pub(super) fn on_server(props: &Props, cell: &Cell, is_dragging: bool) -> Html {
     let is_tried = trial.as_ref().is_some_and(|trial| trial.killed.contains(server));
     let class = classes!("board-cell", class, is_meant.then_some(MEANT), is_tried.then_some("is-discounted"));
     let id = asked.is_some().then(|| format!("copy-{server}-{}", visible(&row.name)));
+    let Some(request) = request else { return read_only(class, id, content) };
     let disabled = asked.is_none().then_some("true");
     let press = asked.map(|one| request.reform(move |()| one.clone())).unwrap_or_default();
     let draggable = (row.wanted.is_some() && matches!(state, CellState::Copy { .. })).then_some("true");
     html! {
         <div key={server.0} class="board-place" role="gridcell">
-            <button type="button" tabindex="-1" {class} {draggable} aria-disabled={disabled} data-testid={id}
+            <button type="button" tabindex="-1" {class} {draggable} aria-disabled={disabled} aria-description={visible(&row.name).to_string()} data-testid={id}
                 onclick={press.reform(drop)} ondrop={(is_free && is_dragging).then(|| press.reform(drop))}>{ content }</button>
         </div>
     }
 }
 
+fn read_only(class: Classes, id: Option<String>, content: Html) -> Html {
+    html! { <div class="board-place" role="gridcell" tabindex="-1"><div {class} data-testid={id}>{ content }</div></div> }
+}
+
 pub(super) fn in_backup(Props { row, backup, meant, trial, is_being_backed_up, .. }: &Props) -> Html {
     let Face { class, content } = match &row.backup {
-        None => Face::empty("is-empty", "no copy".to_owned()),
-        Some(kept) => {
-            Face::of(row, if *is_being_backed_up { "is-coming" } else { "is-fresh" }, Some(preview(kept)), None)
-        }
+        None => Face::empty("is-empty", "no copy"),
+        Some(kept) => Face::of(
+            row,
+            if *is_being_backed_up { "is-coming" } else { "is-fresh" },
+            Some(preview(kept)),
+            backup.as_ref().map(|_| "Restore"),
+        ),
     };
     let is_kept = row.backup.is_some();
     let is_meant =
         is_kept && !row.exists() && matches!(meant, Some(Command::RestoreFile { file, .. }) if *file == row.name);
     let file = row.file;
-    let class = classes!("board-cell", class, is_meant.then_some(MEANT), trial.is_some().then_some("is-ignored"));
-    let onclick =
-        backup.as_ref().filter(|_| is_kept).map(|backup| backup.reform(move |_| BackupRequest::Restore(file)));
-    let disabled = onclick.is_none().then_some("true");
-    let title = onclick.as_ref().map(|_| format!("Restore {}…", visible(&row.name)));
+    let class = classes!(
+        "board-cell",
+        class,
+        is_meant.then_some(MEANT),
+        trial.is_some().then_some("is-ignored"),
+        backup.is_some().then_some("is-restorable")
+    );
     let id = is_kept.then(|| format!("backup-{}", visible(&row.name)));
+    let Some(backup) = backup else { return read_only(class, id, content) };
+    let onclick = is_kept.then(|| backup.reform(move |_| BackupRequest::Restore(file)));
+    let disabled = onclick.is_none().then_some("true");
     html! {
         <div class="board-place" role="gridcell">
-            <button type="button" tabindex="-1" {class} {title} aria-disabled={disabled} data-testid={id} {onclick}>{ content }</button>
+            <button type="button" tabindex="-1" {class} aria-disabled={disabled} aria-description={visible(&row.name).to_string()} data-testid={id} {onclick}>{ content }</button>
         </div>
     }
 }

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::contents::{chip, hue, mark};
 use super::grid::all;
 use super::label::{Label, stack};
-use super::lanes::{Lane, column, number};
+use super::lanes::{Lane, across, column};
 use crate::board::Board;
 use crate::board::payload::Payload;
 use crate::board::transfer::{Place, Transfer};
@@ -114,7 +114,7 @@ impl<'a> Layout<'a> {
     }
 
     fn middle(&self, place: Place) -> Option<f64> {
-        let share = (number(column(self.board, place)?) + 0.5) / number(self.board.width());
+        let share = across(self.board, place, 0.5)?;
         Some(self.lanes.left() + share * self.lanes.width())
     }
 

@@ -1,4 +1,4 @@
-//! The table as a grid: it is one Tab stop, and the arrow keys move among its buttons.
+//! The table as a grid: it is one Tab stop, and the arrow keys move among its buttons and cells.
 
 use replicarium_stage::view::placed;
 use wasm_bindgen::JsCast as _;
@@ -6,14 +6,16 @@ use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 const TAB_STOP: &str = "[tabindex='0']";
+const FOCUSABLE: &str = "[tabindex]";
 const CELLS: &str = "[role=columnheader], [role=rowheader], [role=gridcell]";
 
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
     pub(super) class: Classes,
-    pub(super) columns: usize,
+    /// Their relative widths.
+    pub(super) columns: Vec<f64>,
     pub(super) rows: usize,
-    /// Every button in it has a `tabindex` of -1.
+    /// Every button in it has a `tabindex` of -1, and so has each cell without a button.
     pub(super) children: Html,
 }
 
@@ -48,10 +50,13 @@ impl Component for Grid {
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         let Some(grid) = self.0.cast() else { return };
         // A content security policy may forbid the `style` attribute.
-        placed::set(&grid, "--servers", &ctx.props().columns.max(1).to_string());
+        let widths = &ctx.props().columns;
+        let tracks: Vec<String> = widths.iter().map(|width| format!("minmax(0, {width:.3}fr)")).collect();
+        placed::set(&grid, "--servers", &widths.len().max(1).to_string());
+        placed::set(&grid, "--tracks", &tracks.join(" "));
         placed::set(&grid, "--files", &ctx.props().rows.max(1).to_string());
         if all(&grid, TAB_STOP).is_empty() {
-            all(&grid, "button").first().and_then(make_tab_stop);
+            all(&grid, FOCUSABLE).first().and_then(make_tab_stop);
         }
     }
 }
@@ -59,6 +64,10 @@ impl Component for Grid {
 pub(super) fn all(parent: &Element, selector: &str) -> Vec<Element> {
     let Ok(found) = parent.query_selector_all(selector) else { return Vec::new() };
     (0..found.length()).filter_map(|index| Some(found.get(index)?.unchecked_into())).collect()
+}
+
+fn focusable(cell: &Element) -> Option<Element> {
+    if cell.has_attribute("tabindex") { Some(cell.clone()) } else { cell.query_selector(FOCUSABLE).ok()? }
 }
 
 fn make_tab_stop(button: &Element) -> Option<()> {
@@ -80,15 +89,15 @@ fn destination(event: &KeyboardEvent) -> Option<Element> {
     let in_column = || {
         let column = all(&row, CELLS).iter().position(|cell| cell.contains(Some(&button))).unwrap_or(0);
         let nearest = |other: &Element| {
-            let first = || all(other, CELLS).iter().skip(column).find_map(|cell| cell.query_selector("button").ok()?);
+            let first = || all(other, CELLS).iter().skip(column).find_map(focusable);
             if *other == row { Some(button.clone()) } else { first() }
         };
         all(&grid, "[role=row]").iter().filter_map(nearest).collect()
     };
     let key = event.key();
     let line: Vec<Element> = match key.as_str() {
-        "Home" | "End" if event.ctrl_key() => all(&grid, "button"),
-        "Home" | "End" | "ArrowLeft" | "ArrowRight" => all(&row, "button"),
+        "Home" | "End" if event.ctrl_key() => all(&grid, FOCUSABLE),
+        "Home" | "End" | "ArrowLeft" | "ArrowRight" => all(&row, FOCUSABLE),
         "ArrowUp" | "ArrowDown" => in_column(),
         _ => return None,
     };

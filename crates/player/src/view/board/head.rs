@@ -2,14 +2,14 @@
 
 use yew::prelude::*;
 
-use super::{BackupRequest, MEANT};
+use super::{BackupRequest, Controls, MEANT};
 use crate::board::column::{Column, ServerState};
 use crate::board::request::{MainButton, Request};
 use crate::board::transfer::Place;
 use crate::table::Table;
 
-pub(super) fn draw(table: &Table, request: &Callback<Request>, backup: Option<&Callback<BackupRequest>>) -> Html {
-    let servers = table.board.columns.iter().map(|column| server(table, column, request));
+pub(super) fn draw(table: &Table, controls: Controls<'_>) -> Html {
+    let servers = table.board.columns.iter().map(|column| server(table, column, controls));
     html! {
         <div class="board-head" role="row">
             <div class="board-corner">
@@ -17,7 +17,7 @@ pub(super) fn draw(table: &Table, request: &Callback<Request>, backup: Option<&C
                 if table.board.is_adjustable() { <small class="board-wanted" role="columnheader">{ "copies wanted" }</small> }
             </div>
             <>{ for servers }</>
-            { backup_head(table, backup) }
+            { backup_head(table, controls.backup) }
         </div>
     }
 }
@@ -35,7 +35,7 @@ pub(super) fn column_class(table: &Table, column: &Column) -> Option<&'static st
     }
 }
 
-fn server(table: &Table, column: &Column, request: &Callback<Request>) -> Html {
+fn server(table: &Table, column: &Column, controls: Controls<'_>) -> Html {
     let board = &table.board;
     let server = column.id;
     let name = board.names.label(server);
@@ -45,24 +45,40 @@ fn server(table: &Table, column: &Column, request: &Callback<Request>) -> Html {
     let has_badge = column.is_running() && board.is_primary(server) && !is_tried(table, column);
     let awaits_badge = table.transfers.iter().any(|one| one.is_badge() && one.to == Place::Server(server));
     let role_class = classes!("board-role", has_badge.then_some("board-badge"), awaits_badge.then_some("is-vacant"));
-    let MainButton { label, command } = column.main_button();
-    let is_meant = table.advice.meant.as_ref() == Some(&command);
-    let class =
-        classes!("board-kill", is_meant.then_some(MEANT), (is_meant && table.advice.offer.is_none()).then_some("next"));
-    let onclick = request.reform(move |_| Request::Give(command.clone()));
+    let button = main_button(table, column, controls);
+    let class = classes!("board-server", column_class(table, column), column.is_narrow.then_some("is-narrow"));
     html! {
-        <div key={server.0} class="board-place" role="columnheader">
-            <div class={classes!("board-server", column_class(table, column))} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
+        <div key={server.0} class="board-place" role="columnheader" tabindex={button.is_none().then_some("-1")}>
+            <div {class} data-testid={format!("server-{server}")} data-status={status} data-role={role}>
                 <b translate="no">{ name.clone() }</b>
                 <small class={role_class}>{ shown_role }</small>
                 if let Some(zone) = column.zone { <small class="board-zone">{ zone.to_string() }</small> }
-                <button type="button" tabindex="-1" {class} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
-                <button type="button" tabindex="-1" class="board-more" aria-label={format!("More for {name}")} aria-haspopup="dialog"
-                    data-target={format!("server-{server}")} data-server={server.0.to_string()}
-                    data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))} />
+                { button.unwrap_or_else(|| html! { <span class="board-kill" /> }) }
+                if let Some(request) = controls.request {
+                    <button type="button" tabindex="-1" class="board-more" aria-label={format!("More for {name}")} aria-haspopup="dialog"
+                        data-target={format!("server-{server}")} data-server={server.0.to_string()}
+                        data-testid={format!("menu-{server}")} onclick={request.reform(move |_| Request::OpenMenu(server))} />
+                }
             </div>
         </div>
     }
+}
+
+fn main_button(table: &Table, column: &Column, controls: Controls<'_>) -> Option<Html> {
+    let server = column.id;
+    let MainButton { label, command } = column.main_button();
+    let offered = controls.offered.iter().find(|button| button.server == server);
+    let is_meant = table.advice.meant.as_ref() == Some(&command);
+    let is_next = offered.map_or(is_meant && table.advice.offer.is_none(), |button| button.is_next);
+    let onclick = match offered {
+        Some(button) => button.onclick.clone(),
+        None => controls.request?.reform(move |_| Request::Give(command.clone())),
+    };
+    let class = classes!("board-kill", is_meant.then_some(MEANT), is_next.then_some("next"));
+    let name = table.board.names.label(server);
+    Some(html! {
+        <button type="button" tabindex="-1" {class} aria-label={format!("{label} {name}")} data-testid={format!("button-{server}")} {onclick}>{ label }</button>
+    })
 }
 
 fn backup_head(table: &Table, backup: Option<&Callback<BackupRequest>>) -> Option<Html> {

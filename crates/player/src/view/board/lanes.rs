@@ -15,8 +15,23 @@ const PRIMARY_OFFSET: f64 = 0.42;
 /// A cubic Bézier curve between two places.
 pub(super) struct Lane([Point; 4]);
 
-pub(super) fn number(count: usize) -> f64 {
+fn number(count: usize) -> f64 {
     f64::from(u8::try_from(count).unwrap_or(u8::MAX))
+}
+
+/// The relative width of each column. Among many, a narrow one would have no room for its button.
+pub(super) fn widths(board: &Board) -> Vec<f64> {
+    let narrow = (number(board.width()) / 8.0).clamp(0.6, 1.0);
+    let servers = board.columns.iter().map(|column| if column.is_narrow { narrow } else { 1.0 });
+    servers.chain(board.backup_time.map(|_| 1.0)).collect()
+}
+
+/// How far across all columns a point is that lies this share across a place's own.
+pub(super) fn across(board: &Board, place: Place, share: f64) -> Option<f64> {
+    let index = column(board, place)?;
+    let widths = widths(board);
+    let before: f64 = widths.iter().take(index).sum();
+    Some((before + share * widths.get(index)?) / widths.iter().sum::<f64>())
 }
 
 /// The index of a place's column. The client has none.
@@ -34,7 +49,7 @@ fn foot(board: &Board, place: Place, other: Place) -> Option<f64> {
     let is_primary = matches!(place, Place::Server(server) if board.is_primary(server));
     let side = if column(board, other) > Some(index) { 1.0 } else { -1.0 };
     let offset = if is_primary { side * PRIMARY_OFFSET } else { 0.0 };
-    Some((number(index) + 0.5 + offset) * 100.0 / number(board.width()))
+    Some(100.0 * across(board, place, 0.5 + offset)?)
 }
 
 impl Lane {

@@ -3,6 +3,7 @@
 
 mod cell;
 mod contents;
+mod controls;
 pub(super) mod flights;
 mod grid;
 mod head;
@@ -13,16 +14,17 @@ mod notes;
 mod row;
 mod row_props;
 
-use replicarium_engine::sim::FileId;
 use replicarium_engine::world::Command;
 use yew::prelude::*;
 
+pub(super) use self::controls::{BackupRequest, Controls, OfferedButton};
 use self::grid::Grid;
 use self::row::FileRow;
 use crate::advice::{Advice, Offer, Step};
 use crate::board::request::{ADD_SERVER, Request};
 use crate::board::transfer::Place;
 use crate::table::Table;
+use crate::view::verbatim::verbatim;
 
 /// So many rows are always in sight, and need no line of warnings.
 const FEW_FILES: usize = 2;
@@ -31,48 +33,30 @@ const MEANT: &str = "is-meant";
 /// The type of the data in a drag of a copy.
 pub const DRAGGED_COPY: &str = "application/x-replicarium-copy";
 
-/// What a visitor asks of the backup's column.
-#[derive(Clone, Copy)]
-pub(super) enum BackupRequest {
-    Snapshot,
-    Restore(FileId),
-}
-
-/// Without `backup`, the backup's column has no buttons.
-pub(super) fn draw(
-    table: &Table,
-    root: &NodeRef,
-    request: &Callback<Request>,
-    backup: Option<&Callback<BackupRequest>>,
-) -> Html {
+pub(super) fn draw(table: &Table, root: &NodeRef, controls: Controls<'_>) -> Html {
     let board = &table.board;
     let has_count = board.is_adjustable();
     let has_backup_column = table.backup_age.is_some();
     let files = board.shown_rows().count();
     let frames = board.columns.iter().map(|column| html! { <div class={head::column_class(table, column)} /> });
     let frames = frames.chain(has_backup_column.then(|| html! { <div class="is-backup" /> }));
-    let primary_mark = board.has_several_primaries().then_some(board.roles.leader);
+    let primary_mark = (board.has_several_primaries() || board.has_partial_primary()).then_some(board.roles.leader);
     let meant = table.advice.meant.as_ref();
     let rows = board.shown_rows().map(|row| {
         let watched_at = (table.watched == Some(row.file)).then_some(table.actions);
         let is_being_backed_up =
             table.transfers.iter().any(|one| one.to == Place::Backup && one.file == Some(row.file));
         html! {
-            <FileRow key={row.file.0} row={row.clone()} {primary_mark} {has_count} names={board.names.clone()} {request}
+            <FileRow key={row.file.0} row={row.clone()} {primary_mark} {has_count} names={board.names.clone()} request={controls.request.cloned()}
                 {has_backup_column} {is_being_backed_up} trial={table.trials.current.clone()}
-                backup={backup.cloned()} meant={meant.cloned()} {watched_at} />
+                backup={controls.backup.cloned()} meant={meant.cloned()} {watched_at} />
         }
     });
-    let warnings = board.warnings();
-    // A long list scrolls.
-    let tabindex = (files > FEW_FILES && !warnings.is_empty()).then_some("0");
-    let add_class = classes!("board-add", matches!(meant, Some(Command::AddServer { .. })).then_some("is-offered"));
-    let add = request.reform(|_| Request::Give(ADD_SERVER));
     html! {
         <>
-            <Grid class={classes!("board", (!has_count).then_some("fixed-copies"))} columns={board.width()} rows={files}>
+            <Grid class={classes!("board", (!has_count).then_some("fixed-copies"))} columns={lanes::widths(board)} rows={files}>
                 <div class="board-sheet" ref={root}>
-                    <div class="board-top">{ lanes::draw(table) }{ head::draw(table, request, backup) }</div>
+                    <div class="board-top">{ lanes::draw(table) }{ head::draw(table, controls) }</div>
                     <div class="board-body">
                         <div class="board-frames">{ for frames }</div>
                         <div class="board-rows">{ for rows }</div>
@@ -80,11 +64,23 @@ pub(super) fn draw(
                     { flights::draw(table) }
                 </div>
             </Grid>
-            <div class="board-foot">
-                <p class={classes!("board-warnings", (files <= FEW_FILES).then_some("unseen"))} {tabindex} data-testid="warnings">{ warnings }</p>
-                <button type="button" class={add_class} data-testid="add" onclick={add}>{ "Add a server" }</button>
-            </div>
+            { controls.request.map(|request| foot(table, request)) }
         </>
+    }
+}
+
+fn foot(table: &Table, request: &Callback<Request>) -> Html {
+    let is_short = table.board.shown_rows().count() <= FEW_FILES;
+    let warnings = table.board.warnings();
+    // A long list scrolls.
+    let tabindex = (!is_short && !warnings.is_empty()).then_some("0");
+    let is_offered = matches!(table.advice.meant, Some(Command::AddServer { .. }));
+    let onclick = request.reform(|_| Request::Give(ADD_SERVER));
+    html! {
+        <div class="board-foot">
+            <p class={classes!("board-warnings", is_short.then_some("unseen"))} {tabindex} data-testid="warnings">{ verbatim(&warnings) }</p>
+            <button type="button" class={classes!("board-add", is_offered.then_some("is-offered"))} data-testid="add" {onclick}>{ "Add a server" }</button>
+        </div>
     }
 }
 

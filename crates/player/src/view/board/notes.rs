@@ -42,7 +42,9 @@ fn acks(AckPanel { answered, current, next, queued, .. }: &AckPanel, names: &Nam
     };
     let waits = if *queued > 1 { format!("+{} wait", queued - 1) } else { "waits".to_owned() };
     let lines = [
-        next.as_ref().map(|update| line("queue", update, html! { <small>{ waits }</small> })),
+        next.as_ref().map(|update| {
+            line("queue", update, html! { <small>{ waits }<span class="board-for">{ " for" }</span></small> })
+        }),
         current.as_ref().map(|update| line("awaited-acks", update, slots(&update.slots, names))),
         answered.as_ref().map(|update| line("complete-acks", update, slots(&update.slots, names))),
     ];

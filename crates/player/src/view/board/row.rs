@@ -10,32 +10,19 @@ use super::row_props::Props;
 use super::{DRAGGED_COPY, MEANT, Request, cell};
 use crate::board::row::Status;
 
+/// A name with more characters gets smaller type and a second line.
+const SHORT_NAME: usize = 12;
+
 #[function_component]
 pub(super) fn FileRow(props: &Props) -> Html {
-    let Props { row, request, .. } = props;
+    let row = &props.row;
     let is_dragging = use_state_eq(|| false);
     let element = use_node_ref();
     use_effect_with((element.clone(), props.watched_at), |(element, watched_at)| {
         watched_at.and_then(|_| reveal(&element.cast()?));
     });
-    let is_deletion_meant = matches!(&props.meant, Some(Command::Delete { file }) if *file == row.name);
-    let name = visible(&row.name).to_string();
-    let ask = |one: Request| request.reform(move |_| one.clone());
-    let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
-        html! {
-            <button type="button" tabindex="-1" class={command.is_err().then_some("at-limit")} aria-label={format!("{label} copies of {name}")}
-                data-testid={format!("{label}-{name}")} onclick={ask(command.into())}>{ sign }</button>
-        }
-    };
     let would_be_lost =
         props.trial.as_ref().map(|trial| trial.lost.contains(&row.name)).filter(|_| row.status != Status::Deleted);
-    let holders: Vec<String> = row.holders.iter().map(|server| props.names.label(*server)).collect();
-    let wanted = match row.wanted {
-        Some(CopyCount::EveryServer) => "all".to_owned(),
-        Some(CopyCount::Exactly(count)) => count.to_string(),
-        None => row.placed.len().to_string(),
-    };
-    let open = row.request_of_name().map(ask);
     let ondragstart = {
         let is_dragging = is_dragging.clone();
         move |event: DragEvent| {
@@ -54,23 +41,59 @@ pub(super) fn FileRow(props: &Props) -> Html {
     html! {
         <div {class} ref={element} role="row" {ondragstart} ondragend={move |_| is_dragging.set(false)}>
             <div class="board-file">
-                <div role="rowheader">
-                    <button type="button" tabindex="-1" class={classes!("board-name", is_deletion_meant.then_some(MEANT))} title={name.clone()} aria-haspopup="dialog" data-testid={format!("file-{name}")} onclick={open}>
-                        <b dir="auto" translate="no">{ name.clone() }</b>
-                        { tally(props, would_be_lost) }
-                        if !holders.is_empty() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
-                    </button>
-                </div>
-                if props.has_count {
-                    <div class="board-count" role="gridcell">
-                        { step("−", "fewer", row.fewer()) }
-                        <b data-testid={format!("wanted-{name}")}>{ wanted }</b>
-                        { step("+", "more", row.more()) }
-                    </div>
-                }
+                { header(props, would_be_lost) }
+                if props.has_count { { count(props) } }
             </div>
             <>{ cells }</>
             if props.has_backup_column { { cell::in_backup(props) } }
+        </div>
+    }
+}
+
+fn header(props: &Props, would_be_lost: Option<bool>) -> Html {
+    let Props { row, request, names, meant, .. } = props;
+    let name = visible(&row.name).to_string();
+    let holders: Vec<String> = row.holders.iter().map(|server| names.label(*server)).collect();
+    let content = html! {
+        <>
+            <b dir="auto" translate="no" class={(name.chars().count() > SHORT_NAME).then_some("is-long")}>{ name.clone() }</b>
+            { tally(props, would_be_lost) }
+            if !holders.is_empty() { <span class="unseen">{ format!("stored on {}", listed(&holders)) }</span> }
+        </>
+    };
+    let id = format!("file-{name}");
+    let Some(request) = request else {
+        return html! { <div role="rowheader" tabindex="-1"><div class="board-name" data-testid={id}>{ content }</div></div> };
+    };
+    let is_meant = matches!(meant, Some(Command::Delete { file }) if *file == row.name);
+    let onclick = row.request_of_name().map(|open| request.reform(move |_| open.clone()));
+    html! {
+        <div role="rowheader">
+            <button type="button" tabindex="-1" class={classes!("board-name", is_meant.then_some(MEANT))} aria-haspopup="dialog" data-testid={id} {onclick}>{ content }</button>
+        </div>
+    }
+}
+
+fn count(Props { row, request, .. }: &Props) -> Html {
+    let name = visible(&row.name).to_string();
+    let wanted = match row.wanted {
+        Some(CopyCount::EveryServer) => "all".to_owned(),
+        Some(CopyCount::Exactly(count)) => count.to_string(),
+        None => row.placed.len().to_string(),
+    };
+    let step = |sign: &'static str, label: &str, command: Result<Command, String>| {
+        let class = command.is_err().then_some("at-limit");
+        let onclick = request.as_ref()?.reform(move |_| Request::from(command.clone()));
+        Some(html! {
+            <button type="button" tabindex="-1" {class} aria-label={format!("{label} copies of {name}")} aria-description={format!("now {wanted}")}
+                data-testid={format!("{label}-{name}")} {onclick}>{ sign }</button>
+        })
+    };
+    html! {
+        <div class="board-count" role="gridcell" tabindex={request.is_none().then_some("-1")}>
+            { step("−", "fewer", row.fewer()) }
+            <b data-testid={format!("wanted-{name}")}>{ wanted.clone() }</b>
+            { step("+", "more", row.more()) }
         </div>
     }
 }

@@ -21,7 +21,8 @@ pub(super) struct Props {
     pub(super) is_being_backed_up: bool,
     pub(super) trial: Option<Trial>,
     pub(super) names: Names,
-    pub(super) request: Callback<Request>,
+    /// None if the row can only be read.
+    pub(super) request: Option<Callback<Request>>,
     pub(super) backup: Option<Callback<BackupRequest>>,
     /// The command that the advice means.
     pub(super) meant: Option<Command>,

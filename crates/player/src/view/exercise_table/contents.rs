@@ -1,13 +1,10 @@
 //! What an exercise's table shows: only the ideas that have been taught, and the facts that the table has no place for.
 
-use std::rc::Rc;
-
-use replicarium_engine::sim::{Content, NodeId};
+use replicarium_engine::sim::NodeId;
 use replicarium_stage::scene::{Client, Link, Scene};
 
 use crate::board::column::ServerRole;
 use crate::board::payload::Payload;
-use crate::board::row::Status;
 use crate::run::Run;
 use crate::table::{Overview, Table};
 
@@ -22,13 +19,10 @@ pub(crate) struct Contents {
 
 impl Contents {
     pub(crate) fn of(run: &Run) -> Self {
-        let mut overview = Overview::of(run.session());
+        let mut overview = Overview::of_story(run);
         let table = &mut overview.table;
         table.advice.meant = None;
-        keep_deleted_rows(table);
-        for column in &mut table.board.columns {
-            column.zone.take_if(|_| !run.scene().detail.zones);
-        }
+        table.board.shows_deleted = true;
         if run.hidden().roles {
             hide_roles(table);
         }
@@ -50,16 +44,6 @@ fn hide_roles(table: &mut Table) {
 fn hide_acks(table: &mut Table) {
     table.transfers.retain(|transfer| transfer.payload != Payload::Ack);
     table.acks.clear();
-}
-
-/// A lesson about a deletion needs the file's row. The table keeps that only for a file of the backup, whose cell it
-/// doesn't draw without the backup's column.
-fn keep_deleted_rows(table: &mut Table) {
-    for row in &mut table.board.rows {
-        if row.status == Status::Deleted && table.backup_age.is_none() {
-            Rc::make_mut(row).backup = Some(Content::new(&[][..]));
-        }
-    }
 }
 
 fn faults(scene: &Scene) -> Vec<String> {

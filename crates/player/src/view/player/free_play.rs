@@ -9,8 +9,10 @@ use crate::free_play::guide::Topic;
 use crate::free_play::{FreePlay, Picture};
 use crate::player::free_play::toolbar;
 use crate::player::message::Message;
+use crate::story::short_name;
 use crate::view::caption::parts_with;
 use crate::view::terms::{definitions, explained};
+use crate::view::verbatim::{verbatim, verbatim_with};
 
 pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
     let player = screen.player;
@@ -22,7 +24,7 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
             { prompt(screen, picture) }
             { screen.table(&picture.table, true) }
             <div class="announcements" aria-live="polite">
-                <div class="unseen" data-testid="announcement"><p key={announcer.count()}>{ announcer.text().to_owned() }</p></div>
+                <div class="unseen" data-testid="announcement"><p key={announcer.count()}>{ verbatim(announcer.text()) }</p></div>
                 <div class="notices">{ screen.notice() }</div>
                 { definitions() }
                 if let Some(warning) = player.saved().warning() { <p class="unsaved" data-testid="unsaved">{ warning }</p> }
@@ -37,13 +39,15 @@ pub(super) fn draw(screen: &Screen<'_>, free_play: &FreePlay) -> Html {
 
 fn prompt(screen: &Screen<'_>, picture: &Picture) -> Html {
     let advice = &picture.table.advice;
+    let names: Vec<String> = picture.table.board.rows.iter().map(|row| short_name(&row.name)).collect();
+    let text = |text: &str| verbatim_with(text, &names, explained);
     html! {
         <div class="prompt">
             <>{ bar(screen, picture.shown_topic) }</>
             <p class="caption">
-                <span data-testid="caption">{ parts_with(&picture.caption(), explained) }</span>
+                <span data-testid="caption">{ parts_with(&picture.caption(), text) }</span>
                 { " " }
-                <strong data-testid="suggestion">{ explained(&advice.text) }</strong>
+                <strong data-testid="suggestion">{ text(&advice.text) }</strong>
             </p>
             { offer(screen, advice.offer.clone()) }
         </div>
@@ -63,7 +67,7 @@ fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
     };
     html! {
         <button type="button" class={classes!("prompt-offer", (!is_idle).then_some("next"))} aria-disabled={is_idle.then_some("true")}
-            data-testid={(!is_idle).then_some("offer")} {onclick} {onkeydown}>{ label }</button>
+            data-testid={(!is_idle).then_some("offer")} {onclick} {onkeydown}><span>{ verbatim(&label) }</span></button>
     }
 }
 

@@ -207,7 +207,7 @@ fn content(screen: &Screen<'_>, stage: &Stage) -> Html {
         (Some(free_play), _) => html! { <key="free-play">{ free_play::draw(screen, free_play) }</> },
         (_, Some((story, part))) => html! { <key="story">{ (part.draw)(screen, story, stage) }</> },
         _ if player.awaits_narration() => return screen.wait_for(&STAGE),
-        _ => return html! { <p class="opening" role="status">{ "Setting up the cluster…" }</p> },
+        _ => return html! { <p class="opening">{ "Setting up the cluster…" }</p> },
     };
     html! {
         <>

@@ -68,7 +68,11 @@ impl Screen<'_> {
 
     pub(super) fn table(&self, table: &Table, has_backup_controls: bool) -> Html {
         let backup = has_backup_controls.then_some(&self.callbacks.backup);
-        board::draw(table, &self.nodes.board, &self.callbacks.request, backup)
+        board::draw(
+            table,
+            &self.nodes.board,
+            board::Controls { request: Some(&self.callbacks.request), backup, offered: &[] },
+        )
     }
 
     pub(super) fn notice(&self) -> Option<Html> {

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::screen::{Choice, Screen};
 use crate::action::Button;
+use crate::pace::milliseconds;
 use crate::player::context::SPEEDS;
 use crate::player::message::{Control, Message};
 use crate::timeline::Timeline;
@@ -67,6 +68,8 @@ pub(super) fn move_playhead(input: &NodeRef, timeline: Timeline<'_>) {
     if let Some(input) = input.cast::<HtmlInputElement>() {
         let share = timeline.share(timeline.session.now());
         input.set_value_as_number((share * TIMELINE_STEPS).round());
+        let elapsed = timeline.session.now().since(timeline.session.start());
+        input.set_attribute("aria-valuetext", &format!("{:.2} s", milliseconds(elapsed) / 1_000.0)).ok();
         placed::set(&input, "--done", &format!("{:.1}%", share * 100.0));
     }
 }

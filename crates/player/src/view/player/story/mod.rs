@@ -52,7 +52,7 @@ part!(pub(crate) STAGE: StagePart in stage = StagePart {
     paint: |stage, run| stage.paint(run.scene(), run.view(), run.traffic()),
     drop_message,
 });
-part!(pub(super) TABLES: MakeTable in tables = |session| Overview::of(session).table);
+part!(pub(super) TABLES: MakeTable in tables = |run| Overview::of_story(run).table);
 part!(DIAGRAMS: Diagrams in diagrams = diagrams::ALL);
 
 fn drop_message(stage: &Stage, run: &Run, click: Option<Point>) -> Option<Action> {
