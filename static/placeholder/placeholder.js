@@ -37,7 +37,9 @@ export function showPlaceholder(host) {
     clicks = isRepeated ? others : [...others, control];
     root.querySelectorAll("[data-for]").forEach((one) => one.classList.toggle("kept", clicks.some((click) => click === one)));
     const names = new Set(clicks.map((one) => (one.ariaLabel ?? one.textContent ?? "").toLowerCase().replace(/ s(\d)/, " S$1")));
-    root.querySelector(".caption strong")?.replaceChildren(`Loading… Then: ${[...names].join(", ")}.`);
+    const prompt = root.querySelector(".caption strong");
+    prompt?.setAttribute("aria-live", "polite");
+    prompt?.replaceChildren(`Loading… Then: ${[...names].join(", ")}.`);
   };
 
   root.addEventListener("click", ({ target }) => {

@@ -47,7 +47,7 @@ fn every_challenge_has_few_controls_and_can_be_submitted_without_scrolling() {
             // A table's cells can't be pressed, and are part of the picture.
             let count = format!(
                 "const all = [document, {STAGE}].flatMap(root => [...root?.querySelectorAll('a, button:not(.term-word), input, select, summary') ?? []]);
-                return new Set(all.filter(one => one.checkVisibility() && !one.closest('.site-header, .exercise-table :disabled')).map(one => one.closest('.control, fieldset') ?? one)).size;"
+                return new Set(all.filter(one => one.checkVisibility() && !one.closest('.site-header')).map(one => one.closest('.control, fieldset') ?? one)).size;"
             );
             let count = page.measure(&count, vec![]).await;
             page.script("document.querySelector('form.ask :is(input, [data-testid^=moment-])')?.click()", vec![]).await;

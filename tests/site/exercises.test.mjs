@@ -46,7 +46,7 @@ test("a newcomer takes the first lesson by mouse", async () => {
     await lab.click("answer-restart");
     const controls = await lab.evaluate(countControls);
     assert.ok(controls <= 12, `the lesson shows ${controls} controls`);
-    await stage.locator("[data-testid=button-S1][data-next]").click();
+    await stage.locator("[data-testid=button-S1].next").click();
     await lab.expect("exercise", "data-step", "observe");
     await stage.getByTestId("copy-S1-draft.txt").getByText("lost").waitFor();
     // Don't skip ahead here: the run must reach its next pause by itself.

@@ -43,6 +43,7 @@ test("the translated front page stays current, and leaves files as they are", as
   await page.getByTestId("button-S1").click();
   await says(page.getByTestId("button-S1"), /^RESTART$/);
   await says(page.getByTestId("tally-draft.txt"), /^LOST$/);
+  await says(page.getByTestId("caption"), /^draft\.txt IS LOST/);
   await page.getByTestId("offer").click();
   await says(page.getByTestId("button-S1"), /^KILL$/);
   await says(page.getByTestId("copy-S1-draft.txt"), /Dear Ann/);

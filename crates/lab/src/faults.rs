@@ -112,7 +112,7 @@ pub(crate) fn cut_off(node: NodeId, view: &View) -> Offer {
         return Offer { slug: "heal-all", label: "Restore the links".to_owned(), command: Command::HealAll };
     }
     let command = Command::Partition { side: vec![node], direction: Direction::Both };
-    Offer { slug: "partition", label: format!("Isolate {}", labels::node_name(node, view)), command }
+    Offer { slug: "partition", label: format!("Cut off {}", labels::node_name(node, view)), command }
 }
 
 /// Offers to cut a zone's power, or to restore it.

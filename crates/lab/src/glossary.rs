@@ -3,6 +3,7 @@
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::timers::callback::Timeout;
 pub(crate) use replicarium_course::glossary::{entries, meaning};
+use replicarium_player::view::verbatim::verbatim;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
@@ -41,7 +42,7 @@ struct ExplainedProps {
 #[component]
 fn Explained(ExplainedProps { text, limit }: &ExplainedProps) -> Html {
     let parts = parts(text, *limit).into_iter().enumerate().map(|(index, part)| match part {
-        Part::Plain(plain) => html! { <span key={index}>{ plain }</span> },
+        Part::Plain(plain) => html! { <span key={index}>{ verbatim(plain) }</span> },
         Part::Term(term, shown) => {
             html! { <Term key={index} word={term} shown={Some(AttrValue::from(shown.to_owned()))} /> }
         }
@@ -148,11 +149,10 @@ impl Component for Term {
         let Props { word, shown } = ctx.props();
         let link = ctx.link();
         let id = format!("term-{}", word.replace(' ', "-"));
-        let is_shown = self.style.is_some();
         html! {
             <>
                 <button key="word" type="button" class="term-word" ref={self.word.clone()} data-term={word.clone()}
-                    aria-describedby={is_shown.then(|| id.clone())}
+                    aria-description={meaning(word)}
                     onmouseenter={link.callback(|_: MouseEvent| Message::Show)} onmouseleave={link.callback(|_: MouseEvent| Message::Leave)}
                     onfocus={link.callback(|_: FocusEvent| Message::Show)} onblur={link.callback(|_: FocusEvent| Message::Hide)}
                     onclick={link.callback(|_: MouseEvent| Message::Show)}>{ shown.as_ref().unwrap_or(word) }</button>

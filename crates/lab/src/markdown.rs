@@ -1,6 +1,7 @@
 //! Renders Markdown as elements. Raw HTML is never parsed. It is dropped, and so are images.
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
+use replicarium_player::view::verbatim::verbatim;
 use yew::prelude::*;
 
 use crate::glossary::{Term, entries};
@@ -31,6 +32,11 @@ struct OpenElement {
     plain_text: String,
     /// Whether the last child is a glossary term. Punctuation after it must not wrap to the next line on its own.
     ends_in_term: bool,
+}
+
+/// A text without markup.
+pub(crate) fn plain(text: &str) -> Html {
+    verbatim(&with_non_breaking_units(text))
 }
 
 pub(crate) fn markdown(text: &str) -> Html {
@@ -149,9 +155,9 @@ fn add_text(open: &mut [OpenElement], text: &str) {
         Some(term) => {
             add(open, html! { <span class="kept-together">{ term }{ &mark }</span> }, &mark);
             let rest = rest.to_owned();
-            add(open, html! { { &rest } }, &rest);
+            add(open, verbatim(&rest), &rest);
         }
-        None => add(open, html! { { &shown } }, text),
+        None => add(open, verbatim(&shown), text),
     }
 }
 

@@ -139,7 +139,7 @@ impl ToleranceCheck {
             _ => format!("Each of the {cases} sets of {count} {noun}s"),
         };
         let kept = |harm: &Harm| match harm {
-            Harm::LosesData => "no acknowledged write was lost",
+            Harm::LosesData => "the files stored until then survived",
             Harm::StopsReads => "reads continued",
             Harm::StopsWrites => "writes continued",
             Harm::StopsService => "the services answered",

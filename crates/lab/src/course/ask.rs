@@ -9,7 +9,7 @@ use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::course::CourseAct;
 use crate::course::opened::Opened;
-use crate::markdown::with_non_breaking_units;
+use crate::markdown::{plain, with_non_breaking_units};
 
 /// A question that is unanswered, or answered but not yet checked. `pick_now` selects the time shown on the stage.
 pub(crate) fn form(
@@ -44,14 +44,14 @@ pub(crate) fn form(
         html! {
             <label key={answer.id.clone()} class={classes!("answer", is_picked.then_some("picked"))} data-testid={format!("answer-{}", answer.id)}>
                 <input key="radio" type="radio" name={id.clone()} checked={is_picked} {onchange} />
-                <span key="text">{ with_non_breaking_units(&answer.text) }</span>
+                <span key="text">{ plain(&answer.text) }</span>
             </label>
         }
     });
     html! {
         <form key={id.clone()} class="ask" data-testid={format!("ask-{id}")} {onsubmit}>
             <fieldset key="answers" disabled={is_locked}>
-                <legend key="ask">{ with_non_breaking_units(&question.ask) }</legend>
+                <legend key="ask">{ plain(&question.ask) }</legend>
                 if question.moment.is_some() { { moment(&id, picked, pick_now) } } else { { for options } }
             </fieldset>
             if is_locked {
@@ -80,7 +80,7 @@ pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>
     let Some(verdict) = opened.verdicts.get(&question.id) else {
         return html! {
             <div key={question.id.clone()} class="judged">
-                <p key="ask" class="asked">{ with_non_breaking_units(&question.ask) }</p>
+                <p key="ask" class="asked">{ plain(&question.ask) }</p>
                 <p key="given">{ "Checking your answer…" }</p>
             </div>
         };
@@ -89,8 +89,8 @@ pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>
     let see = if verdict.is_right { None } else { verdict.see.map(|at| see.reform(move |_: MouseEvent| at)) };
     html! {
         <div key={question.id.clone()} class={classes!("judged", class)} tabindex="-1" data-testid={format!("judged-{}", question.id)} data-right={verdict.is_right.to_string()}>
-            <p key="ask" class="asked">{ with_non_breaking_units(&question.ask) }</p>
-            <p key="given"><b>{ mark }{ with_non_breaking_units(&given) }</b></p>
+            <p key="ask" class="asked">{ plain(&question.ask) }</p>
+            <p key="given"><b>{ mark }{ plain(&given) }</b></p>
             <p key="because" class="because">
                 { with_non_breaking_units(&verdict.because) }
                 if let Some(onclick) = see {
@@ -99,8 +99,8 @@ pub(crate) fn verdict(question: &Question, opened: &Opened, see: &Callback<Span>
             </p>
             if let Some((answer, because)) = &verdict.correction {
                 <div key="correction" class="correction" data-testid={format!("correct-{}", question.id)}>
-                    <p><b>{ "✓ Correct answer: " }{ with_non_breaking_units(answer) }</b></p>
-                    if *because != verdict.because { <p class="because">{ with_non_breaking_units(because) }</p> }
+                    <p><b>{ "✓ Correct answer: " }{ plain(answer) }</b></p>
+                    if *because != verdict.because { <p class="because">{ plain(because) }</p> }
                 </div>
             }
         </div>

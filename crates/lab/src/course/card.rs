@@ -9,7 +9,7 @@ use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::course::opened::Opened;
 use crate::course::{CourseAct, allowance, assignment};
-use crate::markdown::markdown;
+use crate::markdown::{markdown, plain};
 use crate::names;
 
 #[derive(Clone, PartialEq, Properties)]
@@ -76,7 +76,7 @@ pub(crate) fn criteria(opened: &Opened) -> Html {
     html! {
         <ul key="list" class="criteria" aria-label="Grading criteria">
             { for opened.exercise.criteria.iter().map(|criterion| html! {
-                <li key={criterion.id.clone()}>{ &criterion.title }<span class="points">{ points(criterion.points) }</span></li>
+                <li key={criterion.id.clone()}><span>{ plain(&criterion.title) }</span><span class="points">{ points(criterion.points) }</span></li>
             }) }
         </ul>
     }

@@ -7,7 +7,7 @@ use crate::act::Act;
 use crate::course::CourseAct;
 use crate::course::opened::Opened;
 use crate::course::{address, assignment, hand_in, next_exercise_label};
-use crate::markdown::{markdown, with_non_breaking_units};
+use crate::markdown::{markdown, plain};
 
 /// The grade, or the grading progress. `takeaway` replaces the author's explanation, and `review` shows the run that
 /// misses a criterion.
@@ -26,7 +26,7 @@ pub(crate) fn draw(
     if let Some((done, total)) = opened.graded {
         return html! {
             <div class="grading" data-testid="grading">
-                <label>{ "Running your attempt…" }<progress max={total.to_string()} value={done.to_string()}></progress></label>
+                <label>{ "Running your attempt…" }<progress aria-hidden="true" max={total.to_string()} value={done.to_string()}></progress></label>
                 // Answers count once they are locked in, so cancelling would only lose their grade.
                 if opened.counting.streak.is_none() {
                     <button data-testid="grading-stop" onclick={emit(|| CourseAct::StopGrading)}>{ "Cancel" }</button>
@@ -61,16 +61,16 @@ pub(crate) fn draw(
                 if grade.refusal.is_none() {
                     { for grade.criteria.iter().map(|one| html! {
                         <li key={one.id.clone()} class={if one.passed { "met" } else { "unmet" }}>
-                            <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ &one.title }</b>
+                            <b key="title">{ if one.passed { "✓ " } else { "✕ " } }{ plain(&one.title) }</b>
                             if grade.passed || opened.counting.needed.is_none() {
                                 <span key="points" class="points">{ format!("{} of {}", one.score, one.maximum) }</span>
                             }
-                            if !one.found.is_empty() { <p key="found">{ with_non_breaking_units(&one.found) }</p> }
+                            if !one.found.is_empty() { <p key="found">{ plain(&one.found) }</p> }
                             if !one.feedback.is_empty() && !opened.verdicts.contains_key(&one.id) {
-                                <p key="feedback" class="quiet-note">{ with_non_breaking_units(&one.feedback) }</p>
+                                <p key="feedback" class="quiet-note">{ plain(&one.feedback) }</p>
                             }
                             if opened.counterexamples.contains_key(&one.id) {
-                                { counterexample(&one.id, review) }
+                                { counterexample(&one.id, &one.title, review) }
                             }
                         </li>
                     }) }
@@ -101,10 +101,10 @@ fn next(entry: &Entry, class: &'static str) -> Html {
 }
 
 /// The button that shows a criterion's counterexample.
-fn counterexample(id: &str, review: &Callback<String>) -> Html {
+fn counterexample(id: &str, title: &str, review: &Callback<String>) -> Html {
     let shown = id.to_owned();
     let onclick = review.reform(move |_: MouseEvent| shown.clone());
-    html! { <button key="show" data-testid={format!("show-{id}")} {onclick}>{ "Show me the run" }</button> }
+    html! { <button key="show" aria-description={title.to_owned()} data-testid={format!("show-{id}")} {onclick}>{ "Show me the run" }</button> }
 }
 
 /// Whether every answer is right, or every criterion met.

@@ -53,7 +53,7 @@ pub(crate) fn draw(
                 <section key="lesson" class="lesson-head" aria-label="Toolbar" data-testid="steps">
                     <span>{ in_sequence.or(number).unwrap_or_else(|| "Lesson".to_owned()) }</span>
                     if opened.step != Step::Predict {
-                        <button data-testid="again" onclick={emit(|| CourseAct::Exercise(ExerciseAct::Again))}>{ "Restart" }<span>{ " the lesson" }</span></button>
+                        <button data-testid="again" onclick={emit(|| CourseAct::Exercise(ExerciseAct::Again))}>{ "Retake" }<span>{ " the lesson" }</span></button>
                     }
                     if opened.step >= Step::Why && exercise.another(0).is_some() {
                         <button data-testid="variant" onclick={emit(|| CourseAct::Variant)}>{ "Another variant" }</button>

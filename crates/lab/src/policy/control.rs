@@ -67,7 +67,7 @@ fn named(setting: &Setting, was: Option<&str>, id: &str, is_locked: bool) -> Htm
     let was = was.map(|was| html! { <small class="was">{ format!(" was {was}") }</small> });
     match setting.widget {
         Widget::List | Widget::Text if !is_locked => html! {
-            <label key="label" class="control-label" id={label} for={id.to_owned()}>{ &setting.label }{ for was }</label>
+            <label key="label" class="control-label" id={label} for={id.to_owned()}>{ explained(&setting.label, 0) }{ for was }</label>
         },
         Widget::List | Widget::Text | Widget::Segments | Widget::Switch | Widget::Steps => html! {
             <span key="label" class="control-label" id={label}>{ explained(&setting.label, 1) }{ for was }</span>

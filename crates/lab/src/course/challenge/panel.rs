@@ -232,27 +232,31 @@ impl Panel<'_> {
         let Props { opened, act, .. } = self.props;
         let challenge = self.challenge;
         let exercise = &opened.exercise;
-        if !exercise.questions.is_empty() || opened.submitted.is_some() || opened.graded.is_some() {
+        if !exercise.questions.is_empty() || opened.submitted.is_some() {
             return html! { <div key="way" /> };
         }
         let session = challenge.own.session();
         let is_changed = !session.commands().is_empty() || session.scenario().overrides != exercise.scenario.overrides;
         let is_graded = opened.grade.is_some() && opened.is_unchanged_since_submission(session);
+        let is_grading = opened.graded.is_some();
         let is_reviewed = challenge.review.is_some() && exercise.kind != Kind::Build;
         let test = if challenge.is_testing && challenge.review.is_none() { "End my test" } else { "Break it myself" };
         html! {
             <div key="way" class="lesson-way">
                 if let Some(conflict) = &challenge.design.conflict {
                     <p key="conflict" class="refusal" role="alert" data-testid="conflict">{ conflict }</p>
+                } else if is_grading {
+                    // It stays, so that it keeps the focus.
+                    <button key="hand-in" aria-disabled="true">{ "Submit" }</button>
                 } else if is_reviewed {
                     { self.own_button("Back to your run", "aside-end", if opened.grade.as_ref().is_some_and(|grade| grade.passed) { "" } else { "primary" }, Message::EndReview) }
                 } else {
                     { button("Submit", "hand-in", if is_graded { "" } else { "primary" }, || CourseAct::Exercise(ExerciseAct::Submit), act) }
                 }
-                if exercise.kind == Kind::Build && challenge.design.conflict.is_none() {
+                if exercise.kind == Kind::Build && challenge.design.conflict.is_none() && !is_grading {
                     { self.own_button(test, "test-design", "", Message::ToggleTest) }
                 }
-                if is_changed || challenge.design.conflict.is_some() {
+                if (is_changed || challenge.design.conflict.is_some()) && !is_grading {
                     { button("Start over", "again", "quiet", || CourseAct::Exercise(ExerciseAct::Again), act) }
                 }
             </div>

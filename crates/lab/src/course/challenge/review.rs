@@ -4,7 +4,6 @@ use replicarium_course::{Counterexample, Criterion, Exercise, Grade, Kind, Submi
 use replicarium_engine::sim::{Span, Time};
 use replicarium_engine::world::{Event, EventKind};
 use replicarium_player::moments::moments;
-use replicarium_player::story::Tone;
 use replicarium_player::walkthrough::{Step, Walkthrough, steps_of};
 use replicarium_session::Session;
 
@@ -105,9 +104,7 @@ impl Review {
 
     /// Whether the narrator's caption would only repeat the harm that the conclusion reports.
     pub(super) fn is_narration_redundant(&self) -> bool {
-        let outcome = self.playback.outcome();
-        let narration = outcome.as_ref().unwrap_or(self.playback.run.caption());
-        self.is_audit && self.story.caption().is_none() && narration.parts.iter().any(|(tone, _)| *tone == Tone::Bad)
+        self.is_audit
     }
 
     /// The conclusion, while the deciding moment is shown.

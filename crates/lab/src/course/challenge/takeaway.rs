@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::design::settings;
 use crate::browser::dom;
-use crate::markdown::{markdown, with_non_breaking_units};
+use crate::markdown::{markdown, plain};
 use crate::policy::control::label_of;
 use crate::policy::rows::Setting;
 
@@ -80,7 +80,7 @@ pub(super) fn draw(takeaway: Option<&Takeaway>, exercise: &Exercise) -> Html {
     let own = takeaway.map(|takeaway| {
         let line = |found: &Contribution| {
             let (name, found) = takeaway.contribution(found);
-            html! { <li><b>{ name }{ ". " }</b>{ with_non_breaking_units(&found) }</li> }
+            html! { <li><b>{ plain(&name) }{ ". " }</b>{ plain(&found) }</li> }
         };
         let is_complete = takeaway.ablation.is_complete();
         html! {
@@ -106,7 +106,7 @@ pub(super) fn draw(takeaway: Option<&Takeaway>, exercise: &Exercise) -> Html {
             if let Some(text) = text {
                 <div key="author">
                     <h3>{ heading }</h3>
-                    <ul data-testid="differences">{ for differences.iter().flatten().map(|line| html! { <li>{ line }</li> }) }</ul>
+                    <ul data-testid="differences">{ for differences.iter().flatten().map(|line| html! { <li>{ plain(line) }</li> }) }</ul>
                     { markdown(text) }
                 </div>
             }

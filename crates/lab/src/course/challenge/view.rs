@@ -10,7 +10,7 @@ use super::review::Review;
 use super::{Challenge, Message, Props};
 use crate::course::opened::Opened;
 use crate::course::slider;
-use crate::markdown::with_non_breaking_units;
+use crate::markdown::plain;
 
 impl Challenge {
     pub(super) fn view_stage(&self, Props { opened, history, .. }: &Props, send: &Callback<Message>) -> Html {
@@ -39,9 +39,8 @@ impl Challenge {
 
     fn caption(&self, opened: &Opened) -> Html {
         let shown = self.shown();
-        let text = |text: &str| Html::from(with_non_breaking_units(text));
         let narration = |own: Option<&str>| {
-            own.map_or_else(|| caption::parts(shown.outcome().as_ref().unwrap_or(shown.run.caption())), text)
+            own.map_or_else(|| caption::parts(shown.outcome().as_ref().unwrap_or(shown.run.caption())), plain)
         };
         if let Some(review) = &self.review {
             let class = if review.is_met { "good" } else { "bad" };
@@ -50,20 +49,20 @@ impl Challenge {
                 Some(conclusion) => html! {
                     <>
                         if !review.is_narration_redundant() { { narration(own.as_deref()) }{ " " } }
-                        <b {class} data-testid="conclusion">{ text(conclusion) }</b>
+                        <b {class} data-testid="conclusion">{ plain(conclusion) }</b>
                     </>
                 },
                 None => narration(own.as_deref()),
             };
         }
         if let Some(notice) = &self.notice {
-            return text(notice);
+            return plain(notice);
         }
         if self.hypothetical.is_some() {
             return html! { <><b>{ "This is the run that your answer supposes. " }</b>{ narration(shown.sentence()) }</> };
         }
         if shown.run.clock() == Span::ZERO {
-            return text(&opened.exercise.goal);
+            return plain(&opened.exercise.goal);
         }
         narration(shown.sentence())
     }

@@ -19,7 +19,7 @@ use crate::browser::ticker::Ticker;
 use crate::browser::{crash, dom};
 use crate::course::opened::{JUST_AFTER, Opened, Step};
 use crate::course::{CourseAct, slider};
-use crate::markdown::{markdown, with_non_breaking_units};
+use crate::markdown::{markdown, plain};
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct Props {
@@ -119,12 +119,14 @@ impl Component for Lesson {
         let is_review = matches!(step, Step::Happened | Step::Why);
         let seek = (is_review && !self.playback.is_hypothetical)
             .then(|| send.reform(|micros| Message::Seek(Span::from_micros(micros))));
+        // A review begins with the caption that has just been read.
+        let live = if is_review && self.playback.run.clock() >= self.playback.end() { "off" } else { "polite" };
         let highlighted = if step == Step::Challenge { None } else { buttons.first().map(|button| button.server) };
         html! {
             <main class="lesson" data-testid="exercise" data-step={step.word()}>
                 { panel::Panel { props, playback: &self.playback, shows_hint: self.shows_hint, send: &send }.draw() }
                 <section class="lesson-view" aria-label="Stage">
-                    <div class="lesson-caption" aria-live="polite" aria-atomic="true" data-testid="caption">{ self.caption(&props.opened) }</div>
+                    <div class="lesson-caption" aria-live={live} aria-atomic="true" data-testid="caption">{ self.caption(&props.opened) }</div>
                     { self.stage.draw(&self.playback.run, &button, highlighted, seek.as_ref()) }
                     if is_review { { slider::draw("Replay", self.playback.run.clock(), self.playback.end(), &send.reform(Message::Seek)) } }
                 </section>
@@ -270,25 +272,28 @@ impl Lesson {
 
     fn caption(&self, opened: &Opened) -> Html {
         let playback = &self.playback;
-        let text = |text: &str| Html::from(with_non_breaking_units(text));
         match opened.step {
             Step::Predict | Step::Work => Html::default(),
             Step::Challenge => match playback.outcome() {
-                Some(Outcome::Solved(said)) => html! { <><b class="good">{ "Solved. " }</b>{ text(&said) }</> },
-                Some(Outcome::NotYet(said)) => text(&said),
+                Some(Outcome::Solved(said)) => html! { <><b class="good">{ "Solved. " }</b>{ plain(&said) }</> },
+                Some(Outcome::NotYet(said)) => plain(&said),
+                // Others see what the move has done.
+                None if playback.has_moves() => {
+                    html! { <span class="visually-hidden">{ playback.run.caption().text() }</span> }
+                }
                 None => Html::default(),
             },
-            _ if playback.is_hypothetical => text("This is the run that the question supposes."),
+            _ if playback.is_hypothetical => plain("This is the run that the question supposes."),
             _ if !playback.plan.has_captions => caption::parts(playback.run.caption()),
             Step::Observe => match (playback.pause(), &opened.exercise.observation) {
                 // The focus rests on the panel's button, whose new label a screen reader would not read.
                 (Some(pause), _) => html! {
-                    <>{ text(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}Next: {}.", pause.action.as_deref().unwrap_or("Continue")) }</span></>
+                    <>{ plain(&pause.text) }<span class="visually-hidden">{ format!("\u{a0}Next: {}.", pause.action.as_deref().unwrap_or("Continue")) }</span></>
                 },
                 (None, Some(observation)) => html! { <div class="moving">{ markdown(&observation.text) }</div> },
                 (None, None) => Html::default(),
             },
-            Step::Happened | Step::Why => text(playback.reviewed_caption()),
+            Step::Happened | Step::Why => plain(playback.reviewed_caption()),
         }
     }
 }

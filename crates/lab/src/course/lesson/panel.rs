@@ -10,7 +10,7 @@ use crate::act::Act;
 use crate::act::course::ExerciseAct;
 use crate::course::opened::Step;
 use crate::course::{CourseAct, address, ask, hand_in, next_exercise_label};
-use crate::markdown::{markdown, with_non_breaking_units};
+use crate::markdown::{markdown, plain};
 
 /// The ID of a step's main text, which a screen reader reads when the step gets the focus.
 const LEAD: &str = "lesson-lead";
@@ -24,7 +24,7 @@ pub(super) struct Panel<'a> {
 
 fn measured(result: &ExpectationResult) -> Html {
     let mark = if result.fulfilment == Fulfilment::Met { "✓ " } else { "✕ " };
-    html! { <p class="lesson-measured">{ mark }{ with_non_breaking_units(&result.sentence) }</p> }
+    html! { <p class="lesson-measured">{ mark }{ plain(&result.sentence) }</p> }
 }
 
 impl Panel<'_> {
@@ -52,7 +52,7 @@ impl Panel<'_> {
                 }
                 <>
                     <div key={opened.step.word()} class="lesson-body" role="group" tabindex="-1" aria-label={opened.step.title()}
-                        aria-describedby={(opened.step != Step::Predict).then_some(LEAD)} data-testid="step-body">{ body }</div>
+                        aria-describedby={(!matches!(opened.step, Step::Predict | Step::Why)).then_some(LEAD)} data-testid="step-body">{ body }</div>
                 </>
                 if opened.submitted.is_none() && matches!(opened.step, Step::Why | Step::Challenge) {
                     <div class="ways lesson-hand-in">{ hand_in::one_exercise(self.props.name.as_deref(), &self.props.act) }</div>
@@ -117,7 +117,7 @@ impl Panel<'_> {
                     { markdown(unscripted.map_or(&opened.exercise.text, |observation| &observation.text)) }
                 </div>
                 if let Some((ask, answer)) = predicted {
-                    <p class="lesson-predicted"><span>{ with_non_breaking_units(ask) }</span>{ "You predicted: " }<b>{ with_non_breaking_units(&answer) }</b></p>
+                    <p class="lesson-predicted"><span>{ plain(ask) }</span>{ "You predicted: " }<b>{ plain(&answer) }</b></p>
                 }
                 <div class="lesson-way">{ button }</div>
             </>
@@ -137,11 +137,11 @@ impl Panel<'_> {
             ask::verdict(question, opened, &self.send.reform(move |at| Message::See(id.clone(), at)))
         };
         let questions = || opened.exercise.predict.iter().chain(&opened.exercise.happened);
-        // A screen reader reads the description again whenever it changes, so it waits for the last verdict.
+        // A screen reader reads them as they get the focus, so that waits for the last verdict.
         let lead = questions().all(|question| opened.verdicts.contains_key(&question.id)).then_some(LEAD);
         html! {
             <>
-                <div id={lead} class="lesson-verdicts">{ for questions().map(verdict) }</div>
+                <div id={lead} class="lesson-verdicts" tabindex="-1">{ for questions().map(verdict) }</div>
                 <div class="explain" data-testid="explain">{ for opened.exercise.explain.as_deref().map(markdown) }</div>
                 <div class="lesson-way">
                     if self.has_task() {
@@ -172,7 +172,7 @@ impl Panel<'_> {
                     { self.course_button("Back to the explanation", "step-why", "quiet", || CourseAct::Exercise(ExerciseAct::Back(Step::Why))) }
                 </div>
                 if self.shows_hint && let Some(hint) = task.hint.as_deref() {
-                    <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ with_non_breaking_units(hint) }</p>
+                    <p class="lesson-hint" tabindex="-1" data-testid="task-hint">{ plain(hint) }</p>
                 }
                 <div class="lesson-way">{ self.next_exercise(is_solved) }</div>
             </>

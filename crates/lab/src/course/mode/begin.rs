@@ -14,8 +14,8 @@ use crate::act::{Act, PlaybackAct, Tab};
 use crate::browser::{dom, embedding};
 use crate::course::opened::Opened;
 use crate::course::{CourseAct, assignment};
-use crate::effect::{Effect, Effects, Trigger};
-use crate::labels::{self, Shared};
+use crate::effect::{Effect, Effects, Notification, Trigger};
+use crate::labels::Shared;
 
 /// The initial state of an exercise.
 pub(super) enum InitialState {
@@ -87,7 +87,8 @@ impl CourseState {
         self.decide_slice(out);
         self.grade_again(session, out);
         embedding::emit("replicarium-opened", &exercise.id);
-        out.announce(labels::sentence(&exercise.title));
+        // The heading is read as it gets the focus, and the scenario's own name would only confuse.
+        out.notify(Notification::ClearAnnouncements);
         out.focus("[data-testid='exercise'] h1");
         out.dom(show_from_the_top);
     }

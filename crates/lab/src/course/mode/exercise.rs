@@ -106,7 +106,12 @@ fn reach(opened: &mut Opened, step: Step, out: &mut Effects) {
     opened.step = step;
     opened.reached = opened.reached.max(step);
     opened.done |= step >= Step::Why && step != Step::Work;
-    out.focus(if step == Step::Observe { ".lesson-go" } else { "[data-testid='step-body']" });
+    out.focus(match step {
+        Step::Observe => ".lesson-go",
+        // They get their ID once all have arrived.
+        Step::Why => ".lesson-verdicts[id]",
+        _ => "[data-testid='step-body']",
+    });
 }
 
 /// Grades what the student sees, including changes that are chosen in the editor and not yet applied.

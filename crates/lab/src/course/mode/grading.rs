@@ -167,9 +167,11 @@ impl CourseState {
         }
         // A lesson explains its answers one by one instead.
         if !is_lesson && !is_regrade {
-            out.announce(&message);
             // The explanation of a wrong answer is above the grade.
             let is_wrong = self.opened.as_ref().is_some_and(|opened| opened.verdicts.values().any(|one| !one.is_right));
+            if is_wrong {
+                out.announce(&message);
+            }
             let target = if is_wrong { ".judged.wrong" } else { "[data-testid='grade'] h2" };
             out.dom(move || dom::focus_and_scroll_later(target));
         } else if is_lesson && counting.is_practice && progress_store::is_held() {

@@ -1,0 +1,40 @@
+// What axe-core can't see: keys, speech, a zoom of 400 % and reduced motion. free-play.test.mjs has the front page's grid.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { takeLesson } from "./browser.mjs";
+import { DESKTOP, withLab } from "./lab.mjs";
+import { says } from "./simple.mjs";
+
+test("at 400 % a lesson keeps its table, whose cells the arrow keys reach", () =>
+  withLab({ width: 320, height: 256, mobile: false }, "#/course/redundancy", async ({ page }) => {
+    const grid = page.getByRole("grid");
+    assert.ok((await grid.boundingBox()).height >= 150);
+    await grid.locator("[tabindex='0']").focus();
+    await page.keyboard.press("ArrowDown");
+    await page.keyboard.press("Home");
+    await says(grid.locator("[role=rowheader]:focus"), /stored on S1/);
+  }));
+
+test("each move of a lesson's task is spoken", () =>
+  withLab(DESKTOP, "#/course/one-copy", async ({ page }) => {
+    await page.emulateMedia({ reducedMotion: "reduce" });
+    await takeLesson(page);
+    await page.getByRole("button", { name: "Try it yourself" }).click();
+    await page.getByRole("button", { name: "Crash S1" }).click();
+    await says(page.locator(".lesson-caption[aria-live=polite]"), /crashed|unavailable/);
+  }));
+
+test("the lab's one-letter shortcuts can be turned off", () =>
+  withLab(DESKTOP, "?lab", async (lab) => {
+    const { keyboard } = lab.page;
+    await keyboard.press("a");
+    await lab.find("server-S4");
+    await keyboard.press("?");
+    await lab.click("character-shortcuts");
+    await keyboard.press("Escape");
+    await lab.until(() => !document.querySelector("dialog[open]"), "the help is closed");
+    await keyboard.press("a");
+    assert.equal(await lab.count("[data-testid=server-S5]"), 0);
+  }));
