@@ -87,6 +87,9 @@ enum Task {
         /// Test it too, packed and installed.
         #[arg(long)]
         test: bool,
+        /// Use the build of `serve`. That is enough to write tests, preview a course and grade, but not for hosting.
+        #[arg(long)]
+        quick: bool,
     },
     /// Build the page and make SCORM packages of it in `dist-scorm/`, for learning platforms.
     Scorm {
@@ -217,14 +220,8 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::TrunkHook => trunk::hook(&project).map(|()| true)?,
         Task::WasmTestRunner { arguments } => wasm_tests::run_program(&project, &arguments)?,
         Task::Manual => manual::add(&project.with_quick_site()).map(|()| true)?,
-        Task::Npm { test } => {
-            let ready = Mode::Small.set_up(&project, if test { &[Need::PackageTests] } else { &[] })?;
-            build::build(&project, ready.toolchain, Mode::Small)?;
-            let package = npm::build(&project, ready.toolchain, npm::Purpose::Release)?;
-            sizes::print(&package)?;
-            let cli = Selection::Except(selection::NATIVE_CLI.to_vec());
-            !test || package_tests::test(&project, &package, &Selection::ALL, Some(&cli))?.failed == 0
-        }
+        Task::Npm { test, quick: true } => make_package(&project.with_quick_site(), Mode::Quick, test)?,
+        Task::Npm { test, quick: false } => make_package(&project, Mode::Small, test)?,
         Task::Scorm { exercises } => {
             let ready = Mode::Small.set_up(&project, &[])?;
             build::build(&project, ready.toolchain, Mode::Small)?;
@@ -262,4 +259,18 @@ fn run(task: Task) -> Result<ExitCode> {
         Task::Shots { out } => shots::shots(&project, &out)?,
     };
     Ok(if clean { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Returns whether its tests, if any, have passed.
+fn make_package(project: &Project, mode: Mode, test: bool) -> Result<bool> {
+    let ready = mode.set_up(project, if test { &[Need::PackageTests] } else { &[] })?;
+    build::build(project, ready.toolchain, mode)?;
+    let purpose = if mode.is_optimized() { npm::Purpose::Release } else { npm::Purpose::Quick };
+    let package = npm::build(project, ready.toolchain, purpose)?;
+    sizes::print(&package)?;
+    if purpose == npm::Purpose::Quick {
+        println!("\nThe package in dist-npm/ is a quick build. For a site that you host, run `cargo xtask npm`.");
+    }
+    let cli = Selection::Except(selection::NATIVE_CLI.to_vec());
+    Ok(!test || package_tests::test(project, &package, &Selection::ALL, Some(&cli))?.failed == 0)
 }

@@ -79,7 +79,7 @@ fn check(dist: &Path, downloads: &[Download]) -> Result<Tally> {
     Ok(tally)
 }
 
-/// Prints each file's size, raw and with gzip, which every host serves. Returns the total with gzip.
+/// Prints each file's size, raw and with gzip. Returns the total with gzip.
 fn print_table(title: &str, folder: &Path, names: &[String]) -> Result<usize> {
     let mut total = 0;
     let mut total_gzipped = 0;

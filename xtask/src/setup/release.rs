@@ -115,7 +115,8 @@ fn unpack_verified(address: &str, expected: &str, folder: &Path, silence_seconds
 fn working(program: &str, unpacked: &Path) -> Result<PathBuf> {
     let entries = fs::read_dir(unpacked).with_context(|| format!("{} can't be read", unpacked.display()))?;
     let folders = entries.flatten().map(|entry| entry.path()).filter(|path| path.is_dir());
-    let places = std::iter::once(unpacked.to_owned()).chain(folders).map(|folder| folder.join(program));
+    let file = format!("{program}{}", env::consts::EXE_SUFFIX);
+    let places = std::iter::once(unpacked.to_owned()).chain(folders).map(|folder| folder.join(&file));
     let path =
         places.into_iter().find(|path| path.is_file()).with_context(|| format!("the archive holds no {program}"))?;
     output(command(&path).arg("--version")).with_context(|| format!("this {program} does not start on this system"))?;

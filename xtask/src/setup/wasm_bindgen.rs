@@ -43,11 +43,12 @@ fn find_version(program: &str, version: &str) -> Result<PathBuf> {
 }
 
 fn tool(version: &str) -> Tool {
+    let windows = || cfg!(all(windows, target_arch = "x86_64")).then(|| "x86_64-pc-windows-msvc".to_owned());
     Tool {
         package: "wasm-bindgen-cli",
         version: version.to_owned(),
         options: &[],
-        release: release::platform("musl").map(|platform| Release {
+        release: release::platform("musl").or_else(windows).map(|platform| Release {
             archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
             checksum: release::Checksum::Published(".sha256sum"),
             programs: &[BINDGEN, TEST_RUNNER],

@@ -277,7 +277,8 @@ impl Runner<'_> {
         let build = Build::new(&project, self.ready()?.toolchain, Mode::Small);
         under("build the optimized front page", || build.program(&SIMPLE_VIEW)).0?;
         site::begin(&project)?;
-        let mut tally = sizes::check_front_page(&project.dist())?;
+        // With the whole optimized site, the sizes are the suite `downloads`.
+        let mut tally = if self.is_optimized { Tally::default() } else { sizes::check_front_page(&project.dist())? };
         tally.add(self.count(&mut site_tests::pages(&project, self.browser()?, selection::SMOKE)?)?);
         Ok(tally)
     }

@@ -20,7 +20,9 @@ use crate::system::process::{self, command, run};
 pub enum Purpose {
     /// Optimized for speed, in `dist-npm/`.
     Release,
-    /// From the libraries of the Wasm tests, which saves optimizing the engine once more.
+    /// From the libraries of the quick site, which saves optimizing the engine once more.
+    Quick,
+    /// Like `Quick`, in cargo's folder.
     Tests,
 }
 
@@ -39,7 +41,7 @@ fn compile(project: &Project, toolchain: Toolchain, purpose: Purpose) -> Result<
             cargo.args(["--package", "replicarium", "--no-default-features", "--features", "api"]);
             "release/replicarium.wasm"
         }
-        Purpose::Tests => {
+        Purpose::Quick | Purpose::Tests => {
             cargo.args(["build", "--example", "npm"]).args(QUICK_BUILD);
             "quick/examples/npm.wasm"
         }
@@ -51,7 +53,8 @@ fn compile(project: &Project, toolchain: Toolchain, purpose: Purpose) -> Result<
 
 fn make(project: &Project, wasm: &Path, purpose: Purpose) -> Result<PathBuf> {
     let is_release = purpose == Purpose::Release;
-    let package = if is_release { project.root().join("dist-npm") } else { project.target().join("npm-package") };
+    let package =
+        if purpose == Purpose::Tests { project.target().join("npm-package") } else { project.root().join("dist-npm") };
     let work = project.target().join("npm");
     files::empty(&package)?;
     files::empty(&work)?;
