@@ -65,7 +65,10 @@ fn the_default_of_a_rule_that_caused_the_loss_is_offered() {
 fn a_remedy_drops_the_server_that_was_told_to_give_up_its_copy() {
     let kills = [at("2 s", "kill = \"S1\""), at("2 s", "kill = \"S2\"")];
     let session = story("", "copies = 2, server = \"S3\"", &kills);
-    assert_eq!(lines(&remedy_by_settings(&session, "a")), ["at[1].set_copies={ file = \"a\", copies = 3 }"]);
+    assert_eq!(
+        lines(&remedy_by_settings(&session, "a")),
+        ["at[1].set_copies={ file = \"a\", copies = \"every server\" }"]
+    );
 }
 
 #[test]
