@@ -12,6 +12,20 @@ import { browser, newPage } from "./browser.mjs";
 
 const [site, folder, commandLine] = process.argv.slice(2);
 const MAX_BYTES = 60_000;
+const STILL_BYTES = 20_000;
+/** The step at which each live figure of the manual has its still picture. */
+const STILLS = {
+  "three-copies": 1,
+  "ack-none": 3,
+  "ack-one": 3,
+  "split-brain": 3,
+  chain: 2,
+  "raft-election": 4,
+  "quorum-overlap": 3,
+  "sites-lost-update": 3,
+  "erasure-any-two": 4,
+  "gitlab-2017": 3,
+};
 /** A picture gets the first of these WebP qualities at which it is small enough. */
 const QUALITIES = [90, 80, 70, 60, 50, 40, 30];
 const TIMEOUT_MS = 60_000;
@@ -23,13 +37,13 @@ const TIMEOUT_MS = 60_000;
  * @param {{ width: number, height: number }} viewport
  * @param {(page: Page) => Promise<void>} prepare
  */
-async function take(name, viewport, prepare) {
+async function take(name, viewport, prepare, maxBytes = MAX_BYTES) {
   const page = await newPage(viewport);
   page.setDefaultTimeout(TIMEOUT_MS);
   await prepare(page);
   await page.mouse.move(0, 0);
   await page.addStyleTag({ content: "* { transition: none !important; animation: none !important }" });
-  const picture = await capture(page);
+  const picture = await capture(page, maxBytes);
   const file = join(folder, `${name}.webp`);
   writeFileSync(file, picture);
   console.log(`${file}: ${Math.round(picture.length / 1_000)} kB`);
@@ -40,17 +54,18 @@ async function take(name, viewport, prepare) {
  * Playwright's own screenshots can't be WebP, so this asks Chrome directly.
  *
  * @param {Page} page
+ * @param {number} maxBytes
  */
-async function capture(page) {
+async function capture(page, maxBytes) {
   const devtools = await page.context().newCDPSession(page);
   for (const quality of QUALITIES) {
     const { data } = await devtools.send("Page.captureScreenshot", { format: "webp", quality });
     const picture = Buffer.from(data, "base64");
-    if (picture.length <= MAX_BYTES) {
+    if (picture.length <= maxBytes) {
       return picture;
     }
   }
-  throw new Error(`the picture of ${page.url()} has more than ${MAX_BYTES} bytes; give it a smaller viewport`);
+  throw new Error(`the picture of ${page.url()} has more than ${maxBytes} bytes; give it a smaller viewport`);
 }
 
 /** The teacher's page for four attempts at the challenge `lose-an-ok`, of which two succeed. */
@@ -82,7 +97,7 @@ function gradebook() {
   }
 }
 
-mkdirSync(folder, { recursive: true });
+mkdirSync(join(folder, "figures"), { recursive: true });
 
 await take("gradebook", { width: 1000, height: 1092 }, (page) => page.setContent(gradebook()));
 
@@ -99,12 +114,31 @@ await take("lab", { width: 1200, height: 700 }, async (page) => {
 });
 
 await take("demo", { width: 1100, height: 620 }, async (page) => {
-  await page.goto(`${site}#/example/raft-election`);
-  for (const step of [2, 3, 4]) {
-    await page.getByTestId("step-next").click();
-    await page.locator(`[data-testid=story][data-step='${step}'][data-moving=false]`).waitFor();
-  }
+  await page.goto(site);
+  /** @param {string} text */
+  const caption = async (text) => {
+    await page.getByTestId("caption-open").click();
+    await page.getByTestId("caption-text").fill(text);
+    await page.keyboard.press("Enter");
+    await page.getByTestId("demo-continue").click();
+  };
+  await caption("Three servers have the notes, but **only S1 has the draft**.");
+  await page.getByTestId("button-S1").click();
+  await caption("S1 dies, and the draft is lost.");
+  await page.getByTestId("share").click();
+  const link = await page.getByTestId("share-link").inputValue();
+  await page.goto("about:blank");
+  await page.goto(link);
+  await page.getByTestId("step-next").waitFor();
+  await page.getByTestId("tally-draft.txt").waitFor();
 });
+
+for (const [scenario, step] of Object.entries(STILLS)) {
+  await take(`figures/${scenario}`, { width: 760, height: 400 }, async (page) => {
+    await page.goto(`${site}figure/index.html?scenario=${scenario}&step=${step}&buttons=none`);
+    await page.getByTestId("server-S1").waitFor();
+  }, STILL_BYTES);
+}
 
 await take("workshop", { width: 1200, height: 760 }, async (page) => {
   await page.goto(`${site}workshop/index.html`);

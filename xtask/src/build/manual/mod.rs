@@ -51,9 +51,14 @@ fn prepare(project: &Project, docs: &Path, book: &Path) -> Result<()> {
     files::copy_folder(&docs.join(PICTURES), &book.join("src").join(PICTURES))?;
     files::copy(&project.root().join("static/favicon.svg"), &book.join("theme/favicon.svg"))?;
     pages(docs)?.iter().map(String::as_str).chain([CONTENTS]).try_for_each(|name| {
-        let page = links::for_site(name, &files::read_text(&docs.join(name))?);
+        let page = links::for_site(name, &without_stills(&files::read_text(&docs.join(name))?));
         files::write(&book.join("src").join(name.replace("README.md", "index.md")), page)
     })
+}
+
+/// Readers of the Markdown files see a still picture where the site has a live figure.
+fn without_stills(page: &str) -> String {
+    page.split_inclusive('\n').filter(|line| !(line.starts_with("![") && line.contains("pictures/figures/"))).collect()
 }
 
 /// Puts a notice at the address of each page, so that no link to the manual is dead.
@@ -88,6 +93,16 @@ mod tests {
         {
             let notice = files::read_text(&manual.path().join(address)).unwrap();
             assert!(notice.contains(source) && notice.contains("cargo xtask manual"), "{notice}");
+        }
+    }
+
+    #[test]
+    fn each_live_figure_has_a_still_that_the_site_leaves_out() {
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+        for name in pages(&docs).unwrap() {
+            let page = files::read_text(&docs.join(&name)).unwrap();
+            let figures = page.lines().filter(|line| line.starts_with("<replicarium-figure scenario")).count();
+            assert_eq!(page.lines().count() - without_stills(&page).lines().count(), figures, "{name}");
         }
     }
 }
