@@ -106,7 +106,7 @@ await take("lesson", { width: 1100, height: 620 }, async (page) => {
   await page.getByTestId("server-S1").waitFor();
 });
 
-await take("lab", { width: 1200, height: 700 }, async (page) => {
+await take("lab", { width: 1200, height: 800 }, async (page) => {
   await page.goto(`${site}?lab`);
   await page.getByTestId("ledger-row-draft.txt").waitFor();
   await page.getByTestId("opening-bar").waitFor({ state: "detached" });

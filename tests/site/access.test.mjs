@@ -1,9 +1,8 @@
-// What axe-core can't see: keys, speech, a zoom of 400 % and reduced motion. free-play.test.mjs has the front page's grid.
+// What axe-core can't see: keys, speech and a zoom of 400 %. free-play.test.mjs has the front page's grid.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { takeLesson } from "./browser.mjs";
 import { DESKTOP, withLab } from "./lab.mjs";
 import { says } from "./simple.mjs";
 
@@ -20,9 +19,15 @@ test("at 400 % a lesson keeps its table, whose cells the arrow keys reach", () =
 test("each move of a lesson's task is spoken", () =>
   withLab(DESKTOP, "#/course/one-copy", async ({ page }) => {
     await page.emulateMedia({ reducedMotion: "reduce" });
-    await takeLesson(page);
-    await page.getByRole("button", { name: "Try it yourself" }).click();
-    await page.getByRole("button", { name: "Crash S1" }).click();
+    const press = (name) => page.getByTestId("step-body").getByRole("button", { name }).click();
+    await page.getByRole("radio", { name: "gone for good" }).check();
+    for (const name of ["Find out", "Restart S1", "Read the draft", "Continue"]) {
+      await press(name);
+    }
+    await page.getByRole("radio", { name: "Only after" }).check();
+    for (const name of ["Check my answer", "Try it yourself", "Crash S1"]) {
+      await press(name);
+    }
     await says(page.locator(".lesson-caption[aria-live=polite]"), /crashed|unavailable/);
   }));
 
