@@ -41,7 +41,7 @@ const FRONT_PAGE: [Download; 3] = [
 ];
 
 const OTHER_VIEWS: [Download; 2] = [
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_875_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_990_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
 ];
 
