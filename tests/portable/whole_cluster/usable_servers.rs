@@ -176,3 +176,25 @@ fn a_new_server_is_cut_off_from_an_isolated_one_until_the_isolation_ends() {
     assert!(!is_cut_after("{ time = '3 s', heal = ['S1', 'S3'] }"));
     assert!(is_cut_after("{ time = '2.5 s', cut = ['S3', 'S4'] }, { time = '3 s', heal = ['S1', 'S3'] }"));
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_removal_waits_for_a_faulty_disk_only_if_writes_would_depend_on_it() {
+    let leaves = |protocol: &str, servers: usize, fault: &str, removed: &str| {
+        let session = played(&format!(
+            "{EVERYWHERE}\nuntil = '8 s'\nprotocol.name = '{protocol}'\ncluster.servers = {servers}
+            at = [
+                {{ time = '1 s', disk = {{ server = 'S{servers}', {fault} = true }} }},
+                {{ time = '2 s', remove_server = '{removed}' }},
+            ]"
+        ));
+        first(&session, |kind| matches!(kind, EventKind::ServerRemoved { .. })).is_some()
+    };
+    for removed in ["S1", "S2"] {
+        for protocol in PROTOCOLS {
+            assert!(leaves(protocol, 4, "full", removed), "{protocol}, {removed}");
+        }
+        assert!(leaves("raft", 4, "stalled", removed), "{removed}");
+    }
+    assert!(!leaves("primary-replica", 2, "full", "S1"));
+    assert!(!leaves("raft", 3, "full", "S2"));
+}

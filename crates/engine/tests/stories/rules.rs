@@ -76,7 +76,7 @@ pub fn check_maintenance(before: &Story, after: &Story) -> Checked {
     Ok(())
 }
 
-/// Whether a fault was holding the file up, and only a restore or a move that the change can cancel would have ended that.
+/// Whether a fault was holding the file up, and only a restore, a move or a new copy that the change can cancel would have ended that.
 fn was_being_freed(story: &Story, file: &FileModel) -> bool {
     if story.world.is_restoring() {
         let mut servers = story.files.iter().flat_map(|one| conditions(story, one));
@@ -84,8 +84,9 @@ fn was_being_freed(story: &Story, file: &FileModel) -> bool {
             server.is_member() && (server.process == Process::DiskFull || server.links == Links::CutOff)
         });
     }
+    let is_joining = |server: Condition| server.is_assigned && server.is_usable() && !server.is_member();
     conditions(story, file).any(|server| server.is_member() && server.process == Process::DiskFull)
-        && conditions(story, file).any(Condition::is_surplus)
+        && conditions(story, file).any(|server| server.is_surplus() || is_joining(server))
 }
 
 pub fn lost_writes(story: &Story, file: &FileModel) -> BTreeSet<OperationId> {

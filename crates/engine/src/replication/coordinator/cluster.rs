@@ -94,7 +94,7 @@ impl<'a> Cluster<'a> {
             .is_some_and(|spec| matches!(spec.placement, GroupPlacement::Adjustable(_)))
     }
 
-    /// Whether writes depend on members that an operator wants to remove, because too few of the others are reachable.
+    /// Whether writes depend on members that an operator wants to remove, because too few of the others are usable.
     pub fn needs_surplus(self, group: GroupId, membership: &Membership) -> bool {
         let Some(spec) = self.configuration.groups.get(&group) else { return false };
         if !self.is_adjustable(group) && !membership.in_sync.iter().any(|server| self.is_draining(*server)) {
@@ -102,8 +102,10 @@ impl<'a> Cluster<'a> {
         }
         let most = if let GroupPlacement::Ring { factor, .. } = spec.placement { factor } else { usize::MAX };
         let needed = spec.fewest_members(&self.configuration.policy).min(most);
-        let reachable = self.wanted(group).into_iter().filter(|server| self.is_heard(*server));
-        needed > 1 && reachable.count() < needed
+        let wanted = self.wanted(group);
+        let has_full_disk = wanted.iter().any(|server| self.avoids(group, *server));
+        let usable = wanted.into_iter().filter(|server| self.is_heard(*server) && !self.avoids(group, *server));
+        (needed > 1 || has_full_disk) && usable.count() < needed
     }
 
     /// Whether an adjustable group must not come to depend on this server, because its disk is full.

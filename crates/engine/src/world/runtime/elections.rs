@@ -224,9 +224,11 @@ impl World {
             };
         let has_part = |server: ServerId, group: GroupId| {
             let Some(status) = self.group_status(group) else { return false };
-            let is_settled = self
-                .current_primary(group)
-                .is_some_and(|(leader, _)| status.quorum.is_some() && self.has_committed_configuration(leader, group));
+            let is_settled = self.current_primary(group).is_some_and(|(leader, _)| match status.quorum {
+                Some(_) => self.has_committed_configuration(leader, group),
+                // A faulty disk may never finish erasing its part.
+                None => self.has_faulty_disk(server) && !self.has_last_copy(server),
+            });
             let may_be_elected = self.is_electing(group) && !self.is_election_stalled(group);
             may_be_elected
                 || self.is_vote_awaited(server, group)

@@ -56,17 +56,25 @@ impl World {
         if !self.catalogue.founders(group).is_empty() && all.iter().any(may_join) {
             all.retain(may_join);
         }
-        let is_voting = |server: &ServerId| voters.contains(server) && !self.has_faulty_disk(*server);
-        let is_ready = wanted.iter().all(is_voting) && !self.are_all_corrupt(group, &wanted);
+        let is_ready = wanted.iter().all(|server| voters.contains(server))
+            && !self.majority_needs_faulty_disk(&wanted)
+            && !self.are_all_corrupt(group, &wanted);
         // A surplus voter may lead until the end.
         let contacts = self.contacts(group, &all);
         self.clients.change_members(group, &contacts);
         // A surplus voter that can't store entries leaves first, while the others still make a majority.
-        let has_faulty_voter = voters.iter().any(|voter| self.has_faulty_disk(*voter));
+        let leaves_first = |server: &ServerId| !wanted.contains(server) && self.has_faulty_disk(*server);
+        let has_faulty_surplus = voters.iter().any(leaves_first);
         if is_ready {
-            all.retain(|server| !self.has_faulty_disk(*server));
+            all.retain(|server| !leaves_first(server));
         }
-        self.catalogue.set_members(group, if is_ready && !has_faulty_voter { wanted } else { all });
+        self.catalogue.set_members(group, if is_ready && !has_faulty_surplus { wanted } else { all });
+    }
+
+    /// A server whose disk is full or stalled still answers, so the leader would count on it.
+    fn majority_needs_faulty_disk(&self, voters: &[ServerId]) -> bool {
+        let usable = voters.iter().filter(|voter| self.is_reachable(**voter) && !self.has_faulty_disk(**voter));
+        voters.iter().any(|voter| self.has_faulty_disk(*voter)) && usable.count() < majority(voters.len())
     }
 
     /// The members that clients are told of. They must not look for a new file's leader on a server that doesn't answer.

@@ -147,9 +147,7 @@ impl Manager {
         // No server leaves until all wanted servers are in sync, or wait for a place in the set.
         let is_full = membership.in_sync.len() >= cluster.in_sync_limit(group);
         let is_ready = |server: &ServerId| membership.in_sync.contains(server) || (is_full && membership.has(*server));
-        let needs_surplus =
-            cluster.needs_surplus(group, membership) || wanted.iter().any(|server| cluster.avoids(group, *server));
-        let settled = !wanted.is_empty() && !needs_surplus && wanted.iter().all(is_ready);
+        let settled = !wanted.is_empty() && !cluster.needs_surplus(group, membership) && wanted.iter().all(is_ready);
         let unwanted: Vec<ServerId> = membership.in_sync.iter().copied().filter(|one| !wanted.contains(one)).collect();
         if !settled && (!membership.leaving.is_empty() || membership.hands_over) {
             // A wanted server has lost its data or dropped out, so the leaving servers are needed again.
