@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use replicarium_engine::notation::Names;
+use replicarium_engine::replication::Property;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, Span};
 use replicarium_engine::text::{listed, visible};
 use replicarium_engine::world::View;
@@ -95,6 +96,8 @@ pub fn client_name(client: ClientId, view: &View, names: &Names) -> String {
     match names.get(client) {
         Some(name) => name.to_owned(),
         None if view.clients.len() == 1 => "Client".to_owned(),
+        // The workshop's code and checks use IDs.
+        None if view.policy.description().has(Property::Opaque) => client.to_string(),
         None => format!("Client {}", client.0),
     }
 }

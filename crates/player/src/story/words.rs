@@ -36,7 +36,8 @@ pub(super) fn with_client_names(text: &str, view: &View) -> String {
             Some(client) => {
                 let client = client_subject(NodeId::Client(client.id), view);
                 let starts_sentence = words.last().is_none_or(|last| last.ends_with('.'));
-                format!("{}{}", if starts_sentence { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
+                let keeps_case = starts_sentence || client == name;
+                format!("{}{}", if keeps_case { client } else { client.to_ascii_lowercase() }, &word[name.len()..])
             }
         });
     }
