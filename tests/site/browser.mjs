@@ -26,7 +26,7 @@ if (!Number.isInteger(THROTTLE) || THROTTLE < 1 || THROTTLE > 20) {
 }
 /** How long anything in a page may take before the test gives up. */
 const PATIENCE_MS = 60_000 * THROTTLE;
-const PROBE = readFileSync(new URL("../lab/probe.js", import.meta.url), "utf8");
+const PROBE = readFileSync(new URL("probe.js", import.meta.url), "utf8");
 
 /** Runs in each page. A caption may be over between two looks of a test, so each shadow tree keeps what it has said. */
 function recordTexts() {
@@ -52,12 +52,14 @@ export async function throttle(page) {
 }
 
 /** A window of its own in the browser, which has kept nothing yet. Its pages may complain only as `allowed` has it. */
-export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800, hasTouch = false } = {}) {
+export async function visit(address, { allowed = /^$/, context = undefined, width = 1280, height = 800, hasTouch = false, hasProbe = true } = {}) {
   const own = context ?? (await browser.newContext({ viewport: { width, height }, hasTouch }));
   own.setDefaultTimeout(PATIENCE_MS);
   const page = await own.newPage();
-  await page.addInitScript(PROBE);
-  await page.addInitScript(recordTexts);
+  if (hasProbe) {
+    await page.addInitScript(PROBE);
+    await page.addInitScript(recordTexts);
+  }
   await throttle(page);
   page.complaints = [];
   page.on("console", (message) => {

@@ -3,10 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { DESKTOP, withLab } from "./lab.mjs";
-
-/** Without the query, each browser would get a random variant of the exercise. */
-const exercise = (path) => `?variant=first#/course/${path}`;
+import { DESKTOP, exercise, withLab } from "./lab.mjs";
 
 // The next four functions run in the page.
 

@@ -1,4 +1,4 @@
-// What the journeys through the lab and the course have in common.
+// What the tests of the lab and the course have in common.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -11,36 +11,53 @@ export const PHONE = { width: 390, height: 664, mobile: true };
 
 const SUB_PATH = "/some/sub/path/";
 const AXE = readFileSync(require.resolve("axe-core/axe.min.js"), "utf8");
-const FIND_VIOLATIONS = readFileSync(new URL("../lab/violations.js", import.meta.url), "utf8");
+const FIND_VIOLATIONS = readFileSync(new URL("violations.js", import.meta.url), "utf8");
 
 const site = await serve({ [SUB_PATH]: folder(dist), "/copies/": folder(fileURLToPath(new URL("copies-course", import.meta.url))) });
 
+/** The address of the site's first page. */
+export const HOME = site.origin + SUB_PATH;
+
+/** Without the query, each browser would get a random variant of the exercise. */
+export const exercise = (path) => `?variant=first#/course/${path}`;
+
 /** Runs a journey in a new window. The console must have no errors or warnings, even as the page closes. */
-export async function withLab(screen, address, journey) {
-  const page = await visit("about:blank", screen);
+export async function withLab({ width, height, mobile = false, colorScheme = "light" }, address, journey) {
+  const page = await visit("about:blank", { width, height });
   try {
     // The offline worker would fetch and store the whole site for each test.
     await page.addInitScript(() => delete Navigator.prototype.serviceWorker);
-    const devtools = await page.context().newCDPSession(page);
-    await devtools.send("Emulation.setDeviceMetricsOverride", { ...screen, deviceScaleFactor: 1 });
-    await page.goto(site.origin + SUB_PATH + address);
-    await page.locator("#app > :not(.shell)").first().waitFor({ state: "attached" });
-    await page.getByTestId("opening-bar").waitFor({ state: "detached" });
-    await journey(new Lab(page));
+    await page.emulateMedia({ colorScheme });
+    const lab = new Lab(page, await page.context().newCDPSession(page));
+    await lab.devtools.send("Emulation.setDeviceMetricsOverride", { width, height, mobile, deviceScaleFactor: 1 });
+    await page.goto(HOME + address);
+    await page.waitForFunction(() => document.querySelector("#app > :not(.shell), [data-testid=opening]"), null, { polling: 50 });
+    await lab.waitWhileOpening();
+    await journey(lab);
     await page.close();
     assert.deepEqual(page.complaints, []);
   } catch (error) {
-    console.error("The console says:", page.complaints);
+    console.error(`At ${width}×${height}, the console says:`, page.complaints);
     throw error;
   } finally {
     await page.context().close();
   }
 }
 
+/** Runs a journey on each of these screens. */
+export async function onEach(screens, address, journey) {
+  for (const screen of screens) {
+    await withLab(screen, address, (lab) => journey(lab, screen));
+  }
+}
+
+const byId = (id) => `[data-testid='${id}']`;
+
 /** Finds elements by their test ids. Each method first waits until the page has finished its pending work. */
 class Lab {
-  constructor(page) {
+  constructor(page, devtools) {
     this.page = page;
+    this.devtools = devtools;
   }
 
   /** Calls a function in the page, in the same task in which the page is found idle. */
@@ -48,29 +65,91 @@ class Lab {
     return this.page.evaluate(`probe.idle().then(() => (${callback})(...${JSON.stringify(parameters)}))`);
   }
 
-  until(callback, what) {
-    return until(() => this.evaluate(callback), what);
+  /** Like `evaluate`, once the layout and the colours are final. */
+  measure(callback, ...parameters) {
+    return this.page.evaluate(`probe.settled(() => (${callback})(...${JSON.stringify(parameters)}))`);
   }
 
-  async find(id) {
-    const exists = (id) => document.querySelector(`[data-testid='${id}']`) !== null;
-    await until(() => this.evaluate(exists, id), `${id} exists`);
-    return this.page.getByTestId(id).first();
+  idle() {
+    return this.evaluate(() => {});
+  }
+
+  settle() {
+    return this.measure(() => {});
+  }
+
+  until(callback, what, ...parameters) {
+    return until(() => this.evaluate(callback, ...parameters), what);
+  }
+
+  /** Opening a run may take longer than the time limit, as long as its bar moves. */
+  async waitWhileOpening() {
+    const progress = () => this.page.evaluate(() => document.querySelector("[data-testid=opening-bar]")?.value ?? null);
+    for (let shown = await progress(); shown !== null; shown = await progress()) {
+      await until(async () => (await progress()) !== shown, `the opening gets past ${shown}`);
+    }
+  }
+
+  async locate(selector) {
+    await until(() => this.count(selector), `${selector} exists`);
+    return this.page.locator(selector).first();
+  }
+
+  find(id) {
+    return this.locate(byId(id));
+  }
+
+  expectNone(selector) {
+    return until(async () => (await this.count(selector)) === 0, `${selector} is gone`);
   }
 
   count(selector) {
     return this.evaluate((selector) => document.querySelectorAll(selector).length, selector);
   }
 
-  async text(id) {
-    const element = await this.find(id);
+  async textAt(selector) {
+    const element = await this.locate(selector);
     await element.waitFor({ state: "visible" });
     return element.innerText();
   }
 
-  async click(id) {
-    const element = await this.find(id);
+  text(id) {
+    return this.textAt(byId(id));
+  }
+
+  async value(id) {
+    const field = await this.find(id);
+    return field.inputValue();
+  }
+
+  /** Gives `null` if the element or its attribute is missing. */
+  attribute(id, name) {
+    return this.evaluate((selector, name) => document.querySelector(selector)?.getAttribute(name) ?? null, byId(id), name);
+  }
+
+  async clickAt(selector) {
+    const element = await this.locate(selector);
     await element.click();
+  }
+
+  /** Clicks these elements, one after the other. */
+  async click(...ids) {
+    for (const id of ids) {
+      await this.clickAt(byId(id));
+    }
+  }
+
+  async focus(id) {
+    const element = await this.find(id);
+    await element.focus();
+  }
+
+  /** Presses these keys, wherever the focus is. */
+  async press(...keys) {
+    for (const key of keys) {
+      await this.idle();
+      await this.page.keyboard.press(key);
+    }
   }
 
   async fill(id, text) {
@@ -79,27 +158,74 @@ class Lab {
     await field.pressSequentially(text);
   }
 
-  async setSpeed(label) {
-    const list = await this.find("speed");
-    await list.selectOption({ label });
+  /** Replaces a field's text in one step. */
+  async paste(id, text) {
+    const field = await this.find(id);
+    await field.fill(text);
+  }
+
+  async select(id, option) {
+    const list = await this.find(id);
+    await list.selectOption(option);
+  }
+
+  setSpeed(label) {
+    return this.select("speed", { label });
+  }
+
+  /** Changes the address's fragment, without loading the page again. */
+  goTo(fragment) {
+    return this.evaluate((fragment) => void (location.hash = fragment), fragment);
+  }
+
+  /** Clicks a button that saves a file, and gives the file's name and bytes. */
+  async download(id) {
+    return this.downloadAt(byId(id));
+  }
+
+  async downloadAt(selector) {
+    const [file] = await Promise.all([this.page.waitForEvent("download"), this.clickAt(selector)]);
+    const bytes = readFileSync(await file.path());
+    return { name: file.suggestedFilename(), bytes, text: bytes.toString() };
+  }
+
+  /** Resizes the window. The layout may not be final yet. */
+  async resize({ width, height }) {
+    await this.devtools.send("Emulation.setDeviceMetricsOverride", { width, height, mobile: false, deviceScaleFactor: 1 });
+    await this.until((query) => matchMedia(query).matches, "the window is resized", `(width: ${width}px) and (height: ${height}px)`);
+  }
+
+  /** The simulated time, in microseconds. */
+  async clock() {
+    await this.find("clock");
+    return Number(await this.attribute("clock", "data-micros"));
+  }
+
+  async runFor(simulatedMs) {
+    const end = (await this.clock()) + simulatedMs * 1000;
+    await until(async () => (await this.clock()) >= end, `the clock reaches ${end} µs`);
   }
 
   expect(id, attribute, value) {
-    const read = (id, attribute) => document.querySelector(`[data-testid='${id}']`)?.getAttribute(attribute);
-    return waitForValue(() => this.evaluate(read, id, attribute), (found) => found === value, `${id} has ${attribute}=${value}`);
+    return waitForValue(() => this.attribute(id, attribute), (found) => found === value, `${id} has ${attribute}=${value}`);
   }
 
   expectText(id, part) {
-    const read = (id) => document.querySelector(`[data-testid='${id}']`)?.textContent;
-    return waitForValue(() => this.evaluate(read, id), (found) => found?.includes(part), `${id} says "${part}"`);
+    const read = (selector) => document.querySelector(selector)?.textContent;
+    return waitForValue(() => this.evaluate(read, byId(id)), (found) => found?.includes(part), `${id} says "${part}"`);
   }
 
   async assertAccessible() {
     if (await this.evaluate(() => !window.axe)) {
-      await this.page.evaluate(AXE);
+      await this.page.evaluate(`${AXE}; undefined`);
       await this.page.evaluate(`(() => { ${FIND_VIOLATIONS} })()`);
     }
-    assert.deepEqual(await this.evaluate(() => window.probe.settled(window.findViolations)), []);
+    assert.deepEqual(await this.measure(() => window.findViolations()), []);
+  }
+
+  async assertFitsWidth() {
+    const overflow = await this.measure(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    assert.equal(overflow, 0, "the page is wider than the screen");
   }
 }
 

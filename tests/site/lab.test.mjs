@@ -1,19 +1,13 @@
 // Journeys through the lab.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
+import { kill } from "../lab/actions.mjs";
 import { DESKTOP, PHONE, withLab } from "./lab.mjs";
 
 /** A link to the start of the scenario `three-copies`, with seed 61. */
 const THREE_COPIES = "#r3.ngvRO2PgK8koSk3VTc4vyEwtdjCyZWDgM9Az1DPQtjAxMzCwMLQAAA";
-
-async function kill(lab, server) {
-  await lab.click(`server-${server}`);
-  await lab.click("action-kill");
-  await lab.expect(`server-${server}`, "data-status", "killed");
-}
 
 test("a newcomer kills the primary and sees which file survives", async () => {
   await withLab(DESKTOP, THREE_COPIES, async (lab) => {
@@ -50,8 +44,7 @@ test("a dropped file is downloaded byte for byte after the primary died", async 
     await lab.click("tab-client");
     await lab.expect("operation", "data-kind", "read");
     await lab.expect("operation", "data-outcome", "ok");
-    const [download] = await Promise.all([lab.page.waitForEvent("download"), lab.click("download")]);
-    const saved = readFileSync(await download.path());
+    const { bytes: saved } = await lab.download("download");
     assert.equal(saved.length, bytes.length);
     assert.ok(saved.equals(bytes), "the download differs from the dropped file");
   });

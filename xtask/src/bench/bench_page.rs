@@ -2,13 +2,14 @@
 
 use anyhow::{Context as _, Result, bail};
 
+use crate::build;
 use crate::build::sizes;
 use crate::project::Project;
 use crate::setup::Need;
 use crate::system::headings::under;
 use crate::system::node;
 use crate::system::process::{command, tee};
-use crate::{build, test};
+use crate::test::site_tests;
 
 /// The marker of a line with a figure.
 const MARK: &str = "figure: ";
@@ -30,8 +31,8 @@ pub fn bench(project: &Project) -> Result<bool> {
     let browser = ready.browser.as_ref().context("the set-up found no browser")?;
     build::build(project, ready.toolchain, build::Mode::Small)?;
     let mut figures = Vec::new();
-    let mut cargo = test::lab_command(project, browser, &["speed_of", "--ignored", "--nocapture", "--test-threads=1"])?;
-    let (status, _) = under("the page in a browser", || tee(&mut cargo.command, |line| figures.extend(figure(line))));
+    let mut script = site_tests::lab_script(project, browser, "speed/main.mjs")?;
+    let (status, _) = under("the page in a browser", || tee(&mut script, |line| figures.extend(figure(line))));
     let status = status?;
     let mut first_click = command("node");
     first_click.current_dir(project.root()).arg("xtask/first-click.mjs").arg(project.dist());

@@ -14,9 +14,7 @@ pub mod summary;
 pub mod test_files;
 pub mod transcript;
 pub mod wasm_tests;
-pub mod webdriver;
 
-use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
@@ -27,11 +25,9 @@ use crate::build::programs::SIMPLE_VIEW;
 use crate::build::{Build, Mode};
 use crate::build::{npm, site, sizes};
 use crate::project::Project;
-use crate::serve::Site;
 use crate::setup::browser::Browser;
 use crate::setup::{self, Need, Ready};
 use crate::system::headings::under;
-use crate::system::node;
 use crate::system::process::{Beside, command, compile};
 use crate::tally::Tally;
 use crate::test::install::Packages;
@@ -39,24 +35,14 @@ use crate::test::selection::{Selection, Test};
 use crate::test::suite::{Level, Suite};
 use crate::test::summary::{Outcome, Row, summary};
 use crate::test::wasm_tests::{in_browser, wasm};
-use crate::test::webdriver::Driver;
-
-/// The built page is tested below a path like this one, since a static host may serve it from any.
-const SUB_PATH: &str = "/some/sub/path/";
 
 /// Node runs the portable tests on the same JavaScript engine, so Chrome runs only those that compare bits.
 const IN_CHROME: &str = "golden";
-
-/// The lab's tests that only take screenshots or measure.
-const NOT_LAB_TESTS: [&str; 4] = ["--skip", "shots", "--skip", "speed_of"];
 
 /// Makes the tests run their whole matrices, and all their seeds.
 const DEEP: &str = "REPLICARIUM_DEEP";
 
 const NOT_SET_UP: &str = "the set-up failed; above it says what is missing and how to get it";
-
-/// How many browsers test the page at once. Each spends part of its time waiting for the simulated clock.
-const LAB_WORKERS: &str = "--test-threads=3";
 
 /// Sets up and runs the suites, and continues when one fails. Returns whether all passed.
 ///
@@ -237,8 +223,7 @@ impl Runner<'_> {
 
     fn lab(&self) -> Result<Tally> {
         let selection = self.rest_of(&[], selection::LAB_LAYOUTS);
-        let mut tests = lab_command(self.project, &self.browser()?.fastest(), &NOT_LAB_TESTS)?;
-        self.count(tests.command.arg(LAB_WORKERS).args(selection.rust_arguments()))
+        self.count(&mut site_tests::lab(self.project, &self.browser()?.fastest(), &selection)?)
     }
 
     fn site(&self) -> Result<Tally> {
@@ -309,40 +294,4 @@ fn native_tests(project: &Project, filter: Option<&str>, level: Level) -> Comman
         cargo.args(native::with_slow_tests());
     }
     cargo
-}
-
-/// Serves the built page, starts a driver, and runs the lab's tests.
-///
-/// `filter` has the test program's arguments. With `shots`, the tests save screenshots in that folder.
-pub fn lab(project: &Project, browser: &Browser, filter: &[&str], shots: Option<&Path>) -> Result<Tally> {
-    let mut tests = lab_command(project, browser, filter)?;
-    if let Some(shots) = shots {
-        tests.command.env("SHOTS_DIR", shots);
-    }
-    Tally::of_command(&mut tests.command)
-}
-
-/// The command for the lab's tests, with the server and the driver that must outlive it.
-pub struct LabCommand {
-    /// The command.
-    pub command: Command,
-    _site: Site,
-    _driver: Driver,
-}
-
-/// Serves the built page, starts a driver, and returns the command that runs the lab's tests against them.
-pub fn lab_command(project: &Project, browser: &Browser, filter: &[&str]) -> Result<LabCommand> {
-    let site = Site::serve(&project.dist(), SUB_PATH, 0)?;
-    let driver = Driver::start(browser)?;
-    let axe = node::package("axe-core").context("axe-core is not installed")?.join("axe.min.js");
-    let mut cargo = native::tests(project);
-    cargo
-        .args(["--test", "lab", "--"])
-        .args(filter)
-        .env("PLAYGROUND_URL", site.url())
-        .env("WEBDRIVER_URL", driver.url())
-        .env("CHROME_BINARY", &browser.chrome)
-        .env("REPLICARIUM_PROGRAM", native::command_line(project)?)
-        .env("AXE_CORE", axe);
-    Ok(LabCommand { command: cargo, _site: site, _driver: driver })
 }

@@ -40,3 +40,11 @@ pub fn command_line(project: &Project) -> Result<PathBuf> {
     }
     Ok(program)
 }
+
+/// The same for an example.
+pub fn example(project: &Project, name: &str) -> Result<PathBuf> {
+    let mut cargo = command("cargo");
+    compile(cargo.current_dir(project.root()).args(["build", "--example", name]))
+        .with_context(|| format!("{name} can't be compiled"))?;
+    Ok(project.target().join("debug/examples").join(name).with_extension(env::consts::EXE_EXTENSION))
+}

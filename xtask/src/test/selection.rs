@@ -87,10 +87,10 @@ pub fn journeys(filter: Option<&str>) -> Result<Vec<Test>> {
 
 /// The layout matrices in `tests/lab/`, which CI leaves to `--full`.
 pub const LAB_LAYOUTS: &[Test] = &[
-    test("boxes", "nothing_overlaps"),
-    test("challenge", "every_challenge_has_few_controls"),
-    test("lesson", "every_lesson_shows_its_verdicts_without_scrolling"),
-    test("lesson", "every_prediction_is_visible"),
+    test("boxes", "nothing overlaps"),
+    test("challenge", "every challenge has few controls"),
+    test("lesson", "every lesson shows its verdicts without scrolling"),
+    test("lesson", "every prediction is visible"),
 ];
 
 /// The same in `tests/site/`.
@@ -165,11 +165,10 @@ mod tests {
     fn each_listed_test_is_in_its_file() {
         let project = Project::find().unwrap();
         let read = |path: String| files::read_text(&project.root().join(path)).unwrap();
-        for Test { file, name } in LAB_LAYOUTS {
-            assert!(read(format!("tests/lab/{file}.rs")).contains(&format!("fn {name}")), "{file}: {name}");
-        }
         let in_browser = [JOURNEYS, SITE_LAYOUTS, SMOKE].concat();
-        for (folder, tests) in [(test_files::SITE, &in_browser[..]), (test_files::NPM, SLOW_NPM)] {
+        for (folder, tests) in
+            [(test_files::SITE, &in_browser[..]), (test_files::LAB, LAB_LAYOUTS), (test_files::NPM, SLOW_NPM)]
+        {
             for Test { file, name } in tests {
                 assert!(!name.contains(|letter| r"\^$.|?*+()[]{}".contains(letter)), "{name} is no plain pattern");
                 let text = read(format!("{folder}/{file}.test.mjs"));

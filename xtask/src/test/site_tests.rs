@@ -1,4 +1,4 @@
-//! The commands for `tests/site/`, `tests/frameworks/`, `tests/serve/` and `tests/trunk/`, which drive a real browser from Node.
+//! The commands for the tests that drive a real browser with Playwright.
 
 use std::path::Path;
 use std::process::Command;
@@ -22,6 +22,24 @@ pub fn site(project: &Project, browser: &Browser, selection: &Selection) -> Resu
     package(project, &scorm)?;
     let mut node = node(project, browser, test_files::SITE, selection)?;
     node.env("SITE", project.dist()).env("SCORM_PACKAGES", &scorm);
+    Ok(node)
+}
+
+/// The tests of the lab and the course.
+pub fn lab(project: &Project, browser: &Browser, selection: &Selection) -> Result<Command> {
+    with_lab(project, node(project, browser, test_files::LAB, selection)?)
+}
+
+/// A script in `tests/lab/` that takes screenshots or measures.
+pub fn lab_script(project: &Project, browser: &Browser, file: &str) -> Result<Command> {
+    let mut node = command("node");
+    node.current_dir(project.root().join(test_files::LAB)).args(["--test-reporter=tap", file]);
+    with_lab(project, with_browser(node, browser)?)
+}
+
+fn with_lab(project: &Project, mut node: Command) -> Result<Command> {
+    node.env("SITE", project.dist()).env("REPLICARIUM_PROGRAM", native::command_line(project)?);
+    node.env("LAB_ENGINE", native::example(project, "lab-engine")?);
     Ok(node)
 }
 
@@ -64,8 +82,11 @@ pub fn trunk(project: &Project, browser: &Browser, is_optimized: bool) -> Result
 }
 
 fn node(project: &Project, browser: &Browser, folder: &str, selection: &Selection) -> Result<Command> {
+    with_browser(test_files::node(&project.root().join(folder), selection)?, browser)
+}
+
+fn with_browser(mut node: Command, browser: &Browser) -> Result<Command> {
     crate::system::node::package("playwright-core").context("Playwright is not installed")?;
-    let mut node = test_files::node(&project.root().join(folder), selection)?;
     node.env("NPM_PACKAGES", crate::system::node::folder()).env("CHROME_BINARY", &browser.chrome);
     Ok(node)
 }

@@ -11,6 +11,7 @@ use crate::test::selection::Selection;
 
 /// The folders whose JavaScript tests are run, each by one suite.
 pub const SITE: &str = "tests/site";
+pub const LAB: &str = "tests/lab";
 pub const FRAMEWORKS: &str = "tests/frameworks";
 pub const COURSE: &str = "tests/course";
 pub const SERVE: &str = "tests/serve";
@@ -82,7 +83,7 @@ mod tests {
     fn left_out(all: &[(String, String)]) -> Vec<&str> {
         let is_left_out = |path: &str, text: &str| {
             if is_javascript_test(path) {
-                return ![SITE, FRAMEWORKS, COURSE, SERVE, TRUNK, BROWSERS, NPM, NPM_EXAMPLE]
+                return ![SITE, LAB, FRAMEWORKS, COURSE, SERVE, TRUNK, BROWSERS, NPM, NPM_EXAMPLE]
                     .iter()
                     .any(|folder| path.starts_with(&format!("{folder}/")));
             }

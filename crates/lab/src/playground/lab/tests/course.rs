@@ -56,3 +56,22 @@ fn submitting_applies_the_changes_in_the_policy_editor_first() {
     assert_eq!(opened.last_submission.as_ref().unwrap().overrides[0].key, "policy.checksums");
     assert!(!lab.is_animating());
 }
+
+#[test]
+fn a_challenge_starts_paused_and_offers_to_rewind_after_its_end() {
+    let mut lab = Lab::with_scenario("at-work");
+    lab.open_exercise("serve-rot");
+    assert!(!lab.is_animating());
+    let began = lab.clock();
+    lab.play_for(20_000);
+    assert!(!lab.is_animating());
+    assert!(lab.notifications.toast().unwrap().button.is_some());
+    assert_eq!(lab.clock(), began + Span::from_millis(5_000));
+    lab.kill(1);
+    lab.expect_toast("Too late");
+    assert!(lab.is_up(1));
+    lab.press_toast_button();
+    assert_eq!(lab.clock(), began);
+    lab.kill(1);
+    assert!(!lab.is_up(1));
+}

@@ -2,7 +2,8 @@
 
 use replicarium_engine::sim::Span;
 use replicarium_engine::world::Command;
-use replicarium_session::Stop;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Session, Stop};
 
 use crate::act::compare::Move;
 use crate::act::spacetime::{SpaceTimeAct, View};
@@ -141,4 +142,15 @@ fn an_initial_write_that_times_out_has_a_notice() {
     assert!(lab.engine_notice.text().unwrap().contains("The initial write of a was not acknowledged"));
     lab.send(Act::DismissEngineNotice);
     assert_eq!(lab.engine_notice.text(), None);
+}
+
+#[test]
+fn a_scenario_with_the_maximum_rate_opens_at_time_zero() {
+    let scenario = Scenario::by_slug("three-copies").unwrap();
+    let busy = scenario.set("clients[1].workload", "{ rate = 10000, read_percent = 0 }").unwrap();
+    let mut lab = lab();
+    lab.visit(&Session::new(&busy.into(), 5).to_link());
+    assert_eq!(lab.runs.session().seed(), 5);
+    assert_eq!(lab.clock(), Span::ZERO);
+    assert!(lab.runs.session().start().as_micros() < 1_000_000);
 }

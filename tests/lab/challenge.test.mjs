@@ -1,0 +1,112 @@
+// Challenges in the simple view: only the allowed controls, a stop at each moment, and the deciding moment.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { DESKTOP, PHONE, exercise, onEach, withLab } from "../site/lab.mjs";
+import { clickOnStage, openExercise } from "./actions.mjs";
+import { ask } from "./engine.mjs";
+import { COURSE_MAP, LAPTOP, dark, sample } from "./samples.mjs";
+
+/** A group of choices is one control, and the words of the glossary are part of the text. */
+function countControls() {
+  const roots = [document, document.querySelector(".lesson-stage")?.shadowRoot];
+  const all = roots.flatMap((root) => [...(root?.querySelectorAll("a, button:not(.term-word), input, select, summary") ?? [])]);
+  const shown = all.filter((one) => one.checkVisibility() && !one.closest(".site-header"));
+  return new Set(shown.map((one) => one.closest(".control, fieldset") ?? one)).size;
+}
+
+async function stepUntil(lab, words) {
+  for (let step = 0; step < 12; step++) {
+    await lab.click("step-next");
+    await lab.locate(".lesson-view[data-moving=false]");
+    if ((await lab.text("caption")).includes(words)) {
+      return;
+    }
+  }
+  assert.fail(`no moment says "${words}"`);
+}
+
+test("every challenge has few controls and can be submitted without scrolling", () => withLab(dark(LAPTOP), COURSE_MAP, async (lab) => {
+  await lab.find("course");
+  const problems = [];
+  for (const challenge of sample(ask("course").filter(({ isLesson }) => !isLesson), 8)) {
+    await openExercise(lab, challenge);
+    const controls = await lab.measure(countControls);
+    await lab.evaluate(() => document.querySelector("form.ask :is(input, [data-testid^=moment-])")?.click());
+    const bottom = await lab.measure(() => document.querySelector("form.ask [type=submit], [data-testid=hand-in]").getBoundingClientRect().bottom);
+    if (controls > 20 || bottom > LAPTOP.height) {
+      problems.push(`${challenge.id}: ${controls} controls, and its button ends at ${bottom}`);
+    }
+  }
+  assert.deepEqual(problems, []);
+}));
+
+test("a write is lost on a phone by stopping at its ack", () => withLab(PHONE, exercise("lose-an-ok"), async (lab) => {
+  await lab.click("move-write", "move-write");
+  await stepUntil(lab, "confirms notes.txt v3");
+  await clickOnStage(lab, "button-S1");
+  await lab.expectText("allowance", "Faults: 1 of 1");
+  await lab.page.reload();
+  await lab.expectText("given", "Kill S1");
+  await lab.assertAccessible();
+  await lab.click("hand-in");
+  await lab.expect("grade", "data-passed", "true");
+  await lab.expectText("conclusion", "lost");
+  await lab.assertAccessible();
+  await lab.assertFitsWidth();
+}));
+
+test("a failed design is shown its run in steps and is fixed", () => withLab(DESKTOP, exercise("size-the-quorums"), async (lab) => {
+  const resolveConflictsBy = (rule) => lab.page.getByTestId("set-protocol-conflicts").locator("button", { hasText: rule }).click();
+  await lab.click("hand-in");
+  await lab.expect("review", "data-met", "false");
+  const first = await lab.text("conclusion");
+  await lab.click("show-concurrent");
+  await lab.expectText("aside", "Two concurrent writes");
+  assert.notEqual(await lab.text("conclusion"), first);
+  await lab.click("step-back");
+  await lab.locate("main:not(:has([data-testid=conclusion]))");
+  await lab.assertAccessible();
+
+  for (const [key, step] of [["write-quorum", "more"], ["write-quorum", "more"], ["read-quorum", "less"]]) {
+    await lab.clickAt(`[data-testid=set-protocol-${key}] [data-step=${step}]`);
+  }
+  await resolveConflictsBy("version vectors");
+  await lab.find("outdated");
+  await lab.click("test-design");
+  await clickOnStage(lab, "button-S1");
+  await lab.expectText("given", "Kill S1");
+  await lab.click("hand-in");
+  await lab.expect("grade", "data-passed", "true");
+  await lab.expectText("caption", "meets every criterion");
+  await lab.expect("own-design", "data-complete", "true");
+  await lab.expectText("own-design", "misses a goal");
+
+  await resolveConflictsBy("last writer wins");
+  await lab.click("hand-in");
+  await lab.expectText("grade", "Solved earlier. This try: 3 of 4");
+  await lab.page.reload();
+  await lab.expectText("grade", "Solved earlier");
+}));
+
+test("an attempt moves to the lab and comes back with its result", () => withLab(DESKTOP, exercise("two-disks-too-many"), async (lab) => {
+  await clickOnStage(lab, "button-S6");
+  await lab.click("move-write", "open-lab");
+  await lab.expect("server-S6", "data-status", "crashed");
+  await lab.page.reload();
+  await lab.expect("server-S6", "data-status", "crashed");
+  await lab.click("hand-in");
+  await lab.expect("grade", "data-passed", "true");
+  await lab.expect("review", "data-met", "true");
+  await lab.expectText("conclusion", "lost");
+}));
+
+test("an answered challenge survives a reload", () => onEach([DESKTOP, PHONE], exercise("how-long-it-waits"), async (lab) => {
+  await lab.click("answer-sum", "lock-wait");
+  await lab.expect("grade", "data-passed", "false");
+  await lab.page.reload();
+  await lab.expect("grade", "data-passed", "false");
+  assert.match(await lab.text("correct-wait"), /^✓ Correct answer: /);
+  await lab.click("variant", "answer-first");
+}));

@@ -1,0 +1,128 @@
+// The editor for teachers: an exercise is made from a run, opened as a course, solved, and graded on the command line.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { DESKTOP, HOME, PHONE, withLab } from "../site/lab.mjs";
+import { chooseFile, clickOnStage, killByKey } from "./actions.mjs";
+import { IDLE, projectFile, replicarium } from "./engine.mjs";
+import { COURSE_MAP } from "./samples.mjs";
+
+async function waitForAnalysis(lab) {
+  // Input is debounced.
+  await lab.evaluate(() => window.probe.idle(500));
+  await lab.expect("editor", "data-working", "false");
+}
+
+const openCourse = (lab, name, text) => chooseFile(lab, name, text, "course-files");
+
+test("a teacher makes an exercise from a run and a learner solves it", () => withLab(DESKTOP, IDLE, async (lab) => {
+  await lab.setSpeed("1×");
+  await killByKey(lab, "S1");
+  await lab.click("site-learn", "open-course", "write-exercise");
+  assert.match(await lab.text("at-hand"), /kill S1/);
+  await waitForAnalysis(lab);
+  await lab.assertAccessible();
+  await lab.assertFitsWidth();
+  assert.match(await lab.textAt(".offered .fact"), /lost/);
+  await lab.click("fact-0", "check");
+  await lab.expect("findings", "data-standing", "open");
+  assert.equal(await lab.text("edit-title-fault"), "Not written yet.");
+  await lab.paste("edit-title", "Take the draft with it");
+  await lab.paste("edit-summary", "One server has the only copy.");
+  await lab.paste("edit-goal", "You will be able to find the only copy.");
+  await lab.paste("edit-text", "Lose a file with **one fault**.");
+  await lab.paste("edit-name", "take-the-draft");
+  await waitForAnalysis(lab);
+  await lab.click("near-run");
+  for (const number of [1, 2]) {
+    await lab.click("near-0");
+    await lab.paste(`edit-wrong-${number}--belief`, "Every server has every file.");
+  }
+  await waitForAnalysis(lab);
+  await lab.click("check");
+  await lab.expect("findings", "data-standing", "well");
+  await lab.page.reload();
+  assert.equal(await lab.value("edit-title"), "Take the draft with it");
+  const { name, text } = await lab.download("save-exercise");
+  assert.equal(name, "take-the-draft.toml");
+  await lab.click("preview");
+  await lab.expect("exercise", "data-step", "work");
+  await lab.assertAccessible();
+  await lab.click("course-map");
+  await lab.find("editor");
+
+  await lab.goTo("#/course");
+  await openCourse(lab, name, text);
+  await lab.expectText("origin", name);
+  await lab.assertAccessible();
+  await lab.click("challenge-take-the-draft");
+  await lab.expect("exercise", "data-step", "work");
+  await lab.click("hand-in");
+  await lab.expect("grade", "data-passed", "false");
+  await lab.click("aside-end");
+  await clickOnStage(lab, "button-S1");
+  await lab.click("hand-in");
+  await lab.expect("grade", "data-passed", "true");
+  const submission = await lab.download("submission");
+  const files = { [name]: text, submitted: submission.text };
+  assert.match(replicarium(["lint", name], files), /no problems/);
+  assert.match(replicarium(["grade", name, "submitted"], files), /passed/);
+}));
+
+test("an exercise is written on a phone by keyboard", () => withLab(PHONE, "#/editor", async (lab) => {
+  await lab.find("editor");
+  await lab.assertAccessible();
+  await lab.assertFitsWidth();
+  await lab.focus("kind-diagnose");
+  await lab.press("Space");
+  await lab.find("edit-question-1--ask");
+  await lab.click("take-run");
+  await waitForAnalysis(lab);
+  await lab.assertAccessible();
+  assert.equal(await lab.text("edit-question-1--answer-1-standing"), "not checked yet");
+  const list = await lab.find("edit-question-1--answer-1--expect");
+  await list.selectOption(await list.locator("optgroup[label='Always true'] option").first().elementHandle());
+  await waitForAnalysis(lab);
+  assert.equal(await lab.text("edit-question-1--answer-1-standing"), "✓ correct in this run");
+  await lab.assertFitsWidth();
+}));
+
+test("an invalid external course is reported and changes nothing", () => withLab(DESKTOP, COURSE_MAP, async (lab) => {
+  const good = projectFile("exercises/lose-an-ok.toml");
+  await lab.find("lesson-one-copy");
+  for (const [name, text, message] of [
+    ["notes.txt", "Hello.", "expected 1 to 200 exercises"],
+    ["a.toml", good.replace("minutes = 6", "minutes = 600"), "a.toml, line 6, minutes"],
+    ["a.toml", "hello", "a.toml, line 1: invalid TOML"],
+  ]) {
+    await openCourse(lab, name, text);
+    await lab.expectText("toast", message);
+    await lab.find("lesson-one-copy");
+    await lab.clickAt(".toast button");
+  }
+  await openCourse(lab, "mine.toml", good);
+  await lab.find("challenge-mine");
+  await lab.page.reload();
+  await lab.find("challenge-mine");
+  await lab.click("built-in");
+  await lab.find("lesson-one-copy");
+}));
+
+test("courses and their exercises open by URL", () => withLab(DESKTOP, "?course=exercises/lose-an-ok.toml", async (lab) => {
+  assert.match(await lab.text("origin"), /exercises\/lose-an-ok\.toml/);
+  await lab.click("challenge-lose-an-ok");
+  await lab.expect("exercise", "data-step", "work");
+  assert.match(await lab.text("origin"), /lose-an-ok\.toml/);
+  await lab.page.reload();
+  await lab.expect("exercise", "data-step", "work");
+  for (const [course, message] of [
+    ["exercises/course.toml", "Redundancy"],
+    ["javascript:alert(1)", "a course address must start with https://"],
+    ["index.html", "invalid TOML"],
+  ]) {
+    await lab.page.goto(`${HOME}?course=${course}#/course`);
+    await lab.until((message) => document.querySelector(".course")?.textContent.includes(message), `the map says "${message}"`, message);
+    await lab.find("built-in");
+  }
+}));
