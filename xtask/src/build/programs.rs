@@ -36,8 +36,7 @@ pub const SIMPLE_VIEW: Program = Program {
     stem: "program",
     scripts: &["figure.js", "frame.css", "frame.js", "index.html"],
     target: ["--example", "figure"],
-    // It doesn't use `formats`, but with that feature it shares more libraries with the lab.
-    alone: &["--package", "replicarium-player", "--features", "program,replicarium-consistency/formats"],
+    alone: &["--package", "replicarium-player", "--features", "program,shared-build"],
     built: "examples/figure.wasm",
     has_parts: true,
 };
@@ -48,7 +47,13 @@ pub const LAB: Program = Program {
     stem: "playground",
     scripts: &[],
     target: ["--bin", "playground"],
-    alone: &["--package", "replicarium", "--no-default-features", "--features", "playground"],
+    alone: &[
+        "--package",
+        "replicarium",
+        "--no-default-features",
+        "--features",
+        "playground,replicarium-engine/on-demand",
+    ],
     built: "playground.wasm",
     has_parts: false,
 };

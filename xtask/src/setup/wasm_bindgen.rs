@@ -84,7 +84,7 @@ impl Step for WasmBindgen {
     }
 
     fn usual_duration(&self) -> &'static str {
-        "10 s ready-made, 4 min from source"
+        "10 s ready-made, 3 min from source"
     }
 
     fn detect(&self) -> Result<String> {

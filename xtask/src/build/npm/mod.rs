@@ -37,9 +37,9 @@ fn compile(project: &Project, toolchain: Toolchain, purpose: Purpose) -> Result<
     let mut cargo = command("cargo");
     let built = match purpose {
         Purpose::Release => {
-            cargo.args(["rustc", "--lib", "--crate-type", "cdylib", "--release"]);
+            cargo.args(["rustc", "--lib", "--crate-type", "cdylib", "--profile", "release-npm"]);
             cargo.args(["--package", "replicarium", "--no-default-features", "--features", "api"]);
-            "release/replicarium.wasm"
+            "release-npm/replicarium.wasm"
         }
         Purpose::Quick | Purpose::Tests => {
             cargo.args(["build", "--example", "npm"]).args(QUICK_BUILD);
