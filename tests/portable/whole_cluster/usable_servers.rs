@@ -198,3 +198,17 @@ fn a_removal_waits_for_a_faulty_disk_only_if_writes_would_depend_on_it() {
     assert!(!leaves("primary-replica", 2, "full", "S1"));
     assert!(!leaves("raft", 3, "full", "S2"));
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_write_that_loses_its_in_sync_replica_does_not_blame_the_primarys_disk() {
+    let session = played(&format!(
+        "{EVERYWHERE}\nuntil = '8 s'\ncluster.servers = 2\nprotocol.min_in_sync = 2
+        at = [
+            {{ time = '1 s', disk = {{ server = 'S2', stalled = true }} }},
+            {{ time = '2 s', write = {{ file = 'a', text = 'two' }} }},
+        ]"
+    ));
+    let failure = session.view().operations.iter().find_map(|one| session.failure(one.id)).expect("the write fails");
+    let reason = failure.in_the_past();
+    assert!(reason.contains("with fewer servers in sync"), "{reason}");
+}

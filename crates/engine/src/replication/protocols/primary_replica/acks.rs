@@ -143,6 +143,12 @@ impl PrimaryReplica {
         has_lease && !leadership.is_suspended && (is_settled || self.identity.control.serve_unconfirmed)
     }
 
+    /// Whether the oldest update waits for more servers to be in sync.
+    pub(super) fn lacks_in_sync(&self) -> bool {
+        let oldest = self.leadership.as_ref().and_then(|leadership| leadership.in_flight.front());
+        oldest.is_some_and(|oldest| !self.has_in_sync(self.ack_terms(oldest.options).in_sync_min))
+    }
+
     pub(super) fn has_in_sync(&self, least: usize) -> bool {
         let Some(leadership) = &self.leadership else { return false };
         if least <= 1 {

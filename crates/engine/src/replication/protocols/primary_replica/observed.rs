@@ -43,6 +43,8 @@ impl Observed for PrimaryReplica {
                 && self.leadership.as_ref()?.peers.len() < waiting.acks_needed;
             return Some(if has_too_few {
                 Wait::Rule("collect more acks than the file has replicas")
+            } else if waiting.acks >= waiting.acks_needed && self.lacks_in_sync() {
+                Wait::Rule("acknowledge a write with fewer servers in sync than the policy requires")
             } else {
                 waiting.into()
             });
