@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The `replicarium` command of the npm package.
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "./arguments.js";
@@ -21,6 +21,13 @@ function bundledSite() {
     throw new UserError(`${site} has no index.html, so this installation is incomplete. Install the package again.`);
   }
   return site;
+}
+
+function warnIfQuickBuild() {
+  const note = join(PACKAGE, "QUICK-BUILD.txt");
+  if (existsSync(note)) {
+    console.error(`warning: ${readFileSync(note, "utf8")}`);
+  }
 }
 
 /** @param {{ port?: number, open: boolean, course?: import("./course.js").Course }} options */
@@ -63,6 +70,7 @@ async function runSite(directory, course) {
     console.log(`No longer part of the site, but kept because you changed them: ${kept.join(", ")}`);
   }
   console.log("Upload the folder to any static web host. Browsers don't run the page from a file: address.");
+  warnIfQuickBuild();
 }
 
 try {
@@ -73,6 +81,9 @@ try {
       break;
     case "wasm":
       process.exitCode = await runInWasm(request.args, bundledSite());
+      if (request.args[0] === "package" && process.exitCode === 0) {
+        warnIfQuickBuild();
+      }
       break;
     case "serve":
       await runServe(request);

@@ -145,3 +145,11 @@ test("no exercise in the site has a solution, a wrong try or the teacher's notes
     [],
   );
 });
+
+test("only a quick build warns that its site is not for publishing", (t) => {
+  const root = packageWithSite(t, NEW);
+  const warning = () => run(["site", temporaryFolder(t)], root).stderr;
+  assert.equal(warning(), "");
+  writeTree(root, { "QUICK-BUILD.txt": "This package is a quick build." });
+  assert.equal(warning(), "warning: This package is a quick build.\n");
+});

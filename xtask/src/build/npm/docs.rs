@@ -16,21 +16,23 @@ const MOVED: [(&str, &str); 2] =
 pub fn copy(from: &Path, to: &Path) -> Result<()> {
     // The pictures come first, because a page keeps only its links to files that are there.
     files::copy_folder(&from.join(PICTURES), &to.join(PICTURES))?;
-    copy_pages(from, to)
+    copy_pages(&from.canonicalize()?, from, to)
 }
 
-fn copy_pages(from: &Path, to: &Path) -> Result<()> {
+fn copy_pages(docs: &Path, from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to).with_context(|| format!("{} can't be created", to.display()))?;
     for entry in fs::read_dir(from).with_context(|| format!("{} can't be read", from.display()))? {
         let entry = entry?;
         let source = entry.path();
         let copied = to.join(entry.file_name());
         if source.is_dir() {
-            copy_pages(&source, &copied)?;
+            copy_pages(docs, &source, &copied)?;
         } else if source.extension().is_some_and(|extension| extension == "md") {
             let page = fs::read_to_string(&source).with_context(|| format!("{} can't be read", source.display()))?;
             let is_left_out = |target: &str| {
-                let is_page = Path::new(target).extension().is_some_and(|extension| extension == "md");
+                // Another page may not have been copied yet.
+                let is_page = files::has_extension(target, "md")
+                    && from.join(target).canonicalize().is_ok_and(|path| path.starts_with(docs));
                 !is_page && from.join(target).exists() && !to.join(target).exists()
             };
             fs::write(&copied, relink(&page, is_left_out))
@@ -51,11 +53,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_pages_keep_their_pictures() {
+    fn the_pages_keep_their_pictures_and_lose_their_links_to_the_checkout() {
         let docs = tempfile::tempdir().unwrap();
         copy(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs"), docs.path()).unwrap();
         assert!(files::read_text(&docs.path().join("play/lab.md")).unwrap().contains("](../pictures/lab.webp)"));
         assert!(docs.path().join("pictures/lab.webp").is_file());
+        let page = files::read_text(&docs.path().join("contributing/testing.md")).unwrap();
+        assert!(page.contains("](../reference/compatibility.md)") && !page.contains("](../../tests/"));
     }
 
     #[test]

@@ -15,6 +15,10 @@ use crate::system::files::{self, read};
 use crate::system::headings::under;
 use crate::system::process::{self, command, run};
 
+/// The commands `site` and `package` print this from a quick package's `QUICK-BUILD.txt`.
+const QUICK_NOTE: &str =
+    "This package is a quick build, so its pages download slowly. Before you publish, build it with `cargo xtask npm`.";
+
 /// What a package is built for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Purpose {
@@ -78,5 +82,8 @@ fn make(project: &Project, wasm: &Path, purpose: Purpose) -> Result<PathBuf> {
         files::copy(&one, &packaged)?;
     }
     pack::assemble(project, &work, &package)?;
+    if !is_release {
+        files::write(&package.join("QUICK-BUILD.txt"), QUICK_NOTE)?;
+    }
     Ok(package)
 }
