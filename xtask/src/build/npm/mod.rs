@@ -56,7 +56,6 @@ fn compile(project: &Project, toolchain: Toolchain, purpose: Purpose) -> Result<
 }
 
 fn make(project: &Project, wasm: &Path, purpose: Purpose) -> Result<PathBuf> {
-    let is_release = purpose == Purpose::Release;
     let package =
         if purpose == Purpose::Tests { project.target().join("npm-package") } else { project.root().join("dist-npm") };
     let work = project.target().join("npm");
@@ -65,24 +64,16 @@ fn make(project: &Project, wasm: &Path, purpose: Purpose) -> Result<PathBuf> {
     for target in ["nodejs", "web"] {
         let mut bindgen = setup::bindgen(project)?;
         bindgen.arg(wasm).args(["--target", target, "--out-name", "replicarium", "--out-dir"]).arg(work.join(target));
-        if !is_release {
-            bindgen.args(setup::WITHOUT_NAMES);
-        }
-        run(&mut bindgen).context("the glue for JavaScript can't be made")?;
+        run(bindgen.args(setup::WITHOUT_NAMES)).context("the glue for JavaScript can't be made")?;
     }
     let one = work.join("nodejs").join("replicarium_bg.wasm");
     if read(&one)? != read(&work.join("web").join("replicarium_bg.wasm"))? {
         bail!("wasm-bindgen made another file of Wasm for Node than for browsers, so they can't share one");
     }
-    let packaged = package.join("replicarium_bg.wasm");
-    if is_release && setup::has_wasm_opt() {
-        // Enable only the features that the file lists, since not every Node and browser supports more.
-        run(command("wasm-opt").arg("-O2").arg(&one).arg("-o").arg(packaged)).context("the Wasm can't be optimized")?;
-    } else {
-        files::copy(&one, &packaged)?;
-    }
+    // wasm-opt would take three minutes, to make it 5 % faster and no smaller in the tarball.
+    files::copy(&one, &package.join("replicarium_bg.wasm"))?;
     pack::assemble(project, &work, &package)?;
-    if !is_release {
+    if purpose != Purpose::Release {
         files::write(&package.join("QUICK-BUILD.txt"), QUICK_NOTE)?;
     }
     Ok(package)
