@@ -37,7 +37,8 @@ test("the opening, the invariants, the audit and a write", () => withShots(async
   await save("invariants-named", "[data-testid=invariants] details ul");
   await audit(lab);
   await save("audit");
-  await lab.click("tab-ledger", "write-open");
+  // The audit has paused the run.
+  await lab.click("play", "tab-ledger", "write-open");
   await fillFile(lab, "plan.txt", "Keep three copies.");
   await save("write-dialog");
   await lab.click("file-write");

@@ -23,6 +23,7 @@ impl World {
             if self.catalogue.is_adjustable(group) {
                 self.update_members(group);
                 self.repair_before_move(group);
+                self.transfer_to_healthy_voter(server, group);
                 self.redirect_stranded_clients(server, group);
             }
             self.drop_former_voters(server, group);
@@ -56,9 +57,8 @@ impl World {
         if !self.catalogue.founders(group).is_empty() && all.iter().any(may_join) {
             all.retain(may_join);
         }
-        let is_ready = wanted.iter().all(|server| voters.contains(server))
-            && !self.majority_needs_faulty_disk(&wanted)
-            && !self.are_all_corrupt(group, &wanted);
+        let is_ready =
+            self.can_do_without_surplus(group, &wanted) && !self.may_hand_over_to_faulty_disk(group, &wanted);
         // A surplus voter may lead until the end.
         let contacts = self.contacts(group, &all);
         self.clients.change_members(group, &contacts);
@@ -69,6 +69,37 @@ impl World {
             all.retain(|server| !leaves_first(server));
         }
         self.catalogue.set_members(group, if is_ready && !has_faulty_surplus { wanted } else { all });
+    }
+
+    fn can_do_without_surplus(&self, group: GroupId, wanted: &[ServerId]) -> bool {
+        let voters = self.elected_status(group).members;
+        wanted.iter().all(|server| voters.contains(server))
+            && !self.majority_needs_faulty_disk(wanted)
+            && !self.are_all_corrupt(group, wanted)
+    }
+
+    /// A leader that is removed chooses its successor by the logs alone.
+    fn may_hand_over_to_faulty_disk(&self, group: GroupId, wanted: &[ServerId]) -> bool {
+        wanted.iter().any(|server| self.has_faulty_disk(*server))
+            && self.elected_status(group).leader.is_none_or(|leader| !wanted.contains(&leader))
+    }
+
+    fn transfer_to_healthy_voter(&mut self, leader: ServerId, group: GroupId) {
+        let Some(GroupPlacement::Adjustable(wanted)) = self.catalogue.spec(group).map(|spec| &spec.placement) else {
+            return;
+        };
+        if !self.may_hand_over_to_faulty_disk(group, wanted) || !self.can_do_without_surplus(group, wanted) {
+            return;
+        }
+        let can_lead = |server: &ServerId| {
+            self.is_reachable(*server)
+                && !self.has_faulty_disk(*server)
+                && self.can_communicate(leader.into(), (*server).into())
+                && self.can_commit(*server, group)
+        };
+        if let Some(successor) = wanted.iter().copied().find(can_lead) {
+            self.with_instance(leader, group, Input::Operator(OperatorRequest::TransferTo(successor)));
+        }
     }
 
     /// A server whose disk is full or stalled still answers, so the leader would count on it.
