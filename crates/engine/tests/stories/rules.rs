@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use replicarium_engine::check::{Claim, Oracle as _};
+use replicarium_engine::check::{Claim, CopyHealth, Oracle as _};
 use replicarium_engine::sim::{OperationId, ZoneId};
 use replicarium_engine::world::ledger::Verdict;
 use replicarium_engine::world::{Blocker, CopyCount, Intervention};
@@ -173,10 +173,14 @@ fn is_complete(story: &Story, file: &FileModel) -> bool {
     holders.count() >= wanted && !is_surplus_left
 }
 
-/// The write that no disk has, and that the ledger says an unread message may still bring back.
+/// The write that no disk has, and that only an unread message may still bring back.
 fn write_in_transit(story: &Story, file: &FileModel) -> Option<OperationId> {
-    let is_in_transit = story.world.ledger_reason(file.id).1.claims().any(|claim| matches!(claim, Claim::InTransit(_)));
-    file.acknowledged().filter(|_| is_in_transit).map(|last| last.operation)
+    let (verdict, reason) = story.world.ledger_reason(file.id);
+    let is_in_transit = reason.claims().any(|claim| matches!(claim, Claim::InTransit(_)));
+    // A row that reports an earlier loss says nothing of messages, and promises nothing.
+    let has_copy = story.world.ledger_row(file.id).copies.iter().any(|(_, health)| *health == CopyHealth::Fresh);
+    let is_shown_as_lost = verdict == Verdict::LostAcknowledged && !has_copy;
+    file.acknowledged().filter(|_| is_in_transit || is_shown_as_lost).map(|last| last.operation)
 }
 
 /// Follows the product's advice for a file until there is none. Returns whether there was any.
