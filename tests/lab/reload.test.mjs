@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { DESKTOP, exercise, withLab } from "../site/lab.mjs";
+import { DESKTOP, HOME, exercise, withLab } from "../site/lab.mjs";
 import { kill } from "./actions.mjs";
 import { IDLE } from "./engine.mjs";
 
@@ -54,6 +54,7 @@ test("a panic shows a dialog with a link to the last state", () => withLab(DESKT
   const link = await lab.attribute("crash-link", "href");
   assert.match(link, /#r3\./);
   assert.match(lab.page.complaints.splice(0).join("\n"), /panic/);
-  await Promise.all([lab.page.waitForEvent("load"), lab.click("crash-link")]);
+  await lab.page.goto("about:blank");
+  await lab.page.goto(new URL(link, HOME).href);
   await lab.expect("server-S1", "data-status", "killed");
 }));
