@@ -54,17 +54,7 @@ fn check_rust(project: &Project, failed: &mut Vec<&str>) {
         ("format", &["fmt", "--all", "--check"]),
         (
             "lints, everything",
-            &[
-                "clippy",
-                "--workspace",
-                "--all-targets",
-                "--test=lab",
-                "--test=tikv",
-                "--all-features",
-                "--",
-                "-D",
-                "warnings",
-            ],
+            &["clippy", "--workspace", "--all-targets", "--test=tikv", "--all-features", "--", "-D", "warnings"],
         ),
         (
             "lints, engine only",
