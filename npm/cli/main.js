@@ -26,7 +26,7 @@ function bundledSite() {
 function warnIfQuickBuild() {
   const note = join(PACKAGE, "QUICK-BUILD.txt");
   if (existsSync(note)) {
-    console.error(`warning: ${readFileSync(note, "utf8")}`);
+    console.error(`note: ${readFileSync(note, "utf8")}`);
   }
 }
 

@@ -151,5 +151,5 @@ test("only a quick build warns that its site is not for publishing", (t) => {
   const warning = () => run(["site", temporaryFolder(t)], root).stderr;
   assert.equal(warning(), "");
   writeTree(root, { "QUICK-BUILD.txt": "This package is a quick build." });
-  assert.equal(warning(), "warning: This package is a quick build.\n");
+  assert.equal(warning(), "note: This package is a quick build.\n");
 });
