@@ -212,3 +212,38 @@ fn a_write_that_loses_its_in_sync_replica_does_not_blame_the_primarys_disk() {
     let reason = failure.in_the_past();
     assert!(reason.contains("with fewer servers in sync"), "{reason}");
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_advice_says_whether_a_faulty_disk_stops_the_writes() {
+    for fault in ["full", "stalled"] {
+        for (protocol, acknowledged, start) in [("chain", 1, "Writes to a wait"), ("raft", 2, "The replication of a")] {
+            let session = played(&format!(
+                "{EVERYWHERE}\nuntil = '8 s'\nprotocol.name = '{protocol}'
+                expect = [{{ file = 'a', acknowledged = {acknowledged} }}]
+                at = [
+                    {{ time = '1 s', disk = {{ server = 'S2', {fault} = true }} }},
+                    {{ time = '2 s', write = {{ file = 'a', text = 'two' }} }},
+                ]"
+            ));
+            let reason = session.advice(FileId(0)).expect("there is advice").reason();
+            assert!(reason.starts_with(start), "{protocol}, {fault}: {reason}");
+        }
+    }
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn the_advice_ends_the_outage_of_a_shared_log_that_a_removal_left_with_a_faulty_disk() {
+    for fault in ["full", "stalled"] {
+        let mut session = played(&format!(
+            "until = '5 s'\nprotocol.name = 'raft'\nfiles = [{{ name = 'a', text = 'one' }}]
+            at = [{{ time = '1 s', disk = {{ server = 'S3', {fault} = true }} }}, {{ time = '2 s', remove_server = 'S2' }}]"
+        ));
+        assert_ne!(session.ledger().rows[0].verdict, Verdict::Safe, "{fault}");
+        let advice = session.advice(FileId(0)).expect("there is advice");
+        assert_eq!(advice.reason(), "Writes to a wait for the disk of S3.");
+        session.apply(advice.command()).expect("the advice is possible");
+        session.advance(session.now() + Span::from_millis(3_000));
+        assert_eq!(session.advice(FileId(0)), None);
+        assert!(first(&session, |kind| matches!(kind, EventKind::ServerRemoved { .. })).is_some(), "{fault}");
+    }
+}

@@ -71,6 +71,8 @@ pub struct Advice {
     pub blocker: Blocker,
     /// What to do. Further steps may follow.
     pub intervention: Intervention,
+    /// Whether no write can get past the blocked replica.
+    pub(crate) blocks_writes: bool,
 }
 
 impl Advice {
@@ -102,6 +104,7 @@ impl Advice {
             Blocker::TooFewInSync(needed) => format!("Writes to {file} need {needed} servers in sync, and wait"),
             Blocker::MissingCopy => format!("Another copy of {file} waits"),
             Blocker::SurplusCopy(server) => format!("The removal of {file} from {server} waits"),
+            Blocker::BlockedReplica if self.blocks_writes => format!("Writes to {file} wait"),
             Blocker::BlockedReplica => format!("The replication of {file} waits"),
             Blocker::OnlyInLog => format!("The repair of {file} waits"),
         };

@@ -44,7 +44,7 @@ impl World {
         })
     }
 
-    fn own_advice(&self, file: FileId) -> Option<Advice> {
+    pub(super) fn own_advice(&self, file: FileId) -> Option<Advice> {
         let group = self.catalogue.group(file).filter(|group| self.description(*group).has_leader())?;
         let unformed = || GroupStatus::from(&Membership::default());
         let status = self.group_status(group).unwrap_or_else(unformed);
@@ -74,7 +74,9 @@ impl World {
                 && self.fresh_copies(file) == 0,
         };
         let Stall { blocker, intervention } = progress.stall()?;
-        Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention })
+        let blocks_writes = self.reads_at_tail(group)
+            && matches!(intervention, Intervention::RepairDisk(server) if status.members.contains(&server));
+        Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention, blocks_writes })
     }
 
     /// A chain takes in a new server before it can know that its disk is faulty, or that clients can't reach it.
