@@ -130,7 +130,9 @@ fn check_copies(story: &Story, file: &FileModel) -> Checked {
     let empty = || servers.iter().filter(|server| !server.condition.has_copy());
     // The cluster rightly avoids the server that the user has just taken the copy from.
     let mut allowed = empty().filter(|server| !is_named(server) || server.condition.is_assigned);
-    let has_source = servers.iter().any(|server| server.condition.has_copy() && server.condition.is_usable());
+    // A server that is not in sync is never copied from, since it may lack a write.
+    let is_source = |server: Condition| server.has_copy() && server.is_usable() && server.is_member();
+    let has_source = servers.iter().any(|server| is_source(server.condition));
     // A chain takes in one server at a time.
     let is_stuck_joining = |server: &ServerState| server.condition.has_gray_failure() && !server.condition.is_member();
     let is_queued = story.start.protocol == "chain" && servers.iter().any(is_stuck_joining);

@@ -113,6 +113,11 @@ impl<'a> Cluster<'a> {
         self.configuration.servers.get(&server).is_some_and(|place| place.has_full_disk) && self.is_adjustable(group)
     }
 
+    /// Whether a chain would stop by taking this server in. One that lacks no update catches up despite a full disk.
+    pub fn would_block_chain(self, group: GroupId, server: ServerId) -> bool {
+        self.avoids(group, server) && self.configuration.reads_at_tail(group)
+    }
+
     /// The servers that should become the primary rather than any other.
     pub fn preferred_leaders(self, group: GroupId, candidates: impl Iterator<Item = ServerId>) -> BTreeSet<ServerId> {
         let mut usable: BTreeSet<ServerId> = candidates.filter(|server| !self.avoids(group, *server)).collect();

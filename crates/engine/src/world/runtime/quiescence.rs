@@ -128,7 +128,10 @@ impl World {
         let commit_index = |id| self.consensus_state(id, group).map(|state| state.commit_index);
         let stored = self.copy_on_disk(server, group, file);
         let role = self.consensus_state(server, group).map(|state| state.role);
+        // A restarted member of a chain learns its place only after a ping.
+        let knows_place = |id| self.servers.instance(id, group).and_then(Instance::station).is_some();
         log_end(server) == log_end(leader)
+            && knows_place(server) == knows_place(leader)
             && commit_index(server) == commit_index(leader)
             && self.epoch_of(server, group) == self.epoch_of(leader, group)
             && matches!(role, None | Some(ConsensusRole::Leader | ConsensusRole::Follower))

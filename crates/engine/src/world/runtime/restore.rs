@@ -166,7 +166,9 @@ impl World {
         let attempt = timing.client_timeout + self.settings.patience();
         if restore.in_flight.is_empty() {
             if restore.queue.as_ref().is_some_and(std::collections::VecDeque::is_empty) {
-                return self.end_restore(None);
+                self.end_restore(None);
+                // A stalled server may have kept its place only because it had the last remains of a file.
+                return self.reassign_copies(None);
             }
             if self.now.since(restore.progress_at) > attempt.times(ATTEMPTS) {
                 return self.end_restore(Some(RestoreFailure::NotAccepted));
@@ -286,7 +288,7 @@ impl World {
             };
             return (members.count() < needed).then(|| say![who, " can take a write"]);
         }
-        let advice = self.advice(file).filter(|advice| advice.blocker.stops_requests())?;
+        let advice = self.own_advice(file).filter(|advice| advice.blocker.stops_requests())?;
         let is_blocked = |server: &Candidate| server.is_running() && server.condition != Condition::Ready;
         let status = self.group_status(group)?;
         let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
@@ -296,7 +298,9 @@ impl World {
             return None;
         }
         let takes_over = match advice.intervention {
-            Intervention::Promote(..) | Intervention::ForceConfiguration(..) | Intervention::RaiseCopies(_) => true,
+            Intervention::Promote(..) | Intervention::RaiseCopies(_) => true,
+            // A restore waits for voters that may return.
+            Intervention::ForceConfiguration(..) => self.votes(group).is_some_and(|votes| votes.left < votes.quorum),
             Intervention::RestartCoordinator(_) => false,
             _ => self.is_appointed(group) && self.current_primary(group).is_none(),
         };

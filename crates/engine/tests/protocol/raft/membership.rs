@@ -78,6 +78,20 @@ fn only_a_reply_after_the_change_shows_that_a_voter_runs() {
 }
 
 #[wasm_bindgen_test(unsupported = test)]
+fn only_a_reply_after_the_change_lets_a_learner_raise_the_majority() {
+    let mut leader = leader(3, plain());
+    leader.state.on_members(&[S1, S2, S3, S4]);
+    leader.ticks();
+    leader.receive(S4, ack(1, 2));
+    leader.state.on_members(&[S1, S2, S4]);
+    leader.ticks();
+    assert_eq!(leader.voters(), [S1, S2, S3]);
+    leader.receive(S4, ack(1, 3));
+    leader.ticks();
+    assert_eq!(leader.voters(), [S1, S2, S3, S4]);
+}
+
+#[wasm_bindgen_test(unsupported = test)]
 fn a_new_disk_must_catch_up_by_itself_and_its_old_voter_is_removed_first() {
     let mut leader = leader(3, plain());
     leader.receive(S2, Message { disk: 2, ..ack(0, 1) });

@@ -218,6 +218,8 @@ impl Manager {
         if cluster.may_shrink(group, state.membership.in_sync.len()) && state.membership.in_sync.remove(&replica) {
             if state.membership.leaving.remove(&replica) {
                 self.plan_due.insert(group);
+            } else if cluster.would_block_chain(group, replica) {
+                state.mark_absent(cluster, replica);
             } else {
                 state.membership.joining.insert(replica);
             }

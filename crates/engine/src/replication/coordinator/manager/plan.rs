@@ -61,6 +61,7 @@ impl Manager {
                 // A group that waits for an operator removes no server, since it might be the only one with all the
                 // data.
                 if self.has_primary(group) {
+                    self.postpone_joins(cluster, group);
                     self.remove_unwanted_members(cluster, group, out);
                 }
             }
@@ -126,6 +127,19 @@ impl Manager {
             changed = true;
         }
         if changed {
+            self.publish(cluster, group);
+        }
+    }
+
+    fn postpone_joins(&mut self, cluster: Cluster<'_>, group: GroupId) {
+        let Some(state) = self.groups.get_mut(&group) else { return };
+        let joining = state.membership.joining.iter().copied();
+        let postponed: Vec<ServerId> = joining.filter(|server| cluster.would_block_chain(group, *server)).collect();
+        for server in &postponed {
+            state.membership.joining.remove(server);
+            state.mark_absent(cluster, *server);
+        }
+        if !postponed.is_empty() {
             self.publish(cluster, group);
         }
     }

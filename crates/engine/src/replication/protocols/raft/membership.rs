@@ -90,7 +90,7 @@ impl Raft {
         };
         let mut learners = self.leadership()?.peers.iter().filter(is_learner).peekable();
         if learners.peek().is_some() {
-            let learner = learners.find(|peer| peer.round.number > 0 && peer.match_index >= self.commit_index)?.voter;
+            let learner = learners.find(|peer| self.is_ready_to_vote(peer))?.voter;
             let old_self = voters.iter().find(|voter| voter.server == learner.server);
             return Some(old_self.map_or(ConfigurationStep::Add(learner), |old| ConfigurationStep::Remove(*old)));
         }
@@ -98,6 +98,14 @@ impl Raft {
         // Silent voters must go first if the others would have no majority otherwise.
         let first = unwanted.min_by_key(|voter| (**voter == self.me(), self.is_needed(**voter)));
         first.map(|voter| ConfigurationStep::Remove(*voter))
+    }
+
+    /// A learner that raises the majority must be known to run, so a reply from before the change is not enough.
+    fn is_ready_to_vote(&self, learner: &Progress) -> bool {
+        let Some(leadership) = self.leadership() else { return false };
+        let raises_majority = !self.log.voters().len().is_multiple_of(2);
+        let last_ignored_round = if raises_majority { leadership.round_before_change } else { 0 };
+        learner.round.number > last_ignored_round && learner.match_index >= self.commit_index
     }
 
     /// Whether the other voters might have no majority. A configuration applies before it is committed, so a wrong
