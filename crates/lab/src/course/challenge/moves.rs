@@ -307,10 +307,25 @@ impl Moves<'_> {
                 });
                 all.filter(|command| name_of(command) == name).collect()
             }
-            "restore" => self.playback.session().suggested_restore().into_iter().collect(),
+            "restore" => self.restores(),
             "add_server" => vec![Command::AddServer { zone: None }],
             _ => servers().filter_map(|server| on_server(name, server.id, server.status)).collect(),
         }
+    }
+
+    /// Where a restore is part of the answer, it can also be that of one file.
+    fn restores(&self) -> Vec<Command> {
+        let Some(whole) = self.playback.session().suggested_restore() else { return Vec::new() };
+        let files = &self.view().ledger.rows;
+        let mut restores = vec![whole];
+        if files.len() > 1 && self.exercise.allowed.allows_command("restore") {
+            restores.extend(files.iter().map(|row| Command::RestoreFile {
+                file: row.name.clone(),
+                backup: None,
+                to: None,
+            }));
+        }
+        restores
     }
 
     fn writes(&self) -> Vec<Command> {

@@ -246,3 +246,12 @@ fn a_choice_waits_until_it_fits_and_an_original_value_is_no_change() {
     assert!(original.iter().rev().fold(false, |_, (key, value)| change(key, value)));
     assert_eq!(design.scenario.overrides, exercise.scenario.overrides);
 }
+
+#[test]
+fn a_challenge_that_allows_restores_offers_that_of_one_file() {
+    let exercise = Exercise::parse("one-file.toml", include_str!("restore-one-file.toml")).unwrap();
+    let playback = played(&exercise, &["settle", "settle", "Restore the backup > Restore essay.txt", "settle"]);
+    let recovery = &playback.session().recoveries()[0];
+    assert_eq!(recovery.file.as_deref(), Some("essay.txt"));
+    assert!(recovery.finished.is_some());
+}
