@@ -220,8 +220,11 @@ impl RunReport {
         lines.blank();
         let events = counted(self.events as u64, "event");
         lines.add(format_args!("This report covers one run: {} of virtual time, with {events}.", seconds(self.ran_ms)));
-        if self.metrics.reads.ok > 0 && !self.recoveries.is_empty() {
-            lines.add("For consistency and the metrics, a restore counts as new writes.");
+        let has_failed_writes = self.metrics.writes.ok < self.metrics.writes.started;
+        if (self.metrics.reads.ok > 0 || has_failed_writes) && !self.recoveries.is_empty() {
+            lines.add(
+                "A restore's writes and their retries count as client requests, also for consistency and the metrics.",
+            );
         }
         if self.has_other_steps {
             lines.add(
