@@ -247,3 +247,19 @@ fn the_advice_ends_the_outage_of_a_shared_log_that_a_removal_left_with_a_faulty_
         assert!(first(&session, |kind| matches!(kind, EventKind::ServerRemoved { .. })).is_some(), "{fault}");
     }
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_move_to_a_faulty_disk_still_waits_for_it_after_another_command() {
+    for protocol in PROTOCOLS {
+        played(&format!(
+            "{ON_S1}\nuntil = '9 s'\nprotocol.name = '{protocol}'
+            expect = [{{ file = 'a', server = 'S2', version = 1 }}, {{ file = 'a', copies = 1 }}]
+            at = [
+                {{ time = '1 s', disk = {{ server = 'S2', stalled = true }} }},
+                {{ time = '2 s', set_copies = {{ file = 'a', copies = 1, server = 'S2' }} }},
+                {{ time = '3 s', add_server = 'A' }},
+                {{ time = '5 s', disk = {{ server = 'S2' }} }},
+            ]"
+        ));
+    }
+}

@@ -61,7 +61,7 @@ impl Candidate {
 /// A server that the user has decided about, so that it is neither added nor removed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Wish {
-    /// The command that is being carried out names it.
+    /// The command that is being carried out, or that still waits for it, names it.
     Named(ServerId),
     /// An earlier command told it to give up its copy. That holds unless the file would be worse off without it.
     Donor(ServerId),

@@ -14,6 +14,7 @@ use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::engine::World;
 use crate::world::placement::choice::{Candidate, Choice, Condition, Wish};
+use crate::world::state::catalogue::NamedServer;
 use crate::world::status::ServerStatus;
 
 /// An adjustable file, and where it should be.
@@ -154,6 +155,7 @@ impl World {
                 return Err(CommandError::NoFreeServer { server, file: name });
             }
         }
+        let named = named.map(|id| NamedServer { id, had_faulty_disk: self.has_faulty_disk(id) });
         self.catalogue.set_named_server(file, named);
         self.assign(next);
         Ok(())
@@ -190,7 +192,7 @@ impl World {
             candidates.retain(|candidate| Some(candidate.id) != leaving);
             let mut next = current.clone();
             next.copies = at_least(next.copies, self.fewest_members(next.group));
-            let wish = self.donor(file).map(Wish::Donor);
+            let wish = self.donor(file).map(Wish::Donor).or_else(|| self.awaited_target(&current).map(Wish::Named));
             next.servers = Choice { wish, ..self.choice(&next, &candidates) }.servers(&current.servers);
             loads.add(&next.servers);
             if next != current {
@@ -200,9 +202,17 @@ impl World {
         }
     }
 
+    /// The server that the user has chosen in spite of its faulty disk, while nothing else keeps the copy from it.
+    fn awaited_target(&self, current: &Assignment) -> Option<ServerId> {
+        let server = self.catalogue.named_server(current.file).filter(|named| named.had_faulty_disk)?.id;
+        let is_waiting = current.servers.contains(&server) && self.has_faulty_disk(server) && self.is_reachable(server);
+        let has_source = self.current_primary(current.group).is_some_and(|(leader, _)| self.is_staying(leader));
+        (is_waiting && has_source).then_some(server)
+    }
+
     /// The server that the user has told to give up its copy, while it is still a member.
     pub(super) fn donor(&self, file: FileId) -> Option<ServerId> {
-        let server = self.catalogue.named_server(file)?;
+        let server = self.catalogue.named_server(file)?.id;
         let Assignment { group, servers, .. } = self.assignment(file)?;
         (!servers.contains(&server) && self.group_status(group)?.members.contains(&server)).then_some(server)
     }

@@ -45,9 +45,16 @@ struct Groups {
     /// The file of each adjustable group.
     adjustable: BTreeMap<GroupId, FileId>,
     /// The server that the last change of each file's copies has named.
-    named_servers: BTreeMap<FileId, ServerId>,
+    named_servers: BTreeMap<FileId, NamedServer>,
     /// The groups with a file or a service.
     used: BTreeSet<GroupId>,
+}
+
+/// The server in a change of a file's copies.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct NamedServer {
+    pub id: ServerId,
+    pub had_faulty_disk: bool,
 }
 
 impl Catalogue {
@@ -139,11 +146,11 @@ impl Catalogue {
         groups.wanted_copies.insert(file, copies);
     }
 
-    pub fn named_server(&self, file: FileId) -> Option<ServerId> {
+    pub fn named_server(&self, file: FileId) -> Option<NamedServer> {
         self.groups.named_servers.get(&file).copied()
     }
 
-    pub fn set_named_server(&mut self, file: FileId, server: Option<ServerId>) {
+    pub fn set_named_server(&mut self, file: FileId, server: Option<NamedServer>) {
         let named = &mut Arc::make_mut(&mut self.groups).named_servers;
         named.remove(&file);
         named.extend(server.map(|server| (file, server)));
