@@ -138,3 +138,38 @@ fn a_failing_backup_says_why() {
     let failure = BackupReport::all(&session).remove(0).failure.expect("it fails");
     assert!(failure.contains("Bring back the servers"), "{failure}");
 }
+
+/// Gives one command for each server, with its name in place of `SERVER`.
+fn give_to_all(session: &mut Session, line: &str) {
+    for server in ["S1", "S2", "S3"] {
+        try_to_give(session, &line.replace("SERVER", server)).expect("it is possible");
+    }
+    session.advance(session.now() + Span::from_millis(10));
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_failed_restore_whose_write_is_committed_has_discarded_the_newer_one() {
+    let stall = ["disk = { server = 'SERVER', stalled = true }", "disk = { server = 'SERVER' }"];
+    let lose_acks = ["cut_one_way = ['SERVER', 'client 1']", "heal = ['SERVER', 'client 1']"];
+    let is_discarded = |session: &Session| session.world().lost_writes(FileId(0)).iter().any(|lost| lost.by_restore);
+    let mut discards = 0;
+    for (protocol, [fault, repair]) in PROTOCOLS.iter().flat_map(|one| [(one, stall), (one, lose_acks)]) {
+        let mut session = opened(&format!("{FILES}\nprotocol = {{ {protocol} }}\nbackups = [{{ name = 'vault' }}]"));
+        give(&mut session, &["write a 2"]);
+        give_to_all(&mut session, fault);
+        give(&mut session, &["restore file a"]);
+        session.advance(session.now() + Span::from_millis(20_000));
+        assert!(session.recoveries()[0].failure.is_some(), "{protocol}, {fault}");
+        let reason = session.ledger().rows.remove(0).reason;
+        give_to_all(&mut session, repair);
+        session.advance(session.now() + Span::from_millis(3_000));
+        let is_old = read(&mut session, "a") == "1";
+        assert_eq!(is_discarded(&session), is_old, "{protocol}, {fault}");
+        let has_warned = reason.contains("unfinished restore") || reason.contains("a restore went back");
+        assert!(has_warned || !is_old, "{protocol}, {fault}: {reason}");
+        give(&mut session, &["snapshot vault", "restore file a", "write a 3"]);
+        assert_eq!(is_discarded(&session), is_old, "{protocol}, {fault}");
+        discards += usize::from(is_old);
+    }
+    assert!(discards >= PROTOCOLS.len(), "{discards}");
+}

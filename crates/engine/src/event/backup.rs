@@ -69,7 +69,7 @@ impl fmt::Display for RestoreFailure {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.write_str(match self {
             Self::BackupLost => "the backup could no longer be read",
-            Self::NotAccepted => "the cluster did not accept its writes",
+            Self::NotAccepted => "the cluster did not acknowledge its writes",
         })
     }
 }

@@ -202,7 +202,9 @@ pub fn follow_advice(story: &mut Story, name: &str) -> Checked<bool> {
         let is_intact = |file: &&FileModel| {
             file.acknowledged().is_none_or(|last| !lost_writes(story, file).contains(&last.operation))
         };
-        let intact: Vec<FileModel> = story.files.iter().filter(is_intact).cloned().collect();
+        // Nobody can take back a write that a restore has sent, but the ledger must warn of it.
+        let is_promised = |file: &&FileModel| !story.world.ledger_row(file.id).reason.contains("unfinished restore");
+        let intact: Vec<FileModel> = story.files.iter().filter(is_intact).filter(is_promised).cloned().collect();
         let all_lost = |story: &Story| intact.iter().flat_map(|file| lost_writes(story, file)).collect();
         let mut lost_before: BTreeSet<OperationId> = all_lost(story);
         lost_before.extend(story.files.iter().filter_map(|file| write_in_transit(story, file)));

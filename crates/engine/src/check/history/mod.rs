@@ -72,6 +72,20 @@ pub struct LostWrite {
     pub undone_by: Option<Version>,
 }
 
+impl LostWrite {
+    pub(crate) fn discarded(version: Version, operation: OperationId) -> Self {
+        Self {
+            version,
+            operation,
+            deletes: false,
+            outranked_by: None,
+            by_restore: true,
+            overwritten_by: None,
+            undone_by: None,
+        }
+    }
+}
+
 /// The history of one file.
 #[derive(Clone, Debug, Default)]
 struct FileHistory {
@@ -212,6 +226,10 @@ impl WriteHistory {
         self.files.get(&file).map_or(&[], |history| &history.losses)
     }
 
+    pub(crate) fn set_losses(&mut self, file: FileId, losses: Vec<LostWrite>) {
+        self.file(file).losses = losses;
+    }
+
     pub(crate) fn as_lost(&self, file: FileId, write: Revision) -> LostWrite {
         let deletes = self.files.get(&file).is_some_and(|history| history.deletes(write));
         LostWrite {
@@ -236,18 +254,10 @@ impl WriteHistory {
     }
 
     /// A restore has replaced this write with an earlier state.
-    pub(crate) fn on_discarded(&mut self, file: FileId, version: Version, operation: OperationId) {
+    pub(crate) fn on_discarded(&mut self, file: FileId, write: LostWrite) {
         let losses = &mut self.file(file).losses;
-        if losses.iter().all(|lost| lost.operation != operation) {
-            losses.push(LostWrite {
-                version,
-                operation,
-                deletes: false,
-                outranked_by: None,
-                by_restore: true,
-                overwritten_by: None,
-                undone_by: None,
-            });
+        if losses.iter().all(|lost| lost.operation != write.operation) {
+            losses.push(write);
         }
     }
 

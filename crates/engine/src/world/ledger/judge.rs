@@ -125,10 +125,12 @@ impl World {
         lost: &[LostWrite],
     ) -> Assessment {
         let assessment = self.assess_servers(file, instances, paths, under_way, lost);
-        if let Some(lost) = lost.first().filter(|lost| lost.by_restore) {
-            let reason =
-                say![Claim::Written(lost.version), " was acknowledged, but a restore went back to a state without it."];
-            return Assessment { reason, ..assessment };
+        if let Some(first) = lost.first().filter(|lost| lost.by_restore) {
+            let reason = say![
+                Claim::Written(first.version),
+                " was acknowledged, but a restore went back to a state without it."
+            ];
+            return self.with_pending_restore(file, self.group_of_row(file), lost, Assessment { reason, ..assessment });
         }
         let (verdict, reason) =
             self.with_unsynced(file, self.group_of_row(file), assessment.verdict, assessment.reason);
@@ -136,6 +138,7 @@ impl World {
         let assessment = self.with_failover_risk(file, self.group_of_row(file), assessment);
         let assessment = self.with_newer_versions(file, self.group_of_row(file), assessment);
         let assessment = self.with_retries(file, assessment);
+        let assessment = self.with_pending_restore(file, self.group_of_row(file), lost, assessment);
         let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
         let receivers = if is_gone {
             self.in_transit(file, self.group_of_row(file), self.history.frontier(file))

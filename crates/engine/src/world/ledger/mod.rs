@@ -26,6 +26,7 @@ mod losses;
 mod newer;
 mod quorums;
 mod reach;
+mod restores;
 mod retries;
 mod rows;
 mod single_log;

@@ -23,7 +23,7 @@ struct Survivor {
 impl World {
     /// The acknowledged writes that were replaced by other writes, and that no retry has brought back.
     pub(super) fn earlier_losses(&self, file: FileId) -> Cow<'_, [LostWrite]> {
-        let mut losses = Cow::Borrowed(self.history.losses(file));
+        let mut losses = self.losses_after_restores(file).map_or(Cow::Borrowed(self.history.losses(file)), Cow::Owned);
         let kept: BTreeSet<_> = self.logged_again(file).iter().map(|write| write.write.operation).collect();
         if !kept.is_empty() {
             losses.to_mut().retain(|lost| !kept.contains(&lost.operation));

@@ -46,18 +46,25 @@ impl World {
                 && self.backups.all.iter().any(|backup| self.reaches_place(*server, backup.settings.place))
         };
         let sources: Vec<ServerId> = self.servers.instances_of(group).map(|(id, _)| id).filter(is_source).collect();
-        let heads = if self.catalogue.has_single_log(group) || self.write_order(file) == WriteOrder::Unknown {
-            self.committed_in_log(file, group, &sources).cloned().into_iter().collect()
-        } else {
-            self.committed_on_disks(file, group, &sources)
-        };
+        let heads = self.committed(file, group, &sources);
         if heads.is_empty() {
             return;
         }
         let sites = sources.iter().filter_map(|server| self.servers.instance(*server, group));
         let logs: Vec<_> = sites.filter_map(|site| site.crdt_update(file)).collect();
         self.backups.journal.merge(file, &logs, reading);
-        self.backups.journal.push_committed(self.now, file, &heads, self.history.frontier(file));
+        let discarded = self.discarded_by(file, &heads);
+        let mut acknowledged = self.history.frontier(file).to_vec();
+        acknowledged.retain(|write| discarded.iter().all(|lost| lost.operation != write.write.operation));
+        self.backups.journal.push_committed(self.now, file, &heads, &acknowledged);
+    }
+
+    pub(crate) fn committed(&self, file: FileId, group: GroupId, sources: &[ServerId]) -> Vec<Copy> {
+        if self.catalogue.has_single_log(group) || self.write_order(file) == WriteOrder::Unknown {
+            self.committed_in_log(file, group, sources).cloned().into_iter().collect()
+        } else {
+            self.committed_on_disks(file, group, sources)
+        }
     }
 
     /// What a read returns. While no server answers reads, it is the oldest state that a new leader may have.

@@ -56,6 +56,7 @@ impl World {
         is_commanded: bool,
     ) -> OperationId {
         let kind = if change == Change::Delete { OperationKind::Delete } else { OperationKind::Write };
+        self.record_discarded(file);
         self.mark_missing_writes(file);
         let operation = self.begin_operation(by, kind, file, target);
         self.record_request(operation, file, &change);

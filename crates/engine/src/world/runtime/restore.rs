@@ -316,6 +316,7 @@ impl World {
         let Some(restore) = own else { return };
         restore.in_flight.retain(|other| *other != operation);
         let journal = &self.backups.journal;
+        let write = restore.write_of(file);
         // After a failure the file starts again, which replaces a sibling whose outcome is unknown.
         let written = restore.siblings_written.remove(&file).unwrap_or(0) + 1;
         if journal.value(file, journal.len()).is_some_and(|entry| entry.operation == operation) {
@@ -326,6 +327,7 @@ impl World {
             restore.progress_at = self.now;
             self.queue.push(self.now, Due::Restore { event: restore.event, repeats: false });
         } else {
+            self.backups.unacknowledged_restores.get_or_insert_default(&file).insert(operation, write);
             restore.has_failed_write = true;
             restore.queue.get_or_insert_default().push_back(file);
         }
@@ -337,14 +339,10 @@ impl World {
         let journal = &self.backups.journal;
         let point = restore.point;
         let sibling = restore.sibling(file);
-        let mut remaining = journal.restored_values(file, point.length).skip(sibling);
-        let restored = remaining.next();
+        let restored = journal.restored_values(file, point.length).nth(sibling);
         self.history.on_restored(file, &journal.restored_operations(file, point.length, sibling));
-        // The last write stands for those that it has replaced.
-        let last = journal.later_writes(file, point, restore.to).max_by_key(|entry| entry.revision.is_some());
-        // The other siblings are gone until they are written too, and the restore may fail before that.
-        for lost in last.into_iter().chain(remaining) {
-            self.history.on_discarded(file, lost.version, lost.operation);
+        for lost in restore.write_of(file).discarded(journal) {
+            self.history.on_discarded(file, lost);
         }
         restored?.origin
     }

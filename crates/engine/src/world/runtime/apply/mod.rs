@@ -236,6 +236,7 @@ impl World {
             command => {
                 let assigns_copies = matches!(command, Command::SetCopies { .. } | Command::RemoveServer { .. });
                 let is_about_one_file = matches!(command, Command::SetCopies { .. });
+                self.record_all_discarded();
                 self.operate(command)?;
                 if !is_about_one_file {
                     self.wake_all_groups();

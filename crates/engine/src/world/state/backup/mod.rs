@@ -10,7 +10,7 @@ mod store;
 
 pub(crate) use journal::{Entry, Journal, Point, Reading};
 pub use recovery::Recovery;
-pub(crate) use recovery::Restore;
+pub(crate) use recovery::{Restore, RestoreWrite};
 pub use settings::{BackupPlace, BackupSettings};
 pub(crate) use store::{Backup, Job, RestorePlan};
 
@@ -27,6 +27,8 @@ pub(crate) struct Backups {
     pub in_doubt: BTreeSet<FileId>,
     /// The content of each write of a split file whose client got no ack.
     pub failed_writes: SharedMap<OperationId, Content>,
+    /// The writes of restores that got no ack. The servers may commit them all the same.
+    pub unacknowledged_restores: SharedMap<FileId, SharedMap<OperationId, RestoreWrite>>,
     /// When the schedules began. Commands and reports measure their times from here.
     pub start: Time,
     pub restore: Option<Restore>,

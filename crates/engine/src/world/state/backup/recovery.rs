@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::journal::{Journal, Point};
+use crate::check::LostWrite;
 use crate::event::RestoreFailure;
 use crate::notation::shown;
 use crate::replication::counted;
@@ -38,6 +39,30 @@ impl Restore {
     /// The index of the sibling that is being written, or is next.
     pub fn sibling(&self, file: FileId) -> usize {
         self.siblings_written.get(&file).copied().unwrap_or(0)
+    }
+
+    pub fn write_of(&self, file: FileId) -> RestoreWrite {
+        RestoreWrite { file, point: self.point, to: self.to, sibling: self.sibling(file) }
+    }
+}
+
+/// What one write of a restore brings back.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct RestoreWrite {
+    file: FileId,
+    point: Point,
+    to: Option<Time>,
+    sibling: usize,
+}
+
+impl RestoreWrite {
+    /// The acknowledged writes that are lost once this one is committed.
+    pub fn discarded(self, journal: &Journal) -> Vec<LostWrite> {
+        // The last write stands for those that it has replaced.
+        let last = journal.later_writes(self.file, self.point, self.to).max_by_key(|entry| entry.revision.is_some());
+        // The other siblings are gone until they are written too, and the restore may fail before that.
+        let siblings = journal.restored_values(self.file, self.point.length).skip(self.sibling + 1);
+        last.into_iter().chain(siblings).map(|entry| LostWrite::discarded(entry.version, entry.operation)).collect()
     }
 }
 
