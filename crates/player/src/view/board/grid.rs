@@ -21,6 +21,20 @@ pub(super) struct Props {
 
 pub(super) struct Grid(NodeRef);
 
+impl Grid {
+    /// After a slow render, Yew lets the browser paint before it calls `rendered`. A microtask runs before that paint.
+    fn set_size_before_paint(&self, props: &Props) {
+        let node = self.0.clone();
+        let columns = props.columns.clone();
+        let rows = props.rows;
+        wasm_bindgen_futures::spawn_local(async move {
+            if let Some(grid) = node.cast() {
+                set_size(&grid, &columns, rows);
+            }
+        });
+    }
+}
+
 impl Component for Grid {
     type Message = ();
     type Properties = Props;
@@ -31,6 +45,7 @@ impl Component for Grid {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let Props { class, children, .. } = ctx.props();
+        self.set_size_before_paint(ctx.props());
         let onfocusin = |event: FocusEvent| make_tab_stop(&event.target_unchecked_into()).unwrap_or_default();
         let onkeydown = |event: KeyboardEvent| {
             if let Some(button) = destination(&event) {
@@ -49,16 +64,19 @@ impl Component for Grid {
 
     fn rendered(&mut self, ctx: &Context<Self>, _: bool) {
         let Some(grid) = self.0.cast() else { return };
-        // A content security policy may forbid the `style` attribute.
-        let widths = &ctx.props().columns;
-        let tracks: Vec<String> = widths.iter().map(|width| format!("minmax(0, {width:.3}fr)")).collect();
-        placed::set(&grid, "--servers", &widths.len().max(1).to_string());
-        placed::set(&grid, "--tracks", &tracks.join(" "));
-        placed::set(&grid, "--files", &ctx.props().rows.max(1).to_string());
+        set_size(&grid, &ctx.props().columns, ctx.props().rows);
         if all(&grid, TAB_STOP).is_empty() {
             all(&grid, FOCUSABLE).first().and_then(make_tab_stop);
         }
     }
+}
+
+/// This is no part of the markup, because a content security policy may forbid the `style` attribute.
+fn set_size(grid: &Element, widths: &[f64], rows: usize) {
+    let tracks: Vec<String> = widths.iter().map(|width| format!("minmax(0, {width:.3}fr)")).collect();
+    placed::set(grid, "--servers", &widths.len().max(1).to_string());
+    placed::set(grid, "--tracks", &tracks.join(" "));
+    placed::set(grid, "--files", &rows.max(1).to_string());
 }
 
 pub(super) fn all(parent: &Element, selector: &str) -> Vec<Element> {
