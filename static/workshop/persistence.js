@@ -1,4 +1,5 @@
-// Browsers erase a site's storage when space is short, and Safari does after a week of use without a visit.
+// Browsers erase a site's storage when space is short, unless it is persistent. Safari also erases it after a week of use
+// without a visit, which this request doesn't prevent.
 
 let hasRequestedPersistence = false;
 

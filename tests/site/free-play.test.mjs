@@ -61,7 +61,9 @@ test("the grid is one Tab stop with arrow keys, and a definition stays until it 
   await says(page.locator(".definition:visible"), /^single point of failure: A part/);
   await page.keyboard.press("Escape");
   await page.locator(".definition:visible").waitFor({ state: "hidden" });
-  await page.locator(".term:focus").waitFor();
+  await page.locator(".term:focus").click();
+  await page.locator(".definition:visible").getByRole("button", { name: "Close" }).click();
+  await page.locator(".definition:visible").waitFor({ state: "hidden" });
   await close(page);
 });
 

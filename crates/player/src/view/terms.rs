@@ -103,7 +103,11 @@ pub(super) fn explained(text: &str) -> Html {
 pub(super) fn definitions() -> Html {
     let definition = |term: &Term| {
         html! {
-            <p class="definition" id={term.id()} popover="auto"><b>{ term.words }</b>{ ": " }{ term.meaning }</p>
+            <p class="definition" id={term.id()} popover="auto">
+                <b>{ term.words }</b>{ ": " }{ term.meaning }
+                // Before iOS 18.3, a tap outside doesn't close a popover.
+                <button type="button" aria-label="Close" popovertarget={term.id()} popovertargetaction="hide" />
+            </p>
         }
     };
     TERMS.iter().map(definition).collect()

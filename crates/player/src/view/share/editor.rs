@@ -302,8 +302,10 @@ impl Editor {
                     <button type="button" class="demo-action" aria-label={format!("Remove step {number}")} data-testid={format!("demo-remove-{number}")}
                         onclick={ctx.link().callback(move |_| Message::Remove(index))}>{ "Remove" }</button>
                 </div>
-                <textarea id={id.clone()} rows="2" dir="auto" data-testid={id} value={step.text.clone()}
-                    oninput={ctx.link().callback(move |event| Message::Edit(index, typed(&event)))} />
+                <div class="growing-field" data-text={step.text.clone()}>
+                    <textarea id={id.clone()} rows="1" dir="auto" data-testid={id} value={step.text.clone()}
+                        oninput={ctx.link().callback(move |event| Message::Edit(index, typed(&event)))} />
+                </div>
                 if let Some(problem) = problem {
                     <p class="share-warning" data-testid={format!("demo-problem-{number}")}>{ format!("This step is left out. {problem}") }</p>
                 }
