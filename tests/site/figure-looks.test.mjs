@@ -75,8 +75,8 @@ test("variables restyle the cards and the canvas, and the saved pictures show th
   assert.deepEqual([saved.types, saved.corner], [["image/svg+xml", "image/png"], [32, 16, 48, 255]]);
   assert.equal(saved.width, 2 * /width="(\d+)"/.exec(saved.text)[1]);
   assert.match(saved.text, />Mine &lt;&amp;&gt;</);
-  assert.match(saved.text, /class="messages".*fill="rgb\(0, 255, 1\)"/);
-  assert.doesNotMatch(saved.text, /Kill|var\(|color\(|foreignObject/);
+  assert.match(saved.text, /class="messages".*fill="#00ff01"/);
+  assert.doesNotMatch(saved.text, /Kill|var\(|color\(|rgba?\(|foreignObject/);
 
   await page.getByTestId("save").click();
   await assertAccessible(page);

@@ -1,6 +1,7 @@
 // The six steps of a first visit, in the windows of real browsers. The truth of the prompts is tested in crates/player.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
@@ -75,9 +76,10 @@ for (const [device, size, press] of [["touch", PHONE, tap], ["keyboard", FRAME, 
   });
 }
 
-async function write(page, name) {
+async function write(page, name, text = "Buy milk") {
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill(name);
+  await page.getByTestId("file-text").fill(text);
   await page.getByTestId("file-write").click();
   await says(page.getByTestId(`tally-${name}`), /3 copies/);
 }
@@ -106,5 +108,43 @@ test("the second click of a double click reaches no other control", async () => 
   await page.getByTestId("backup-draft.txt").dblclick({ delay: 30 });
   await page.getByTestId("restore-confirm").click();
   await says(page.getByTestId("caption"), /^draft.txt is back/);
+  await close(page);
+});
+
+test("a crowded phone shows whole lines, every menu, and separate labels", async () => {
+  const page = await open(PHONE);
+  const sliced = (texts) => texts.filter((text) => {
+    const lines = text.getBoundingClientRect().height / parseFloat(getComputedStyle(text).lineHeight);
+    return Math.abs(lines - Math.round(lines)) > 0.1 || text.parentElement.scrollHeight > text.parentElement.clientHeight + 1;
+  }).map((text) => text.textContent);
+  await write(page, "a.txt", "Shopping list for the long weekend");
+  await write(page, "b.txt", "Remember to call the plumber");
+  for (let servers = 4; servers <= 8; servers++) {
+    await tap(page, "add");
+    const sign = await page.getByTestId(`menu-S${servers}`).evaluate((menu) => getComputedStyle(menu, "::before").content);
+    assert.equal(sign, '"⋯"');
+    assert.deepEqual(await page.locator("#front .board-cell > b").evaluateAll(sliced), [], `${servers} servers`);
+  }
+  await tap(page, "button-S1");
+  const notes = page.locator("#front .board-notes");
+  const successor = await notes.getByText("took over").boundingBox();
+  const old = await notes.getByText("was the primary").boundingBox();
+  assert.ok(old.x + old.width + 2 <= successor.x, "the labels are apart");
+  await close(page);
+});
+
+test("a saved picture keeps right-to-left text within its cells", async () => {
+  const page = await open(LAPTOP);
+  await write(page, "a.txt", "זהו משפט ארוך מאוד שאינו נכנס לתא אחד של הטבלה ולכן הוא נחתך בסופו");
+  await page.getByTestId("back-up").click();
+  const cell = await page.getByTestId("backup-a.txt").boundingBox();
+  await page.getByTestId("share").click();
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByTestId("save-svg").click()]);
+  const svg = readFileSync(await download.path(), "utf8");
+  assert.doesNotMatch(svg, /rgba?\(|color\(/);
+  await page.goto("about:blank");
+  await page.setContent(svg);
+  const widths = await page.getByText("זהו").evaluateAll((texts) => texts.map((text) => text.getBBox().width));
+  assert.ok(widths.length >= 4 && Math.max(...widths) <= cell.width, `${widths} in cells of ${cell.width}`);
   await close(page);
 });

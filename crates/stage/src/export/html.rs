@@ -5,7 +5,9 @@ use std::fmt::Write as _;
 use wasm_bindgen::JsCast as _;
 use web_sys::{DomRect, Element, HtmlElement, HtmlImageElement, Node};
 
-use super::{Drawing, Surroundings, attribute, computed, escaped, paint, style_of, svg};
+use super::colour::painted;
+use super::lines::visible_lines;
+use super::{Drawing, Surroundings, computed, escaped, paint, style_of, svg};
 use crate::geometry::Rect;
 use crate::shapes::colour_of;
 
@@ -45,10 +47,10 @@ fn as_laid_out(stage: &Element, messages: &str, surroundings: &Surroundings<'_>)
     let (x, y) = (inner.x - frame.x, inner.y - frame.y);
     write!(writer.layers[1], r#"<g transform="translate({x:.1} {y:.1})">{messages}</g>"#).ok()?;
     let (width, height) = (frame.width.round(), frame.height.round());
-    let ground = attribute(&colour_of(stage, "--ground, var(--paper)")?);
+    let ground = painted("fill", &colour_of(stage, "--ground, var(--paper)")?);
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width:.0}\" height=\"{height:.0}\" viewBox=\"0 0 {width:.0} {height:.0}\">\
-         <rect width=\"100%\" height=\"100%\" fill=\"{ground}\"/>{}</svg>\n",
+         <rect width=\"100%\" height=\"100%\" {ground}/>{}</svg>\n",
         writer.layers.concat()
     );
     Some(Drawing { svg, width, height })
@@ -116,10 +118,10 @@ impl Writer<'_> {
         let border = length("border-top-width").unwrap_or(0.0);
         if fill != "rgba(0, 0, 0, 0)" || border > 0.0 {
             let radius = length("border-top-left-radius").unwrap_or(f64::MAX).min(rect.height() / 2.0);
-            let stroke = value("border-top-color");
+            let fill = painted("fill", &fill);
+            let stroke = if border > 0.0 { painted("stroke", &value("border-top-color")) } else { String::new() };
             let dashes = if ["solid", "double"].contains(&value("border-top-style").as_str()) { "none" } else { "4 3" };
-            let looks =
-                format!(r#"fill="{fill}" stroke="{stroke}" stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
+            let looks = format!(r#"{fill} {stroke} stroke-width="{border:.1}" stroke-dasharray="{dashes}""#);
             let is_open_below = length("border-bottom-width") == Some(0.0) && length("border-left-width") > Some(0.0);
             if is_open_below {
                 let outline = self.arch(&rect, radius);
@@ -131,11 +133,11 @@ impl Writer<'_> {
         let struck =
             if value("text-decoration-line") == "line-through" { r#" text-decoration="line-through""# } else { "" };
         let font = format!(
-            r#"font-weight="{}" font-size="{:.1}" font-family="{}" fill="{}"{struck}{faded}"#,
+            r#"font-weight="{}" font-size="{:.1}" font-family="{}" {}{struck}{faded}"#,
             value("font-weight"),
             length("font-size")?,
             value("font-family"),
-            value("color")
+            painted("fill", &value("color"))
         );
         self.mark(element, &font, layer);
         for child in std::iter::successors(element.first_child(), Node::next_sibling) {
@@ -173,44 +175,15 @@ impl Writer<'_> {
         .ok()
     }
 
-    /// Writes a text node line by line, with an ellipsis for the characters that are outside `clip`.
+    /// Writes a text node line by line.
     fn text(&mut self, node: &Node, clip: Option<&DomRect>, font: &str, layer: usize) -> Option<()> {
-        let range = node.owner_document()?.create_range().ok()?;
-        let mut lines = Vec::<(DomRect, String)>::new();
-        let mut offset = 0;
-        let mut is_cut = false;
-        for letter in node.text_content()?.chars() {
-            range.set_start(node, offset).ok()?;
-            offset += if letter.len_utf16() == 1 { 1 } else { 2 };
-            range.set_end(node, offset).ok()?;
-            let rect = range.get_bounding_client_rect();
-            match lines.last_mut() {
-                // Collapsed white space takes no room.
-                _ if letter.is_whitespace() && rect.width() == 0.0 => {}
-                _ if clip
-                    .is_some_and(|clip| rect.right() > clip.right() + 1.0 || rect.bottom() > clip.bottom() + 4.0) =>
-                {
-                    is_cut |= !letter.is_whitespace();
-                }
-                Some((first, line)) if (first.y() - rect.y()).abs() < first.height() / 2.0 => {
-                    line.push(letter);
-                    if rect.x() < first.x() {
-                        *first = rect;
-                    }
-                }
-                _ => lines.push((rect, letter.into())),
-            }
-        }
-        if is_cut && let Some((_, line)) = lines.last_mut() {
-            line.pop();
-            line.push('…');
-        }
-        for (rect, line) in lines {
-            let (x, y) = (rect.x() - self.origin.0, rect.y() - self.origin.1 + rect.height() * 0.79);
+        for line in visible_lines(node, clip)? {
+            let x = line.left() - self.origin.0;
+            let y = line.baseline() - self.origin.1;
             write!(
                 self.layers[layer],
                 r#"<text x="{x:.1}" y="{y:.1}" xml:space="preserve" {font}>{}</text>"#,
-                escaped(&line)
+                escaped(&line.text())
             )
             .ok()?;
         }

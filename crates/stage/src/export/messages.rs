@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use replicarium_engine::world::{MessageKind, Traffic};
 
+use super::colour::painted;
 use super::{attribute, escaped};
 use crate::flight::Flight;
 use crate::hue::hue_index;
@@ -27,11 +28,11 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
         let (fill, stroke, width) = style(message.kind, message.lost.is_some(), message.doomed, colour, palette);
         write!(
             text,
-            r#"<path transform="translate({:.1} {:.1}) rotate({turn:.1}) scale({size:.2})" d="{shape}" fill="{}" stroke="{}" stroke-width="{width:.1}"/>"#,
+            r#"<path transform="translate({:.1} {:.1}) rotate({turn:.1}) scale({size:.2})" d="{shape}" {} {} stroke-width="{width:.1}"/>"#,
             at.x,
             at.y,
-            attribute(fill),
-            attribute(stroke)
+            painted("fill", fill),
+            painted("stroke", stroke)
         )
         .ok()?;
         if message.lost.is_none() && traffic.messages.len() <= LABELS_LIMIT {
@@ -43,13 +44,13 @@ pub(crate) fn messages(traffic: Traffic<'_>, surface: &dyn Surface, palette: &Pa
     for (place, flight, label) in place_labels(surface, &labels, &|label| text_width(label) * 0.9 * size) {
         write!(
             text,
-            r#"<text x="{:.1}" y="{:.1}" text-anchor="middle" font-weight="600" font-size="{:.0}" font-family="{}" fill="{}" stroke="{}" stroke-width="3.5" stroke-linejoin="round" paint-order="stroke">{}</text>"#,
+            r#"<text x="{:.1}" y="{:.1}" text-anchor="middle" font-weight="600" font-size="{:.0}" font-family="{}" {} {} stroke-width="3.5" stroke-linejoin="round" paint-order="stroke">{}</text>"#,
             place.x,
             place.y,
             12.0 * size,
             attribute(&palette.font),
-            attribute(if flight.doomed { &palette.lost } else { &palette.ink }),
-            attribute(&palette.panel),
+            painted("fill", if flight.doomed { &palette.lost } else { &palette.ink }),
+            painted("stroke", &palette.panel),
             escaped(label)
         )
         .ok()?;

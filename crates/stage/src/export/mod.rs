@@ -3,18 +3,19 @@
 //! HTML is redrawn as plain SVG, which other programs can open, with the styles that the browser computed. Messages,
 //! which the page paints on a canvas, are added as paths. A PNG is that drawing at twice the size.
 
+mod colour;
+mod delivery;
 mod html;
+mod lines;
 mod messages;
 mod svg;
 
 use gloo::file::{Blob, ObjectUrl};
-use gloo::timers::callback::Timeout;
-use wasm_bindgen::JsCast;
+use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{
-    CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlAnchorElement, HtmlCanvasElement, HtmlImageElement,
-};
+use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration, Element, HtmlCanvasElement, HtmlImageElement};
 
+pub use self::delivery::{download, show_to_copy};
 pub use self::html::drawing;
 pub(crate) use self::messages::messages;
 
@@ -69,27 +70,8 @@ impl Drawing {
     }
 }
 
-/// Downloads a blob under this file name.
-#[must_use]
-pub fn download(name: &str, blob: Blob) -> Option<()> {
-    let url = ObjectUrl::from(blob);
-    let anchor = create::<HtmlAnchorElement>("a")?;
-    anchor.set_href(&url);
-    anchor.set_download(name);
-    web_sys::window()?.document()?.body()?.append_child(&anchor).ok()?;
-    anchor.click();
-    anchor.remove();
-    // The browser reads the URL after this call returns, so keep it valid for a while.
-    Timeout::new(20_000, move || drop(url)).forget();
-    Some(())
-}
-
-fn create<T: JsCast>(tag: &str) -> Option<T> {
-    web_sys::window()?.document()?.create_element(tag).ok()?.dyn_into().ok()
-}
-
 fn paint(image: &HtmlImageElement, width: f64, height: f64) -> Option<HtmlCanvasElement> {
-    let canvas: HtmlCanvasElement = create("canvas")?;
+    let canvas: HtmlCanvasElement = web_sys::window()?.document()?.create_element("canvas").ok()?.unchecked_into();
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "an image has some thousand pixels")]
     let pixels = |length: f64| length as u32;
     canvas.set_width(pixels(width));
@@ -108,30 +90,13 @@ fn computed(style: &CssStyleDeclaration, name: &str) -> String {
     attribute(&style.get_property_value(name).unwrap_or_default())
 }
 
-/// A CSS value as an XML attribute. Browsers write a mixed colour as `color(srgb …)`, which few other programs read.
+/// A CSS value as an XML attribute.
 fn attribute(value: &str) -> String {
-    let Some(channels) = value.strip_prefix("color(srgb ").and_then(|rest| rest.strip_suffix(')')) else {
-        return escaped(&value.replace('"', "'"));
-    };
-    let mut numbers = channels.split(' ').filter_map(|number| number.parse::<f64>().ok());
-    let [red, green, blue, alpha] = [255.0, 255.0, 255.0, 1.0].map(|max| numbers.next().unwrap_or(1.0) * max);
-    format!("rgba({red:.0}, {green:.0}, {blue:.0}, {alpha:.2})")
+    escaped(&value.replace('"', "'"))
 }
 
 /// A text as it is written in XML.
 fn escaped(text: &str) -> String {
     let text = html_escape::encode_double_quoted_attribute(text);
     text.replace(|letter: char| letter.is_control(), " ")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_mixed_colour_is_written_as_rgba() {
-        assert_eq!(attribute("color(srgb 1 0.2 0)"), "rgba(255, 51, 0, 1.00)");
-        assert_eq!(attribute("color(srgb 0 0 1 / 0.13)"), "rgba(0, 0, 255, 0.13)");
-        assert_eq!(attribute("\"A & B\", serif"), "'A &amp; B', serif");
-    }
 }

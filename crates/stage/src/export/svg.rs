@@ -5,19 +5,16 @@ use std::fmt::Write as _;
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, Node};
 
+use super::colour::translucent;
 use super::{computed, escaped, style_of};
 
-/// The style properties to inline, with their default values.
-const STYLES: [(&str, &str); 18] = [
-    ("fill", "rgb(0, 0, 0)"),
-    ("fill-opacity", "1"),
-    ("stroke", "none"),
+/// The style properties to inline besides the colours, with their default values.
+const STYLES: [(&str, &str); 14] = [
     ("stroke-width", "1px"),
     ("vector-effect", "none"),
     ("stroke-dasharray", "none"),
     ("stroke-linecap", "butt"),
     ("stroke-linejoin", "miter"),
-    ("stroke-opacity", "1"),
     ("opacity", "1"),
     ("font-family", ""),
     ("font-size", ""),
@@ -95,6 +92,10 @@ fn write_element(text: &mut String, element: &Element) -> Option<()> {
         "g" | "svg" | "title" | "defs" | "pattern" => name == "opacity",
         _ => !OF_TEXT.contains(&name),
     };
+    for name in ["fill", "stroke"].into_iter().filter(|name| applies(name)) {
+        let opacity = computed(&style, &format!("{name}-opacity")).parse().unwrap_or(1.0);
+        write!(text, " {}", translucent(name, &style.get_property_value(name).ok()?, opacity)).ok()?;
+    }
     for (name, usual) in STYLES.into_iter().filter(|(name, _)| applies(name)) {
         let value = computed(&style, name);
         if value != usual {

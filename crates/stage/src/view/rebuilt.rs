@@ -6,6 +6,7 @@ use replicarium_engine::sim::Content;
 use yew::prelude::*;
 
 use super::placed::data_box;
+use crate::export::download;
 use crate::geometry::Rect;
 use crate::layout::number;
 use crate::media::media_type;
@@ -70,7 +71,7 @@ pub(super) fn draw(rebuilt: &Rebuilt, file: Rect, text: Rect, names: &Names) -> 
                 <b data-testid="rebuilt-state"><bdi>{ short_name(name) }</bdi>{ format!(", {state}") }</b>
                 <b data-testid="shard-count">{ rebuilt.count() }</b>
                 <span data-testid="cost">{ rebuilt.cost() }</span>
-                if let Some(content) = content { <Download name={name.clone()} content={content.clone()} /> }
+                if let Some(content) = content { { download_button(name.clone(), content.clone()) } }
             </div>
         </>
     }
@@ -120,8 +121,9 @@ fn Preview(Props { name, content }: &Props) -> Html {
     }
 }
 
-#[function_component]
-fn Download(Props { name, content }: &Props) -> Html {
-    let url = use_memo(content.clone(), |content| address(content, "application/octet-stream"));
-    html! { <a class="button" href={url.to_string()} download={name.clone()} data-testid="download">{ "Download" }</a> }
+fn download_button(name: String, content: Content) -> Html {
+    let onclick = move |_| {
+        download(&name, Blob::new_with_options(content.bytes(), Some("application/octet-stream"))).unwrap_or_default();
+    };
+    html! { <button type="button" class="button" data-testid="download" {onclick}>{ "Download" }</button> }
 }
