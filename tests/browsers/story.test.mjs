@@ -1,42 +1,12 @@
-// The front page in Firefox and WebKit. `tests/site/front.test.mjs` tests it in full, in Chrome.
+// A story in Firefox and WebKit. `tests/site/front.test.mjs` tests it in full, in Chrome.
 
-import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 
 import { firefox, until, webkit } from "./drivers.mjs";
+import { byId, open } from "./page.mjs";
 
 const REPAINT_TIMEOUT_MS = 15_000;
-
-const byId = (id) => `[data-testid="${id}"]`;
-
-/** Runs in the page. Records uncaught errors, and every caption, since one may be replaced between two polls. */
-function startRecording() {
-  const root = document.querySelector("#front")?.shadowRoot;
-  if (!root?.querySelector("[data-testid=server-S1]")) {
-    return false;
-  }
-  const [captions, errors] = [new Set(), []];
-  const record = () => captions.add(root.querySelector("[data-testid=caption]")?.textContent ?? "");
-  new MutationObserver(record).observe(root, { subtree: true, childList: true, characterData: true });
-  record();
-  addEventListener("error", (event) => errors.push(event.message));
-  addEventListener("unhandledrejection", (event) => errors.push(String(event.reason)));
-  globalThis.front = { root, captions, errors };
-  return true;
-}
-
-/** Runs in the page. Returns the centre of an element, if a click there would reach it. */
-function clickablePoint(selector) {
-  const { root } = globalThis.front;
-  const element = root.querySelector(selector);
-  if (!element) {
-    return null;
-  }
-  const box = element.getBoundingClientRect();
-  const [x, y] = [Math.round(box.left + box.width / 2), Math.round(box.top + box.height / 2)];
-  return element.contains(root.elementFromPoint(x, y)) ? [x, y] : null;
-}
 
 /** Runs in the page. For each server, the line that ends nearest to its card: its class, computed style and points. */
 function linesByServer() {
@@ -91,63 +61,6 @@ async function assertSolidLines(browser, servers) {
   await until(isAsExpected, () => `only ${servers} have solid lines:\n${found.join("\n")}`, REPAINT_TIMEOUT_MS);
 }
 
-/** Loads the front page, and returns the actions and assertions of the tests. */
-async function open(browser, fragment = "") {
-  // Without this, an address that differs only in its fragment would not load the page again.
-  await browser.goto("about:blank");
-  await browser.goto(process.env.PLAYGROUND_URL + fragment);
-  await until(() => browser.evaluate(startRecording), () => "the servers are drawn");
-  const waitForText = (pattern, read, ...args) => {
-    let texts;
-    const matches = async () => (texts = await browser.evaluate(read, ...args)).some((text) => pattern.test(text));
-    return until(matches, () => `${pattern} matches one of ${JSON.stringify(texts)}`);
-  };
-  const textsOf = (selector) => [...globalThis.front.root.querySelectorAll(selector)].map((node) => node.textContent);
-  return {
-    says: (selector, pattern) => waitForText(pattern, textsOf, selector),
-    hasSaid: (pattern) => waitForText(pattern, () => [...globalThis.front.captions]),
-    async click(selector) {
-      const [x, y] = await until(() => browser.evaluate(clickablePoint, selector), () => `${selector} is clickable`);
-      await browser.click(x, y);
-    },
-    async assertNoErrors() {
-      assert.deepEqual(await browser.evaluate(() => globalThis.front.errors), []);
-    },
-  };
-}
-
-async function followTheCaptions(browser) {
-  const page = await open(browser);
-  await browser.evaluate(() => {
-    const speed = globalThis.front.root.querySelector("[data-testid=speed]");
-    speed.selectedIndex = [...speed.options].findIndex((option) => option.text === "Fast");
-    speed.dispatchEvent(new Event("change", { bubbles: true }));
-  });
-  await page.says(byId("suggestion"), /^Kill S1/);
-  await page.click(byId("button-S1"));
-  await page.hasSaid(/^draft.txt is lost/);
-  for (const label of [/^Undo, and save it/, /^Copy it to S2/, /^Kill S1 again/]) {
-    await page.says(byId("offer"), label);
-    await page.click(byId("offer"));
-  }
-  await page.says(byId("suggestion"), /Now replace S1/);
-  await page.says(byId("server-S2"), /primary/);
-  await page.click(byId("write"));
-  await page.says(byId("file-write"), /^Write/);
-  await page.click(byId("file-write"));
-  await page.says(byId("tally-todo.txt"), /2 copies/);
-  for (const label of [/^Add a server/, /^Write twice/, /^Back up/, /^Delete/, /^Restore/]) {
-    await page.says(byId("offer"), label);
-    await page.click(byId("offer"));
-  }
-  await page.says(byId("guide-step"), /^6 of 6/);
-  await page.click(byId("more-draft.txt"));
-  await page.says(byId("tally-draft.txt"), /^\W*3 copies/);
-  await page.click(byId("offer"));
-  await page.says(byId("caption"), /^Every file survives/);
-  await page.assertNoErrors();
-}
-
 // The example must play, not jump to its end: the lines have to change their style after they were first drawn.
 async function rebuildFromShards(browser) {
   const page = await open(browser, "#/example/erasure-any-two");
@@ -175,8 +88,6 @@ async function rebuildFromShards(browser) {
 }
 
 for (const [name, launch] of [["Firefox", firefox], ["WebKit", webkit]]) {
-  test(`${name}: the six steps of the guide are taken`, async (context) =>
-    followTheCaptions(await launch(context)));
   test(`${name}: only the lines from the decoded shards are solid`, async (context) =>
     rebuildFromShards(await launch(context)));
 }

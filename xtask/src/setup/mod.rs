@@ -31,7 +31,7 @@ use crate::setup::browser::Browser;
 pub use crate::setup::conda::install as conda_install;
 pub use crate::setup::libraries::Library;
 use crate::setup::node_step::Node;
-use crate::setup::other_browsers::{Firefox, OtherBrowsers, Puppeteer, WebKit};
+use crate::setup::other_browsers::{Firefox, Puppeteer, WebKit, WebKitPrograms};
 pub use crate::setup::splitter::SPLITTER;
 use crate::setup::step::Step;
 pub use crate::setup::toolchain::{TARGET, Toolchain};
@@ -93,10 +93,16 @@ pub fn javascript_tools() -> Result<PathBuf> {
     Ok(javascript_tools::modules())
 }
 
-/// Installs Node, Firefox and WebKit if they are missing. They are no [`Need`], because CI doesn't need them.
-pub fn other_browsers() -> Result<OtherBrowsers> {
-    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(Firefox), Box::new(Puppeteer), Box::new(WebKit)])?;
-    OtherBrowsers::find()
+/// Installs Firefox and its driver if they are missing, and returns its path.
+pub fn firefox() -> Result<PathBuf> {
+    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(Firefox), Box::new(Puppeteer)])?;
+    other_browsers::firefox()
+}
+
+/// Installs WebKit if it is missing. It is no [`Need`], because only Linux has it.
+pub fn webkit() -> Result<WebKitPrograms> {
+    step::run(&[Box::new(Node::FOR_JAVASCRIPT), Box::new(WebKit)])?;
+    WebKitPrograms::find()
 }
 
 /// What a command may need in addition to the tools that build the page.

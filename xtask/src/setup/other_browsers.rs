@@ -11,24 +11,23 @@ use crate::system::{apt, node};
 
 const PACKAGES: [(&str, &str); 2] = [("puppeteer-core", "24"), ("pngjs", "7")];
 
-/// The paths that the tests in `tests/browsers/` need.
-pub struct OtherBrowsers {
-    /// The Firefox executable.
-    pub firefox: PathBuf,
+/// The programs that run WebKit.
+pub struct WebKitPrograms {
     /// The `WebKitWebDriver` executable.
-    pub webkit_driver: PathBuf,
+    pub driver: PathBuf,
     /// The virtual X server, since `WebKitGTK` has no headless mode.
     pub xvfb: PathBuf,
 }
 
-impl OtherBrowsers {
+impl WebKitPrograms {
     /// Finds the installed programs.
     pub fn find() -> Result<Self> {
-        Ok(Self { firefox: firefox()?, webkit_driver: webkit_driver()?, xvfb: xvfb()? })
+        Ok(Self { driver: webkit_driver()?, xvfb: xvfb()? })
     }
 }
 
-fn firefox() -> Result<PathBuf> {
+/// The Firefox executable.
+pub fn firefox() -> Result<PathBuf> {
     match env::var_os("FIREFOX") {
         Some(path) => find(&path).with_context(|| format!("FIREFOX is {}, which is not a program", path.display())),
         None => find("firefox-esr").or_else(|| find("firefox")).context("Firefox is not installed"),

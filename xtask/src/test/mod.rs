@@ -130,8 +130,8 @@ impl Runner<'_> {
             Suite::Native => Tally::of_command(&mut native_tests(project, filter, self.level)),
             Suite::Node | Suite::Random => self.count(&mut self.wasm_tests(suite)?),
             Suite::Chrome | Suite::Components => self.in_chrome(&mut self.wasm_tests(suite)?),
-            // The compiler of TiKV's messages is not available for every system.
-            Suite::Tikv if !cfg!(target_os = "linux") => Ok(Tally { skipped: 1, ..Tally::default() }),
+            // The compiler of TiKV's messages and WebKitGTK are not available for every system.
+            Suite::Tikv | Suite::Webkit if !cfg!(target_os = "linux") => Ok(Tally { skipped: 1, ..Tally::default() }),
             Suite::Tikv => self.count(native::tests(project).args(["--test", "tikv"])),
             Suite::Journeys => self.journeys(),
             Suite::Lab => self.lab(),
@@ -150,6 +150,7 @@ impl Runner<'_> {
                 let mut cargo = wasm(project, self.ready()?);
                 self.count(cargo.args(["--package", "solution", "--test", "solution"]).args(filter))
             }
+            Suite::Webkit => cross_browser::guide_in_webkit(project),
             Suite::Browsers => cross_browser::test(project, &project.dist()),
             Suite::Slurm => slurm::test(project),
             Suite::Databases => databases::test(project, filter),

@@ -51,6 +51,8 @@ pub enum Suite {
     /// The front page, figures in other pages, and the course inside learning platforms (--ci).
     #[value(alias = "platforms")]
     Site,
+    /// The guide's six steps in Safari's engine, on Linux (--ci).
+    Webkit,
     /// `cargo xtask serve` as a newcomer uses it (--ci).
     Serve,
     /// `trunk build` and `trunk serve` (--ci).
@@ -110,6 +112,7 @@ impl Suite {
             | Self::Tikv
             | Self::Lab
             | Self::Site
+            | Self::Webkit
             | Self::Serve
             | Self::Trunk
             | Self::Npm
@@ -138,6 +141,7 @@ impl Suite {
             Self::WasmPack => "wasm-pack test",
             Self::Lab => "the lab and the course",
             Self::Site => "front page, figures, platforms",
+            Self::Webkit => "the guide in WebKit",
             Self::Downloads => "the sizes of downloads",
             Self::Frameworks => "React, Vite and reveal.js",
             Self::Serve => "cargo xtask serve",
@@ -168,6 +172,7 @@ impl Suite {
             | Self::Tikv
             | Self::Downloads
             | Self::Install
+            | Self::Webkit
             | Self::Browsers
             | Self::Slurm
             | Self::Databases => &[],
@@ -196,6 +201,7 @@ impl Suite {
                 | Self::Trunk
                 | Self::Npm
                 | Self::Frameworks
+                | Self::Webkit
                 | Self::Browsers
         )
     }
