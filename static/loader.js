@@ -5,13 +5,15 @@ import { keepFocus } from "./site/focus.js";
 import { unlessLeaving } from "./site/leaving.js";
 import { showPanicDialog } from "./site/panic-dialog.js";
 import { allowTranslation } from "./site/translation.js";
+import { listenForFiles } from "./workshop/copy-dialog.js";
+import { handleForms } from "./workshop/forms.js";
 import { interpretOnDemand } from "./workshop/on-demand.js";
 import { requestPersistence } from "./workshop/persistence.js";
 
 const FAILED = "The simulator could not be loaded. Check your connection, then try again.";
 const COMPILING = "The lab is still being compiled. It opens here when it is ready.";
 const SANDBOXED =
-  'This frame may not load the simulation. Give it sandbox="allow-scripts allow-same-origin", or open the page in a tab of its own.';
+  'This frame may not load the simulation. Give it sandbox="allow-scripts allow-same-origin allow-forms allow-downloads allow-modals allow-popups", or open the page in a tab of its own.';
 
 // The program removes the card when it starts, so its parts are looked up before that.
 const statusLine = /** @type {HTMLElement} */ (document.querySelector("#download-status"));
@@ -81,6 +83,7 @@ function showFront(bindings) {
   shadow.append(root);
   keepFocus(shadow);
   allowTranslation(root);
+  handleForms(root);
   bindings.onPanic(() => {
     showPanicDialog();
     root.remove();
@@ -125,10 +128,12 @@ if (isLab) {
   // The lab's own views place the focus themselves.
   keepFocus(document, ".on-lesson, .on-map");
   allowTranslation(/** @type {HTMLElement} */ (document.querySelector("#app")));
+  handleForms(document.body);
 } else {
   front.append(/** @type {HTMLElement} */ (statusLine.parentElement));
   document.querySelector("#app")?.remove();
 }
+listenForFiles();
 interpretOnDemand(() => import("./workshop/interpreter.js"));
 addEventListener("replicarium-panic", (event) => showPanicDialog(JSON.parse(/** @type {CustomEvent} */ (event).detail)));
 // A program that runs out of memory traps without calling its panic hook.

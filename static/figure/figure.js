@@ -3,6 +3,8 @@
 import { keepFocus } from "../site/focus.js";
 import { unlessLeaving } from "../site/leaving.js";
 import { allowTranslation } from "../site/translation.js";
+import { listenForFiles } from "../workshop/copy-dialog.js";
+import { handleForms } from "../workshop/forms.js";
 import { interpretOnDemand } from "../workshop/on-demand.js";
 import { panicMessage } from "../workshop/panic-message.js";
 import { GLOBAL, cssHeight, unknownName } from "./attributes.js";
@@ -41,6 +43,7 @@ const panics = new EventTarget();
 
 /** @returns {Promise<Program>} */
 async function download() {
+  listenForFiles();
   interpretOnDemand(() => import("../workshop/interpreter.js"));
   const wasm = fetch(new URL("./program_bg.wasm", import.meta.url));
   const [program, response] = await Promise.all([import("./program.js"), wasm]);
@@ -320,6 +323,7 @@ export class ReplicariumFigure extends (globalThis.HTMLElement ?? Object) {
     const root = Object.assign(document.createElement("div"), { className: "root" });
     this.#shadow.replaceChildren(root);
     allowTranslation(root);
+    handleForms(root);
     this.#stopFollowingTheme = followTheme(this, root, () => this.#figure?.restyle());
     try {
       // Listeners run after the simulator has returned, so they may call it.

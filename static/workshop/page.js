@@ -1,9 +1,11 @@
 // The workshop: chooses the exercise, keeps the code, and connects the buttons. See docs/play/workshop.md.
 
 import { grade, isAssessment, repeatTests, showResults, showUntried } from "./checks.js";
+import { offerCopyIfBlocked, showCopyDialog } from "./copy-dialog.js";
 import { reportCheck, showOnlyTask, task } from "./course.js";
 import { Editor } from "./editor.js";
 import { byId, element, withCode } from "./elements.js";
+import { handleForms } from "./forms.js";
 import { showPanic, takeStartOver } from "./recovery.js";
 import { ask } from "./runner.js";
 import * as saved from "./saved.js";
@@ -250,17 +252,24 @@ async function share() {
   field.select();
 }
 
-async function handIn() {
+async function submission() {
   const name = /** @type {HTMLInputElement} */ (byId("student")).value.trim();
   const text = await ask("submission", id, editor.text, name);
   if (!text) {
     throw new Error("The submission could not be written.");
   }
-  const download = `${[id, ...(name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [])].join("-")}.toml`;
-  element("a", { href: URL.createObjectURL(new Blob([text], { type: "application/toml" })), download }).click();
-  say(`Your browser has saved ${download}. Give that file to your teacher.`);
+  const stem = [id, ...(name.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [])].join("-");
+  return new File([text], `${stem}.toml`, { type: "application/toml" });
 }
 
+async function handIn() {
+  const file = await submission();
+  element("a", { href: URL.createObjectURL(file), download: file.name }).click();
+  offerCopyIfBlocked(file);
+  say(`Give ${file.name} to your teacher.`);
+}
+
+handleForms(document.body);
 byId("types").replaceChildren(...types.replaceAll("declare ", "").split(/(\/\/.*)/).map((part, index) => (index % 2 ? element("i", {}, part) : part)));
 byId("run").onclick = () => perform(async (isCurrent) => (await run(isCurrent), revealResults()));
 byId("break").onclick = () => perform(isGrading ? async () => say("Stopped.") : tryToBreak);
@@ -268,10 +277,12 @@ byId("share").onclick = () => perform(share);
 byId("copy").onclick = () => {
   const field = /** @type {HTMLTextAreaElement} */ (byId("link"));
   field.select();
-  // A page without HTTPS has no clipboard interface.
-  return navigator.clipboard?.writeText(field.value) ?? document.execCommand("copy");
+  // Unlike `navigator.clipboard`, this needs neither HTTPS nor a permission of the frame.
+  return document.execCommand("copy");
 };
 byId("download").onclick = () => perform(handIn);
+byId("copy-submission").onclick = () => perform(async () => showCopyDialog(await submission()));
+byId("download-types").onclick = () => offerCopyIfBlocked(new File([types], "protocol.d.ts"));
 byId("show-types").onclick = () => /** @type {HTMLDialogElement} */ (byId("types-dialog")).showModal();
 ladder.onchange = () => (location.hash = ladder.value);
 replacements.onfocus = listReplacements;

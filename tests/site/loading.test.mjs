@@ -133,7 +133,7 @@ test("a sandboxed frame says which permission it lacks", async () => {
   });
   const page = await visit(`${site.origin}/outer`);
   const frame = page.frameLocator("iframe");
-  assert.match(await frame.getByRole("alert").innerText(), /Give it sandbox="allow-scripts allow-same-origin"/);
+  assert.match(await frame.getByRole("alert").innerText(), /Give it sandbox="allow-scripts allow-same-origin allow-forms allow-downloads/);
   assert.equal(await frame.getByRole("button").count(), 0);
   await page.context().close();
 });

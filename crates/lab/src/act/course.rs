@@ -22,6 +22,13 @@ pub(crate) struct LoadedCourse {
     pub(crate) outline: Outline,
 }
 
+/// How the student gets a submission.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Delivery {
+    Download,
+    Text,
+}
+
 /// The learner's step in an exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Step {
@@ -96,8 +103,8 @@ pub(crate) enum CourseAct {
     DecideSlice,
     StopGrading,
     Variant,
-    /// Downloads one submission for the whole course.
-    DownloadAll,
+    /// Creates one submission for the whole course.
+    HandInAll(Delivery),
     /// The workshop's report on the code, as JSON.
     CodeChecked(String),
     /// Asks for the student ID of an assignment.
@@ -146,7 +153,7 @@ pub(crate) enum ExerciseAct {
     Submit,
     /// Restarts the exercise with the same seed.
     Again,
-    /// Downloads the submission.
-    Download,
+    /// Creates the submission.
+    HandIn(Delivery),
     Name(String),
 }

@@ -5,7 +5,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::act::Act;
-use crate::act::course::ExerciseAct;
+use crate::act::course::{Delivery, ExerciseAct};
 use crate::browser::dom;
 use crate::course::progress::Progress;
 use crate::course::{CourseAct, assignment, source};
@@ -22,13 +22,15 @@ fn has_teacher() -> bool {
         || !source::is_built_in()
 }
 
-/// The field for the student's name, and the button that saves the open exercise. Without a teacher they are folded.
+/// The field for the student's name, and the buttons that save the open exercise. Without a teacher they are folded.
 pub(crate) fn one_exercise(name: Option<&str>, act: &Callback<Act>) -> Html {
-    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::Exercise(ExerciseAct::Download)));
+    let hand_in =
+        |delivery| act.reform(move |_: MouseEvent| Act::Course(CourseAct::Exercise(ExerciseAct::HandIn(delivery))));
     let controls = html! {
         <key="hand-in">
             <NameField key="name" name={name.map(str::to_owned)} act={act.clone()} />
-            <button key="download" data-testid="submission" {onclick}>{ "Save the submission" }</button>
+            <button key="download" data-testid="submission" onclick={hand_in(Delivery::Download)}>{ "Save the submission" }</button>
+            <button key="text" data-testid="submission-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
         </>
     };
     if has_teacher() {
@@ -50,7 +52,7 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<
     if answered.is_empty() {
         return Html::default();
     }
-    let onclick = act.reform(|_: MouseEvent| Act::Course(CourseAct::DownloadAll));
+    let hand_in = |delivery| act.reform(move |_: MouseEvent| Act::Course(CourseAct::HandInAll(delivery)));
     let title = if has_teacher() { "Hand in" } else { "Your answers" };
     html! {
         <section class="hand-in" aria-label={title}>
@@ -62,7 +64,8 @@ pub(super) fn whole_course(course: &Course, progress: &Progress, act: &Callback<
             { for file.as_ref().ok().and_then(|file| under_assignment(file, &answered)) }
             <div class="ways">
                 <NameField key="name" name={progress.name.clone()} act={act.clone()} />
-                <button key="all" class={open.is_empty().then_some("primary")} data-testid="hand-in-all" {onclick}>{ "Save all answers" }</button>
+                <button key="all" class={open.is_empty().then_some("primary")} data-testid="hand-in-all" onclick={hand_in(Delivery::Download)}>{ "Save all answers" }</button>
+                <button key="text" data-testid="hand-in-text" onclick={hand_in(Delivery::Text)}>{ "Copy as text" }</button>
             </div>
         </section>
     }

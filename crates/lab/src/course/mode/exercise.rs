@@ -54,7 +54,7 @@ impl CourseState {
                 self.begin_exercise(exercise, InitialState::Fresh, out);
                 out.announce("The exercise has restarted.");
             }
-            (ExerciseAct::Download, Some(_)) => self.download_submission(session, out),
+            (ExerciseAct::HandIn(delivery), Some(_)) => self.deliver_submission(delivery, session, out),
         }
         out.send(Act::Course(CourseAct::Save));
     }

@@ -110,7 +110,7 @@ impl CourseMode {
                 import::read(list, |_, read| Act::Course(CourseAct::Imported(read)), out);
             }
             (CourseAct::Imported(read), Some(course)) => course.import_progress(read, out),
-            (CourseAct::DownloadAll, Some(course)) => course.download_all(out),
+            (CourseAct::HandInAll(delivery), Some(course)) => course.deliver_all(delivery, out),
             (CourseAct::DownloadUnreadable, Some(course)) => course.download_unreadable(),
             (CourseAct::DeleteUnreadable, Some(course)) => course.delete_unreadable(out),
         }

@@ -4,9 +4,11 @@ use replicarium_course::Submission;
 use replicarium_engine::sim::Content;
 use replicarium_scenario::Decoded;
 use replicarium_session::Session;
+use replicarium_stage::export::show_to_copy;
 
 use super::state::CourseState;
 use crate::act::Act;
+use crate::act::course::Delivery;
 use crate::browser::files;
 use crate::course::progress::{ExerciseProgress, Progress};
 use crate::course::{CourseAct, assignment};
@@ -102,27 +104,35 @@ impl CourseState {
     }
 
     /// Saves the progress in the course's own exercises, which `grade` takes as one submission.
-    pub(super) fn download_all(&self, out: &mut Effects) {
+    pub(super) fn deliver_all(&self, delivery: Delivery, out: &mut Effects) {
         let Some(map) = &self.map else { return };
         let mut progress = self.progress.clone();
         progress.kept.retain(|id, _| map.entry(id).is_some());
         progress.student = assignment::student(progress.student.as_deref()).or(progress.student);
         let name = with_student("replicarium-answers", progress.name.as_deref());
-        files::download(&name, &Content::new(progress.without_practice().text().as_bytes()));
-        out.info(format!("Your browser has saved {name}. Give that file to your teacher."));
+        deliver(delivery, &name, &progress.without_practice().text());
+        if delivery == Delivery::Download {
+            out.info(format!("Give {name} to your teacher."));
+        }
     }
 
-    pub(super) fn download_submission(&self, session: &Session, out: &mut Effects) {
+    pub(super) fn deliver_submission(&self, delivery: Delivery, session: &Session, out: &mut Effects) {
         // The file holds what was graded, even if the student has tried something else since.
         let last_submission = self.opened.as_ref().and_then(|opened| opened.last_submission.as_deref().cloned());
         let Some(mut submission) = last_submission.or_else(|| self.submission(session)) else { return };
         submission.name.clone_from(&self.progress.name);
         match self.to_hand_in(submission) {
-            Some((submission, text)) => {
-                files::download(&file_name(&submission), &Content::new(text.as_bytes()));
-            }
+            Some((submission, text)) => deliver(delivery, &file_name(&submission), &text),
             None => out.error("A submission can't contain manually started chaos or binary files."),
         }
+    }
+}
+
+fn deliver(delivery: Delivery, name: &str, text: &str) {
+    let is_downloaded =
+        delivery == Delivery::Download && files::download(name, &Content::new(text.as_bytes())).is_some();
+    if !is_downloaded {
+        show_to_copy(name, text);
     }
 }
 

@@ -13,6 +13,8 @@ use crate::options::Options;
 use crate::parts::part;
 
 pub(super) const TITLE: &str = "Save or print";
+const MAY_BE_BLOCKED: &str =
+    "If no print dialog opens, the page around this one blocks it. Open the demo in a tab of its own.";
 
 type Draw = fn(Props) -> Html;
 part!(pub(super) HANDOUT: Draw in handout = |props| html! { <Handout ..props /> });
@@ -64,7 +66,12 @@ impl Component for Handout {
         }
         let is_complete = matches!(&self.steps, Some(Ok(steps)) if self.loaded >= steps.len());
         if is_complete && std::mem::take(&mut self.is_print_due) {
-            gloo::utils::window().print().ok();
+            let window = gloo::utils::window();
+            // A sandbox ignores the call without an error.
+            if window.parent().ok().flatten().is_some_and(|parent| parent != window) {
+                MAY_BE_BLOCKED.clone_into(&mut self.status);
+            }
+            window.print().ok();
         }
         true
     }
