@@ -4,6 +4,9 @@ import assert from "node:assert/strict";
 
 import { until } from "./drivers.mjs";
 
+/** The page ignores the second click of a double click if the control has changed. */
+const DOUBLE_CLICK_MS = 500;
+
 export const byId = (id) => `[data-testid="${id}"]`;
 
 /** Runs in the page. Records uncaught errors, and every caption, since one may be replaced between two polls. */
@@ -51,12 +54,15 @@ export async function attach(browser, view) {
     return until(matches, () => `${pattern} matches one of ${JSON.stringify(texts)}`);
   };
   const textsOf = (selector) => [...globalThis.front.root.querySelectorAll(selector)].map((node) => node.textContent);
+  let clickedAt = 0;
   return {
     says: (selector, pattern) => waitForText(pattern, textsOf, selector),
     hasSaid: (pattern) => waitForText(pattern, () => [...globalThis.front.captions]),
     async click(selector) {
+      await until(() => Date.now() > clickedAt + DOUBLE_CLICK_MS, () => "a click is no double click");
       const [x, y] = await until(() => browser.evaluate(clickablePoint, selector), () => `${selector} is clickable`);
       await browser.click(x, y);
+      clickedAt = Date.now();
     },
     async assertNoErrors() {
       assert.deepEqual(await browser.evaluate(() => globalThis.front.errors), []);
