@@ -8,6 +8,7 @@ import type * as eab82651 from "./released/eab82651/types.js";
 import type * as r15777d78 from "./released/15777d78/types.js";
 import type * as r444882f7 from "./released/444882f7/types.js";
 import type * as r410fba06 from "./released/410fba06/types.js";
+import type * as r869d3d05 from "./released/869d3d05/types.js";
 
 type None<Names extends never> = Names;
 
@@ -85,6 +86,10 @@ export type Checked = [
   None<NarrowedValues<r410fba06.Values>>,
   None<ChangedExports<r410fba06.Module>>,
   None<ChangedCluster<r410fba06.Module["Cluster"]>>,
+  None<ChangedReports<r869d3d05.Reports>>,
+  None<NarrowedValues<r869d3d05.Values>>,
+  None<ChangedExports<r869d3d05.Module>>,
+  None<ChangedCluster<r869d3d05.Module["Cluster"]>>,
 ];
 
 // Each comparison notices a break.

@@ -1,4 +1,4 @@
-// What 410fba06 stored for a student, in a learning platform and in the browser.
+// What the releases stored for a student, in a learning platform and in the browser.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -11,6 +11,7 @@ const TASK = "survive-a-restart";
 const { origin } = await serve({
   [`/site/exercises/${TASK}.toml`]: () => folder(dist)(`exercises/workshop/${TASK}.toml`),
   "/site/": folder(dist),
+  "/courses/": () => folder(dist)(`exercises/workshop/${TASK}.toml`),
   "/school": () => "<!doctype html><title>School</title><body>",
 }, { hasIndex: false });
 
@@ -43,6 +44,21 @@ test("the released drafts open for their students, in SCORM and in Open edX", as
   const edx = await launch(page, `jsinput.html?exercises=${TASK}`);
   await page.evaluate((state) => frames[0].setState(state), released.edxState);
   await says(editorOf(edx), /written in Open edX/);
+  await page.context().close();
+});
+
+test("the released drafts open in their course, and for the random ID in an embedding page's state", async () => {
+  const recorded = fixture("869d3d05/storage.json");
+  // A course's key holds its address, whose port differs in each run.
+  const drafts = JSON.parse(JSON.stringify(recorded.drafts).replace(encodeURIComponent(recorded.origin), encodeURIComponent(origin)));
+  const page = await visit(`${origin}/school`);
+  await page.evaluate((drafts) => Object.assign(localStorage, drafts), drafts);
+  await page.evaluate(async (options) => {
+    (await import("/site/embed/replicarium.js")).embed(document.body, options);
+  }, { site: "/site/index.html", exercise: TASK, state: recorded.state });
+  await says(editorOf(page.frameLocator("iframe")), /written without an ID/);
+  await page.goto(`${origin}/site/index.html?course=/courses/first/${TASK}.toml#/course/${TASK}`);
+  await says(editorOf(page), /written in a course/);
   await page.context().close();
 });
 

@@ -32,6 +32,8 @@ const ENGINE_OF_15777D78: &str = ENGINE_OF_FDA7DA14;
 
 const ENGINE_OF_444882F7: &str = ENGINE_OF_FDA7DA14;
 
+const ENGINE_OF_869D3D05: &str = "0.1.0+e9330ab3";
+
 const EARLIER_ENGINE: &str = "An earlier engine recorded this run, so it may play differently now.";
 
 /// The time at which every recorded run starts, after its initial files were written.

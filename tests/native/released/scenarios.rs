@@ -56,6 +56,7 @@ fn stories_meet_their_expectations_at_every_step() {
     check("fda7da14/scenarios", 57, false);
     check("eab82651/scenarios", 45, false);
     check("15777d78/scenarios", 27, false);
+    check("869d3d05/scenarios", 2, false);
 }
 
 #[test]
@@ -64,6 +65,7 @@ fn keywords_that_no_built_in_scenario_uses_still_work() {
     check("eab82651/own-scenarios", 12, false);
     check("15777d78/own-scenarios", 11, false);
     check("410fba06/own-scenarios", 2, false);
+    check("869d3d05/own-scenarios", 2, false);
     let scenario = parse("fda7da14/own-scenarios/primary-replica.toml");
     for number in 1..=3 {
         scenario.varied(Some(number)).unwrap_or_else(|error| panic!("{error}"));

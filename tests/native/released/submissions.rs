@@ -116,6 +116,12 @@ fn a_lesson_keeps_its_pauses_and_its_task() {
 }
 
 #[test]
+fn a_lesson_keeps_its_table() {
+    let lesson = Exercise::parse("a.toml", &text("869d3d05/exercises/one-copy.toml")).expect("it opens");
+    assert!(lesson.lesson_plan().expect("it has a plan").details.shows_table);
+}
+
+#[test]
 fn a_task_keeps_its_captions() {
     let lesson = Exercise::parse("a.toml", &text("fda7da14/exercises/redundancy.toml")).expect("it opens");
     let task = lesson.lesson_plan().expect("it has a plan").practice.expect("a task");

@@ -7,6 +7,7 @@ pub mod fda7da14;
 pub mod r15777d78;
 pub mod r444882f7;
 pub mod r44d605f6;
+pub mod r869d3d05;
 
 use replicarium::world::Command;
 
