@@ -84,6 +84,16 @@ pub fn tools() -> PathBuf {
     cache().join("bin")
 }
 
+/// The Node in the cache. It exists only if the user had none that works.
+pub fn node() -> PathBuf {
+    cache().join("node-22")
+}
+
+/// The folder with `node` and `npm` in an unpacked release of Node.
+pub fn node_programs(release: &Path) -> PathBuf {
+    if cfg!(windows) { release.to_owned() } else { release.join("bin") }
+}
+
 /// The conda environment in the cache. Its programs are in `bin`.
 pub fn conda_environment() -> PathBuf {
     cache().join("conda")

@@ -6,11 +6,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::Value;
 
-use crate::project::{self, Project};
-use crate::system::files;
+use crate::project::Project;
+use crate::setup::chrome_for_testing::ChromeForTesting;
 use crate::system::process::{command, find as find_program, output};
 
 /// A browser and a driver of the same major version.
@@ -24,6 +24,19 @@ pub struct Browser {
     pub major: u32,
 }
 
+/// A browser or a driver that the tests can use.
+#[derive(Debug)]
+struct Program {
+    path: PathBuf,
+    major: u32,
+}
+
+/// The oldest version that the site supports.
+const OLDEST: u32 = 123;
+
+/// A larger file is no script that only starts another program.
+const WRAPPER_BYTES_LIMIT: u64 = 1 << 14;
+
 /// The headless shell has no user interface to start for each window, and so takes half the processor time.
 const HEADLESS_SHELLS: &[&str] = &["chromium-headless-shell", "chrome-headless-shell"];
 
@@ -35,21 +48,15 @@ const DRIVERS: &[&str] = &["chromedriver", "/usr/lib/chromium-browser/chromedriv
 ///
 /// It prefers an ordinary browser, because that is what visitors have.
 pub fn find() -> Result<Browser> {
-    let chromes = chromes();
-    let drivers = drivers();
-    if chromes.is_empty() {
-        bail!("{}", not_found_message("CHROME", "neither Chrome nor Chromium is found"));
-    }
-    if drivers.is_empty() {
-        bail!("{}", not_found_message("CHROMEDRIVER", "ChromeDriver is not found"));
-    }
-    for (driver, major) in &drivers {
-        if let Some((chrome, _)) = chromes.iter().find(|(_, version)| version == major) {
-            return Ok(Browser { chrome: chrome.clone(), driver: driver.clone(), major: *major });
+    let chromes = chromes().context("there is no usable Chrome or Chromium")?;
+    let drivers = drivers().context("there is no usable ChromeDriver")?;
+    for chrome in &chromes {
+        if let Some(driver) = drivers.iter().find(|driver| driver.major == chrome.major) {
+            return Ok(Browser { chrome: chrome.path.clone(), driver: driver.path.clone(), major: chrome.major });
         }
     }
-    let list = |found: &[(PathBuf, u32)]| {
-        found.iter().map(|(path, major)| format!("{} {major}", path.display())).collect::<Vec<_>>().join(", ")
+    let list = |found: &[Program]| {
+        found.iter().map(|Program { path, major }| format!("{} {major}", path.display())).collect::<Vec<_>>().join(", ")
     };
     bail!("no browser and driver have the same major version: {} against {}", list(&chromes), list(&drivers))
 }
@@ -58,8 +65,8 @@ impl Browser {
     /// The headless shell of the same version, if it is installed and the user has named no browser.
     pub fn fastest(&self) -> Self {
         let shells = candidates("CHROME", HEADLESS_SHELLS, |path| browser_version_command(env::consts::OS, path));
-        let shell = shells.into_iter().find(|(_, major)| *major == self.major);
-        shell.map_or_else(|| self.clone(), |(chrome, _)| Self { chrome, ..self.clone() })
+        let shell = shells.into_iter().flatten().find(|shell| shell.major == self.major);
+        shell.map_or_else(|| self.clone(), |shell| Self { chrome: shell.path, ..self.clone() })
     }
 
     pub fn is_headless_shell(&self) -> bool {
@@ -81,30 +88,26 @@ impl Browser {
 
 /// The major version of the preferred browser, whether or not it has a driver.
 pub fn installed_major() -> Option<u32> {
-    chromes().first().map(|(_, major)| *major)
+    chromes().ok()?.first().map(|chrome| chrome.major)
 }
 
-/// The folder that the set-up downloads drivers into.
-pub fn downloads() -> PathBuf {
-    project::cache().join("browsers")
+/// Whether the user has named the browser, so that no other is used.
+pub fn is_chosen() -> bool {
+    chosen("CHROME").is_some()
 }
 
-fn chromes() -> Vec<(PathBuf, u32)> {
-    let mut names: Vec<String> = CHROMES.iter().map(ToString::to_string).collect();
-    names.extend(usual_places(env::consts::OS, |name| env::var(name).ok()));
-    names.extend(HEADLESS_SHELLS.iter().map(ToString::to_string));
+fn chromes() -> Result<Vec<Program>> {
+    let mut names: Vec<PathBuf> = CHROMES.iter().map(PathBuf::from).collect();
+    names.extend(usual_places(env::consts::OS, |name| env::var(name).ok()).iter().map(PathBuf::from));
+    names.extend(ChromeForTesting::for_this_machine().map(|builds| builds.browser()));
+    names.extend(HEADLESS_SHELLS.iter().map(PathBuf::from));
     candidates("CHROME", &names, |path| browser_version_command(env::consts::OS, path))
 }
 
-fn drivers() -> Vec<(PathBuf, u32)> {
+fn drivers() -> Result<Vec<Program>> {
     let mut names: Vec<PathBuf> = DRIVERS.iter().map(PathBuf::from).collect();
-    names.extend(drivers_below(&downloads()));
+    names.extend(ChromeForTesting::for_this_machine().iter().flat_map(ChromeForTesting::drivers));
     candidates("CHROMEDRIVER", &names, version_command)
-}
-
-fn drivers_below(folder: &Path) -> Vec<PathBuf> {
-    let paths = files::below(folder).unwrap_or_default().into_iter().map(|name| folder.join(name));
-    paths.filter(|path| path.file_stem().is_some_and(|stem| stem == "chromedriver")).collect()
 }
 
 /// Where the installers put a browser on the systems that don't have it on the path.
@@ -143,32 +146,47 @@ fn browser_version_command(system: &str, chrome: &Path) -> Command {
     powershell
 }
 
-/// The program that a variable names, or else those of `names` that are installed, with their major versions.
-fn candidates(variable: &str, names: &[impl AsRef<OsStr>], version: fn(&Path) -> Command) -> Vec<(PathBuf, u32)> {
-    let paths: Vec<PathBuf> = match chosen(variable) {
-        Some(chosen) => vec![find_program(&chosen).unwrap_or(chosen)],
-        None => names.iter().filter_map(find_program).collect(),
-    };
-    paths
-        .into_iter()
-        .filter_map(|path| {
-            let version_output = output(&mut version(&path))?;
-            Some((path, major(&version_output)?))
-        })
-        .collect()
+/// The program that a variable names, or else the usable ones of `names`. The error says why there is none.
+fn candidates(variable: &str, names: &[impl AsRef<OsStr>], version: fn(&Path) -> Command) -> Result<Vec<Program>> {
+    if let Some(chosen) = chosen(variable) {
+        let program = inspect(find_program(&chosen).unwrap_or(chosen), version);
+        return Ok(vec![program.with_context(|| format!("change or unset the variable {variable}"))?]);
+    }
+    let mut programs = Vec::new();
+    let mut reasons = Vec::new();
+    for path in names.iter().filter_map(find_program) {
+        match inspect(path, version) {
+            Ok(program) => programs.push(program),
+            Err(reason) => reasons.push(reason.to_string()),
+        }
+    }
+    if programs.is_empty() {
+        ensure!(!reasons.is_empty(), "none is installed");
+        bail!("{}", reasons.join("; "));
+    }
+    Ok(programs)
+}
+
+fn inspect(path: PathBuf, version: fn(&Path) -> Command) -> Result<Program> {
+    let name = path.display();
+    let version = output(&mut version(&path)).with_context(|| format!("{name} does not start"))?;
+    let is_snap = version.ends_with(" snap") || starts_a_snap(&path);
+    ensure!(!is_snap, "{name} is a snap, which can't share temporary files with the tests");
+    let major = major(&version).with_context(|| format!("{name} prints no version"))?;
+    ensure!(major >= OLDEST, "{name} has version {major}, but {OLDEST} or later is needed");
+    Ok(Program { path, major })
+}
+
+/// A snap's driver prints an ordinary version. It is a link to `snap`, or a script that starts such a link.
+fn starts_a_snap(path: &Path) -> bool {
+    let is_link = fs::canonicalize(path).is_ok_and(|target| target.ends_with("snap"));
+    let is_small = fs::metadata(path).is_ok_and(|file| file.len() < WRAPPER_BYTES_LIMIT);
+    is_link || (is_small && fs::read_to_string(path).is_ok_and(|script| script.contains("/snap/bin/")))
 }
 
 /// The path in an environment variable, if it is set.
 fn chosen(variable: &str) -> Option<PathBuf> {
     env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from)
-}
-
-/// The message for a missing program. It blames the environment variable if that is set.
-fn not_found_message(variable: &str, usually: &str) -> String {
-    match chosen(variable) {
-        Some(path) => format!("the variable {variable} names {}, which does not start", path.display()),
-        None => usually.into(),
-    }
 }
 
 /// The major version in the output of `--version`.
@@ -230,13 +248,37 @@ mod tests {
         assert_eq!(major("131.0.6778.86"), Some(131));
     }
 
+    #[cfg(unix)]
     #[test]
-    fn a_downloaded_driver_is_found_beside_its_licence() {
+    fn snaps_and_old_versions_are_skipped_with_a_reason() {
+        use std::os::unix::fs::{PermissionsExt as _, symlink};
+
         let folder = tempfile::tempdir().unwrap();
-        let driver = folder.path().join("chromedriver/win64-131.0.6778.85/chromedriver-win64/chromedriver.exe");
-        files::write(&driver, "").unwrap();
-        files::write(&driver.with_file_name("LICENSE.chromedriver"), "").unwrap();
-        assert_eq!(drivers_below(folder.path()), [driver]);
+        let script = |name: &str, text: &str| {
+            let path = folder.path().join(name);
+            fs::write(&path, text).unwrap();
+            fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
+            path
+        };
+        let version = |path: &Path| {
+            let mut shell = command("sh");
+            shell.arg(path);
+            shell
+        };
+        let link = folder.path().join("chromium.chromedriver");
+        symlink(script("snap", "echo ChromeDriver 152.0.7977.54"), &link).unwrap();
+        let usable = script("google-chrome", "echo Google Chrome 152.0.7977.54");
+        for (path, reason) in [
+            (script("chromium", "echo Chromium 152.0.7977.54 snap"), "is a snap"),
+            (script("chromedriver", "echo ChromeDriver 152.0.7977.54 # /snap/bin/chromium.chromedriver"), "is a snap"),
+            (link, "is a snap"),
+            (script("old", "echo Chromium 122.0.6261.57"), "123 or later"),
+            (script("broken", "exit 127"), "does not start"),
+        ] {
+            let error = candidates("NO_SUCH_VARIABLE", &[&path], version).unwrap_err().to_string();
+            assert!(error.contains(reason), "{error}");
+            assert_eq!(candidates("NO_SUCH_VARIABLE", &[&path, &usable], version).unwrap()[0].path, usable);
+        }
     }
 
     #[test]

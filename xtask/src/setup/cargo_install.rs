@@ -2,16 +2,12 @@
 
 use std::path::PathBuf;
 use std::process::Command;
-use std::time::Duration;
 
 use crate::project;
 use crate::setup::conda;
 use crate::setup::release::Release;
 use crate::setup::step::Installer;
-use crate::system::process::{command, find, quietly};
-
-/// The time limit for downloading a prebuilt program.
-const BINSTALL_LIMIT: Duration = Duration::from_secs(180);
+use crate::system::process::{command, quietly};
 
 /// The release profile for the tools. They only bundle and convert, so their build time matters more than their speed.
 ///
@@ -36,28 +32,12 @@ pub struct Tool {
     pub release: Option<Release>,
 }
 
-/// The ways to download a program.
-pub fn prebuilt(tool: &Tool) -> Vec<Installer> {
-    let mut installers = Vec::new();
-    let Some(release) = tool.release.clone() else { return installers };
-    if find("curl").is_some() && find("tar").is_some() {
-        installers.push(Installer::new("its page of releases", move || release.install()));
-    }
-    if find("cargo-binstall").is_some() {
-        let package = format!("{}@{}", tool.package, tool.version);
-        let options = ["--no-confirm", "--disable-strategies", "compile"];
-        let binstall = move || quietly(install_command("binstall", &package).args(options), Some(BINSTALL_LIMIT));
-        installers.push(Installer::new("cargo binstall", binstall));
-    }
-    installers
-}
-
 /// The ways to install a program: prebuilt if possible, and otherwise from source.
 pub fn installers(tool: &Tool) -> Vec<Installer> {
-    let mut installers = prebuilt(tool);
+    let mut installers = Vec::from_iter(tool.release.clone().map(Release::installer));
     let options = tool.options;
     let package = format!("{}@{}", tool.package, tool.version);
-    let install = move || quietly(install_command("install", &package).args(options), None);
+    let install = move || quietly(install_command(&package).args(options), None);
     installers.push(Installer::new("cargo install", install));
     installers
 }
@@ -82,9 +62,9 @@ pub fn cargo() -> Command {
 }
 
 /// Installs into the project's cache, so that the user's own version of the program stays as it is.
-fn install_command(subcommand: &str, package: &str) -> Command {
+fn install_command(package: &str) -> Command {
     let mut cargo = cargo();
-    cargo.args([subcommand, package, "--force", "--root"]).arg(project::cache());
+    cargo.args(["install", package, "--force", "--root"]).arg(project::cache());
     cargo
 }
 

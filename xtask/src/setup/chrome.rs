@@ -1,15 +1,11 @@
 //! Step: Chrome or Chromium with its driver.
 
-use std::time::Duration;
-
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 
 use crate::setup::browser;
+use crate::setup::chrome_for_testing::ChromeForTesting;
 use crate::setup::step::{Installer, Step};
-use crate::system::process::{command, quietly};
-use crate::system::{apt, node};
-
-const DOWNLOAD_LIMIT: Duration = Duration::from_secs(120);
+use crate::system::apt;
 
 /// The browser the tests run in.
 pub struct Chrome;
@@ -29,26 +25,37 @@ impl Step for Chrome {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![
-            Installer::new("downloading the driver", download_driver),
-            Installer::new("apt-get", || apt::install(&["chromium", "chromium-driver", "chromium-headless-shell"])),
-            Installer::new("apt-get, without the headless shell", || apt::install(&["chromium", "chromium-driver"])),
-            Installer::new("apt-get, by other names", || apt::install(&["chromium-browser", "chromium-chromedriver"])),
-        ]
+        let mut installers = Vec::new();
+        if let Some(major) = browser::installed_major() {
+            let download = move || ChromeForTesting::for_this_machine()?.install_driver(major);
+            installers.push(Installer::new("downloading the driver", download));
+        } else if browser::is_chosen() {
+            // No installation can repair the variable.
+            return installers;
+        }
+        if !browser::is_chosen() {
+            installers.push(Installer::new("downloading Chrome for Testing", download_browser));
+        }
+        installers.push(Installer::new("apt-get", install_packages));
+        installers
     }
 
     fn manual_instructions(&self) -> String {
-        "install Chrome or Chromium and a ChromeDriver of the same major version, and put both on the path or name \
-         them in the variables CHROME and CHROMEDRIVER"
+        "install Chrome or Chromium (not as a snap) and a ChromeDriver of the same major version, and put both on the \
+         path or name them in the variables CHROME and CHROMEDRIVER"
             .into()
     }
 }
 
-/// Gets the driver for an installed Chrome from Chrome for Testing. That needs no root, and works on every system.
-fn download_driver() -> Result<()> {
-    let major = browser::installed_major().context("there is no browser to get a driver for")?;
-    node::install("@puppeteer/browsers", "2")?;
-    let mut browsers = command("browsers");
-    browsers.args(["install", &format!("chromedriver@{major}"), "--path"]).arg(browser::downloads());
-    quietly(&mut browsers, Some(DOWNLOAD_LIMIT))
+fn download_browser() -> Result<()> {
+    let builds = ChromeForTesting::for_this_machine()?;
+    builds.install_pinned()?;
+    builds.install_libraries()
+}
+
+fn install_packages() -> Result<()> {
+    // On Ubuntu this name has no version, and would install the snap.
+    apt::offered_version("chromium")?;
+    apt::install(&["chromium", "chromium-driver", "chromium-headless-shell"])
+        .or_else(|_| apt::install(&["chromium", "chromium-driver"]))
 }

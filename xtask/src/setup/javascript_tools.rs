@@ -1,14 +1,13 @@
 //! Step: the tools that check JavaScript.
 
-use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result, ensure};
-use sha2::{Digest as _, Sha256};
+use anyhow::{Result, ensure};
 
 use crate::project;
-use crate::setup::Library;
+use crate::setup::download::sha256;
 use crate::setup::step::{Installer, Step};
+use crate::setup::{Library, staging};
 use crate::system::process::{command, quietly};
 
 /// Exact versions, so that a new release can't fail an unchanged checkout. All of them run on Node 18.
@@ -32,24 +31,14 @@ pub fn modules() -> PathBuf {
 /// Each set of versions has its own folder. It is not the folder of the tests' packages, which may be installed at the
 /// same time.
 fn folder() -> PathBuf {
-    let digest = Sha256::digest(packages().join(" "));
-    let id = digest.iter().take(4).fold(0, |id: u32, byte| id << 8 | u32::from(*byte));
-    project::cache().join(format!("javascript-tools-{id:08x}"))
+    project::cache().join(format!("javascript-tools-{}", &sha256(packages().join(" ").as_bytes())[..8]))
 }
 
-/// Installs into a temporary folder and renames it, so that nobody sees a partial installation.
-fn install() -> Result<()> {
-    let cache = project::cache();
-    fs::create_dir_all(&cache).with_context(|| format!("{} can't be created", cache.display()))?;
-    let staging = tempfile::tempdir_in(&cache).with_context(|| format!("{} can't be written", cache.display()))?;
+fn install_into(scratch: &Path) -> Result<PathBuf> {
     let mut npm = command("npm");
-    npm.current_dir(&staging).args(["install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix", "."]);
+    npm.current_dir(scratch).args(["install", "--no-audit", "--no-fund", "--ignore-scripts", "--prefix", "."]);
     quietly(npm.args(packages()), None)?;
-    match fs::rename(&staging, folder()) {
-        // Another check has finished the same installation first.
-        Err(_) if modules().is_dir() => Ok(()),
-        renamed => renamed.with_context(|| format!("{} can't be created", folder().display())),
-    }
+    Ok(scratch.to_owned())
 }
 
 impl Step for JavaScriptTools {
@@ -67,7 +56,7 @@ impl Step for JavaScriptTools {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("npm", install)]
+        vec![Installer::new("npm", || staging::install(&folder(), install_into, |_| Ok(())))]
     }
 
     fn manual_instructions(&self) -> String {

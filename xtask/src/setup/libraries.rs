@@ -1,12 +1,13 @@
 //! Step: the editor and the interpreter of the workshop. They are plain downloads, so the site needs no Node.
 
 use std::path::{Path, PathBuf};
-use std::{env, fs, thread};
+use std::{env, thread};
 
-use anyhow::{Context as _, Result, anyhow, ensure};
+use anyhow::{Result, anyhow, ensure};
 
 use crate::project;
-use crate::setup::release::{sha256, unpack_archive};
+use crate::setup::download::{Checksum, Download, sha256};
+use crate::setup::staging;
 use crate::setup::step::{Installer, Step};
 
 const LIST: &str = include_str!("libraries.txt");
@@ -39,7 +40,7 @@ impl Library {
         let registry = env::var("NPM_CONFIG_REGISTRY").unwrap_or_else(|_| "https://registry.npmjs.org".to_owned());
         let short = name.rsplit('/').next().unwrap_or(name);
         let address = format!("{}/{name}/-/{short}-{version}.tgz", registry.trim_end_matches('/'));
-        unpack_archive(&address, checksum, &into.join(name))
+        Download { address, checksum: Checksum::Pinned(checksum) }.unpack(&into.join(name)).map(drop)
     }
 }
 
@@ -47,22 +48,13 @@ fn folder() -> PathBuf {
     project::cache().join(format!("libraries-{}", &sha256(LIST.as_bytes())[..8]))
 }
 
-/// Downloads into a temporary folder and renames it, so that nobody sees a partial installation.
-fn install() -> Result<()> {
-    let cache = project::cache();
-    fs::create_dir_all(&cache).with_context(|| format!("{} can't be created", cache.display()))?;
-    let staging = tempfile::tempdir_in(&cache).with_context(|| format!("{} can't be written", cache.display()))?;
+fn download_all(into: &Path) -> Result<PathBuf> {
     let libraries = Library::all();
-    let into = staging.path();
     thread::scope(|scope| {
         let downloads: Vec<_> = libraries.iter().map(|library| scope.spawn(|| library.download(into))).collect();
         downloads.into_iter().try_for_each(|download| download.join().map_err(|_| anyhow!("a download panicked"))?)
     })?;
-    match fs::rename(into, folder()) {
-        // Another build has finished the same installation first.
-        Err(_) if folder().is_dir() => Ok(()),
-        renamed => renamed.with_context(|| format!("{} can't be created", folder().display())),
-    }
+    Ok(into.to_owned())
 }
 
 pub struct Libraries;
@@ -82,7 +74,7 @@ impl Step for Libraries {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        vec![Installer::new("download", install)]
+        vec![Installer::new("downloading them", || staging::install(&folder(), download_all, |_| Ok(())))]
     }
 
     fn without(&self) -> Option<&'static str> {

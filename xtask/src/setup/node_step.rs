@@ -2,11 +2,12 @@
 
 use anyhow::{Context as _, Result, ensure};
 
-use crate::setup::conda;
 use crate::setup::step::{Installer, Step};
-use crate::system::node;
+use crate::setup::{conda, node_release};
+use crate::system::{apt, node};
 
 /// Node and npm.
+#[derive(Clone, Copy)]
 pub struct Node {
     /// The oldest major and minor version that works.
     oldest: [u32; 2],
@@ -19,11 +20,19 @@ impl Node {
     /// For Playwright, the linter, and the option `--test-concurrency` of Node's own test runner.
     pub const FOR_JAVASCRIPT: Self = Self { oldest: [20, 10] };
 
-    fn check(&self, version: &str) -> Result<()> {
+    fn check(self, version: &str) -> Result<()> {
         let numbers = version.trim_start_matches('v').split('.').map_while(|part| part.parse::<u32>().ok());
         let [major, minor] = self.oldest;
         ensure!(numbers.ge(self.oldest), "Node {major}.{minor} or later is needed, but this is {version}");
         Ok(())
+    }
+
+    /// Debian 12 and Ubuntu 24.04 offer Node 18, so the version is checked before anything is installed.
+    fn install_package(self) -> Result<()> {
+        self.check(&apt::offered_version("nodejs")?).context("the system's package is too old")?;
+        apt::install(&["nodejs"])?;
+        // Some vendors' packages include npm, and conflict with the separate one.
+        if node::version().is_some() { Ok(()) } else { apt::install(&["npm"]) }
     }
 }
 
@@ -43,7 +52,11 @@ impl Step for Node {
     }
 
     fn installers(&self) -> Vec<Installer> {
-        conda::installer("nodejs", "22").into_iter().chain([Installer::new("apt-get", node::install_node)]).collect()
+        let node = *self;
+        let mut installers = vec![Installer::new("downloading it", node_release::install)];
+        installers.extend(conda::installer("nodejs", "22"));
+        installers.push(Installer::new("apt-get", move || node.install_package()));
+        installers
     }
 
     fn manual_instructions(&self) -> String {
@@ -59,10 +72,10 @@ mod tests {
 
     #[test]
     fn an_old_node_is_refused_only_where_it_cannot_work() {
-        for version in ["v20.10.0", "v22.1.0", "v100.0.0"] {
+        for version in ["v20.10.0", "v22.1.0", "v100.0.0", "20.19.2+dfsg-1"] {
             assert!(Node::FOR_JAVASCRIPT.check(version).is_ok(), "{version}");
         }
-        for version in ["v18.19.1", "v20.9.0", "v8.17.0", ""] {
+        for version in ["v18.19.1", "v20.9.0", "v8.17.0", "18.19.1+dfsg-6ubuntu5", ""] {
             assert!(Node::FOR_JAVASCRIPT.check(version).is_err(), "{version}");
         }
         assert!(Node::FOR_WASM.check("v18.19.1").is_ok());

@@ -3,7 +3,8 @@
 use anyhow::{Context as _, Result, ensure};
 
 use crate::setup::cargo_install::{self, Tool};
-use crate::setup::release::{self, Checksum, Release};
+use crate::setup::download::Checksum;
+use crate::setup::release::{self, Release, USUAL_EXTENSION};
 use crate::setup::step::{Installer, Step};
 use crate::system::process::{command, output};
 
@@ -50,9 +51,6 @@ fn is_recent(version: &str) -> bool {
 
 fn release() -> Option<Release> {
     let platform = release::platform("gnu")?;
-    Some(Release {
-        archive: format!("https://github.com/trunk-rs/trunk/releases/download/v{VERSION}/trunk-{platform}.tar.gz"),
-        checksum: Checksum::Published(".sha256"),
-        programs: &["trunk"],
-    })
+    let file = format!("v{VERSION}/trunk-{platform}.{USUAL_EXTENSION}");
+    Some(Release::on_github("trunk-rs/trunk", &file, Checksum::Published(".sha256"), &["trunk"]))
 }

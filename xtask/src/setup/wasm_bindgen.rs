@@ -6,13 +6,14 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 
 use crate::project::Project;
-use crate::setup::cargo_install::{self, Tool};
+use crate::setup::cargo_install;
+use crate::setup::download::Checksum;
 use crate::setup::release::{self, Release};
 use crate::setup::step::{Installer, Step};
 use crate::setup::wasm_bindgen_source;
 use crate::system::process::{command, find, output};
 
-const RELEASES: &str = "https://github.com/wasm-bindgen/wasm-bindgen/releases/download";
+const REPOSITORY: &str = "wasm-bindgen/wasm-bindgen";
 
 const BINDGEN: &str = "wasm-bindgen";
 pub const TEST_RUNNER: &str = "wasm-bindgen-test-runner";
@@ -42,18 +43,10 @@ fn find_version(program: &str, version: &str) -> Result<PathBuf> {
     Ok(path)
 }
 
-fn tool(version: &str) -> Tool {
-    let windows = || cfg!(all(windows, target_arch = "x86_64")).then(|| "x86_64-pc-windows-msvc".to_owned());
-    Tool {
-        package: "wasm-bindgen-cli",
-        version: version.to_owned(),
-        options: &[],
-        release: release::platform("musl").or_else(windows).map(|platform| Release {
-            archive: format!("{RELEASES}/{version}/wasm-bindgen-{version}-{platform}.tar.gz"),
-            checksum: release::Checksum::Published(".sha256sum"),
-            programs: &[BINDGEN, TEST_RUNNER],
-        }),
-    }
+fn release(version: &str) -> Option<Release> {
+    let platform = release::platform("musl")?;
+    let file = format!("{version}/wasm-bindgen-{version}-{platform}.tar.gz");
+    Some(Release::on_github(REPOSITORY, &file, Checksum::Published(".sha256sum"), &[BINDGEN, TEST_RUNNER]))
 }
 
 /// `wasm-bindgen`, or its stand-in.
@@ -67,11 +60,11 @@ impl WasmBindgen {
         Ok(Self { version: project.locked_version(BINDGEN)?, root: project.root().to_owned() })
     }
 
-    /// The downloads, and then compiling these programs.
+    /// The download, and then compiling these programs.
     fn installers_of(&self, programs: &'static [&'static str]) -> Vec<Installer> {
         let root = self.root.clone();
         let version = self.version.clone();
-        let mut installers = cargo_install::prebuilt(&tool(&version));
+        let mut installers = Vec::from_iter(release(&version).map(Release::installer));
         installers
             .push(Installer::new("compiling it", move || wasm_bindgen_source::install(&root, &version, programs)));
         installers

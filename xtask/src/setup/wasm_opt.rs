@@ -39,10 +39,7 @@ impl Step for WasmOpt {
 
     fn installers(&self) -> Vec<Installer> {
         // The page does not need it, so nothing is installed system-wide for it.
-        let by_npm = || {
-            node::version().context("Node is not installed")?;
-            node::install("binaryen", NPM_VERSION)
-        };
+        let by_npm = || node::install("binaryen", NPM_VERSION);
         conda::installer("binaryen", CONDA_VERSION).into_iter().chain([Installer::new("npm", by_npm)]).collect()
     }
 

@@ -34,10 +34,16 @@ pub fn copy_folder(from: &Path, to: &Path) -> Result<()> {
     below(from)?.iter().try_for_each(|name| copy(&from.join(name), &to.join(name)))
 }
 
+/// Removes a folder, if it is there.
+pub fn remove_folder(folder: &Path) -> Result<()> {
+    let removed = if folder.exists() { fs::remove_dir_all(folder) } else { Ok(()) };
+    removed.with_context(|| format!("{} can't be removed", folder.display()))
+}
+
 /// Makes an empty folder, in place of any that is there.
 pub fn empty(folder: &Path) -> Result<()> {
-    let removed = if folder.exists() { fs::remove_dir_all(folder) } else { Ok(()) };
-    removed.and_then(|()| fs::create_dir_all(folder)).with_context(|| format!("{} can't be emptied", folder.display()))
+    remove_folder(folder)?;
+    fs::create_dir_all(folder).with_context(|| format!("{} can't be created", folder.display()))
 }
 
 /// The files in a folder and below it, sorted, as relative paths with forward slashes.

@@ -3,10 +3,9 @@
 use std::fs;
 use std::path::PathBuf;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 
 use crate::project;
-use crate::system::apt;
 use crate::system::process::{command, find, output, quietly};
 
 /// The folder whose `node_modules` has the cached npm packages.
@@ -30,20 +29,9 @@ pub fn version() -> Option<String> {
     output(command("node").arg("--version"))
 }
 
-/// Installs Node and npm from the system's packages, if they are missing.
-pub fn install_node() -> Result<()> {
-    if version().is_none() {
-        apt::install(&["nodejs", "npm"])?;
-    }
-    if version().is_none() {
-        bail!("node and npm are still not found");
-    }
-    Ok(())
-}
-
-/// Installs an npm package into the project's cache, and Node first if it is missing.
+/// Installs an npm package into the project's cache.
 pub fn install(name: &str, version: &str) -> Result<()> {
-    install_node()?;
+    self::version().context("Node is not installed")?;
     let folder = folder();
     fs::create_dir_all(&folder).with_context(|| format!("{} can't be created", folder.display()))?;
     let package = format!("{name}@{version}");

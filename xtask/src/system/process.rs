@@ -227,6 +227,7 @@ fn last_shown(line: &str) -> &str {
 fn search_path() -> Vec<PathBuf> {
     let own = [
         Some(project::tools()),
+        Some(project::node_programs(&project::node())),
         Some(project::conda_environment().join("bin")),
         Some(project::npm_prefix().join("node_modules").join(".bin")),
         project::cargo_home().map(|home| home.join("bin")),
