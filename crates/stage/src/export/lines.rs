@@ -80,7 +80,7 @@ fn measure(node: &Node, clip: Option<&DomRect>) -> Option<Vec<Line>> {
             None if is_hidden => {}
             Some(line) if is_hidden => line.cut(clip?),
             Some(line) if (line.top - rect.top()).abs() < line.height / 2.0 => {
-                line.letters.push(Letter { sign: letter, rect })
+                line.letters.push(Letter { sign: letter, rect });
             }
             _ => lines.push(Line {
                 top: rect.top(),
