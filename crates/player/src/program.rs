@@ -9,7 +9,7 @@ use yew::{AppHandle, Callback, Renderer};
 use crate::options::Options;
 use crate::parts::{Part, part, with_protocols};
 use crate::player::effect::Report;
-use crate::player::message::{Message, Move};
+use crate::player::message::{Message, Move, RunMessage, StoryMessage};
 use crate::source::STORIES;
 use crate::view::front::Front;
 use crate::view::player::story::STAGE;
@@ -106,7 +106,7 @@ impl Figure {
     /// Plays or pauses.
     #[wasm_bindgen(js_name = setPlaying)]
     pub fn set_playing(&self, is_playing: bool) {
-        self.app.send_message(Message::Play(is_playing));
+        self.app.send_message(RunMessage::Play(is_playing));
     }
 
     /// Says whether the figure is on screen; it runs only while it is.
@@ -118,18 +118,18 @@ impl Figure {
     /// Goes to a step of the story, counted from 1.
     #[wasm_bindgen(js_name = goToStep)]
     pub fn go_to_step(&self, number: usize) {
-        self.app.send_message(Message::Story(Move::To(number.saturating_sub(1))));
+        self.app.send_message(StoryMessage::Go(Move::To(number.saturating_sub(1))));
     }
 
     /// Goes to the next step of the story, or to the previous one.
     #[wasm_bindgen(js_name = moveStep)]
     pub fn move_step(&self, is_forward: bool) {
-        self.app.send_message(Message::Story(if is_forward { Move::Next } else { Move::Back }));
+        self.app.send_message(StoryMessage::Go(if is_forward { Move::Next } else { Move::Back }));
     }
 
     /// Starts over.
     pub fn replay(&self) {
-        self.app.send_message(Message::Replay);
+        self.app.send_message(RunMessage::Replay);
     }
 
     /// The link to the present moment, without `#`.

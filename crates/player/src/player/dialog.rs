@@ -2,7 +2,7 @@
 
 use replicarium_engine::sim::{FileId, ServerId};
 
-use super::message::{Control, Message};
+use super::message::{Control, Message, SearchMessage};
 use crate::advice::Rescue;
 use crate::board::backup::RestorePreview;
 use crate::searched::Searched;
@@ -50,7 +50,7 @@ impl Sheet {
             Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
             Self::Undo(_) => vec![Control::new("undo-confirm", "Undo anyway", Message::Confirm)],
             Self::Recap => vec![
-                Control::new("guide-search", "Try to break it", Message::Search),
+                Control::new("guide-search", "Try to break it", SearchMessage::Begin),
                 Control::new("guide-demo", "Make a demo", Message::MakeDemo),
             ],
         }

@@ -7,7 +7,7 @@ use replicarium_scenario::Scenario;
 use super::context::Context;
 use super::dialog::{Dialog, Sheet};
 use super::effect::Effect;
-use super::message::{Control, Message};
+use super::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage};
 use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::Action;
@@ -23,40 +23,45 @@ pub(crate) fn toolbar() -> [Control; 3] {
     [
         Control::new("write", "Write a file", Message::NewFile),
         Control::new("back-up", "Back up", Message::BackUp),
-        Control::new("search", "Try to break it", Message::Search),
+        Control::new("search", "Try to break it", SearchMessage::Begin),
     ]
 }
 
-pub(super) fn update(free_play: &mut FreePlay, message: Message, context: &mut Context) -> Outcome {
+pub(super) fn update(free_play: &mut FreePlay, message: FreePlayMessage) -> Outcome {
     match message {
-        Message::Frame(frame_ms) => {
+        FreePlayMessage::Follow(step) => return follow(free_play, step),
+        FreePlayMessage::SkipGuide => free_play.skip_guide(),
+    }
+    Ok(Response::Nothing)
+}
+
+pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context: &mut Context) -> Outcome {
+    match message {
+        RunMessage::Frame(frame_ms) => {
             let has_changed = free_play.tick(frame_ms * context.playback.speed_factor());
             context.effects.extend((has_changed || free_play.is_over()).then_some(Effect::Draw));
         }
-        Message::Play(is_playing) => {
+        RunMessage::Play(is_playing) => {
             if is_playing && free_play.is_over() {
                 free_play.rewind();
             }
             context.playback.set_playing(is_playing);
         }
-        Message::Seek(share) => {
+        RunMessage::Seek(share) => {
             context.playback.is_playing = false;
             free_play.seek_share(share);
         }
-        Message::CatchUp => free_play.catch_up(),
-        Message::Captioned(to) => free_play.pass_caption(to),
-        Message::SkipGuide => free_play.skip_guide(),
-        Message::Act(action) => return act(free_play, action),
-        Message::Uploaded(upload) => return act(free_play, Action::Store(upload.name, upload.content)),
-        Message::Follow(step) => return follow(free_play, step),
+        RunMessage::CatchUp => free_play.catch_up(),
+        RunMessage::Captioned(to) => free_play.pass_caption(to),
+        RunMessage::Act(action) => return act(free_play, action),
+        RunMessage::Uploaded(upload) => return act(free_play, Action::Store(upload.name, upload.content)),
         // The visitor can't see the action that it would take back.
-        Message::Undo if free_play.session().is_followed_by_commands() => {
+        RunMessage::Undo if free_play.session().is_followed_by_commands() => {
             free_play.seek_share(1.0);
             context.show_notice("The replay has ended. Press Undo again to take back your last action.".to_owned());
         }
-        Message::Undo => return undo(free_play, None),
-        Message::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
-        _ => {}
+        RunMessage::Undo => return undo(free_play, None),
+        RunMessage::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)
 }

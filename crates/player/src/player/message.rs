@@ -10,10 +10,14 @@ use crate::advice::Step;
 use crate::board::request::Request;
 use crate::free_play::saved::Saved;
 
+/// Each part has an enum of its own and matches it without a wildcard, so a forgotten handler doesn't compile.
 #[derive(Clone, Debug)]
 pub(crate) enum Message {
-    /// So many milliseconds have passed since the last frame.
-    Frame(f64),
+    Run(RunMessage),
+    FreePlay(FreePlayMessage),
+    Story(StoryMessage),
+    Search(SearchMessage),
+
     /// The run that is being opened may continue.
     Slice,
     /// The environment has changed. For example, a part of the program has arrived.
@@ -22,37 +26,11 @@ pub(crate) enum Message {
     Saved(Saved),
     Notice(String),
     NoticeRead,
-
-    Play(bool),
-    /// Goes to a place on the timeline, from 0 to 1.
-    Seek(f64),
-    /// Goes to a time on the run's clock, in microseconds.
-    SeekTime(u64),
     Speed(usize),
-    /// Shows the present at once, although the caption has not been read.
-    CatchUp,
-    /// The visitor has captioned the moment before this time.
-    Captioned(Time),
-
-    Act(Action),
-    Request(Request),
-    Uploaded(Upload),
-    /// Follows the advice.
-    Follow(Step),
-    BackUp,
-    Undo,
-    /// Starts over.
-    Replay,
-    SkipGuide,
     ToggleControls,
 
-    Story(Move),
-    /// An arrow key was pressed.
-    Key(Move),
-    Vary(Option<usize>),
-    /// Replays the run with other settings.
-    Set(Vec<Override>),
-
+    Request(Request),
+    BackUp,
     /// Opens the form for a new file.
     NewFile,
     /// Says what a restore of one file, or of all, would change.
@@ -63,8 +41,51 @@ pub(crate) enum Message {
     Confirm,
     Close,
     MakeDemo,
+}
 
-    Search,
+/// For the run that is shown. Both free play and a story handle each of these.
+#[derive(Clone, Debug)]
+pub(crate) enum RunMessage {
+    /// So many milliseconds have passed since the last frame.
+    Frame(f64),
+    Play(bool),
+    /// Goes to a place on the timeline, from 0 to 1.
+    Seek(f64),
+    /// Shows the present at once, although the caption has not been read.
+    CatchUp,
+    /// The visitor has captioned the moment before this time.
+    Captioned(Time),
+    Act(Action),
+    Uploaded(Upload),
+    Undo,
+    /// Starts over.
+    Replay,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum FreePlayMessage {
+    /// Follows the advice.
+    Follow(Step),
+    SkipGuide,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum StoryMessage {
+    Go(Move),
+    /// An arrow key was pressed.
+    Key(Move),
+    /// Goes to a time on the run's clock, in microseconds.
+    SeekTime(u64),
+    Vary(Option<usize>),
+    /// Replays the run with other settings.
+    Set(Vec<Override>),
+    /// Takes back the last action, although it has a caption.
+    UndoAnyway,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum SearchMessage {
+    Begin,
     /// Plays the story of a failure that the search has found.
     Watch(Arc<Scenario>),
     /// Applies the remedy for that failure, and searches again.
@@ -73,6 +94,30 @@ pub(crate) enum Message {
     Adopt(Vec<Override>),
     /// Returns to what was shown before the failure, by its button or by the browser's Back.
     LeaveFailure,
+}
+
+impl From<RunMessage> for Message {
+    fn from(message: RunMessage) -> Self {
+        Self::Run(message)
+    }
+}
+
+impl From<FreePlayMessage> for Message {
+    fn from(message: FreePlayMessage) -> Self {
+        Self::FreePlay(message)
+    }
+}
+
+impl From<StoryMessage> for Message {
+    fn from(message: StoryMessage) -> Self {
+        Self::Story(message)
+    }
+}
+
+impl From<SearchMessage> for Message {
+    fn from(message: SearchMessage) -> Self {
+        Self::Search(message)
+    }
 }
 
 /// Where to go in a story.
@@ -120,7 +165,7 @@ pub(crate) struct Control {
 }
 
 impl Control {
-    pub(crate) fn new(id: &'static str, label: &str, message: Message) -> Self {
-        Self { id, label: label.to_owned(), message }
+    pub(crate) fn new(id: &'static str, label: &str, message: impl Into<Message>) -> Self {
+        Self { id, label: label.to_owned(), message: message.into() }
     }
 }

@@ -22,7 +22,7 @@ mod tests;
 use self::context::{Context, Playback};
 use self::dialog::{Dialog, Sheet};
 use self::effect::{Effect, Report};
-use self::message::{Control, Message};
+use self::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage, StoryMessage};
 use self::mode::Mode;
 use self::opener::{Opener, Purpose};
 use self::response::{Outcome, Response};
@@ -127,7 +127,7 @@ impl Player {
         is_needed && self.environment.tasks.is_none()
     }
 
-    /// Whether it wants the next [`Message::Frame`].
+    /// Whether it wants the next [`Message::Run(RunMessage::Frame)`].
     pub(crate) fn is_moving(&self) -> bool {
         let moves = self.is_playing() || self.mode.story().is_some_and(Story::is_between_steps);
         moves && self.playback().is_visible && !self.is_covered()
@@ -148,7 +148,7 @@ impl Player {
             false if self.mode.is_over() => "Replay",
             false => "Play",
         };
-        Control::new("play", label, Message::Play(!self.is_playing()))
+        Control::new("play", label, RunMessage::Play(!self.is_playing()))
     }
 
     /// It takes effect with the next message.
@@ -158,12 +158,15 @@ impl Player {
     }
 
     pub(crate) fn update(&mut self, message: Message) -> Vec<Effect> {
-        if !matches!(message, Message::Frame(_)) {
+        if !matches!(message, Message::Run(RunMessage::Frame(_))) {
             self.context.effects.push(Effect::Draw);
         }
         if matches!(
             message,
-            Message::Act(_) | Message::Request(Request::Give(_)) | Message::Follow(_) | Message::BackUp | Message::Undo
+            Message::Run(RunMessage::Act(_) | RunMessage::Undo)
+                | Message::Request(Request::Give(_))
+                | Message::FreePlay(FreePlayMessage::Follow(_))
+                | Message::BackUp
         ) {
             self.context.notice = None;
         }
@@ -181,6 +184,15 @@ impl Player {
 
     fn handle(&mut self, message: Message) -> Outcome {
         match message {
+            Message::Story(StoryMessage::Key(_)) | Message::Run(RunMessage::Frame(_)) if self.is_covered() => {}
+            Message::Run(message) => return self.update_run(message),
+            Message::FreePlay(message) => {
+                if let Mode::FreePlay(free_play) = &mut self.mode {
+                    return free_play::update(free_play, message);
+                }
+            }
+            Message::Story(message) => return self.update_story(message),
+            Message::Search(message) => return self.update_search(message),
             Message::Slice => self.continue_opening(),
             Message::Refresh => {}
             Message::Visible(is_visible) => self.context.playback.is_visible = is_visible,
@@ -189,14 +201,7 @@ impl Player {
             Message::Notice(text) => self.context.show_notice(text),
             Message::NoticeRead => self.context.notice = None,
             Message::ToggleControls => self.shows_all_controls = !self.shows_all_controls,
-            Message::Key(_) | Message::Frame(_) if self.is_covered() => {}
             Message::Request(request) => return self.request(request),
-            Message::Uploaded(mut upload) => {
-                if let Some(notice) = upload.notice.take() {
-                    self.context.show_notice(notice);
-                }
-                return self.pass_on(Message::Uploaded(upload));
-            }
             Message::BackUp => return Ok(Response::Start(Task::BackUp)),
             Message::PreviewRestore(file) => {
                 // A task waits while a dialog is open.
@@ -211,54 +216,73 @@ impl Player {
                 self.dialog = None;
                 self.context.report(Report::MakeDemo);
             }
-            Message::Search => {
+        }
+        Ok(Response::Nothing)
+    }
+
+    fn update_run(&mut self, mut message: RunMessage) -> Outcome {
+        if let RunMessage::Uploaded(upload) = &mut message
+            && let Some(notice) = upload.notice.take()
+        {
+            self.context.show_notice(notice);
+        }
+        match &mut self.mode {
+            Mode::FreePlay(free_play) => return free_play::update_run(free_play, message, &mut self.context),
+            Mode::Story(story) | Mode::Failure(story) => return story.update_run(message, &mut self.context),
+            Mode::Empty => match message {
+                RunMessage::Play(is_playing) => self.context.playback.set_playing(is_playing),
+                RunMessage::Replay => self.context.playback.set_playing(true),
+                RunMessage::Uploaded(_) => return Err("The cluster is not ready yet. Add the file again.".to_owned()),
+                RunMessage::Frame(_)
+                | RunMessage::Seek(_)
+                | RunMessage::CatchUp
+                | RunMessage::Captioned(_)
+                | RunMessage::Act(_)
+                | RunMessage::Undo => {}
+            },
+        }
+        Ok(Response::Nothing)
+    }
+
+    fn update_story(&mut self, message: StoryMessage) -> Outcome {
+        if let Mode::Story(story) | Mode::Failure(story) = &mut self.mode {
+            let outcome = story.update(message, &mut self.context);
+            if story.walkthrough().is_some() {
+                // The reader has returned to the steps, which have their own run.
+                self.opener.take_if(|opener| matches!(opener.purpose, Purpose::Rerun));
+                self.dialog.take_if(|dialog| matches!(dialog, Dialog::Why(_)));
+            }
+            return outcome;
+        }
+        if let StoryMessage::Go(to) = message
+            && let Some(Opener { purpose: Purpose::First { step, .. }, .. }) = &mut self.opener
+        {
+            *step = to.target(*step);
+        }
+        Ok(Response::Nothing)
+    }
+
+    fn update_search(&mut self, message: SearchMessage) -> Outcome {
+        match message {
+            SearchMessage::Begin => {
                 self.dialog = self.mode.session().map(|session| self.search.begin(session));
                 self.context.report(Report::Action("search", None));
             }
-            Message::Watch(scenario) => {
+            SearchMessage::Watch(scenario) => {
                 self.context.effects.extend(self.context.options.is_front.then_some(Effect::AddHistoryEntry));
                 self.open(Opener::new(Source::of(scenario), Purpose::Failure));
             }
-            Message::Fix => self.dialog = self.search.fix(),
-            Message::Adopt(fixes) => {
+            SearchMessage::Fix => self.dialog = self.search.fix(),
+            SearchMessage::Adopt(fixes) => {
                 self.dialog = None;
                 if let Some(opener) = self.search.adopt(&fixes)? {
                     self.open(opener);
                     self.context.report(Report::Action("settings", None));
                 }
             }
-            Message::LeaveFailure => self.leave_failure(),
-            message => return self.pass_on(message),
+            SearchMessage::LeaveFailure => self.leave_failure(),
         }
         Ok(Response::Nothing)
-    }
-
-    /// Gives a message to the part that is shown.
-    fn pass_on(&mut self, message: Message) -> Outcome {
-        match &mut self.mode {
-            Mode::FreePlay(free_play) => free_play::update(free_play, message, &mut self.context),
-            Mode::Story(story) | Mode::Failure(story) => {
-                let outcome = story.update(message, &mut self.context);
-                if story.walkthrough().is_some() {
-                    // The reader has returned to the steps, which have their own run.
-                    self.opener.take_if(|opener| matches!(opener.purpose, Purpose::Rerun));
-                    self.dialog.take_if(|dialog| matches!(dialog, Dialog::Why(_)));
-                }
-                outcome
-            }
-            Mode::Empty => {
-                match (message, self.opener.as_mut().map(|opener| &mut opener.purpose)) {
-                    (Message::Story(to), Some(Purpose::First { step, .. })) => *step = to.target(*step),
-                    (Message::Play(is_playing), _) => self.context.playback.set_playing(is_playing),
-                    (Message::Replay, _) => self.context.playback.set_playing(true),
-                    (Message::Uploaded(_), _) => {
-                        return Err("The cluster is not ready yet. Add the file again.".to_owned());
-                    }
-                    _ => {}
-                }
-                Ok(Response::Nothing)
-            }
-        }
     }
 
     fn respond(&mut self, outcome: Outcome) {
@@ -293,7 +317,7 @@ impl Player {
             return Err(free_play::OUTDATED.to_owned());
         }
         match request {
-            Request::Give(command) => self.pass_on(Message::Act(Action::Give(command))),
+            Request::Give(command) => self.update_run(RunMessage::Act(Action::Give(command))),
             Request::Explain(sentence) => Err(sentence),
             Request::OpenCopy(server, file) => Ok(Response::Show(Dialog::Copy(server, file))),
             Request::OpenMenu(server) => Ok(Response::Show(Dialog::Menu(server))),
@@ -306,7 +330,7 @@ impl Player {
             (Sheet::Restore(preview), _) => self.carry_out(Decision::Restore(preview)),
             (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
             (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
-            (Sheet::Undo(_), _) => self.pass_on(Message::Confirm),
+            (Sheet::Undo(_), _) => self.update_story(StoryMessage::UndoAnyway),
             (Sheet::Recap, _) => Ok(Response::Nothing),
         }
     }
@@ -342,8 +366,10 @@ impl Player {
             (Decision::BackUp(prepared), Mode::FreePlay(free_play)) => {
                 free_play.back_up(*prepared).map(|()| Response::Acted)
             }
-            (Decision::BackUp(prepared), _) => self.pass_on(Message::Act(Action::Give(backup::snapshot(&prepared)))),
-            (Decision::Restore(preview), _) => self.pass_on(Message::Act(Action::Give(preview.command()))),
+            (Decision::BackUp(prepared), _) => {
+                self.update_run(RunMessage::Act(Action::Give(backup::snapshot(&prepared))))
+            }
+            (Decision::Restore(preview), _) => self.update_run(RunMessage::Act(Action::Give(preview.command()))),
         }
     }
 

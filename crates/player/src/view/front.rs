@@ -29,7 +29,7 @@ use crate::free_play::saved::Record;
 use crate::options::Options;
 use crate::parts::{part, with_reader};
 use crate::player::effect::Report;
-use crate::player::message::Message as PlayerMessage;
+use crate::player::message::RunMessage;
 use crate::player::story::Story;
 use crate::source::{STORIES, Source};
 
@@ -169,7 +169,7 @@ impl Component for Front {
             Message::Share(page) => {
                 // The caption may be about an earlier moment, if it is still being read.
                 if page == Page::Caption {
-                    self.run.send(PlayerMessage::CatchUp);
+                    self.run.send(RunMessage::CatchUp);
                 }
                 let snapshot = self.run.read(|player| {
                     let mode = player.mode();
@@ -178,7 +178,7 @@ impl Component for Front {
                 });
                 self.sheet = Some(Sheet::Share(page, snapshot.flatten()));
             }
-            Message::Advance(to) => self.run.send(PlayerMessage::Captioned(to)),
+            Message::Advance(to) => self.run.send(RunMessage::Captioned(to)),
             Message::Failed(error) => {
                 saved_run::set_aside();
                 self.source = Some(Err(error));

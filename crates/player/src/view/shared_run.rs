@@ -70,8 +70,8 @@ impl SharedRun {
     }
 
     /// Updates the player for its owner, who can read the result at once.
-    pub(super) fn send(&self, message: Message) {
-        let effects = self.0.player.borrow_mut().as_mut().map(|player| player.update(message));
+    pub(super) fn send(&self, message: impl Into<Message>) {
+        let effects = self.0.player.borrow_mut().as_mut().map(|player| player.update(message.into()));
         self.0.perform.borrow().emit(effects.unwrap_or_default());
     }
 

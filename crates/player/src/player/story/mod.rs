@@ -16,7 +16,7 @@ use self::report::Drawn;
 use super::context::Context;
 use super::dialog::{Dialog, Sheet};
 use super::effect::Report;
-use super::message::{Message, Move};
+use super::message::{Move, RunMessage, StoryMessage};
 use super::response::{Outcome, Response};
 use super::task::Task;
 use crate::action::{Action, refusal};
@@ -34,12 +34,18 @@ pub(crate) type MakeTable = fn(&Run) -> Table;
 pub(crate) struct Narration {
     pub(super) begin: fn(Session, Source, Option<Judge>, Beginning, &mut Context) -> Box<Story>,
     pub(super) rerun: fn(&mut Story, Session, Source, &mut Context),
-    update: fn(&mut Story, Message, &mut Context) -> Outcome,
+    update: fn(&mut Story, StoryMessage, &mut Context) -> Outcome,
+    update_run: fn(&mut Story, RunMessage, &mut Context) -> Outcome,
     refresh: fn(&mut Story, Option<MakeTable>, &mut Context),
 }
 
-pub(crate) const NARRATION: Narration =
-    Narration { begin: Story::begin, rerun: Story::rerun, update: Story::handle, refresh: Story::report_changes };
+pub(crate) const NARRATION: Narration = Narration {
+    begin: Story::begin,
+    rerun: Story::rerun,
+    update: Story::handle,
+    update_run: Story::handle_run,
+    refresh: Story::report_changes,
+};
 
 #[derive(Clone, Copy)]
 pub(super) enum Beginning {
@@ -95,7 +101,11 @@ impl Story {
         table::has_room(self.run.view())
     }
 
-    pub(super) fn update(&mut self, message: Message, context: &mut Context) -> Outcome {
+    pub(super) fn update_run(&mut self, message: RunMessage, context: &mut Context) -> Outcome {
+        (self.narration.update_run)(self, message, context)
+    }
+
+    pub(super) fn update(&mut self, message: StoryMessage, context: &mut Context) -> Outcome {
         (self.narration.update)(self, message, context)
     }
 
@@ -144,56 +154,72 @@ impl Story {
         }
     }
 
-    fn handle(&mut self, message: Message, context: &mut Context) -> Outcome {
+    fn handle(&mut self, message: StoryMessage, context: &mut Context) -> Outcome {
         match message {
-            Message::Frame(frame_ms) => self.tick(frame_ms, context),
-            Message::Play(is_playing) => self.play(is_playing, context),
-            Message::Story(to) => self.go(to, context),
-            Message::Key(to) if self.walkthrough().is_some() => self.go(to, context),
-            Message::Seek(share) => {
-                context.playback.is_playing = false;
-                self.run.seek_share(share);
+            StoryMessage::Go(to) => self.go(to, context),
+            StoryMessage::Key(to) => {
+                if self.walkthrough().is_some() {
+                    self.go(to, context);
+                }
             }
-            Message::SeekTime(micros) => {
+            StoryMessage::SeekTime(micros) => {
                 self.go(Move::Leave, context);
                 self.run.seek(self.run.session().start() + Span::from_micros(micros));
             }
-            Message::CatchUp if !self.run.is_caption_current() => self.run.seek(self.run.session().now()),
-            Message::Captioned(to) => {
+            StoryMessage::Vary(number) => return self.vary(number, context),
+            StoryMessage::Set(values) => {
+                context.report(Report::Action("settings", None));
+                return self.replay_as(|scenario| settings::with(scenario, &values));
+            }
+            StoryMessage::UndoAnyway => self.undo(context),
+        }
+        Ok(Response::Nothing)
+    }
+
+    fn handle_run(&mut self, message: RunMessage, context: &mut Context) -> Outcome {
+        match message {
+            RunMessage::Frame(frame_ms) => self.tick(frame_ms, context),
+            RunMessage::Play(is_playing) => self.play(is_playing, context),
+            RunMessage::Seek(share) => {
+                context.playback.is_playing = false;
+                self.run.seek_share(share);
+            }
+            RunMessage::CatchUp => {
+                if !self.run.is_caption_current() {
+                    self.run.seek(self.run.session().now());
+                }
+            }
+            RunMessage::Captioned(to) => {
                 self.run.seek(to);
                 self.run.mark_captioned();
             }
-            Message::Act(Action::Restore) if self.has_backup_controls() => {
+            RunMessage::Act(Action::Restore) if self.has_backup_controls() => {
                 return Ok(Response::Start(Task::Restore(None)));
             }
-            Message::Act(action) => return self.act(action, context),
-            Message::Uploaded(upload) if self.is_erasure_coded() => {
+            RunMessage::Act(action) => return self.act(action, context),
+            RunMessage::Uploaded(upload) if self.is_erasure_coded() => {
                 self.own_file = Some(Action::Store(upload.name, upload.content));
                 return self.replay_as(settings::emptied);
             }
-            Message::Uploaded(upload) => return self.act(Action::Store(upload.name, upload.content), context),
-            Message::Undo if self.run.is_last_action_captioned() => {
+            RunMessage::Uploaded(upload) => return self.act(Action::Store(upload.name, upload.content), context),
+            RunMessage::Undo if self.run.is_last_action_captioned() => {
                 return Ok(Response::Show(Dialog::Sheet(Sheet::Undo(None))));
             }
-            Message::Undo | Message::Confirm => {
-                self.run.undo();
-                context.report(Report::Action("undo", None));
-            }
-            Message::Replay => {
+            RunMessage::Undo => self.undo(context),
+            RunMessage::Replay => {
                 context.report(Report::Action("replay", None));
                 if self.walkthrough().is_none() {
                     return Ok(self.replay(self.source.clone()));
                 }
                 self.go(Move::To(0), context);
             }
-            Message::Vary(number) => return self.vary(number, context),
-            Message::Set(values) => {
-                context.report(Report::Action("settings", None));
-                return self.replay_as(|scenario| settings::with(scenario, &values));
-            }
-            _ => {}
         }
         Ok(Response::Nothing)
+    }
+
+    fn undo(&mut self, context: &mut Context) {
+        self.run.undo();
+        context.report(Report::Action("undo", None));
     }
 
     fn act(&mut self, action: Action, context: &mut Context) -> Outcome {

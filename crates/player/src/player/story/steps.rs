@@ -2,7 +2,7 @@
 
 use super::{Beginning, Story};
 use crate::player::context::Context;
-use crate::player::message::{Control, Message, Move};
+use crate::player::message::{Control, Move, StoryMessage};
 use crate::searched::is_rerun;
 use crate::settings;
 use crate::source::Source;
@@ -25,7 +25,7 @@ impl Story {
     /// The button that leads to the steps, if there are any.
     pub(crate) fn steps_button(&self) -> Option<Control> {
         let label = if self.has_begun { "Back to the story" } else { "Follow the story" };
-        self.steps.as_ref().map(|_| Control::new("to-story", label, Message::Story(Move::Return)))
+        self.steps.as_ref().map(|_| Control::new("to-story", label, StoryMessage::Go(Move::Return)))
     }
 
     pub(crate) fn is_between_steps(&self) -> bool {

@@ -12,7 +12,9 @@ use crate::board::Board;
 use crate::board::request::Request;
 use crate::player::dialog::Dialog;
 use crate::player::free_play::toolbar;
-use crate::player::message::{Control, Message, Move, Upload};
+use crate::player::message::{
+    Control, FreePlayMessage, Message, Move, RunMessage, SearchMessage, StoryMessage, Upload,
+};
 
 /// What the visitor would enter in any field.
 pub(super) struct Entry {
@@ -22,12 +24,12 @@ pub(super) struct Entry {
     pub(super) share: f64,
 }
 
-fn control(id: &'static str, message: Message) -> Control {
+fn control(id: &'static str, message: impl Into<Message>) -> Control {
     Control::new(id, "", message)
 }
 
 fn give(id: &'static str, command: Command) -> Control {
-    control(id, Message::Act(Action::Give(command)))
+    control(id, RunMessage::Act(Action::Give(command)))
 }
 
 pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
@@ -40,15 +42,16 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
     }
     let mut controls: Vec<Control> = board.requests().into_iter().map(of_table).collect();
     let Some(free_play) = player.mode().free_play() else {
-        controls
-            .extend([Move::Next, Move::Back, Move::PlayAll, Move::Leave].map(|to| control("step", Message::Story(to))));
-        controls.extend([control("fix", Message::Fix), control("leave-failure", Message::LeaveFailure)]);
+        controls.extend(
+            [Move::Next, Move::Back, Move::PlayAll, Move::Leave].map(|to| control("step", StoryMessage::Go(to))),
+        );
+        controls.extend([control("fix", SearchMessage::Fix), control("leave-failure", SearchMessage::LeaveFailure)]);
         return controls;
     };
     let offer = visitor.advice().offer.clone();
     let upload = Upload { name: entry.name.clone(), content: entry.content.clone(), notice: None };
-    controls.extend(offer.map(|offer| Control::new("offer", &offer.label, Message::Follow(offer.step))));
-    controls.extend(visitor.topic().number().map(|_| control("guide-skip", Message::SkipGuide)));
+    controls.extend(offer.map(|offer| Control::new("offer", &offer.label, FreePlayMessage::Follow(offer.step))));
+    controls.extend(visitor.topic().number().map(|_| control("guide-skip", FreePlayMessage::SkipGuide)));
     controls.extend(
         board
             .rows
@@ -57,13 +60,13 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
             .map(|row| control("backup", Message::PreviewRestore(Some(row.file)))),
     );
     controls.extend(toolbar());
-    controls.extend(free_play.can_undo().then(|| control("undo", Message::Undo)));
+    controls.extend(free_play.can_undo().then(|| control("undo", RunMessage::Undo)));
     controls.extend([
         player.play_button(),
-        control("picture", Message::Uploaded(upload)),
-        control("timeline", Message::Seek(entry.share)),
-        control("replay", Message::Replay),
-        control("caption", Message::Captioned(free_play.session().now())),
+        control("picture", RunMessage::Uploaded(upload)),
+        control("timeline", RunMessage::Seek(entry.share)),
+        control("replay", RunMessage::Replay),
+        control("caption", RunMessage::Captioned(free_play.session().now())),
     ]);
     controls
 }
@@ -81,14 +84,14 @@ fn of_table(request: Request) -> Control {
 
 fn of_dialog(dialog: &Dialog, board: &Board, entry: &Entry) -> Vec<Control> {
     let write =
-        |name: &str| control("file-write", Message::Act(Action::WriteFile(name.to_owned(), entry.content.clone())));
+        |name: &str| control("file-write", RunMessage::Act(Action::WriteFile(name.to_owned(), entry.content.clone())));
     match dialog {
         Dialog::NewFile => vec![write(&entry.name)],
         Dialog::Copy(server, file) => {
             let row = board.rows.iter().find(|row| row.file == *file).expect("the file has a row");
             let mut controls = vec![
                 write(&row.name),
-                control("file-read", Message::Act(Action::ReadFile(row.name.clone()))),
+                control("file-read", RunMessage::Act(Action::ReadFile(row.name.clone()))),
                 give("file-delete", Command::Delete { file: row.name.clone() }),
             ];
             controls.extend(row.drop_from(*server).map(|command| give("copy-remove", command)));
@@ -103,7 +106,10 @@ fn of_dialog(dialog: &Dialog, board: &Board, entry: &Entry) -> Vec<Control> {
         Dialog::Search(_) => {
             let fix = Override { key: "protocol.min_in_sync".to_owned(), value: "2".to_owned() };
             let find = Arc::clone(Scenario::by_slug("three-copies").unwrap());
-            vec![control("search-watch", Message::Watch(find)), control("search-adopt", Message::Adopt(vec![fix]))]
+            vec![
+                control("search-watch", SearchMessage::Watch(find)),
+                control("search-adopt", SearchMessage::Adopt(vec![fix])),
+            ]
         }
         Dialog::Why(_) => Vec::new(),
     }

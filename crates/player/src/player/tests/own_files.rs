@@ -9,7 +9,7 @@ use crate::action::Action;
 use crate::advice::Step;
 use crate::board::request::Request;
 use crate::player::dialog::Sheet;
-use crate::player::message::Message;
+use crate::player::message::{FreePlayMessage, Message, RunMessage};
 
 /// Each text of the random visitor begins with this, and is unique.
 pub(super) const MARK: &str = "Mine ";
@@ -61,16 +61,17 @@ impl OwnFiles {
             let holders = holders(&view, |content| content == text);
             let command = match (message, visitor.sheet()) {
                 (
-                    Message::Act(Action::Give(command))
+                    Message::Run(RunMessage::Act(Action::Give(command)))
                     | Message::Request(Request::Give(command))
-                    | Message::Follow(Step::Give(command)),
+                    | Message::FreePlay(FreePlayMessage::Follow(Step::Give(command))),
                     _,
                 ) => {
                     let gives_up = match command {
                         Command::Kill { server } => holders.iter().all(|holder| holder == server),
                         Command::Promote { server } => !holders.contains(server),
                         Command::Delete { file: deleted } => {
-                            deleted == file && (matches!(message, Message::Act(_)) || holders.is_empty())
+                            deleted == file
+                                && (matches!(message, Message::Run(RunMessage::Act(_))) || holders.is_empty())
                         }
                         _ => false,
                     };

@@ -17,7 +17,7 @@ use crate::board::row::{CellState, Flaw};
 use crate::board::transfer::{Place, Transfer};
 use crate::free_play::Picture;
 use crate::free_play::guide::Topic;
-use crate::player::message::Message;
+use crate::player::message::{FreePlayMessage, RunMessage};
 use crate::table::{Overview, Table};
 
 /// Plays to the end, and returns each different thing that `look` has seen, in order.
@@ -123,7 +123,7 @@ fn obey<T: PartialEq + Debug>(look: fn(&Visitor) -> Vec<T>) -> Vec<T> {
         match visitor.advice().offer.clone() {
             None => visitor.give(Command::Kill { server: S1 }),
             Some(offer) if offer.label == "Try again" => visitor.give(visitor.row("draft.txt").copy_to(S4)),
-            Some(offer) => drop(visitor.send(Message::Follow(offer.step))),
+            Some(offer) => drop(visitor.send(FreePlayMessage::Follow(offer.step))),
         }
         seen.extend(watch(&mut visitor, look));
     }
@@ -158,7 +158,7 @@ fn a_screen_reader_hears_each_result_once_and_then_what_to_do() {
         "draft.txt is lost. notes.txt survives. S1 had the only copy of draft.txt: a single point of failure. Next: Undo, and save it."
     );
     let undo = visitor.advice().offer.clone().expect("it is offered").step;
-    visitor.send(Message::Follow(undo));
+    visitor.send(FreePlayMessage::Follow(undo));
     assert_eq!(
         visitor.free_play().announcer().text(),
         "draft.txt is only on S1. Step 2 of 6: Failover. Give draft.txt a second copy. Next: Copy it to S2."
@@ -200,7 +200,7 @@ fn a_write_during_a_restore_waits_for_it() {
     let mut visitor = Visitor::at(Topic::Challenge);
     visitor.give(Command::Restore { backup: None, to: None });
     assert!(visitor.session().world().is_restoring());
-    visitor.send(Message::Act(Action::Store("todo.txt".to_owned(), Content::new(b"mine"))));
+    visitor.send(RunMessage::Act(Action::Store("todo.txt".to_owned(), Content::new(b"mine"))));
     visitor.wait();
     assert_eq!(visitor.row("todo.txt").verdict(), "3 copies");
 }

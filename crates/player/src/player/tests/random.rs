@@ -27,7 +27,7 @@ use crate::parallel;
 use crate::player::Environment;
 use crate::player::clicks::{Click, ClickGuard};
 use crate::player::dialog::Dialog;
-use crate::player::message::{Control, Message};
+use crate::player::message::{Control, FreePlayMessage, Message, RunMessage, SearchMessage};
 
 const ACTIONS: usize = 24;
 const PROMPTS_LIMIT: usize = 60;
@@ -111,7 +111,7 @@ impl Checked {
 
     /// Drags the timeline to its end, which is quicker than watching.
     fn skip_to_end(&mut self) -> Result<(), String> {
-        self.press(Message::Seek(1.0))?;
+        self.press(Message::Run(RunMessage::Seek(1.0)))?;
         if self.visitor.free_play().is_over() { Ok(()) } else { Err(self.explain("the run never comes to rest")) }
     }
 
@@ -124,12 +124,12 @@ impl Checked {
                 return Ok(());
             }
             let message = match (advice.offer, advice.meant) {
-                (Some(offer), _) => Message::Follow(offer.step),
-                (None, Some(command)) => Message::Act(Action::Give(command)),
+                (Some(offer), _) => Message::FreePlay(FreePlayMessage::Follow(offer.step)),
+                (None, Some(command)) => Message::Run(RunMessage::Act(Action::Give(command))),
                 (None, None) => return Err(self.explain("there is nothing to do")),
             };
-            let is_to_be_watched = matches!(message, Message::Follow(Step::WriteTwice(_)));
-            let is_trial = matches!(message, Message::Follow(Step::TryPairs));
+            let is_to_be_watched = matches!(message, Message::FreePlay(FreePlayMessage::Follow(Step::WriteTwice(_))));
+            let is_trial = matches!(message, Message::FreePlay(FreePlayMessage::Follow(Step::TryPairs)));
             self.obey(message)?;
             if is_trial {
                 self.skip_to_end()?;
@@ -157,7 +157,7 @@ impl Checked {
             None if staying.count() < 3 => vec![ADD_SERVER],
             None => board.files().filter(|row| row.holders.len() < 3).filter_map(|row| row.more().ok()).collect(),
         };
-        commands.into_iter().try_for_each(|command| self.obey(Message::Act(Action::Give(command))))
+        commands.into_iter().try_for_each(|command| self.obey(Message::Run(RunMessage::Act(Action::Give(command)))))
     }
 
     fn write_every_file(&self) -> Result<(), String> {
@@ -181,7 +181,7 @@ impl Checked {
     /// The offer of this very frame works. If the world has overtaken the picture, a sentence may answer it instead.
     fn try_offer(&self) -> Result<(), String> {
         let Some(offer) = self.visitor.advice().offer.clone() else { return Ok(()) };
-        let message = Message::Follow(offer.step);
+        let message = Message::FreePlay(FreePlayMessage::Follow(offer.step));
         if self.visitor.free_play().is_picture_behind() {
             self.fork().press(message)
         } else {
@@ -207,7 +207,7 @@ impl Checked {
                 if state(&before) != state(&after) {
                     return Err(self.explain(&format!("a reload differs after {undos} undos: {:?}", state(&after))));
                 }
-                for message in [Message::Seek(1.0), Message::Undo, Message::Confirm] {
+                for message in [Message::Run(RunMessage::Seek(1.0)), Message::Run(RunMessage::Undo), Message::Confirm] {
                     before.send(message.clone());
                     after.send(message);
                 }
@@ -281,7 +281,7 @@ impl RandomVisitor {
             self.tab.reload(Environment { tasks: None, narration: None, ..LOADED })?;
         } else if self.below(3) == 0 && std::mem::take(&mut self.tab.visitor.can_go_back) {
             self.pressed.insert("back");
-            self.tab.press(Message::LeaveFailure)?;
+            self.tab.press(Message::Search(SearchMessage::LeaveFailure))?;
         }
         loop {
             let control = self.choose();

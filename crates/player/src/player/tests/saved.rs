@@ -10,13 +10,13 @@ use super::{S1, S3};
 use crate::board::column::ServerState;
 use crate::free_play::guide::Topic;
 use crate::free_play::saved::Saved;
-use crate::player::message::{Message, Upload};
+use crate::player::message::{FreePlayMessage, Message, RunMessage, Upload};
 
 /// The guide's step after each undo, until there is none.
 fn undo_all(visitor: &mut Visitor) -> Vec<Option<usize>> {
     let mut steps = Vec::new();
     while visitor.free_play().can_undo() {
-        visitor.try_send(Message::Undo).unwrap();
+        visitor.try_send(RunMessage::Undo).unwrap();
         steps.push(visitor.topic().number());
     }
     steps
@@ -47,7 +47,7 @@ fn the_draft_can_be_saved_with_a_reload_after_each_click() {
 #[test]
 fn undo_does_not_bring_a_skipped_guide_back() {
     let mut visitor = Visitor::at(Topic::Repair);
-    visitor.send(Message::SkipGuide);
+    visitor.send(FreePlayMessage::SkipGuide);
     assert_eq!(undo_all(&mut visitor), [None, None]);
 }
 
@@ -55,19 +55,19 @@ fn undo_does_not_bring_a_skipped_guide_back() {
 fn starting_over_and_acting_in_a_replay_can_be_undone_after_a_reload() {
     let mut visitor = Visitor::at(Topic::Acks);
     let commands = visitor.session().commands().to_vec();
-    visitor.send(Message::Seek(0.0));
-    visitor.send(Message::Undo);
+    visitor.send(RunMessage::Seek(0.0));
+    visitor.send(RunMessage::Undo);
     assert_eq!(visitor.session().given(), commands.len(), "an undo in a replay only ends it");
-    visitor.send(Message::Seek(0.0));
+    visitor.send(RunMessage::Seek(0.0));
     visitor.give(Command::Kill { server: S3 });
     assert_eq!(visitor.topic(), Topic::Failover, "the later steps are discarded with their actions");
-    visitor.send(Message::Replay);
+    visitor.send(RunMessage::Replay);
     assert_eq!(visitor.topic(), Topic::FirstLoss);
 
     let mut visitor = visitor.reloaded();
-    visitor.send(Message::Undo);
+    visitor.send(RunMessage::Undo);
     assert_eq!(visitor.board().columns[2].state, ServerState::Killed);
-    visitor.send(Message::Undo);
+    visitor.send(RunMessage::Undo);
     assert_eq!(visitor.session().commands()[..visitor.session().given()], commands);
     assert_eq!(visitor.topic(), Topic::Acks);
 }
@@ -75,7 +75,7 @@ fn starting_over_and_acting_in_a_replay_can_be_undone_after_a_reload() {
 /// Stored, it takes 200,000 characters.
 fn upload(visitor: &mut Visitor, name: &str) {
     let content = Content::new(&name.as_bytes().repeat(150_000));
-    visitor.send(Message::Uploaded(Upload { name: name.to_owned(), content, notice: None }));
+    visitor.send(RunMessage::Uploaded(Upload { name: name.to_owned(), content, notice: None }));
     visitor.wait();
 }
 
@@ -95,10 +95,10 @@ fn the_page_says_what_is_not_saved_for_as_long_as_that_is_true() {
     assert_eq!(reloaded.reloaded().player.notice(), None);
     assert_eq!(undo_all(&mut reloaded).len(), 2);
 
-    visitor.send(Message::Replay);
+    visitor.send(RunMessage::Replay);
     assert_eq!(visitor.player.saved(), Saved::WithoutUndo);
-    visitor.send(Message::Undo);
-    visitor.send(Message::Undo);
+    visitor.send(RunMessage::Undo);
+    visitor.send(RunMessage::Undo);
     assert_eq!(visitor.player.saved(), Saved::Everything);
 }
 

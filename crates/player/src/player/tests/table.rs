@@ -13,7 +13,7 @@ use crate::board::request::Request;
 use crate::board::row::{CellState, Flaw, Status};
 use crate::player::dialog::Sheet;
 use crate::player::free_play::OUTDATED;
-use crate::player::message::Message;
+use crate::player::message::{Message, RunMessage};
 
 #[test]
 fn the_opening_shows_an_update_its_acks_and_the_next_update_in_a_queue() {
@@ -192,7 +192,7 @@ fn a_replay_names_the_files_that_an_action_would_discard() {
     let mut visitor = Visitor::after_opening();
     visitor.write("mine.txt");
     visitor.wait();
-    visitor.send(Message::Play(true));
+    visitor.send(RunMessage::Play(true));
     assert_eq!(visitor.caption(), Visitor::after_opening().caption(), "it begins with the first picture");
     assert!(visitor.advice().text.ends_with("including your writes of mine.txt."));
     assert_eq!(visitor.advice().offer.as_ref().map(|offer| &offer.step), Some(&Step::BackToNow));
@@ -282,7 +282,7 @@ fn a_failed_read_of_a_lost_file_does_not_hide_the_remedy_for_another() {
     visitor.wait();
     visitor.give(Command::Kill { server: S3 });
     visitor.give(Command::Kill { server: S1 });
-    visitor.send(Message::Act(Action::ReadFile("draft.txt".to_owned())));
+    visitor.send(RunMessage::Act(Action::ReadFile("draft.txt".to_owned())));
     visitor.wait();
     visitor.accept("Restart S2");
     visitor.accept("Promote S2");

@@ -18,7 +18,7 @@ use crate::free_play::saved::{Record, Storage};
 use crate::options::Options;
 use crate::player::dialog::{Dialog, Sheet};
 use crate::player::effect::{Effect, Report};
-use crate::player::message::Message;
+use crate::player::message::{FreePlayMessage, Message, RunMessage};
 use crate::player::mode::Mode;
 use crate::player::story::NARRATION;
 use crate::player::task::TASKS;
@@ -86,14 +86,14 @@ impl Visitor {
 
     pub(super) fn after_opening() -> Self {
         let mut visitor = Self::guided();
-        visitor.send(Message::SkipGuide);
+        visitor.send(FreePlayMessage::SkipGuide);
         visitor
     }
 
     /// The page opens on the end of the scenario's two writes. This visitor replays them.
     pub(super) fn in_opening() -> Self {
         let mut visitor = Self::after_opening();
-        visitor.send(Message::Play(true));
+        visitor.send(RunMessage::Play(true));
         visitor
     }
 
@@ -122,9 +122,9 @@ impl Visitor {
     }
 
     /// Returns whether the page is drawn again.
-    pub(super) fn send(&mut self, message: Message) -> bool {
+    pub(super) fn send(&mut self, message: impl Into<Message>) -> bool {
         let mut is_drawn = false;
-        for effect in self.player.update(message) {
+        for effect in self.player.update(message.into()) {
             match effect {
                 Effect::Draw => is_drawn = true,
                 Effect::NextSlice => is_drawn |= self.send(Message::Slice),
@@ -141,7 +141,7 @@ impl Visitor {
     }
 
     /// The error is the notice with which the page answers.
-    pub(super) fn try_send(&mut self, message: Message) -> Result<(), String> {
+    pub(super) fn try_send(&mut self, message: impl Into<Message>) -> Result<(), String> {
         self.send(Message::NoticeRead);
         self.send(message);
         self.player.notice().map_or(Ok(()), |notice| Err(notice.to_owned()))
@@ -149,7 +149,7 @@ impl Visitor {
 
     /// Lets a frame pass, if the player has asked for one. Returns whether the page is drawn again.
     pub(super) fn frame(&mut self, frame_ms: f64) -> bool {
-        self.player.is_moving() && self.send(Message::Frame(frame_ms))
+        self.player.is_moving() && self.send(RunMessage::Frame(frame_ms))
     }
 
     pub(super) fn free_play(&self) -> &FreePlay {
@@ -186,12 +186,12 @@ impl Visitor {
 
     #[track_caller]
     pub(super) fn give(&mut self, command: Command) {
-        self.try_send(Message::Act(Action::Give(command))).unwrap();
+        self.try_send(RunMessage::Act(Action::Give(command))).unwrap();
     }
 
     #[track_caller]
     pub(super) fn write(&mut self, name: &str) {
-        self.try_send(Message::Act(Action::WriteFile(name.to_owned(), Content::new(b"Mine")))).unwrap();
+        self.try_send(RunMessage::Act(Action::WriteFile(name.to_owned(), Content::new(b"Mine")))).unwrap();
     }
 
     /// Plays until a condition holds, and returns the captions on the way.
@@ -219,7 +219,7 @@ impl Visitor {
     pub(super) fn press_offer(&mut self, label: &str) {
         let offer = self.advice().offer.clone().unwrap_or_else(|| panic!("no offer: {}", self.advice().text));
         assert_eq!(offer.label, label, "{}", self.advice().text);
-        self.try_send(Message::Follow(offer.step)).unwrap();
+        self.try_send(FreePlayMessage::Follow(offer.step)).unwrap();
     }
 
     #[track_caller]

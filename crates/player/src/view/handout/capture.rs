@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::options::Options;
 use crate::parts::{NOT_LOADED, NotLoaded};
 use crate::player::effect::Report;
-use crate::player::message::{Message as PlayerMessage, Move};
+use crate::player::message::{Message as PlayerMessage, Move, StoryMessage};
 use crate::view::player::PlayerView;
 use crate::view::shared_run::SharedRun;
 
@@ -117,7 +117,7 @@ impl Capture {
             }
             // A player that is out of sight goes to a step without playing the way there.
             self.run.send(PlayerMessage::Visible(false));
-            self.run.send(PlayerMessage::Story(Move::To(self.steps.len())));
+            self.run.send(StoryMessage::Go(Move::To(self.steps.len())));
         }
         self.take_later(ctx);
     }

@@ -8,7 +8,7 @@ use super::sheets;
 use crate::action::Action;
 use crate::parts::{part, with_reader};
 use crate::player::dialog::Dialog;
-use crate::player::message::Message;
+use crate::player::message::{Message, RunMessage, SearchMessage};
 use crate::view::search::{SearchPanel, Searched, TITLE};
 use crate::view::why::Why;
 use crate::view::{board, dialog, file};
@@ -21,7 +21,7 @@ struct Analyses {
 
 part!(ANALYSES: Analyses in analyses = with_reader(Analyses {
     search: |screen, searched| html! {
-        <SearchPanel {searched} watch={screen.callback(Message::Watch)} fix={screen.callback(Message::Adopt)} />
+        <SearchPanel {searched} watch={screen.callback(SearchMessage::Watch)} fix={screen.callback(SearchMessage::Adopt)} />
     },
     why: |screen, file| html! { <Why run={screen.run.clone()} {file} /> },
 }));
@@ -35,7 +35,7 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
         html! { <dialog::Dialog {key} {title} {class} {is_form} closed={screen.sends(Message::Close)}>{ content }</dialog::Dialog> }
     };
     let form = |copy| match file::FORM.get() {
-        Some(form) => form(mode, copy, screen.callback(Message::Act)),
+        Some(form) => form(mode, copy, screen.callback(RunMessage::Act)),
         None => screen.wait_for(&file::FORM),
     };
     let analysis = |draw: &dyn Fn(Analyses) -> Html| ANALYSES.get().map_or_else(|| screen.wait_for(&ANALYSES), draw);
@@ -54,7 +54,10 @@ pub(super) fn draw(screen: &Screen<'_>) -> Option<Html> {
             frame(
                 "menu",
                 title,
-                board::menu::draw(column, &screen.callback(|command| Message::Act(Action::Give(command)))),
+                board::menu::draw(
+                    column,
+                    &screen.callback(|command| Message::Run(RunMessage::Act(Action::Give(command)))),
+                ),
             )
         }
         Dialog::Why(file) => {

@@ -8,7 +8,7 @@ use crate::advice::Offer;
 use crate::free_play::guide::Topic;
 use crate::free_play::{FreePlay, Picture};
 use crate::player::free_play::toolbar;
-use crate::player::message::Message;
+use crate::player::message::FreePlayMessage;
 use crate::story::short_name;
 use crate::view::caption::parts_with;
 use crate::view::terms::{definitions, explained};
@@ -58,7 +58,7 @@ fn prompt(screen: &Screen<'_>, picture: &Picture) -> Html {
 fn offer(screen: &Screen<'_>, offer: Option<Offer>) -> Html {
     let is_idle = offer.is_none();
     let label = offer.as_ref().map_or_else(|| "Watch the table".to_owned(), |offer| offer.label.clone());
-    let onclick = offer.map(|offer| screen.sends(Message::Follow(offer.step)));
+    let onclick = offer.map(|offer| screen.sends(FreePlayMessage::Follow(offer.step)));
     // A key that is held down must not accept the next offer too.
     let onkeydown = |event: KeyboardEvent| {
         if event.repeat() && event.key() == "Enter" {
@@ -77,7 +77,7 @@ fn bar(screen: &Screen<'_>, topic: Topic) -> Option<Html> {
         <div class="guide" role="group" aria-label="Guide">
             <div aria-hidden="true">{ for Topic::STEPS.map(|step| html! { <i class={(step <= topic).then_some("is-reached")} /> }) }</div>
             <span data-testid="guide-step">{ place }</span>
-            <button type="button" aria-label="Skip the guide" data-testid="guide-skip" onclick={screen.sends(Message::SkipGuide)}>{ "Skip" }</button>
+            <button type="button" aria-label="Skip the guide" data-testid="guide-skip" onclick={screen.sends(FreePlayMessage::SkipGuide)}>{ "Skip" }</button>
         </div>
     })
 }

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::{Input, PlayerView};
 use crate::player::Player;
 use crate::player::clicks::{Click, ClickGuard};
-use crate::player::message::{Message, Move};
+use crate::player::message::{Move, StoryMessage};
 use crate::view::media::{REDUCED_MOTION, media};
 
 /// A click on a dialog itself is one on its backdrop, which closes it.
@@ -35,7 +35,7 @@ pub(super) fn of_window(ctx: &Context<PlayerView>) -> Vec<EventListener> {
     let link = ctx.link().clone();
     listeners.push(EventListener::new(&window, "keydown", move |event| {
         if let Some(to) = move_of_key(event.unchecked_ref()) {
-            link.send_message(Message::Key(to));
+            link.send_message(StoryMessage::Key(to));
         }
     }));
     listeners.push(follow_remote(&window, ctx));
@@ -55,7 +55,7 @@ fn follow_remote(window: &web_sys::Window, ctx: &Context<PlayerView>) -> EventLi
         let shows_steps = run.story(|story| story.walkthrough().is_some()) == Some(true);
         if shows_steps && run.read(Player::is_covered) == Some(false) {
             event.prevent_default();
-            link.send_message(Message::Key(to));
+            link.send_message(StoryMessage::Key(to));
         }
     })
 }
@@ -91,7 +91,7 @@ pub(super) fn figure_keys(ctx: &Context<PlayerView>) -> Callback<KeyboardEvent> 
         if moves == Some(true) {
             event.prevent_default();
         }
-        Some(Input::from(Message::Key(to)))
+        Some(Input::from(StoryMessage::Key(to)))
     })
 }
 

@@ -29,7 +29,7 @@ use crate::free_play::saved::Record;
 use crate::options::Options;
 use crate::parts::NOT_LOADED;
 use crate::player::effect::{Effect, Report};
-use crate::player::message::Message;
+use crate::player::message::{Message, RunMessage, SearchMessage};
 use crate::player::story::Story;
 use crate::player::{Environment, Player};
 
@@ -60,9 +60,9 @@ pub(crate) enum Input {
     Back,
 }
 
-impl From<Message> for Input {
-    fn from(message: Message) -> Self {
-        Self::Message(message)
+impl<M: Into<Message>> From<M> for Input {
+    fn from(message: M) -> Self {
+        Self::Message(message.into())
     }
 }
 
@@ -145,7 +145,7 @@ impl Component for PlayerView {
             Input::Frame(at_ms) => {
                 self.pending.frame = None;
                 let last_ms = self.pending.last_frame_ms.replace(at_ms).unwrap_or(at_ms);
-                Some(Message::Frame((at_ms - last_ms).clamp(0.0, FRAME_MS_LIMIT)))
+                Some(Message::Run(RunMessage::Frame((at_ms - last_ms).clamp(0.0, FRAME_MS_LIMIT))))
             }
             Input::Resized => {
                 self.stage.measure();
@@ -154,12 +154,12 @@ impl Component for PlayerView {
             Input::Drop(click) => {
                 let action =
                     ctx.props().run.story(|story| (STAGE.get()?.drop_message)(&self.stage, story.run(), click));
-                action.flatten().map(Message::Act)
+                action.flatten().map(|action| RunMessage::Act(action).into())
             }
             Input::Files(files) => upload(ctx, files).err().map(Message::Notice),
             Input::Back => {
                 self.pending.back = None;
-                Some(Message::LeaveFailure)
+                Some(Message::Search(SearchMessage::LeaveFailure))
             }
         };
         message.is_some_and(|message| self.send(ctx, message))
@@ -225,7 +225,7 @@ fn upload(ctx: &Context<PlayerView>, files: Vec<File>) -> Result<(), String> {
     for file in files {
         ctx.link().send_future(async move {
             let upload = if is_exact { pictures::read_exact(file).await } else { pictures::read(file).await };
-            upload.map_or_else(Message::Notice, Message::Uploaded)
+            upload.map_or_else(Message::Notice, |upload| RunMessage::Uploaded(upload).into())
         });
     }
     Ok(())

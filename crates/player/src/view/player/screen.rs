@@ -54,11 +54,12 @@ pub(super) struct Choice<'a> {
 }
 
 impl Screen<'_> {
-    pub(super) fn callback<T>(&self, message: impl Fn(T) -> Message + 'static) -> Callback<T> {
-        self.callbacks.input.reform(move |value| message(value).into())
+    pub(super) fn callback<T, M: Into<Message>>(&self, message: impl Fn(T) -> M + 'static) -> Callback<T> {
+        self.callbacks.input.reform(move |value| Input::Message(message(value).into()))
     }
 
-    pub(super) fn sends<T>(&self, message: Message) -> Callback<T> {
+    pub(super) fn sends<T>(&self, message: impl Into<Message>) -> Callback<T> {
+        let message: Message = message.into();
         self.callback(move |_| message.clone())
     }
 

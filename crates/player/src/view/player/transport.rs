@@ -8,7 +8,7 @@ use super::screen::{Choice, Screen};
 use crate::action::Button;
 use crate::pace::milliseconds;
 use crate::player::context::SPEEDS;
-use crate::player::message::{Control, Message};
+use crate::player::message::{Control, Message, RunMessage};
 use crate::timeline::Timeline;
 use crate::view::lab_link::LabLink;
 use crate::view::save::Save;
@@ -26,9 +26,9 @@ pub(super) fn draw(screen: &Screen<'_>, buttons: &[Button], suggests_replay: boo
             if has(Button::Timeline) { { timeline(screen) } }
             if has(Button::Speed) { { speed(screen) } }
             if has(Button::Undo) {
-                <button type="button" class="undo" data-testid="undo" disabled={!player.mode().can_undo()} onclick={screen.sends(Message::Undo)}>{ "Undo" }</button>
+                <button type="button" class="undo" data-testid="undo" disabled={!player.mode().can_undo()} onclick={screen.sends(RunMessage::Undo)}>{ "Undo" }</button>
             }
-            if has(Button::Replay) { { screen.button(Control::new("replay", "Start over", Message::Replay), suggests_replay) } }
+            if has(Button::Replay) { { screen.button(Control::new("replay", "Start over", RunMessage::Replay), suggests_replay) } }
             if player.mode().free_play().is_some() {
                 <button type="button" class="all-controls" aria-label="More controls" aria-expanded={player.shows_all_controls().to_string()}
                     data-testid="all-controls" onclick={screen.sends(Message::ToggleControls)} />
@@ -52,7 +52,9 @@ fn speed(screen: &Screen<'_>) -> Html {
 fn timeline(screen: &Screen<'_>) -> Option<Html> {
     let timeline = screen.player.mode().timeline()?;
     let oninput = screen.callback(|event: InputEvent| {
-        Message::Seek(event.target_unchecked_into::<HtmlInputElement>().value_as_number() / TIMELINE_STEPS)
+        Message::Run(RunMessage::Seek(
+            event.target_unchecked_into::<HtmlInputElement>().value_as_number() / TIMELINE_STEPS,
+        ))
     });
     let mark = |at| html! { <circle cx={format!("{:.1}%", timeline.share(at) * 100.0)} cy="50%" r="5" /> };
     Some(html! {

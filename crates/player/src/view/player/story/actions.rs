@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::action::{Action, Button, SERVERS_LIMIT, is_service, new_file};
 use crate::advice::stage::NextPress;
-use crate::player::message::{Control, Message};
+use crate::player::message::{Control, Message, RunMessage, SearchMessage, StoryMessage};
 use crate::player::story::Story;
 use crate::settings::Selector;
 use crate::tally::Tally;
@@ -37,7 +37,7 @@ impl Actions<'_> {
             let is_next = self.next == Some(&NextPress::Act(action.clone()));
             let asks = is_front && action == Action::Write && !is_service(view);
             let id = action.name();
-            let message = if asks { Message::NewFile } else { Message::Act(action) };
+            let message = if asks { Message::NewFile } else { Message::Run(RunMessage::Act(action)) };
             screen.button(Control::new(id, label, message), is_next)
         };
         let is_next = |button| self.next == Some(&NextPress::Press(button));
@@ -69,7 +69,7 @@ impl Actions<'_> {
                         <button type="button" class="drop" data-testid="drop" onclick={screen.callbacks.input.reform(|_| Input::Drop(None))}>{ "Drop a message" }</button>
                     }
                     if has(Button::Picture) && !is_service(view) { { screen.upload_button(upload, is_next(Button::Picture)) } }
-                    if has(Button::Search) { { screen.button(Control::new("search", "Try to break it", Message::Search), false) } }
+                    if has(Button::Search) { { screen.button(Control::new("search", "Try to break it", SearchMessage::Begin), false) } }
                     if has(Button::Variations) { { self.variations(is_next(Button::Variations)) } }
                     if self.next == Some(&NextPress::WriteTwice) { { self.write_twice() } }
                 </div>
@@ -80,7 +80,7 @@ impl Actions<'_> {
     }
 
     fn write_twice(&self) -> Html {
-        let act = self.screen.callback(Message::Act);
+        let act = self.screen.callback(RunMessage::Act);
         let file = new_file(self.story.run().view());
         let onclick = move |_| {
             for text in ["Buy milk", "Call Bob"] {
@@ -98,7 +98,7 @@ impl Actions<'_> {
         let first = if scenario.variation.is_some() { "The original scenario" } else { "What if…" };
         let titles = [first].into_iter().chain(scenario.tries.iter().map(|tried| tried.title.as_str()));
         let chosen = scenario.variation.unwrap_or(0);
-        let message = |index| Message::Vary((index > 0).then_some(index));
+        let message = |index| Message::Story(StoryMessage::Vary((index > 0).then_some(index)));
         self.screen
             .select(Choice { id: "variations", label: "What if", options: titles.collect(), chosen, message }, is_next)
     }
@@ -108,7 +108,9 @@ impl Actions<'_> {
             let settings: Vec<_> = options.iter().map(|(_, settings)| settings.clone()).collect();
             let onchange = self.screen.callback(move |event: Event| {
                 let index = usize::try_from(event.target_unchecked_into::<HtmlSelectElement>().selected_index());
-                Message::Set(index.ok().and_then(|index| settings.get(index).cloned()).unwrap_or_default())
+                Message::Story(StoryMessage::Set(
+                    index.ok().and_then(|index| settings.get(index).cloned()).unwrap_or_default(),
+                ))
             });
             let options = options.iter().enumerate().map(|(index, (text, _))| {
                 html! { <option key={text.clone()} selected={index == *chosen}>{ text.clone() }</option> }

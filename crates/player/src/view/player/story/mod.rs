@@ -23,7 +23,7 @@ use crate::advice::stage::{NextPress, OPENING, Suggestion};
 use crate::board::request::Request;
 use crate::options::Captions;
 use crate::parts::part;
-use crate::player::message::Message;
+use crate::player::message::{Message, RunMessage, StoryMessage};
 use crate::player::mode::Mode;
 use crate::player::story::{MakeTable, NARRATION, Narration, Story};
 use crate::run::Run;
@@ -104,7 +104,7 @@ fn draw(screen: &Screen<'_>, story: &Story, stage: &Stage) -> Html {
         <>
             { above }
             { picture }
-            { history::HISTORY.get().map(|history| (history.draw)(run, Some(&screen.callback(Message::SeekTime)))) }
+            { history::HISTORY.get().map(|history| (history.draw)(run, Some(&screen.callback(StoryMessage::SeekTime)))) }
             { notices(screen, story) }
             if story.table().is_none() && loaded_diagrams().is_none() && diagrams::are_needed(run.scene()) {
                 <div class="awaited">{ screen.wait_for(&DIAGRAMS) }</div>
@@ -119,7 +119,7 @@ fn loaded_diagrams() -> Option<Diagrams> {
 }
 
 fn draw_stage(screen: &Screen<'_>, run: &Run, stage: &Stage, buttons: &[Button], next: Option<&NextPress>) -> Html {
-    let act = screen.callback(Message::Act);
+    let act = screen.callback(RunMessage::Act);
     let button = |server: ServerId| {
         let stop = stop_action(buttons)?;
         let status = run.scene().cards.iter().find(|card| card.id == server)?.status;

@@ -4,7 +4,7 @@ use replicarium_scenario::Scenario;
 use yew::prelude::*;
 
 use crate::action::Button;
-use crate::player::message::{Message, Move};
+use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage};
 use crate::searched::is_rerun;
 use crate::source::STORIES;
 use crate::view::caption;
@@ -45,7 +45,7 @@ impl StepControls<'_> {
         let index = self.story.index();
         let count = self.story.steps().len();
         let is_playing = self.screen.player.playback().is_playing;
-        let go = |to: Move| self.screen.sends(Message::Story(to));
+        let go = |to: Move| self.screen.sends(StoryMessage::Go(to));
         let is_last = index + 1 == count;
         let dot = |dot| html! { <i class={(dot <= index).then_some("done")} /> };
         let options = self.screen.player.options();
@@ -54,7 +54,11 @@ impl StepControls<'_> {
         let try_it = can_try.then(|| {
             html! { <button type="button" class="try" data-testid="try" onclick={go(Move::Leave)}>{ "Try it yourself" }</button> }
         });
-        let onclick = self.screen.sends(if is_playing { Message::Play(false) } else { Message::Story(Move::PlayAll) });
+        let onclick = self.screen.sends(if is_playing {
+            Message::Run(RunMessage::Play(false))
+        } else {
+            Message::Story(StoryMessage::Go(Move::PlayAll))
+        });
         let play_all = html! {
             <button type="button" class="play-all" data-testid="play-all" {onclick}>{ if is_playing { "Pause" } else { "Play all" } }</button>
         };
@@ -92,14 +96,14 @@ impl StepControls<'_> {
         let (number, title, is_in_story) = self.story.variation()?;
         Some(html! {
             <button type="button" class="offer" data-testid="offer-variation" title={title.to_owned()}
-                onclick={self.screen.sends(Message::Vary(Some(number)))}>
+                onclick={self.screen.sends(StoryMessage::Vary(Some(number)))}>
                 <span><b>{ if is_in_story { "Watch in full: " } else { "Variation: " } }</b>{ title.to_owned() }</span>
             </button>
         })
     }
 
     fn fix(&self) -> Option<Html> {
-        let onclick = self.screen.sends(Message::Fix);
+        let onclick = self.screen.sends(SearchMessage::Fix);
         let label = if is_rerun(self.scenario) { "Back to the result" } else { FIX };
         (self.is_failure && self.story.is_over() && !self.screen.player.playback().is_playing).then(|| {
             html! { <button type="button" class="next offer" data-testid="fix" {onclick}><span>{ label }</span></button> }
@@ -107,7 +111,7 @@ impl StepControls<'_> {
     }
 
     fn back_button(&self) -> Option<Html> {
-        let onclick = self.screen.sends(Message::LeaveFailure);
+        let onclick = self.screen.sends(SearchMessage::LeaveFailure);
         self.is_failure.then(|| html! { <button type="button" class="try" data-testid="leave-failure" {onclick}>{ "Back to the cluster" }</button> })
     }
 
