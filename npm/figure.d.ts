@@ -35,6 +35,7 @@ export type FigureAction =
   | "offline"
   | "restore"
   | "undo"
+  | "redo"
   | "replay";
 
 /** The events of a figure. They bubble. */

@@ -3,7 +3,7 @@
 /** Whether the tab has kept a run, which the placeholder can't show. */
 export function hasSavedRun() {
   try {
-    return sessionStorage.getItem("replicarium-free-play") !== null;
+    return ["replicarium-free-play", "replicarium-free-play-overflow"].some((key) => sessionStorage.getItem(key) !== null);
   } catch {
     return false;
   }

@@ -1,7 +1,6 @@
 // The controls of the front page's table. What it says and advises is tested in crates/player.
 
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 import { test } from "node:test";
 
 import { dist, folder, serve, visit } from "./browser.mjs";
@@ -64,21 +63,6 @@ test("the grid is one Tab stop with arrow keys, and a definition stays until it 
   await page.locator(".term:focus").click();
   await page.locator(".definition:visible").getByRole("button", { name: "Close" }).click();
   await page.locator(".definition:visible").waitFor({ state: "hidden" });
-  await close(page);
-});
-
-test("a reload keeps the run and Undo, and the page says while it would not", async () => {
-  const page = await open();
-  await page.getByTestId("button-S3").click();
-  await says(page.getByTestId("server-S3"), /killed/);
-  await page.getByTestId("picture").setInputFiles({ name: "big.zip", mimeType: "application/zip", buffer: randomBytes(4 << 20) });
-  await says(page.getByTestId("unsaved"), /^Not saved/);
-  await says(page.getByTestId("copy-S1-big.zip"), /4\.1 MB/);
-  await page.reload();
-  await says(page.getByTestId("notice"), /no room for your latest actions/);
-  await says(page.getByTestId("server-S3"), /killed/);
-  await page.getByTestId("undo").click();
-  await says(page.getByTestId("server-S3"), /replica/);
   await close(page);
 });
 

@@ -90,14 +90,14 @@ pub fn mount() {
         return;
     };
     if let Some(bytes) = handover::take(&dom::fragment()) {
-        return render(root, Some((tab::new_id(), bytes)), true);
+        return render(root, Some((browser::saved_runs::new_id(), bytes)), true);
     }
     let kept = tab::run_id();
     wasm_bindgen_futures::spawn_local(async move {
         let bytes = match &kept {
             Some(id) => match tab::runs() {
                 Some(bytes) => Some(bytes),
-                None => browser::saved_runs::load(id).await.ok().flatten(),
+                None => browser::saved_runs::STORE.load(id).await.ok().flatten(),
             },
             None => None,
         };

@@ -9,6 +9,7 @@ use replicarium_session::{Branches, Opening, StoredBranches};
 use yew::prelude::*;
 
 use crate::act::UnreadableRun;
+use crate::browser::saved_runs::new_id;
 use crate::browser::{dom, tab};
 use crate::course::addressed;
 use crate::notice::Notice;
@@ -186,10 +187,10 @@ impl Startup {
                             (id, stored.with(opened.session), None, !ctx.props().is_handed_over)
                         }
                         RunSource::Link | RunSource::Watched => {
-                            (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), None, false)
+                            (new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), None, false)
                         }
                         RunSource::Scenario(notice) => {
-                            (tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), notice, false)
+                            (new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME), notice, false)
                         }
                     };
                 let runs = if is_restored {

@@ -99,7 +99,7 @@ impl Figure {
         let root = root.unchecked_into::<Element>();
         let run = SharedRun::default();
         style::adopt(&root);
-        let props = Props { options, run: run.clone(), is_covered: false, report };
+        let props = Props { options, run: run.clone(), is_covered: false, report, saved_run: None };
         Ok(Self { app: Renderer::<PlayerView>::with_root_and_props(root, props).render(), run })
     }
 
@@ -118,18 +118,18 @@ impl Figure {
     /// Goes to a step of the story, counted from 1.
     #[wasm_bindgen(js_name = goToStep)]
     pub fn go_to_step(&self, number: usize) {
-        self.app.send_message(StoryMessage::Go(Move::To(number.saturating_sub(1))));
+        self.send_scripted(StoryMessage::Go(Move::To(number.saturating_sub(1))));
     }
 
     /// Goes to the next step of the story, or to the previous one.
     #[wasm_bindgen(js_name = moveStep)]
     pub fn move_step(&self, is_forward: bool) {
-        self.app.send_message(StoryMessage::Go(if is_forward { Move::Next } else { Move::Back }));
+        self.send_scripted(StoryMessage::Go(if is_forward { Move::Next } else { Move::Back }));
     }
 
     /// Starts over.
     pub fn replay(&self) {
-        self.app.send_message(RunMessage::Replay);
+        self.send_scripted(RunMessage::Replay);
     }
 
     /// The link to the present moment, without `#`.
@@ -172,5 +172,11 @@ impl Figure {
     /// Removes the figure.
     pub fn unmount(self) {
         self.app.destroy();
+    }
+}
+
+impl Figure {
+    fn send_scripted(&self, message: impl Into<Message>) {
+        self.app.send_message(Message::Scripted(Box::new(message.into())));
     }
 }

@@ -1,4 +1,4 @@
-//! The actions that a visitor can take back.
+//! The actions that a visitor can take back, and repeat.
 
 use replicarium_engine::sim::Time;
 use serde::{Deserialize, Serialize};
@@ -17,13 +17,38 @@ struct Entry<T> {
     is_captioned: bool,
 }
 
+/// The actions that have been taken back. Free play stores it too.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct RedoStack<T> {
+    /// What was there before the first undo.
+    newest: Option<T>,
+    /// Newest first, so the last entry has the present state.
+    undone: Vec<Entry<T>>,
+}
+
+impl<T> Default for RedoStack<T> {
+    fn default() -> Self {
+        Self { newest: None, undone: Vec::new() }
+    }
+}
+
+impl<T> RedoStack<T> {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.undone.is_empty()
+    }
+
+    pub(crate) fn newest_first(&mut self) -> impl Iterator<Item = &mut T> {
+        self.newest.iter_mut().chain(self.undone.iter_mut().map(|entry| &mut entry.before))
+    }
+}
+
 impl<T> Default for UndoStack<T> {
     fn default() -> Self {
         Self(Vec::new())
     }
 }
 
-impl<T> UndoStack<T> {
+impl<T: Clone> UndoStack<T> {
     pub(crate) fn push(&mut self, at: Time, before: T) {
         if self.0.len() == LIMIT {
             self.0.remove(0);
@@ -31,8 +56,18 @@ impl<T> UndoStack<T> {
         self.0.push(Entry { before, at, is_captioned: false });
     }
 
-    pub(crate) fn pop(&mut self) -> Option<T> {
-        self.0.pop().map(|entry| entry.before)
+    /// Moves the last action to `redo`, and returns what was before it.
+    pub(crate) fn undo(&mut self, redo: &mut RedoStack<T>, present: impl FnOnce() -> T) -> Option<T> {
+        let entry = self.0.pop()?;
+        redo.newest.get_or_insert_with(present);
+        redo.undone.push(entry.clone());
+        Some(entry.before)
+    }
+
+    /// Moves the last undone action back, and returns what it had led to.
+    pub(crate) fn redo(&mut self, redo: &mut RedoStack<T>) -> Option<T> {
+        self.0.push(redo.undone.pop()?);
+        redo.undone.last().map(|entry| entry.before.clone()).or_else(|| redo.newest.take())
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -79,16 +79,6 @@ fn keep(key: &str, text: &str) {
     }
 }
 
-/// A unique ID for a new run: the time and a random number.
-pub(crate) fn new_id() -> String {
-    // Both are non-negative, and the fraction doesn't matter.
-    #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
-    let whole = |number: f64| number as u64;
-    let time = whole(js_sys::Date::now());
-    let random = whole(js_sys::Math::random() * 1e9);
-    format!("{time:x}-{random:x}")
-}
-
 fn storage() -> Option<web_sys::Storage> {
     dom::window()?.session_storage().ok().flatten()
 }

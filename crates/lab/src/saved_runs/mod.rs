@@ -11,7 +11,7 @@ use replicarium_session::{Branches, StoredBranches};
 pub(crate) use self::view_settings::ViewSettings;
 use crate::act::course::CourseAct;
 use crate::act::{Act, BranchAct, Dialog, FilePreview, SavedRunList, SavedRunsAct, UnreadableRun};
-use crate::browser::saved_runs::{self as storage, Entry};
+use crate::browser::saved_runs::{self as storage, Entry, STORE};
 use crate::browser::tab;
 use crate::effect::{Effect, Effects, OpenRequest, Task, Timer, Toast};
 use crate::opening::reason;
@@ -59,7 +59,7 @@ impl SavedRuns {
             SavedRunsAct::Read(id, Ok(bytes)) => open(id, bytes, out),
             SavedRunsAct::Read(_, Err(error)) => out.error(format!("This run can't be opened: {error}.")),
             SavedRunsAct::Fresh => out.open("a new run", default_run(), |opened, out| {
-                out.send(switch_to(tab::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME)));
+                out.send(switch_to(storage::new_id(), Branches::new(opened.session, ROOT_BRANCH_NAME)));
                 out.play();
             }),
             SavedRunsAct::Opened { id, branches } => {
@@ -69,7 +69,7 @@ impl SavedRuns {
                 out.send(Act::Branch(BranchAct::ReplaceAll(branches)));
             }
             SavedRunsAct::Forget(id) => out.spawn(async move {
-                storage::forget(&id).await.ok();
+                STORE.forget(&id).await.ok();
                 Act::SavedRuns(SavedRunsAct::Show)
             }),
             SavedRunsAct::Unreadable(run, is_kept) => offer_unreadable(run, is_kept, out),
@@ -115,7 +115,7 @@ impl SavedRuns {
 }
 
 async fn list(own_id: String) -> Act {
-    let list = match storage::list().await {
+    let list = match STORE.list().await {
         Ok(entries) => SavedRunList::List(entries, own_id),
         Err(error) => SavedRunList::Unavailable(error.to_string()),
     };
@@ -123,7 +123,7 @@ async fn list(own_id: String) -> Act {
 }
 
 async fn load(id: &str) -> Result<Vec<u8>, String> {
-    storage::load(id).await.map(Option::unwrap_or_default).map_err(|error| error.to_string())
+    STORE.load(id).await.map(Option::unwrap_or_default).map_err(|error| error.to_string())
 }
 
 fn open(id: String, bytes: Vec<u8>, out: &mut Effects) {

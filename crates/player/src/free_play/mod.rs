@@ -7,6 +7,7 @@ pub(crate) mod announcer;
 pub(crate) mod guide;
 mod motion;
 pub(crate) mod saved;
+pub(crate) mod saver;
 mod undo;
 
 use replicarium_engine::sim::{OperationId, Span, Time};
@@ -30,7 +31,7 @@ use crate::board::{Board, backup, is_drawn, origin};
 use crate::story::{Caption, takeover_time};
 use crate::table::Table;
 use crate::timeline::{JUMPS_LIMIT, Timeline};
-use crate::undo::UndoStack;
+use crate::undo::{RedoStack, UndoStack};
 
 /// What is on the screen. It is for drawing, and no decision may read it before [`FreePlay::catch_up`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,6 +65,7 @@ pub(crate) struct FreePlay {
     session: Session,
     progress: Progress,
     undo: UndoStack<UndoStep>,
+    redo: RedoStack<UndoStep>,
     motion: Motion,
     picture: Picture,
     announcer: Announcer,
@@ -87,6 +89,7 @@ impl FreePlay {
             session,
             progress,
             undo,
+            redo: RedoStack::default(),
             motion,
             picture,
             announcer: Announcer::default(),

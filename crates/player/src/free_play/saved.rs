@@ -1,16 +1,20 @@
-//! Keeps free play in its tab, so that a reload continues the run, the guide and *Undo*.
+//! Keeps free play in its tab, so that a reload continues the run, the guide, *Undo* and *Redo*.
 
 use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use replicarium_engine::world::Command;
 use replicarium_session::Session;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 
+use super::guide::sample::is_sample_text;
 use super::guide::{Guide, Topic};
 use super::undo::UndoStep;
 use super::{FreePlay, Progress};
 use crate::board::origin::is_untouched;
 use crate::source;
-use crate::undo::UndoStack;
+use crate::undo::{RedoStack, UndoStack};
 
 /// The run, in the format of saved runs.
 const RUN: &str = "";
@@ -18,9 +22,12 @@ const RUN: &str = "";
 const GUIDE: &str = "-guide";
 /// [`UNDO_VERSION`], the progress and the undo stack, in postcard.
 const UNDO: &str = "-undo";
+/// [`UNDO_VERSION`] and the redo stack, in postcard.
+const REDO: &str = "-redo";
 /// Present while the run is newer than what is stored.
-const OUTDATED: &str = "-outdated";
+pub(super) const OUTDATED: &str = "-outdated";
 const UNDO_VERSION: u8 = 1;
+const RECORD_VERSION: u8 = 1;
 
 /// The texts that a tab keeps for one address, by the endings of their keys.
 pub(crate) trait Storage {
@@ -35,6 +42,8 @@ pub(crate) trait Storage {
 pub(crate) enum Saved {
     #[default]
     Everything,
+    /// Everything, but the next visit could not offer the visitor's files.
+    OnlyInTab,
     WithoutUndo,
     EarlierRun,
 }
@@ -43,24 +52,30 @@ impl Saved {
     pub(crate) fn warning(self) -> Option<&'static str> {
         match self {
             Self::Everything => None,
+            Self::OnlyInTab => Some("Your files could not be saved for your next visit. Closing this tab loses them."),
             Self::WithoutUndo => {
-                Some("Undo is not saved: the browser has no room for it. A reload keeps only this run.")
+                Some("Undo and Redo are not saved: the browser has no room. A reload keeps only this run.")
             }
             Self::EarlierRun => {
-                Some("Not saved: the browser has no room for this run. A reload loses your latest actions.")
+                Some("Not saved: the browser's storage is full or turned off. A reload loses your latest actions.")
             }
         }
     }
 }
 
-/// The stored texts.
-#[derive(Clone, Debug, Default)]
+/// The stored texts. The database has them in one piece, so the fields are part of a format.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Record {
     /// None for a run that the page opens with anyway.
     run: Option<String>,
     guide: Option<String>,
     undo: Option<String>,
-    is_outdated: bool,
+    redo: Option<String>,
+    #[serde(skip)]
+    pub(super) is_outdated: bool,
+    /// Whether the visitor has written a file in this run.
+    #[serde(skip)]
+    pub(super) has_own_files: bool,
 }
 
 impl Record {
@@ -69,24 +84,37 @@ impl Record {
             run: storage.get(RUN),
             guide: storage.get(GUIDE),
             undo: storage.get(UNDO),
+            redo: storage.get(REDO),
+            has_own_files: false,
             is_outdated: storage.get(OUTDATED).is_some(),
         }
     }
 
     /// Stores as much as there is room for. What is stored always belongs together.
-    pub(crate) fn write(&self, storage: &mut dyn Storage) -> Saved {
+    pub(super) fn write(&self, storage: &mut dyn Storage) -> Saved {
         // Marking it first reserves the room for the mark.
         storage.set(OUTDATED, "1");
         let old_undo = storage.get(UNDO);
+        let old_redo = storage.get(REDO);
         storage.remove(UNDO);
+        storage.remove(REDO);
         if !put(storage, RUN, self.run.as_deref()) {
             put(storage, UNDO, old_undo.as_deref());
+            put(storage, REDO, old_redo.as_deref());
             return Saved::EarlierRun;
         }
         put(storage, GUIDE, self.guide.as_deref());
-        let has_undo = put(storage, UNDO, self.undo.as_deref());
+        let has_undo = put(storage, UNDO, self.undo.as_deref()) && put(storage, REDO, self.redo.as_deref());
         storage.remove(OUTDATED);
         if has_undo { Saved::Everything } else { Saved::WithoutUndo }
+    }
+
+    pub(super) fn to_bytes(&self) -> Option<Vec<u8>> {
+        postcard::to_allocvec(&(RECORD_VERSION, self)).ok()
+    }
+
+    pub(super) fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        postcard::from_bytes(bytes.strip_prefix(&[RECORD_VERSION])?).ok()
     }
 
     pub(crate) fn run(&self) -> Option<Arc<[u8]>> {
@@ -98,9 +126,12 @@ impl Record {
     /// What the reload has lost.
     pub(crate) fn notice(&self) -> Option<&'static str> {
         if self.is_outdated {
-            return Some("The browser had no room for your latest actions. This is the run as it was last saved.");
+            return Some("The browser could not save your latest actions. This is the run as it was last saved.");
         }
-        (self.undo.is_some() && self.undo_steps().is_none()).then_some("The saved steps of Undo can't be read.")
+        if self.undo.is_some() && self.undo_steps().is_none() {
+            return Some("The saved steps of Undo can't be read.");
+        }
+        (self.redo.is_some() && self.redo_steps().is_none()).then_some("The saved steps of Redo can't be read.")
     }
 
     fn guide(&self) -> Option<Guide> {
@@ -110,9 +141,21 @@ impl Record {
     }
 
     fn undo_steps(&self) -> Option<(Progress, UndoStack<UndoStep>)> {
-        let bytes = BASE64_STANDARD.decode(self.undo.as_ref()?).ok()?;
-        postcard::from_bytes(bytes.strip_prefix(&[UNDO_VERSION])?).ok()
+        decode(self.undo.as_ref()?)
     }
+
+    fn redo_steps(&self) -> Option<RedoStack<UndoStep>> {
+        decode(self.redo.as_ref()?)
+    }
+}
+
+fn encode(steps: &impl Serialize) -> Option<String> {
+    Some(BASE64_STANDARD.encode(postcard::to_allocvec(&(UNDO_VERSION, steps)).ok()?))
+}
+
+fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {
+    let bytes = BASE64_STANDARD.decode(text).ok()?;
+    postcard::from_bytes(bytes.strip_prefix(&[UNDO_VERSION])?).ok()
 }
 
 fn put(storage: &mut dyn Storage, key: &str, text: Option<&str>) -> bool {
@@ -124,7 +167,7 @@ fn put(storage: &mut dyn Storage, key: &str, text: Option<&str>) -> bool {
 }
 
 /// Removes a run that can't be opened, with all that belongs to it. Returns its text.
-pub(crate) fn take_run(storage: &mut dyn Storage) -> Option<String> {
+pub(super) fn take_run(storage: &mut dyn Storage) -> Option<String> {
     let run = storage.get(RUN)?;
     Record::default().write(storage);
     Some(run)
@@ -134,25 +177,35 @@ impl FreePlay {
     /// Continues where a record left off. `guide` applies if the record has none.
     pub(crate) fn resume(session: Session, record: &Record, guide: Guide) -> Self {
         let mut resumed = match record.undo_steps().filter(|_| record.run.is_some()) {
-            Some((progress, undo)) => Self::with(session, progress, undo),
+            Some((progress, undo)) => {
+                Self { redo: record.redo_steps().unwrap_or_default(), ..Self::with(session, progress, undo) }
+            }
             None => Self::new(session, record.guide().unwrap_or(guide)),
         };
-        resumed.needs_save |= record.is_outdated;
+        // The reload may have interrupted a write to the database.
+        resumed.needs_save |= record.is_outdated || record.run.is_some();
         resumed
     }
 
+    fn has_own_files(&self) -> bool {
+        let is_own = |command: &Command| matches!(command, Command::Write { content, .. } if !is_sample_text(content));
+        self.session.commands().iter().any(|timed| is_own(&timed.command))
+    }
+
     /// What to store, if that has changed since the last call.
-    pub(crate) fn take_record(&mut self) -> Option<Record> {
+    pub(crate) fn take_record(&mut self, is_link: bool) -> Option<Record> {
         if !std::mem::take(&mut self.needs_save) {
             return None;
         }
         let Guide { topic, since, .. } = self.progress.guide;
         let mut record =
             Record { guide: Some(format!("{} {since}", topic.number().unwrap_or(0))), ..Record::default() };
-        if !is_untouched(&self.session) || self.can_undo() || self.progress.rescue.is_some() {
-            let undo = postcard::to_allocvec(&(UNDO_VERSION, &self.progress, &self.undo));
+        if !is_untouched(&self.session) || self.can_undo() || self.can_redo() || self.progress.rescue.is_some() {
             record.run = Some(BASE64_STANDARD.encode(source::saved(&self.session)));
-            record.undo = undo.ok().map(|bytes| BASE64_STANDARD.encode(bytes));
+            record.undo = encode(&(&self.progress, &self.undo));
+            record.redo = encode(&self.redo).filter(|_| self.can_redo());
+            // Until the visitor acts, a link has only its author's files.
+            record.has_own_files = self.has_own_files() && (self.can_undo() || !is_link);
         }
         Some(record)
     }

@@ -1,4 +1,4 @@
-//! Takes an action back, together with the guide's step.
+//! Takes an action back or repeats it, together with the guide's step.
 
 use std::sync::Arc;
 
@@ -13,6 +13,7 @@ use crate::advice::Rescue;
 use crate::board::backup;
 use crate::board::origin::{is_before_backup, is_untouched};
 use crate::source::{self, Source};
+use crate::undo::RedoStack;
 
 /// Free play before an action.
 #[derive(Clone, Serialize, Deserialize)]
@@ -57,7 +58,22 @@ impl StoredRun {
     }
 }
 
+impl UndoStep {
+    fn new(session: &Session, stored: StoredRun, progress: &Progress) -> Self {
+        Self { session: Some(session.clone()), stored, given: session.given(), progress: progress.clone() }
+    }
+
+    fn open(&mut self, following: &Session) -> Result<&Session, String> {
+        let session = self.session.take().map_or_else(|| self.stored.clone().open(following), Ok)?;
+        Ok(self.session.insert(session))
+    }
+}
+
 impl FreePlay {
+    pub(crate) fn can_redo(&self) -> bool {
+        !self.redo.is_empty()
+    }
+
     pub(crate) fn can_undo(&self) -> bool {
         !self.undo.is_empty()
     }
@@ -92,17 +108,18 @@ impl FreePlay {
     }
 
     fn keep_for_undo(&mut self, stored: StoredRun) {
-        let session = Some(self.session.clone());
-        let step = UndoStep { session, stored, given: self.session.given(), progress: self.progress.clone() };
-        self.undo.push(self.session.now(), step);
+        self.undo.push(self.session.now(), UndoStep::new(&self.session, stored, &self.progress));
+        self.redo = RedoStack::default();
     }
 
     /// Takes back the last action. With a rescue, the advice then leads to a second copy, and to the same kill.
     pub(crate) fn undo(&mut self, rescue: Option<Rescue>) -> Result<(), String> {
         let Some(step) = self.undo.newest_first().next() else { return Ok(()) };
-        let session = step.session.take().map_or_else(|| step.stored.clone().open(&self.session), Ok)?;
+        let session = step.open(&self.session)?.clone();
         let mut progress = step.progress.clone();
-        self.undo.pop();
+        let present =
+            || UndoStep::new(&self.session, StoredRun::Replaced(source::saved(&self.session)), &self.progress);
+        self.undo.undo(&mut self.redo, present);
         // The rest of the opening would distract from a rescue. In a replay, the next action would discard work again.
         let skips_to_end = (rescue.is_some() && session.given() == 0) || session.is_followed_by_commands();
         if rescue.is_some() {
@@ -120,9 +137,26 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Ends the guide, so that no undo within this run brings it back.
+    /// Returns to the run as it was before the last undo.
+    pub(crate) fn redo(&mut self) -> Result<(), String> {
+        // After a reload, each run is rebuilt from the one that follows it. The newest is stored whole.
+        let mut following = &self.session;
+        for step in self.redo.newest_first() {
+            following = step.open(following)?;
+        }
+        if let Some(UndoStep { session: Some(session), progress, .. }) = self.undo.redo(&mut self.redo) {
+            self.show_session(session, progress);
+            if self.session.is_followed_by_commands() {
+                self.seek_share(1.0);
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends the guide, so that neither a redo nor an undo within this run brings it back.
     pub(crate) fn skip_guide(&mut self) {
         self.steps_of_this_run().for_each(|step| step.progress.guide = Guide::default());
+        self.redo.newest_first().for_each(|step| step.progress.guide = Guide::default());
         self.set_guide(Guide::default());
     }
 

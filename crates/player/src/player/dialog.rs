@@ -27,6 +27,11 @@ pub(crate) enum Sheet {
     Recap,
     /// The action has a caption.
     Undo(Option<Rescue>),
+    /// The message would end a story's run, in which the visitor has written these files.
+    Leave {
+        files: Vec<String>,
+        message: Box<Message>,
+    },
 }
 
 impl Dialog {
@@ -49,6 +54,10 @@ impl Sheet {
             }
             Self::Replace(_) => vec![Control::new("replace-confirm", "Replace it", Message::Confirm)],
             Self::Undo(_) => vec![Control::new("undo-confirm", "Undo anyway", Message::Confirm)],
+            Self::Leave { .. } => vec![
+                Control::new("leave-cancel", "Stay here", Message::Close),
+                Control::new("leave-confirm", "Leave anyway", Message::Confirm),
+            ],
             Self::Recap => vec![
                 Control::new("guide-search", "Try to break it", SearchMessage::Begin),
                 Control::new("guide-demo", "Make a demo", Message::MakeDemo),

@@ -1,5 +1,7 @@
 //! What the player asks the browser to do.
 
+use std::sync::Arc;
+
 use replicarium_engine::sim::ServerId;
 
 use crate::free_play::saved::Record;
@@ -15,10 +17,22 @@ pub(crate) enum Effect {
     StartNoticeTimer,
     /// Stores free play, and answers with `Saved`.
     Save(Record),
+    /// Adds a story's run to the lab's saved runs. For a new one, it answers with `StorySaved`.
+    SaveStory(StoryRun),
     SaveSpeed(usize),
     /// Lets the browser's Back send `LeaveFailure`, instead of leaving the site.
     AddHistoryEntry,
     Report(Report),
+}
+
+/// A story in which the visitor has written files.
+#[derive(Debug)]
+pub(crate) struct StoryRun {
+    pub(crate) title: String,
+    /// In the format of saved runs.
+    pub(crate) bytes: Arc<[u8]>,
+    /// If not, it replaces the story that was saved last.
+    pub(crate) is_new: bool,
 }
 
 /// What a player tells its owner.

@@ -61,6 +61,7 @@ pub(super) fn update_run(free_play: &mut FreePlay, message: RunMessage, context:
             context.show_notice("The replay has ended. Press Undo again to take back your last action.".to_owned());
         }
         RunMessage::Undo => return undo(free_play, None),
+        RunMessage::Redo => free_play.redo()?,
         RunMessage::Replay => return Ok(Response::Rerun(Source::of(Arc::new(Scenario::free_play())))),
     }
     Ok(Response::Nothing)

@@ -17,6 +17,8 @@ pub(crate) enum Message {
     FreePlay(FreePlayMessage),
     Story(StoryMessage),
     Search(SearchMessage),
+    /// A script of the figure's page has sent this, and can't answer a question.
+    Scripted(Box<Self>),
 
     /// The run that is being opened may continue.
     Slice,
@@ -24,6 +26,8 @@ pub(crate) enum Message {
     Refresh,
     Visible(bool),
     Saved(Saved),
+    /// A story's run has been added to the lab's saved runs.
+    StorySaved,
     Notice(String),
     NoticeRead,
     Speed(usize),
@@ -58,6 +62,7 @@ pub(crate) enum RunMessage {
     Act(Action),
     Uploaded(Upload),
     Undo,
+    Redo,
     /// Starts over.
     Replay,
 }
@@ -81,6 +86,8 @@ pub(crate) enum StoryMessage {
     Set(Vec<Override>),
     /// Takes back the last action, although it has a caption.
     UndoAnyway,
+    /// Sends two sample writes at once.
+    WriteTwice,
 }
 
 #[derive(Clone, Debug)]

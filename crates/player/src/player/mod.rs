@@ -19,6 +19,8 @@ pub(crate) mod task;
 #[cfg(test)]
 mod tests;
 
+use replicarium_engine::text::listed;
+
 use self::context::{Context, Playback};
 use self::dialog::{Dialog, Sheet};
 use self::effect::{Effect, Report};
@@ -163,14 +165,14 @@ impl Player {
         }
         if matches!(
             message,
-            Message::Run(RunMessage::Act(_) | RunMessage::Undo)
+            Message::Run(RunMessage::Act(_) | RunMessage::Undo | RunMessage::Redo)
                 | Message::Request(Request::Give(_))
                 | Message::FreePlay(FreePlayMessage::Follow(_))
                 | Message::BackUp
         ) {
             self.context.notice = None;
         }
-        let outcome = self.handle(message);
+        let outcome = self.ask_or_handle(message);
         self.respond(outcome);
         self.continue_after_download();
         self.refresh();
@@ -180,6 +182,36 @@ impl Player {
             free_play.announce();
         }
         std::mem::take(&mut self.context.effects)
+    }
+
+    fn ask_or_handle(&mut self, message: Message) -> Outcome {
+        // A figure's page can rely on the event of *Start over* to follow the click.
+        if !self.options().is_front && matches!(message, Message::Run(RunMessage::Replay)) {
+            return self.handle_with_notice(message);
+        }
+        let files = self.discarded_by(&message);
+        if files.is_empty() {
+            return self.handle(message);
+        }
+        Ok(Response::Show(Dialog::Sheet(Sheet::Leave { files, message: Box::new(message) })))
+    }
+
+    fn handle_with_notice(&mut self, message: Message) -> Outcome {
+        let files = self.discarded_by(&message);
+        if !files.is_empty() {
+            self.dialog.take_if(|dialog| dialog.ends_with_action());
+            self.context.show_notice(format!("This is another run, without what you wrote in {}.", listed(&files)));
+        }
+        self.handle(message)
+    }
+
+    /// The visitor's files that no undo would bring back after this message.
+    fn discarded_by(&self, message: &Message) -> Vec<String> {
+        let has_way_back = matches!(self.mode, Mode::Failure(_)) || self.search.began_in_free_play();
+        if matches!(message, Message::Search(SearchMessage::LeaveFailure)) && !has_way_back {
+            return Vec::new();
+        }
+        self.mode.story().map(|story| story.discarded_by(message)).unwrap_or_default()
     }
 
     fn handle(&mut self, message: Message) -> Outcome {
@@ -193,11 +225,17 @@ impl Player {
             }
             Message::Story(message) => return self.update_story(message),
             Message::Search(message) => return self.update_search(message),
+            Message::Scripted(message) => return self.handle_with_notice(*message),
             Message::Slice => self.continue_opening(),
             Message::Refresh => {}
             Message::Visible(is_visible) => self.context.playback.is_visible = is_visible,
             Message::Speed(index) => self.context.set_speed(index),
             Message::Saved(saved) => self.saved = saved,
+            Message::StorySaved => {
+                // An upload may just have caused a notice.
+                let earlier = self.context.notice.take().map(|text| text + " ").unwrap_or_default();
+                self.context.show_notice(earlier + "This run is saved with your files in the lab, under “Your runs”.");
+            }
             Message::Notice(text) => self.context.show_notice(text),
             Message::NoticeRead => self.context.notice = None,
             Message::ToggleControls => self.shows_all_controls = !self.shows_all_controls,
@@ -238,7 +276,8 @@ impl Player {
                 | RunMessage::CatchUp
                 | RunMessage::Captioned(_)
                 | RunMessage::Act(_)
-                | RunMessage::Undo => {}
+                | RunMessage::Undo
+                | RunMessage::Redo => {}
             },
         }
         Ok(Response::Nothing)
@@ -331,6 +370,7 @@ impl Player {
             (Sheet::Replace(_), _) => Ok(Response::Start(Task::ReplaceBackup)),
             (Sheet::Undo(rescue), Mode::FreePlay(free_play)) => free_play.undo(rescue).map(|()| Response::Nothing),
             (Sheet::Undo(_), _) => self.update_story(StoryMessage::UndoAnyway),
+            (Sheet::Leave { message, .. }, _) => self.handle(*message),
             (Sheet::Recap, _) => Ok(Response::Nothing),
         }
     }
@@ -377,7 +417,10 @@ impl Player {
     fn refresh(&mut self) {
         let make_table = self.environment.make_table.filter(|_| self.wants_story_table());
         match &mut self.mode {
-            Mode::FreePlay(free_play) => self.context.effects.extend(free_play.take_record().map(Effect::Save)),
+            Mode::FreePlay(free_play) => {
+                let is_link = matches!(self.context.options.source, Source::Link(_));
+                self.context.effects.extend(free_play.take_record(is_link).map(Effect::Save));
+            }
             Mode::Story(story) | Mode::Failure(story) => story.refresh(make_table, &mut self.context),
             Mode::Empty => {}
         }

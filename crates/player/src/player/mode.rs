@@ -52,6 +52,10 @@ impl Mode {
         self.free_play().is_some_and(FreePlay::can_undo) || self.story().is_some_and(|story| story.run().can_undo())
     }
 
+    pub(crate) fn can_redo(&self) -> bool {
+        self.free_play().is_some_and(FreePlay::can_redo) || self.story().is_some_and(|story| story.run().can_redo())
+    }
+
     /// Whether nothing is left to see.
     pub(crate) fn is_over(&self) -> bool {
         self.free_play().map_or_else(|| self.story().is_none_or(Story::is_over), FreePlay::is_over)

@@ -18,7 +18,7 @@ use crate::settings;
 use crate::story::{Beat, Caption, Narrator, Topic, caption};
 use crate::tally::{Tally, tally};
 use crate::timeline::{JUMPS_LIMIT, Timeline, planned_end};
-use crate::undo::UndoStack;
+use crate::undo::{RedoStack, UndoStack};
 
 /// A caption of a kind that was shown before stays for half its reading time, but at least this long.
 const REPEATED_MS: f64 = 1_500.0;
@@ -76,6 +76,7 @@ pub struct Run {
     /// Where the run comes to rest, as far as is known.
     horizon: Time,
     before_actions: UndoStack<Session>,
+    undone: RedoStack<Session>,
     hidden: Hidden,
     hides_anomalies: bool,
     has_left_story: bool,
@@ -115,6 +116,7 @@ impl Run {
             pace: Pace::new(session.scenario().until),
             horizon: planned_end(&session),
             before_actions: UndoStack::default(),
+            undone: RedoStack::default(),
             hidden,
             hides_anomalies: false,
             has_left_story: false,
@@ -270,6 +272,10 @@ impl Run {
         !self.before_actions.is_empty()
     }
 
+    pub(crate) fn can_redo(&self) -> bool {
+        !self.undone.is_empty()
+    }
+
     pub(crate) fn timeline(&self) -> Timeline<'_> {
         Timeline { session: &self.session, horizon: self.horizon }
     }
@@ -417,6 +423,7 @@ impl Run {
             return applied;
         }
         self.before_actions.push(before.now(), before);
+        self.undone = RedoStack::default();
         self.horizon = planned_end(&self.session);
         self.show_now();
         applied
@@ -433,12 +440,22 @@ impl Run {
 
     /// Takes back the last action.
     pub fn undo(&mut self) {
-        if let Some(before) = self.before_actions.pop() {
-            self.session = before;
-            self.awaited = None;
-            self.horizon = planned_end(&self.session);
-            self.show_now();
+        if let Some(before) = self.before_actions.undo(&mut self.undone, || self.session.clone()) {
+            self.show_session(before);
         }
+    }
+
+    pub(crate) fn redo(&mut self) {
+        if let Some(after) = self.before_actions.redo(&mut self.undone) {
+            self.show_session(after);
+        }
+    }
+
+    fn show_session(&mut self, session: Session) {
+        self.session = session;
+        self.awaited = None;
+        self.horizon = planned_end(&self.session);
+        self.show_now();
     }
 
     /// Goes to a place on the timeline, from 0 to 1.

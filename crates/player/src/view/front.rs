@@ -18,16 +18,15 @@ use super::lab_link::LabLink;
 use super::player::PlayerView;
 use super::player::story::STAGE;
 use super::save::Save;
-use super::saved_run::TabStorage;
+use super::saved_run::SavedRun;
 use super::share::{Host, Page, RunSnapshot};
 use super::shared_run::SharedRun;
 use super::{loading, presenting, saved_run, share};
 use crate::action::Button;
 use crate::board::origin;
 use crate::demo::snippet::TABLE_SUFFIX;
-use crate::free_play::saved::Record;
 use crate::options::Options;
-use crate::parts::{part, with_reader};
+use crate::parts::{NOT_LOADED, NotLoaded, part, with_reader};
 use crate::player::effect::Report;
 use crate::player::message::RunMessage;
 use crate::player::story::Story;
@@ -55,6 +54,12 @@ pub(crate) enum Message {
     Routed,
     /// A part of the program has arrived.
     Loaded,
+    /// The record for this count of `visits` has been read from the database.
+    Restored(usize, Result<SavedRun, NotLoaded>),
+    /// The database may have clusters of other visits.
+    Offer,
+    /// The visitor has opened one of them.
+    Adopted,
     Open(Option<Sheet>),
     /// The run has been opened.
     Ready,
@@ -93,6 +98,9 @@ pub(crate) struct Front {
     /// None until the stories have arrived, if the address needs them.
     source: Option<Result<Source, String>>,
     run: SharedRun,
+    /// None until the record of the address has been read.
+    saved_run: Option<SavedRun>,
+    has_offer: bool,
     /// The title of the story that the address has opened.
     story_title: Option<String>,
     sheet: Option<Sheet>,
@@ -109,8 +117,8 @@ fn fragment() -> String {
 }
 
 /// The run of a fragment; `static/route.js` sends all other fragments to the lab.
-fn source(fragment: &str) -> Option<Result<Source, String>> {
-    if let Some(bytes) = Record::read(&TabStorage::of_address()).run() {
+fn source(fragment: &str, saved_run: Option<&SavedRun>) -> Option<Result<Source, String>> {
+    if let Some(bytes) = saved_run?.record().run() {
         return STORIES.get().map(|_| Ok(Source::Saved(bytes)));
     }
     if let Some(link) = fragment.strip_prefix("#/view/") {
@@ -141,24 +149,37 @@ impl Component for Front {
             visits: 0,
             source: None,
             run: SharedRun::default(),
+            saved_run: None,
+            has_offer: false,
             story_title: None,
             sheet: None,
             print_key: None,
             _route: route,
         };
-        front.route();
+        front.route(ctx);
+        ctx.link().send_future_batch(async { saved_run::load_offer().await.then_some(Message::Offer) });
         front
     }
 
-    fn update(&mut self, _: &Context<Self>, message: Message) -> bool {
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
         match message {
             Message::Routed if database::back::take_undo() => {}
             Message::Routed => {
-                self.route();
+                self.route(ctx);
                 self.moves += 1;
                 self.has_moved = true;
             }
-            Message::Loaded => self.source = self.source.take().or_else(|| source(&self.fragment)),
+            Message::Loaded => {
+                self.source = self.source.take().or_else(|| source(&self.fragment, self.saved_run.as_ref()));
+            }
+            Message::Restored(visit, _) if visit != self.visits => {}
+            Message::Restored(_, Ok(saved_run)) => self.open(Some(saved_run)),
+            Message::Restored(_, Err(NotLoaded)) => self.source = Some(Err(NOT_LOADED.to_owned())),
+            Message::Offer => self.has_offer = true,
+            Message::Adopted => {
+                self.open(self.saved_run.clone());
+                self.has_moved = true;
+            }
             Message::Ready => {
                 // The first step may show a variation, whose own session has no steps.
                 let title =
@@ -180,7 +201,7 @@ impl Component for Front {
             }
             Message::Advance(to) => self.run.send(RunMessage::Captioned(to)),
             Message::Failed(error) => {
-                saved_run::set_aside();
+                self.saved_run.as_ref().and_then(SavedRun::set_aside);
                 self.source = Some(Err(error));
             }
         }
@@ -219,6 +240,7 @@ impl Component for Front {
                     <div key="run" class="run" hidden={self.examples.is_some()}>{ for self.has_content.then(|| self.content(ctx)) }</div>
                     <key="examples">{ for self.examples_page(ctx) }</>
                 </main>
+                <key="offer">{ for self.offer(ctx) }</>
                 { self.sheet.as_ref().map(|sheet| self.dialog(ctx, sheet)) }
             </div>
         }
@@ -241,7 +263,7 @@ impl Component for Front {
 }
 
 impl Front {
-    fn route(&mut self) {
+    fn route(&mut self, ctx: &Context<Self>) {
         // A modal dialog of the hidden run would block the page.
         if let Some(dialog) = self.find("dialog") {
             dialog.unchecked_into::<HtmlDialogElement>().close();
@@ -257,13 +279,33 @@ impl Front {
             if fragment.starts_with("#/example/") {
                 STAGE.prefetch();
             }
-            self.source = source(&fragment);
-            self.run = SharedRun::default();
             self.fragment = fragment;
-            self.has_content = true;
-            self.story_title = None;
-            self.visits += 1;
+            let saved_run = SavedRun::of_address();
+            if saved_run.is_in_database() {
+                self.open(None);
+                let visit = self.visits;
+                ctx.link().send_future(async move {
+                    Message::Restored(visit, saved_run.restore().await.map(|()| saved_run))
+                });
+            } else {
+                self.open(Some(saved_run));
+            }
         }
+    }
+
+    /// Recreates the content.
+    fn open(&mut self, saved_run: Option<SavedRun>) {
+        self.source = source(&self.fragment, saved_run.as_ref());
+        self.saved_run = saved_run;
+        self.run = SharedRun::default();
+        self.has_content = true;
+        self.story_title = None;
+        self.visits += 1;
+    }
+
+    fn offer(&self, ctx: &Context<Self>) -> Option<Html> {
+        let is_shown = self.has_offer && self.fragment.is_empty() && self.examples.is_none();
+        self.saved_run.as_ref().filter(|_| is_shown)?.offer(ctx.link().callback(|()| Message::Adopted))
     }
 
     fn find(&self, selector: &str) -> Option<Element> {
@@ -310,6 +352,9 @@ impl Front {
         let source = match self.source.clone() {
             Some(Ok(source)) => source,
             Some(Err(error)) => return failure(error),
+            None if self.saved_run.is_none() => {
+                return keyed("reading", html! { <p class="loading">{ "Loading…" }</p> });
+            }
             None if STORIES.get().is_some() => return keyed("links", loading::wait_for(&EXAMPLES, loaded)),
             None => return keyed("loading", loading::wait_for(&STORIES, loaded)),
         };
@@ -329,7 +374,7 @@ impl Front {
             Report::Error(error) => Some(Message::Failed(error)),
             _ => None,
         });
-        html! { <PlayerView key={self.visits} {options} run={self.run.clone()} is_covered={self.sheet.is_some() || self.examples.is_some()} {report} /> }
+        html! { <PlayerView key={self.visits} {options} run={self.run.clone()} saved_run={self.saved_run.clone()} is_covered={self.sheet.is_some() || self.examples.is_some()} {report} /> }
     }
 
     fn dialog(&self, ctx: &Context<Self>, sheet: &Sheet) -> Html {

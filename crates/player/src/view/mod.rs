@@ -22,6 +22,7 @@ pub mod modal;
 mod pictures;
 pub(crate) mod player;
 mod presenting;
+pub mod run_store;
 pub(crate) mod save;
 mod saved_run;
 pub mod search;

@@ -24,10 +24,12 @@ pub(crate) fn two_writes(file: &str) -> [Command; 2] {
     LATER_TEXTS.map(|text| write(file, text, Placement::EveryServer))
 }
 
+pub(crate) fn is_sample_text(content: &Content) -> bool {
+    LATER_TEXTS.iter().chain([&FIRST_TEXT]).any(|text| content.bytes() == text.as_bytes())
+}
+
 /// The sample, if the cluster has one.
 pub(super) fn row<'a>(now: &Situation<'a>) -> Option<&'a Row> {
-    let is_sample_text =
-        |content: &Content| LATER_TEXTS.iter().chain([&FIRST_TEXT]).any(|text| content.bytes() == text.as_bytes());
     let is_visitors = |row: &Row| {
         given(now.session).any(|command| matches!(command, Command::Write { file, content, .. } if *file == row.name && !is_sample_text(content)))
     };

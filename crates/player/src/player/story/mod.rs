@@ -2,24 +2,26 @@
 //!
 //! Free play needs neither the stage nor the narrator, so the player reaches this code only through [`Narration`].
 
+mod own_files;
 mod report;
 mod steps;
 
 use std::sync::Arc;
 
-use replicarium_engine::sim::Span;
+use replicarium_engine::sim::{Content, Span};
 use replicarium_scenario::{Scenario, ScenarioError};
 use replicarium_session::Session;
 use replicarium_stage::scene::Topology;
 
+use self::own_files::OwnWrite;
 use self::report::Drawn;
 use super::context::Context;
 use super::dialog::{Dialog, Sheet};
 use super::effect::Report;
-use super::message::{Move, RunMessage, StoryMessage};
+use super::message::{Message, Move, RunMessage, StoryMessage};
 use super::response::{Outcome, Response};
 use super::task::Task;
-use crate::action::{Action, refusal};
+use crate::action::{Action, new_file, refusal};
 use crate::board::origin::has_visitors_backup;
 use crate::history::Judge;
 use crate::run::Run;
@@ -36,6 +38,7 @@ pub(crate) struct Narration {
     pub(super) rerun: fn(&mut Story, Session, Source, &mut Context),
     update: fn(&mut Story, StoryMessage, &mut Context) -> Outcome,
     update_run: fn(&mut Story, RunMessage, &mut Context) -> Outcome,
+    discarded_by: fn(&Story, &Message) -> Vec<String>,
     refresh: fn(&mut Story, Option<MakeTable>, &mut Context),
 }
 
@@ -44,6 +47,7 @@ pub(crate) const NARRATION: Narration = Narration {
     rerun: Story::rerun,
     update: Story::handle,
     update_run: Story::handle_run,
+    discarded_by: Story::find_discarded,
     refresh: Story::report_changes,
 };
 
@@ -70,6 +74,9 @@ pub(crate) struct Story {
     selectors: Vec<Selector>,
     /// The write of the visitor's own file, with which each replay of an erasure code begins.
     own_file: Option<Action>,
+    written: Vec<OwnWrite>,
+    /// Whether the present run has been sent to the lab's saved runs.
+    is_saved: bool,
     /// How long a narrated run that loops has rested at its end.
     rested_ms: f64,
     table: Option<Table>,
@@ -109,6 +116,11 @@ impl Story {
         (self.narration.update)(self, message, context)
     }
 
+    /// The visitor's files that would be gone after this message.
+    pub(super) fn discarded_by(&self, message: &Message) -> Vec<String> {
+        (self.narration.discarded_by)(self, message)
+    }
+
     pub(super) fn refresh(&mut self, make_table: Option<MakeTable>, context: &mut Context) {
         (self.narration.refresh)(self, make_table, context);
     }
@@ -130,6 +142,8 @@ impl Story {
             steps: None,
             has_begun: false,
             own_file: None,
+            written: Vec::new(),
+            is_saved: false,
             rested_ms: 0.0,
             table: None,
             drawn: None,
@@ -145,6 +159,7 @@ impl Story {
     fn rerun(&mut self, session: Session, source: Source, context: &mut Context) {
         self.leave_steps();
         self.source = source;
+        self.is_saved = false;
         self.selectors = settings::selectors(session.scenario());
         self.run = Run::new(session).judged_by(self.run.judge());
         if let Some(write) = self.own_file.clone()
@@ -170,6 +185,13 @@ impl Story {
             StoryMessage::Set(values) => {
                 context.report(Report::Action("settings", None));
                 return self.replay_as(|scenario| settings::with(scenario, &values));
+            }
+            StoryMessage::WriteTwice => {
+                let file = new_file(self.run.view());
+                for text in ["Buy milk", "Call Bob"] {
+                    self.take_over(Action::WriteFile(file.clone(), Content::new(text.as_bytes())), context)?;
+                }
+                return Ok(Response::Acted);
             }
             StoryMessage::UndoAnyway => self.undo(context),
         }
@@ -206,6 +228,10 @@ impl Story {
                 return Ok(Response::Show(Dialog::Sheet(Sheet::Undo(None))));
             }
             RunMessage::Undo => self.undo(context),
+            RunMessage::Redo => {
+                self.run.redo();
+                context.report(Report::Action("redo", None));
+            }
             RunMessage::Replay => {
                 context.report(Report::Action("replay", None));
                 if self.walkthrough().is_none() {
@@ -223,11 +249,17 @@ impl Story {
     }
 
     fn act(&mut self, action: Action, context: &mut Context) -> Outcome {
+        self.take_over(action.clone(), context)?;
+        self.keep_own_files(action, context);
+        Ok(Response::Acted)
+    }
+
+    fn take_over(&mut self, action: Action, context: &mut Context) -> Result<(), String> {
         let report = Report::Action(action.name(), action.server());
         self.run.take_over(action).map_err(|error| refusal(&self.run.session().named(error.to_string())))?;
         self.leave_steps();
         context.report(report);
-        Ok(Response::Acted)
+        Ok(())
     }
 
     fn vary(&mut self, number: Option<usize>, context: &Context) -> Outcome {

@@ -41,6 +41,10 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
         return controls;
     }
     let mut controls: Vec<Control> = board.requests().into_iter().map(of_table).collect();
+    let upload = Upload { name: entry.name.clone(), content: entry.content.clone(), notice: None };
+    controls.push(control("picture", RunMessage::Uploaded(upload)));
+    controls.extend(player.mode().can_undo().then(|| control("undo", RunMessage::Undo)));
+    controls.extend(player.mode().can_redo().then(|| control("redo", RunMessage::Redo)));
     let Some(free_play) = player.mode().free_play() else {
         controls.extend(
             [Move::Next, Move::Back, Move::PlayAll, Move::Leave].map(|to| control("step", StoryMessage::Go(to))),
@@ -49,7 +53,6 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
         return controls;
     };
     let offer = visitor.advice().offer.clone();
-    let upload = Upload { name: entry.name.clone(), content: entry.content.clone(), notice: None };
     controls.extend(offer.map(|offer| Control::new("offer", &offer.label, FreePlayMessage::Follow(offer.step))));
     controls.extend(visitor.topic().number().map(|_| control("guide-skip", FreePlayMessage::SkipGuide)));
     controls.extend(
@@ -60,10 +63,8 @@ pub(super) fn on_screen(visitor: &Visitor, entry: &Entry) -> Vec<Control> {
             .map(|row| control("backup", Message::PreviewRestore(Some(row.file)))),
     );
     controls.extend(toolbar());
-    controls.extend(free_play.can_undo().then(|| control("undo", RunMessage::Undo)));
     controls.extend([
         player.play_button(),
-        control("picture", RunMessage::Uploaded(upload)),
         control("timeline", RunMessage::Seek(entry.share)),
         control("replay", RunMessage::Replay),
         control("caption", RunMessage::Captioned(free_play.session().now())),

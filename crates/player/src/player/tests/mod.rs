@@ -1,8 +1,10 @@
 //! The front page as a visitor meets it, driven by its real messages.
 
+mod browser;
 mod controls;
 mod guide;
 mod judge;
+mod lost_work;
 mod own_files;
 mod picture;
 mod random;

@@ -1,10 +1,12 @@
-//! A visitor who presses any control on the screen, at any frame, and who double-clicks, reloads and goes back.
+//! A visitor who presses any control on the screen, at any frame, and who double-clicks, reloads, goes back, and
+//! closes the tab.
 //!
 //! Every picture is judged. After each action, a copy of the tab follows the page's advice to the end of the guide, and
 //! then writes every file.
 
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::rc::Rc;
 
 use rand_core::{Rng as _, SeedableRng as _};
 use rand_pcg::Pcg64;
@@ -13,6 +15,7 @@ use replicarium_engine::world::{Command, OutcomeView, Placement};
 use replicarium_session::command_label;
 use replicarium_stage::geometry::Point;
 
+use super::browser::finish;
 use super::controls::{Entry, on_screen};
 use super::judge::check_page;
 use super::own_files::{MARK, OwnFiles};
@@ -23,6 +26,7 @@ use crate::board::column::ServerState;
 use crate::board::origin::given;
 use crate::board::request::ADD_SERVER;
 use crate::free_play::guide::Topic;
+use crate::free_play::saver::Database as _;
 use crate::parallel;
 use crate::player::Environment;
 use crate::player::clicks::{Click, ClickGuard};
@@ -33,6 +37,10 @@ const ACTIONS: usize = 24;
 const PROMPTS_LIMIT: usize = 60;
 /// The visitor also writes to the guide's own files.
 const NAMES: [&str; 5] = ["notes.txt", "draft.txt", "sample.txt", "mine.txt", "photo.png"];
+
+fn is_own(command: &Command) -> bool {
+    matches!(command, Command::Write { content, .. } if content.bytes().starts_with(MARK.as_bytes()))
+}
 
 /// A tab, and what its visitor has agreed to.
 struct Checked {
@@ -69,10 +77,20 @@ impl Checked {
         self.own_files.check(free_play.session()).map_err(|error| self.explain(&error))
     }
 
+    fn own_texts_in_story(&self) -> usize {
+        let commands = self.visitor.player.mode().story().into_iter().flat_map(|story| given(story.run().session()));
+        commands.filter(|command| is_own(command)).count()
+    }
+
     fn press(&mut self, message: Message) -> Result<(), String> {
         self.own_files.before(&self.visitor, &message);
         let is_form = matches!(self.visitor.player.dialog(), Some(Dialog::NewFile | Dialog::Copy(..)));
+        let in_story = self.own_texts_in_story();
+        let may_discard = matches!(message, Message::Confirm | Message::Run(RunMessage::Undo));
         self.visitor.send(message);
+        if self.own_texts_in_story() < in_story && !may_discard {
+            return Err(self.explain("a story has dropped the visitor's text without a question"));
+        }
         if is_form {
             self.visitor.send(Message::Close);
         }
@@ -189,7 +207,7 @@ impl Checked {
         }
     }
 
-    /// A reload keeps the commands, the guide's step, and what each undo leads to.
+    /// A reload keeps the commands, the guide's step, and what each undo or redo leads to.
     fn reload(&mut self, environment: Environment) -> Result<(), String> {
         if self.visitor.player.mode().free_play().is_some() {
             let mut before = self.visitor.fork();
@@ -201,19 +219,20 @@ impl Checked {
                     session.scenario().overrides.clone(),
                     visitor.topic(),
                     visitor.free_play().can_undo(),
+                    visitor.free_play().can_redo(),
                 )
             };
-            for undos in 0..3 {
+            for step in [RunMessage::Redo, RunMessage::Undo, RunMessage::Undo, RunMessage::Undo] {
                 if state(&before) != state(&after) {
-                    return Err(self.explain(&format!("a reload differs after {undos} undos: {:?}", state(&after))));
+                    return Err(self.explain(&format!("a reload differs before {step:?}: {:?}", state(&after))));
                 }
-                for message in [Message::Run(RunMessage::Seek(1.0)), Message::Run(RunMessage::Undo), Message::Confirm] {
+                for message in [Message::Run(RunMessage::Seek(1.0)), Message::Run(step.clone()), Message::Confirm] {
                     before.send(message.clone());
                     after.send(message);
                 }
             }
         }
-        self.visitor = Visitor::open(self.visitor.tab.clone(), environment);
+        self.visitor = Visitor::open_with(self.visitor.tab.clone(), Rc::clone(&self.visitor.disk), environment);
         self.check()
     }
 }
@@ -231,7 +250,7 @@ fn weight(id: &str) -> usize {
     match id {
         "guide-skip" | "replay" | "caption" | "search" | "close" => 1,
         "play" | "timeline" => 2,
-        "offer" | "menu" | "leave-failure" => 16,
+        "offer" | "menu" | "leave-failure" | "redo" => 16,
         _ => 6,
     }
 }
@@ -274,11 +293,42 @@ impl RandomVisitor {
         self.tab.press(message)
     }
 
+    /// Closes a tab that has the visitor's files, and opens, discards or ignores what the next visit offers.
+    fn revisit(&mut self) -> Result<(), String> {
+        let Some(free_play) = self.tab.visitor.player.mode().free_play() else { return Ok(()) };
+        let commands = free_play.session().commands().to_vec();
+        if !commands.iter().any(|timed| is_own(&timed.command)) {
+            return Ok(());
+        }
+        let mut next = self.tab.visitor.new_tab();
+        if !next.session().commands().is_empty() || next.offered().len() != self.tab.visitor.offered().len() + 1 {
+            return Err(self.tab.explain("the next visit doesn't begin with a new cluster and an offer"));
+        }
+        match self.below(4) {
+            0 => {}
+            1 => {
+                self.pressed.insert("saved-discard");
+                finish(next.disk.forget(&next.offered()[0]));
+            }
+            _ => {
+                self.pressed.insert("saved-open");
+                next.open_offered(0)?;
+                if next.session().commands() != commands {
+                    return Err(self.tab.explain("the offered cluster is another"));
+                }
+            }
+        }
+        self.tab.visitor = next;
+        self.tab.check()
+    }
+
     fn act(&mut self) -> Result<(), String> {
         if self.below(20) == 0 {
             self.pressed.insert("reload");
             // The parts arrive after the next action.
             self.tab.reload(Environment { tasks: None, narration: None, ..LOADED })?;
+        } else if self.below(12) == 0 {
+            self.revisit()?;
         } else if self.below(3) == 0 && std::mem::take(&mut self.tab.visitor.can_go_back) {
             self.pressed.insert("back");
             self.tab.press(Message::Search(SearchMessage::LeaveFailure))?;
@@ -352,6 +402,6 @@ fn whatever_the_visitor_presses_the_page_is_true_keeps_their_files_and_leads_to_
     let failures: Vec<String> = results.iter().filter_map(|result| result.clone().err()).collect();
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     let pressed: BTreeSet<&str> = results.into_iter().flatten().flatten().collect();
-    let main = "offer server add copies Crash Promote Remove file-write file-delete picture back-up restore-confirm undo timeline reload";
+    let main = "offer server add copies Crash Promote Remove file-write file-delete picture back-up restore-confirm undo redo timeline reload saved-open saved-discard";
     assert!(main.split(' ').all(|id| pressed.contains(id)), "{pressed:?}");
 }

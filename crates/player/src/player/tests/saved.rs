@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
 
-use super::visitor::{LOADED, Tab, Visitor};
+use super::browser::Tab;
+use super::visitor::{LOADED, Visitor};
 use super::{S1, S3};
 use crate::board::column::ServerState;
 use crate::free_play::guide::Topic;
@@ -82,15 +83,16 @@ fn upload(visitor: &mut Visitor, name: &str) {
 #[test]
 fn the_page_says_what_is_not_saved_for_as_long_as_that_is_true() {
     let mut visitor = Visitor::open(Tab { quota: 300_000, ..Tab::default() }, LOADED);
+    visitor.disk.is_full.set(true);
     upload(&mut visitor, "a");
     visitor.send(Message::BackUp);
-    assert_eq!(visitor.player.saved(), Saved::Everything, "Undo stores no second copy of a file");
+    assert_eq!(visitor.player.saved(), Saved::OnlyInTab, "Undo stores no second copy of a file");
     upload(&mut visitor, "b");
     visitor.send(Message::NoticeRead);
     assert_eq!(visitor.player.saved(), Saved::EarlierRun);
 
     let mut reloaded = visitor.reloaded();
-    assert!(reloaded.player.notice().unwrap().contains("no room for your latest actions"));
+    assert!(reloaded.player.notice().unwrap().contains("could not save your latest actions"));
     assert!(reloaded.board().row("a").is_some() && reloaded.board().row("b").is_none());
     assert_eq!(reloaded.reloaded().player.notice(), None);
     assert_eq!(undo_all(&mut reloaded).len(), 2);
@@ -99,7 +101,35 @@ fn the_page_says_what_is_not_saved_for_as_long_as_that_is_true() {
     assert_eq!(visitor.player.saved(), Saved::WithoutUndo);
     visitor.send(RunMessage::Undo);
     visitor.send(RunMessage::Undo);
+    assert_eq!(visitor.player.saved(), Saved::WithoutUndo, "Redo has the second file");
+    visitor.write("small.txt");
+    assert_eq!(visitor.player.saved(), Saved::OnlyInTab);
+    visitor.disk.is_full.set(false);
+    upload(&mut visitor, "b");
     assert_eq!(visitor.player.saved(), Saved::Everything);
+}
+
+#[test]
+fn what_the_tab_has_no_room_for_comes_back_from_the_database() {
+    let mut visitor = Visitor::open(Tab { quota: 100_000, ..Tab::default() }, LOADED);
+    upload(&mut visitor, "a");
+    for (message, has_file) in [
+        (RunMessage::CatchUp, true),
+        (RunMessage::Undo, false),
+        (RunMessage::Redo, true),
+        (RunMessage::Replay, false),
+        (RunMessage::Undo, true),
+    ] {
+        visitor.send(message);
+        visitor = visitor.reloaded().reloaded();
+        assert_eq!(visitor.player.notice(), None);
+        assert_eq!(visitor.board().row("a").is_some(), has_file);
+        assert_eq!(visitor.disk.records.borrow().len(), 1);
+    }
+    visitor.disk.records.borrow_mut().values_mut().for_each(|bytes| bytes.truncate(9));
+    let mut visitor = visitor.reloaded();
+    assert!(visitor.player.notice().unwrap().contains("as it was last saved"));
+    assert!(visitor.open_offered(0).unwrap_err().contains("can't be read"), "the damaged record is kept");
 }
 
 #[test]
@@ -133,4 +163,31 @@ fn undo_steps_of_version_1_lead_back_to_the_start() {
         with_storage(include_str!("../../../../../tests/fixtures/released/formats/free-play-undo-1.json"));
     assert_eq!(undo_all(&mut visitor), [5, 5, 5, 4, 3, 2, 2, 1, 1].map(Some));
     assert_eq!(visitor.session().commands(), []);
+}
+
+/// Its visitor wrote a file, made a backup and killed S1.
+#[test]
+fn a_tab_of_869d3d05_continues_and_is_offered_at_the_next_visit() {
+    let visitor = with_storage(include_str!("../../../../../tests/fixtures/released/869d3d05/free-play.json"));
+    assert_eq!(visitor.player.notice(), None);
+    let mut next = visitor.new_tab();
+    next.open_offered(0).unwrap();
+    for mut visitor in [visitor, next] {
+        assert!(visitor.row("mine.txt").backup.is_some());
+        assert_eq!(visitor.board().columns[0].state, ServerState::Killed);
+        assert_eq!(undo_all(&mut visitor).len(), 3);
+    }
+}
+
+/// Its visitor wrote a file, killed S1, and took the kill back.
+#[test]
+fn a_record_of_version_1_has_its_run_and_its_steps_of_undo_and_redo() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/fixtures/released/formats/free-play-record-1.bin");
+    let mut visitor = Visitor::guided();
+    visitor.disk.records.borrow_mut().insert("fixture".to_owned(), std::fs::read(path).unwrap());
+    visitor.open_offered(0).unwrap();
+    assert!(visitor.row("mine.txt").exists() && visitor.board().columns[0].is_running());
+    visitor.try_send(RunMessage::Redo).unwrap();
+    assert_eq!(visitor.board().columns[0].state, ServerState::Killed);
+    assert_eq!(undo_all(&mut visitor), [Some(1), Some(1)]);
 }

@@ -1,6 +1,6 @@
 //! A tab with the front page. It performs the player's effects, as the component does in a browser.
 
-use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use replicarium_engine::sim::Content;
@@ -8,16 +8,18 @@ use replicarium_engine::world::Command;
 use replicarium_scenario::Scenario;
 use replicarium_session::Session;
 
+use super::browser::{Disk, Tab, finish};
 use crate::action::Action;
 use crate::advice::Advice;
 use crate::board::Board;
 use crate::board::row::Row;
 use crate::free_play::FreePlay;
 use crate::free_play::guide::Topic;
-use crate::free_play::saved::{Record, Storage};
+use crate::free_play::saved::Record;
+use crate::free_play::saver::Saver;
 use crate::options::Options;
 use crate::player::dialog::{Dialog, Sheet};
-use crate::player::effect::{Effect, Report};
+use crate::player::effect::{Effect, Report, StoryRun};
 use crate::player::message::{FreePlayMessage, Message, RunMessage};
 use crate::player::mode::Mode;
 use crate::player::story::NARRATION;
@@ -40,42 +42,12 @@ pub(super) const LOADED: Environment = Environment {
     judge: None,
 };
 
-/// Like `sessionStorage`, it counts keys and texts against its quota.
-#[derive(Clone)]
-pub(super) struct Tab {
-    pub(super) texts: BTreeMap<String, String>,
-    pub(super) quota: usize,
-}
-
-impl Default for Tab {
-    fn default() -> Self {
-        Self { texts: BTreeMap::new(), quota: 5 << 20 }
-    }
-}
-
-impl Storage for Tab {
-    fn get(&self, key: &str) -> Option<String> {
-        self.texts.get(key).cloned()
-    }
-
-    fn set(&mut self, key: &str, text: &str) -> bool {
-        let others = self.texts.iter().filter(|(other, _)| *other != key);
-        let used: usize = others.map(|(key, text)| key.len() + text.len()).sum();
-        let has_room = used + key.len() + text.len() <= self.quota;
-        if has_room {
-            self.texts.insert(key.to_owned(), text.to_owned());
-        }
-        has_room
-    }
-
-    fn remove(&mut self, key: &str) {
-        self.texts.remove(key);
-    }
-}
-
 pub(super) struct Visitor {
     pub(super) player: Player,
     pub(super) tab: Tab,
+    pub(super) disk: Rc<Disk>,
+    saver: Saver,
+    pub(super) saved_stories: Vec<StoryRun>,
     pub(super) can_go_back: bool,
 }
 
@@ -98,18 +70,50 @@ impl Visitor {
     }
 
     pub(super) fn open(tab: Tab, environment: Environment) -> Self {
-        let mut context = std::task::Context::from_waker(std::task::Waker::noop());
-        assert!(std::pin::pin!(STORIES.load()).poll(&mut context).is_ready());
-        let record = Record::read(&tab);
+        Self::open_with(tab, Rc::default(), environment)
+    }
+
+    pub(super) fn open_with(mut tab: Tab, disk: Rc<Disk>, environment: Environment) -> Self {
+        let saver = Saver::new(&tab);
+        finish(saver.restore(&mut tab, &*disk));
+        Self::start(tab, disk, saver, environment)
+    }
+
+    fn start(tab: Tab, disk: Rc<Disk>, saver: Saver, environment: Environment) -> Self {
+        assert!(finish(STORIES.load()).is_ok());
+        let record = Record::clone(&saver.record());
         let source = record.run().map_or_else(|| Source::of(Arc::new(Scenario::free_play())), Source::Saved);
         let options = Options { is_front: true, has_usual_buttons: true, ..Options::in_page(source, BUTTONS.to_vec()) };
-        let mut visitor = Self { player: Player::new(options, record, environment), tab, can_go_back: false };
+        let mut visitor = Self {
+            player: Player::new(options, record, environment),
+            tab,
+            disk,
+            saver,
+            saved_stories: Vec::new(),
+            can_go_back: false,
+        };
         visitor.send(Message::Slice);
         visitor
     }
 
     pub(super) fn reloaded(&self) -> Self {
-        Self::open(self.tab.clone(), LOADED)
+        Self::open_with(self.tab.clone(), Rc::new(Disk::clone(&self.disk)), LOADED)
+    }
+
+    /// The next visit in the same browser.
+    pub(super) fn new_tab(&self) -> Self {
+        Self::open_with(Tab::default(), Rc::clone(&self.disk), LOADED)
+    }
+
+    /// The IDs of the saved clusters, newest first.
+    pub(super) fn offered(&self) -> Vec<String> {
+        self.disk.records.borrow().keys().rev().filter(|id| !self.saver.owns(id)).cloned().collect()
+    }
+
+    pub(super) fn open_offered(&mut self, index: usize) -> Result<(), &'static str> {
+        finish(self.saver.adopt(&self.offered()[index], &mut self.tab, &*self.disk))?;
+        *self = Self::start(self.tab.clone(), Rc::clone(&self.disk), self.saver.clone(), LOADED);
+        Ok(())
     }
 
     /// Another tab at the same frame of free play, without its dialog.
@@ -118,7 +122,14 @@ impl Visitor {
         player.opener = None;
         player.mode = Mode::FreePlay(Box::new(self.free_play().clone()));
         player.update(Message::Refresh);
-        Self { player, tab: self.tab.clone(), can_go_back: false }
+        Self {
+            player,
+            tab: self.tab.clone(),
+            disk: Rc::new(Disk::clone(&self.disk)),
+            saver: self.saver.clone(),
+            saved_stories: Vec::new(),
+            can_go_back: false,
+        }
     }
 
     /// Returns whether the page is drawn again.
@@ -129,9 +140,11 @@ impl Visitor {
                 Effect::Draw => is_drawn = true,
                 Effect::NextSlice => is_drawn |= self.send(Message::Slice),
                 Effect::Save(record) => {
-                    let saved = record.write(&mut self.tab);
-                    is_drawn |= self.send(Message::Saved(saved));
+                    self.saver.save(record, &mut self.tab);
+                    finish(self.saver.flush(&mut self.tab, &*self.disk));
+                    is_drawn |= self.send(Message::Saved(self.saver.saved()));
                 }
+                Effect::SaveStory(story) => self.saved_stories.push(story),
                 Effect::AddHistoryEntry => self.can_go_back = true,
                 Effect::Report(Report::Error(error)) => panic!("{error}"),
                 Effect::Report(_) | Effect::StartNoticeTimer | Effect::SaveSpeed(_) => {}

@@ -20,7 +20,7 @@ use yew::prelude::*;
 use self::screen::{Callbacks, Nodes, Screen};
 use self::story::{STAGE, TABLES};
 use super::history::HISTORY;
-use super::saved_run::{self, TabStorage};
+use super::saved_run::{SavedRun, tab};
 use super::shared_run::SharedRun;
 use super::time_slice::{NextSlice, time_slice};
 use super::{board, pictures};
@@ -44,6 +44,9 @@ pub(crate) struct Props {
     /// Whether a dialog covers it; the run waits meanwhile.
     pub(crate) is_covered: bool,
     pub(crate) report: Callback<Report>,
+    /// Only the front page saves anything.
+    #[prop_or_default]
+    pub(crate) saved_run: Option<SavedRun>,
 }
 
 /// A message for the player, or something that needs the browser to become one.
@@ -89,7 +92,6 @@ pub(crate) struct PlayerView {
     stage: Stage,
     nodes: Nodes,
     callbacks: Callbacks,
-    storage: TabStorage,
     pending: Pending,
     listeners: Vec<EventListener>,
 }
@@ -111,20 +113,22 @@ impl Component for PlayerView {
     type Properties = Props;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let Props { options, run, .. } = ctx.props();
+        let Props { options, run, saved_run, .. } = ctx.props();
         let mut view = Self {
             stage: Stage::default(),
             nodes: Nodes::default(),
             callbacks: Callbacks::new(ctx.link().callback(|input: Input| input)),
-            storage: TabStorage::of_address(),
             pending: Pending::default(),
             listeners: listeners::of_window(ctx),
         };
-        let record = if options.is_front { Record::read(&view.storage) } else { Record::default() };
+        let record = saved_run.as_ref().map(|saved| Record::clone(&saved.record())).unwrap_or_default();
+        if let Some(saved) = saved_run {
+            view.listeners.extend(saved.listen(ctx.link().callback(Input::Message)));
+        }
         run.attach(Player::new(options.clone(), record, environment(ctx.props())), ctx.link().callback(Input::Effects));
         picture::offer(ctx);
         if options.is_front
-            && let Some(speed) = saved_run::load_speed()
+            && let Some(speed) = tab::load_speed()
         {
             view.send(ctx, Message::Speed(speed));
         }
@@ -251,8 +255,17 @@ impl PlayerView {
                 Effect::StartNoticeTimer => {
                     self.pending.notice = Some(Timeout::new(NOTICE_MS, later(Message::NoticeRead)));
                 }
-                Effect::Save(record) => ctx.link().send_message(Message::Saved(record.write(&mut self.storage))),
-                Effect::SaveSpeed(index) => drop(saved_run::save_speed(index)),
+                Effect::Save(record) => {
+                    if let Some(saved) = &ctx.props().saved_run {
+                        saved.save(record, ctx.link().callback(Input::Message));
+                    }
+                }
+                Effect::SaveStory(story) => {
+                    if let Some(saved) = &ctx.props().saved_run {
+                        saved.save_story(story, ctx.link().callback(Input::Message));
+                    }
+                }
+                Effect::SaveSpeed(index) => drop(tab::save_speed(index)),
                 Effect::AddHistoryEntry => {
                     self.pending.back = self.pending.back.take().or_else(|| listeners::add_history_entry(ctx));
                 }

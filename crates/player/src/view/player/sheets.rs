@@ -8,6 +8,7 @@ use crate::board::backup::RestorePreview;
 use crate::parts::{part, with_reader};
 use crate::player::dialog::Sheet;
 use crate::player::task::{TASKS, Tasks};
+use crate::view::verbatim::verbatim;
 
 #[derive(Clone, Copy)]
 pub(super) struct GuidePart {
@@ -23,6 +24,7 @@ pub(super) fn title(sheet: &Sheet) -> &'static str {
         Sheet::Replace(_) => "Replace the backup?",
         Sheet::Recap => "What you saw",
         Sheet::Undo(_) => "Undo a captioned action?",
+        Sheet::Leave { .. } => "Leave your files behind?",
     }
 }
 
@@ -35,6 +37,12 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
             <>
                 <p>{ "This page keeps one backup, so a new one replaces the old one." }</p>
                 <p class="bad">{ format!("Only the old one has {}.", listed(files)) }</p>
+            </>
+        },
+        Sheet::Leave { files, .. } => html! {
+            <>
+                <p>{ "This opens another run, which doesn't have what you wrote here. Undo won't bring it back." }</p>
+                <p class="bad">{ verbatim(&format!("You wrote {}.", listed(files))) }</p>
             </>
         },
         Sheet::Undo(_) => html! {

@@ -27,6 +27,7 @@ pub(super) fn draw(screen: &Screen<'_>, buttons: &[Button], suggests_replay: boo
             if has(Button::Speed) { { speed(screen) } }
             if has(Button::Undo) {
                 <button type="button" class="undo" data-testid="undo" disabled={!player.mode().can_undo()} onclick={screen.sends(RunMessage::Undo)}>{ "Undo" }</button>
+                <button type="button" class="redo" title="Redo" data-testid="redo" disabled={!player.mode().can_redo()} onclick={screen.sends(RunMessage::Redo)}><span>{ "Redo" }</span></button>
             }
             if has(Button::Replay) { { screen.button(Control::new("replay", "Start over", RunMessage::Replay), suggests_replay) } }
             if player.mode().free_play().is_some() {

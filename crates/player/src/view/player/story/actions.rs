@@ -1,13 +1,12 @@
 //! The buttons and the tally of copies below the stage, while the narrator has the run.
 
 use replicarium_engine::replication::Property;
-use replicarium_engine::sim::Content;
 use replicarium_stage::hue::hue_index;
 use replicarium_stage::scene::Topology;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
-use crate::action::{Action, Button, SERVERS_LIMIT, is_service, new_file};
+use crate::action::{Action, Button, SERVERS_LIMIT, is_service};
 use crate::advice::stage::NextPress;
 use crate::player::message::{Control, Message, RunMessage, SearchMessage, StoryMessage};
 use crate::player::story::Story;
@@ -80,13 +79,7 @@ impl Actions<'_> {
     }
 
     fn write_twice(&self) -> Html {
-        let act = self.screen.callback(RunMessage::Act);
-        let file = new_file(self.story.run().view());
-        let onclick = move |_| {
-            for text in ["Buy milk", "Call Bob"] {
-                act.emit(Action::WriteFile(file.clone(), Content::new(text.as_bytes())));
-            }
-        };
+        let onclick = self.screen.sends(StoryMessage::WriteTwice);
         html! { <button type="button" class="next" data-testid="write-twice" {onclick}>{ "Write twice" }</button> }
     }
 

@@ -1,6 +1,6 @@
 //! The tab's storage, in which free play survives a reload.
 
-use crate::free_play::saved::{self, Storage};
+use crate::free_play::saved::Storage;
 
 /// `static/placeholder/placeholder.js` knows this key too.
 const KEY: &str = "replicarium-free-play";
@@ -10,6 +10,7 @@ fn storage() -> Option<web_sys::Storage> {
 }
 
 /// The keys of one address. A shared link has a run of its own.
+#[derive(Clone)]
 pub(super) struct TabStorage {
     prefix: String,
 }
@@ -37,16 +38,14 @@ impl Storage for TabStorage {
     }
 }
 
-pub(super) fn save_speed(index: usize) -> Option<()> {
+pub(crate) fn save_speed(index: usize) -> Option<()> {
     storage()?.set_item(&format!("{KEY}-speed"), &index.to_string()).ok()
 }
 
-pub(super) fn load_speed() -> Option<usize> {
+pub(crate) fn load_speed() -> Option<usize> {
     storage()?.get_item(&format!("{KEY}-speed")).ok()??.parse().ok()
 }
 
-/// Moves a run that can't be opened to another key, so that the page can start a new one.
-pub(super) fn set_aside() -> Option<()> {
-    let text = saved::take_run(&mut TabStorage::of_address())?;
-    storage()?.set_item(&format!("{KEY}-unreadable"), &text).ok()
+pub(super) fn keep_unreadable(text: &str) -> Option<()> {
+    storage()?.set_item(&format!("{KEY}-unreadable"), text).ok()
 }

@@ -1,0 +1,75 @@
+//! What the visitor has written in a story, and which messages would discard it.
+
+use replicarium_engine::world::{Command, FileRequest};
+
+use super::Story;
+use crate::action::Action;
+use crate::player::context::Context;
+use crate::player::effect::{Effect, StoryRun};
+use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage};
+use crate::source;
+use crate::story::short_name;
+
+/// A write of the visitor's own text or file. A figure's *Write* sends a sample text, which is no loss.
+pub(super) struct OwnWrite {
+    /// Its name, as a sentence shows it.
+    file: String,
+    action: Action,
+    command: Command,
+}
+
+fn own_file(action: &Action) -> Option<String> {
+    match action {
+        Action::WriteFile(file, _)
+        | Action::Store(file, _)
+        | Action::AtSite(_, FileRequest::Write { file, .. } | FileRequest::Edit { file, .. }) => Some(short_name(file)),
+        _ => None,
+    }
+}
+
+impl Story {
+    /// The writes that are part of the present run.
+    fn own_writes(&self) -> impl Iterator<Item = &OwnWrite> {
+        let commands = self.run.session().commands();
+        self.written.iter().filter(|write| commands.iter().any(|timed| timed.command == write.command))
+    }
+
+    /// Notes the action that was just carried out. The front page saves a run that has the visitor's files.
+    pub(super) fn keep_own_files(&mut self, action: Action, context: &mut Context) {
+        let session = self.run.session();
+        if let Some((file, timed)) = own_file(&action).zip(session.commands().last()) {
+            let command = timed.command.clone();
+            // Each replay of an erasure code repeats the write of the visitor's file, which is saved already.
+            let is_repeated = self.written.iter().any(|write| write.command == command);
+            if is_repeated && self.own_file.as_ref() == Some(&action) {
+                return;
+            }
+            self.written.push(OwnWrite { file, action, command });
+        }
+        if context.options.is_front && self.own_writes().next().is_some() {
+            let is_new = !std::mem::replace(&mut self.is_saved, true);
+            let title = session.scenario().title.clone();
+            context.effects.push(Effect::SaveStory(StoryRun { title, bytes: source::saved(session), is_new }));
+        }
+    }
+
+    pub(super) fn find_discarded(&self, message: &Message) -> Vec<String> {
+        // The file of an erasure code is written again in each replay, until the visitor chooses another.
+        let exempt = match message {
+            Message::Run(RunMessage::Replay) | Message::Story(StoryMessage::Vary(_) | StoryMessage::Set(_)) => {
+                self.own_file.as_ref()
+            }
+            Message::Run(RunMessage::Uploaded(_)) if self.is_erasure_coded() => self.own_file.as_ref(),
+            Message::Story(StoryMessage::Go(to)) if self.steps.is_some() && !matches!(to, Move::Leave) => None,
+            Message::Search(SearchMessage::Watch(_) | SearchMessage::LeaveFailure) => None,
+            _ => return Vec::new(),
+        };
+        let mut files = Vec::new();
+        for write in self.own_writes().filter(|write| Some(&write.action) != exempt) {
+            if !files.contains(&write.file) {
+                files.push(write.file.clone());
+            }
+        }
+        files
+    }
+}

@@ -1,0 +1,175 @@
+//! Redo, the next visit, and the ways out of a story.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use replicarium_engine::world::Command;
+use replicarium_scenario::Scenario;
+use replicarium_session::{Branches, Session};
+
+use super::S3;
+use super::browser::Tab;
+use super::visitor::{LOADED, Visitor};
+use crate::action::Action;
+use crate::free_play::guide::Topic;
+use crate::player::dialog::Sheet;
+use crate::player::message::{Message, Move, RunMessage, SearchMessage, StoryMessage};
+
+fn written_in(session: &Session) -> String {
+    let files = session.commands().iter().filter_map(|timed| match &timed.command {
+        Command::Write { file, .. } => Some(file.as_str()),
+        _ => None,
+    });
+    files.collect::<Vec<_>>().join(" ")
+}
+
+fn written(visitor: &Visitor) -> String {
+    written_in(visitor.player.mode().session().unwrap())
+}
+
+fn after_writing(file: &str) -> Visitor {
+    let mut visitor = Visitor::guided();
+    visitor.write(file);
+    visitor
+}
+
+#[test]
+fn redo_retraces_every_undo_also_after_reloads() {
+    let mut visitor = Visitor::at(Topic::Challenge);
+    visitor.send(RunMessage::Seek(0.5));
+    visitor.give(Command::Kill { server: S3 });
+    visitor.send(RunMessage::Replay);
+    visitor.write("a");
+    let state = |visitor: &Visitor| (visitor.session().commands().to_vec(), visitor.topic());
+    let mut states = Vec::new();
+    while visitor.free_play().can_undo() {
+        states.push(state(&visitor));
+        visitor.try_send(RunMessage::Undo).unwrap();
+    }
+    let mut reloaded = visitor.reloaded();
+    while let Some(expected) = states.pop() {
+        for visitor in [&mut visitor, &mut reloaded] {
+            visitor.try_send(RunMessage::Redo).unwrap();
+            assert_eq!(state(visitor), expected);
+            assert_eq!(visitor.free_play().can_redo(), !states.is_empty());
+        }
+        reloaded = reloaded.reloaded();
+    }
+    visitor.send(RunMessage::Undo);
+    visitor.write("b");
+    assert!(!visitor.free_play().can_redo());
+}
+
+#[test]
+fn only_a_cluster_with_the_visitors_files_is_offered() {
+    let mut visitor = Visitor::at(Topic::Challenge);
+    assert!(visitor.new_tab().offered().is_empty());
+    visitor.write("a");
+    assert_eq!(visitor.new_tab().offered().len(), 1);
+    assert!(visitor.reloaded().offered().is_empty());
+    visitor.send(RunMessage::Replay);
+    assert!(visitor.new_tab().offered().is_empty());
+}
+
+#[test]
+fn an_ignored_offer_stays_and_opening_it_keeps_the_other_cluster() {
+    let mut visitor = after_writing("a").new_tab();
+    visitor.write("b");
+    for file in ["a", "b", "a"] {
+        visitor = visitor.reloaded();
+        assert_eq!(visitor.offered().len(), 1);
+        visitor.open_offered(0).unwrap();
+        assert_eq!(written(&visitor), file);
+    }
+    visitor.disk.is_full.set(true);
+    visitor.write("c");
+    assert!(visitor.open_offered(0).unwrap_err().contains("not saved"));
+}
+
+#[test]
+fn a_duplicated_tab_does_not_overwrite_the_original() {
+    let mut first = after_writing("a");
+    let mut second = Visitor::open_with(first.tab.clone(), Rc::clone(&first.disk), LOADED);
+    first.write("b");
+    second.write("c");
+    for files in ["a b", "a c"] {
+        let mut next = first.new_tab();
+        next.open_offered(1).unwrap();
+        assert_eq!(written(&next), files);
+    }
+}
+
+#[test]
+fn a_tab_without_storage_is_offered_its_cluster_after_a_reload() {
+    let mut visitor = Visitor::open(Tab { quota: 0, ..Tab::default() }, LOADED);
+    visitor.write("a");
+    let mut visitor = visitor.reloaded();
+    visitor.open_offered(0).unwrap();
+    assert_eq!(written(&visitor), "a");
+}
+
+fn watch() -> Message {
+    SearchMessage::Watch(Arc::clone(Scenario::by_slug("three-copies").unwrap())).into()
+}
+
+fn in_story() -> Visitor {
+    let mut visitor = Visitor::guided();
+    visitor.send(watch());
+    visitor
+}
+
+#[test]
+fn each_way_out_of_a_story_asks_first_and_a_script_causes_a_notice() {
+    let ways_out = [
+        StoryMessage::Go(Move::Return).into(),
+        StoryMessage::Vary(Some(1)).into(),
+        StoryMessage::Set(Vec::new()).into(),
+        RunMessage::Replay.into(),
+        SearchMessage::LeaveFailure.into(),
+        watch(),
+    ];
+    for message in ways_out {
+        let mut visitor = in_story();
+        visitor.write("a");
+        for (answer, left) in [(Message::Close, "a"), (Message::Confirm, "")] {
+            visitor.send(message.clone());
+            assert!(matches!(visitor.sheet(), Some(Sheet::Leave { files, .. }) if files.len() == 1), "{message:?}");
+            visitor.send(answer);
+            assert_eq!(written(&visitor), left, "{message:?}");
+        }
+        let mut visitor = in_story();
+        visitor.write("a");
+        assert!(visitor.try_send(Message::Scripted(Box::new(message))).unwrap_err().contains("without what you wrote"));
+        assert_eq!(written(&visitor), "");
+    }
+}
+
+#[test]
+fn each_run_of_a_story_is_saved_once_it_has_the_visitors_files() {
+    let mut visitor = in_story();
+    visitor.send(RunMessage::Act(Action::Write));
+    visitor.send(StoryMessage::WriteTwice);
+    visitor.send(StoryMessage::Go(Move::Return));
+    assert!(visitor.sheet().is_none(), "sample texts need no question");
+    visitor.write("a");
+    visitor.send(RunMessage::Undo);
+    visitor.send(RunMessage::Redo);
+    visitor.write("b");
+    visitor.send(StoryMessage::Go(Move::Return));
+    visitor.send(Message::Confirm);
+    visitor.write("c");
+    let saved = &visitor.saved_stories;
+    let files = saved.iter().map(|story| written_in(Branches::from_bytes(&story.bytes).unwrap().session()));
+    assert_eq!(files.collect::<Vec<_>>(), ["a", "a b", "c"]);
+    assert_eq!(saved.iter().map(|story| story.is_new).collect::<Vec<_>>(), [true, false, true]);
+}
+
+#[test]
+fn a_figure_saves_nothing_and_starts_over_with_a_notice() {
+    let mut visitor = in_story();
+    visitor.player.context.options.is_front = false;
+    visitor.write("a");
+    assert!(visitor.saved_stories.is_empty());
+    assert!(visitor.try_send(RunMessage::Replay).unwrap_err().contains("without what you wrote"));
+    assert_eq!(written(&visitor), "");
+}

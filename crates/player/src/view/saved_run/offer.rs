@@ -1,0 +1,151 @@
+//! Offers the clusters of other visits. Computers are shared, so it shows only their dates and opens none by itself.
+
+use std::rc::Rc;
+
+use js_sys::{Date, JSON};
+use web_sys::HtmlSelectElement;
+use yew::prelude::*;
+
+use super::database::{self, Records, Shared};
+use crate::free_play::saved::Storage as _;
+use crate::free_play::saver::Database as _;
+use crate::view::run_store::Entry;
+
+/// Present once the visitor has closed the offer in this tab.
+const CLOSED: &str = "-offer-closed";
+
+#[derive(PartialEq, Properties)]
+pub(super) struct Props {
+    pub(super) shared: Rc<Shared>,
+    pub(super) opened: Callback<()>,
+}
+
+#[derive(Clone)]
+pub(super) enum Message {
+    Listed(Vec<Entry>),
+    Choose(usize),
+    Open(String),
+    Opened,
+    Refused(&'static str),
+    Discard(String),
+    Discarded(String),
+    Close,
+}
+
+#[derive(Default)]
+pub(super) struct Offer {
+    entries: Vec<Entry>,
+    chosen: usize,
+    /// Counts the changes of the entries.
+    lists: usize,
+    refusal: Option<&'static str>,
+}
+
+fn list(ctx: &Context<Offer>) {
+    let shared = Rc::clone(&ctx.props().shared);
+    ctx.link().send_future(async move { Message::Listed(database::others(&shared).await) });
+}
+
+fn date(entry: &Entry) -> String {
+    let options = JSON::parse(r#"{"dateStyle": "medium", "timeStyle": "short"}"#).unwrap_or_default();
+    Date::new(&entry.at_ms.into()).to_locale_string("en-GB", &options).into()
+}
+
+impl Component for Offer {
+    type Message = Message;
+    type Properties = Props;
+
+    fn create(ctx: &Context<Self>) -> Self {
+        if ctx.props().shared.tab.get(CLOSED).is_none() {
+            list(ctx);
+        }
+        Self::default()
+    }
+
+    fn update(&mut self, ctx: &Context<Self>, message: Message) -> bool {
+        let shared = Rc::clone(&ctx.props().shared);
+        match message {
+            Message::Listed(entries) => self.show(entries),
+            Message::Choose(index) => self.chosen = index,
+            Message::Open(id) => ctx.link().send_future(async move {
+                let result = shared.saver.adopt(&id, &mut shared.tab.clone(), &Records).await;
+                result.map_or_else(Message::Refused, |()| Message::Opened)
+            }),
+            Message::Opened => {
+                *self = Self::default();
+                // The cluster that it has replaced may be among them now.
+                list(ctx);
+                ctx.props().opened.emit(());
+            }
+            Message::Refused(sentence) => {
+                self.refusal = Some(sentence);
+                list(ctx);
+            }
+            Message::Discard(id) => ctx.link().send_future(async move {
+                Records.forget(&id).await;
+                Message::Discarded(id)
+            }),
+            Message::Discarded(id) => {
+                self.show(self.entries.iter().filter(|entry| entry.id != id).cloned().collect());
+                self.refusal = None;
+            }
+            Message::Close => {
+                shared.tab.clone().set(CLOSED, "1");
+                *self = Self::default();
+            }
+        }
+        true
+    }
+
+    fn view(&self, ctx: &Context<Self>) -> Html {
+        let button = |id: &'static str, label: &'static str, message: Message| {
+            // The second click of a double click would act on the next cluster.
+            let onclick =
+                ctx.link().batch_callback(move |event: MouseEvent| (event.detail() < 2).then(|| message.clone()));
+            html! { <button type="button" data-testid={id} {onclick}>{ label }</button> }
+        };
+        let entry = self.entries.get(self.chosen);
+        html! {
+            <div role="status" data-testid="saved-clusters">
+                if entry.is_some() || self.refusal.is_some() {
+                    <div class="saved-offer" data-testid="saved-offer">
+                        <p>
+                            <span class="bad">{ self.refusal }</span>
+                            if let Some(entry) = entry { { " This browser has a saved cluster from " }{ self.dates(ctx, entry) } }
+                        </p>
+                        <div class="actions">
+                            if let Some(Entry { id, .. }) = entry {
+                                { button("saved-open", "Open it", Message::Open(id.clone())) }
+                                { button("saved-discard", "Discard it", Message::Discard(id.clone())) }
+                            }
+                            { button("saved-close", "Not now", Message::Close) }
+                        </div>
+                    </div>
+                }
+            </div>
+        }
+    }
+}
+
+impl Offer {
+    fn show(&mut self, entries: Vec<Entry>) {
+        self.entries = entries;
+        self.chosen = 0;
+        self.lists += 1;
+    }
+
+    fn dates(&self, ctx: &Context<Self>, chosen: &Entry) -> Html {
+        if self.entries.len() == 1 {
+            return format!("{}.", date(chosen)).into();
+        }
+        let onchange = ctx.link().callback(|event: Event| {
+            let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
+            Message::Choose(usize::try_from(index).unwrap_or(0))
+        });
+        let option = |entry: &Entry| html! { <option selected={entry == chosen}>{ date(entry) }</option> };
+        // A list that the visitor has used ignores `selected`, so other entries get a new element.
+        html! {
+            <select key={self.lists} aria-label="Saved cluster" data-testid="saved-dates" {onchange}>{ for self.entries.iter().map(option) }</select>
+        }
+    }
+}
