@@ -28,6 +28,8 @@ for (const [name, launch] of [["Firefox", firefox], ["WebKit", webkit]]) {
     await page.says(byId("tally-todo.txt"), /3 copies/);
     await browser.evaluate(keepDownload);
     await page.click(byId("share"));
+    // The dialog can grow until its scenario file is ready.
+    await page.says(`${byId("share-file")}:enabled`, /^/);
     await page.click(byId("save-svg"));
     const svg = await until(() => browser.evaluate(() => globalThis.front.saved), () => "the picture is saved");
     assert.match(svg, />Shopping list[^<]*…</);
