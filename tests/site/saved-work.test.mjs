@@ -66,11 +66,15 @@ test("a discarded cluster is deleted, but a tab that still shows it saves it aga
   const id = await saved(first);
   const second = await open({ context: first.context() });
   await second.getByTestId("saved-discard").click();
+  await second.getByTestId("saved-confirm").click();
   await until(async () => (await saved(first)) !== id, "the first tab has saved again");
   await first.close();
   await second.reload();
   await second.getByTestId("saved-discard").click();
-  await second.getByTestId("saved-offer").waitFor({ state: "detached" });
+  await second.getByTestId("saved-keep").and(second.locator(":focus")).click();
+  await second.getByTestId("saved-discard").click();
+  await second.getByTestId("saved-confirm").click();
+  await says(second.getByTestId("saved-offer"), /That cluster is discarded/);
   const left = await second.evaluate(async () => {
     const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
     const database = await result(indexedDB.open("replicarium-free-play"));
@@ -102,9 +106,9 @@ test("a story asks before it leaves the visitor's file behind, and the lab has t
   await page.getByTestId("write").click();
   await page.getByTestId("file-name").fill("mine.txt");
   await page.getByTestId("file-write").click();
-  await says(page.getByTestId("notice"), /saved with your files in the lab/);
+  await says(page.getByTestId("notice"), /saved in the lab/);
   await page.getByTestId("to-story").click();
-  await says(page.getByRole("dialog"), /You wrote mine.txt/);
+  await says(page.getByRole("dialog"), /You wrote mine.txt.*saved in the lab/s);
   await page.getByTestId("leave-confirm").click();
   await page.getByTestId("step-count").waitFor();
   await page.goto(`${site.origin}/?lab`);

@@ -39,8 +39,7 @@ fn emit(act: &Callback<Act>, make: fn() -> Act) -> Callback<MouseEvent> {
 
 fn row(entry: &Entry, is_own: bool, act: &Callback<Act>) -> Html {
     let branches = if entry.branches == 1 { "1 branch".to_owned() } else { format!("{} branches", entry.branches) };
-    let at: String =
-        js_sys::Date::new(&entry.at_ms.into()).to_locale_string("default", &wasm_bindgen::JsValue::UNDEFINED).into();
+    let at = entry.date();
     let open = {
         let act = act.clone();
         let id = entry.id.clone();

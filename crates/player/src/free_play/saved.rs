@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use replicarium_engine::sim::Content;
 use replicarium_engine::world::Command;
 use replicarium_session::Session;
 use serde::de::DeserializeOwned;
@@ -73,9 +74,9 @@ pub(crate) struct Record {
     redo: Option<String>,
     #[serde(skip)]
     pub(super) is_outdated: bool,
-    /// Whether the visitor has written a file in this run.
+    /// For each of the visitor's writes in this run, a checksum of that write and all before it.
     #[serde(skip)]
-    pub(super) has_own_files: bool,
+    pub(super) own_writes: Vec<u32>,
 }
 
 impl Record {
@@ -85,7 +86,7 @@ impl Record {
             guide: storage.get(GUIDE),
             undo: storage.get(UNDO),
             redo: storage.get(REDO),
-            has_own_files: false,
+            own_writes: Vec::new(),
             is_outdated: storage.get(OUTDATED).is_some(),
         }
     }
@@ -187,9 +188,18 @@ impl FreePlay {
         resumed
     }
 
-    fn has_own_files(&self) -> bool {
-        let is_own = |command: &Command| matches!(command, Command::Write { content, .. } if !is_sample_text(content));
-        self.session.commands().iter().any(|timed| is_own(&timed.command))
+    fn own_writes(&self) -> Vec<u32> {
+        let mut checksums = Vec::new();
+        for timed in self.session.commands() {
+            if let Command::Write { file, content, .. } = &timed.command
+                && !is_sample_text(content)
+            {
+                let earlier = checksums.last().copied().unwrap_or(0_u32);
+                let text = format!("{earlier} {} {}", content.checksum(), file.as_str());
+                checksums.push(Content::new(text.as_bytes()).checksum());
+            }
+        }
+        checksums
     }
 
     /// What to store, if that has changed since the last call.
@@ -205,7 +215,9 @@ impl FreePlay {
             record.undo = encode(&(&self.progress, &self.undo));
             record.redo = encode(&self.redo).filter(|_| self.can_redo());
             // Until the visitor acts, a link has only its author's files.
-            record.has_own_files = self.has_own_files() && (self.can_undo() || !is_link);
+            if self.can_undo() || !is_link {
+                record.own_writes = self.own_writes();
+            }
         }
         Some(record)
     }

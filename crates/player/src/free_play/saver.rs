@@ -4,15 +4,22 @@
 //! that has the visitor's files or is too big for the tab. A later visit offers the records that it finds there.
 //!
 //! A record in the database never changes. A save adds a new one, and then deletes those that it supersedes. Two tabs
-//! that continue the same record thus can't overwrite each other.
+//! that continue the same record thus can't overwrite each other. A record is superseded only by one that has all of its
+//! visitor's writes, so *Start over* and *Undo* delete no file.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use replicarium_engine::text::counted;
+
 use super::saved::{self, OUTDATED, Record, Saved, Storage};
 
-/// The IDs of the records that the tab's next save supersedes, with spaces between them.
+/// The IDs of the records of the tab's present run, with spaces between them.
 const OWNED: &str = "-records";
+/// Likewise, the tab's records with writes that its run no longer has. *Undo* or *Redo* may bring those back.
+const KEPT: &str = "-kept";
+/// Separates the unique part of an ID from the checksum of the record's writes, if it has any.
+const BEFORE_CHECKSUM: char = '_';
 /// The ID of a record that has more than the tab's texts. `static/placeholder/placeholder.js` knows this key too.
 const OVERFLOW: &str = "-overflow";
 
@@ -20,7 +27,7 @@ const OVERFLOW: &str = "-overflow";
 pub(crate) trait Database {
     fn new_id(&self) -> String;
     /// Returns whether it is stored.
-    async fn put(&self, id: &str, bytes: &[u8]) -> bool;
+    async fn put(&self, id: &str, title: String, bytes: &[u8]) -> bool;
     async fn load(&self, id: &str) -> Option<Vec<u8>>;
     async fn forget(&self, id: &str);
 }
@@ -61,7 +68,7 @@ impl Saver {
     }
 
     pub(crate) fn needs_database(&self) -> bool {
-        self.record().has_own_files || self.in_tab.get() != Saved::Everything
+        !self.record().own_writes.is_empty() || self.in_tab.get() != Saved::Everything
     }
 
     pub(crate) fn is_busy(&self) -> bool {
@@ -115,20 +122,31 @@ impl Saver {
 
     /// Returns whether it has succeeded. If not, the earlier records stay.
     async fn replace_owned(&self, tab: &mut dyn Storage, database: &impl Database) -> bool {
-        let superseded = self.owned.borrow().clone();
-        let new_id = self.needs_database().then(|| database.new_id());
+        let record = self.record();
+        let earlier = self.owned.borrow().clone();
+        let new_id = self.needs_database().then(|| id_for(&record, database));
         if let Some(id) = &new_id {
-            let Some(bytes) = self.record().to_bytes() else { return false };
+            let Some(bytes) = record.to_bytes() else { return false };
             // After a reload in the middle of this, the tab must not be offered its own record.
-            self.own(superseded.iter().chain([id]).cloned().collect(), tab);
-            if !database.put(id, &bytes).await {
-                self.own(superseded, tab);
+            self.own(earlier.iter().chain([id]).cloned().collect(), tab);
+            let title = counted(record.own_writes.len() as u64, "write");
+            if !database.put(id, title, &bytes).await {
+                self.own(earlier, tab);
                 return false;
             }
             self.point_to(id, tab);
         }
-        for id in &superseded {
-            database.forget(id).await;
+        let kept_before = tab.get(KEPT).unwrap_or_default();
+        let mut kept = Vec::new();
+        for id in kept_before.split_terminator(' ').chain(earlier.iter().map(String::as_str)) {
+            if supersedes(&record, id) {
+                database.forget(id).await;
+            } else {
+                kept.push(id);
+            }
+        }
+        if kept.is_empty() || !tab.set(KEPT, &kept.join(" ")) {
+            tab.remove(KEPT);
         }
         self.own(new_id.into_iter().collect(), tab);
         true
@@ -199,6 +217,19 @@ impl Saver {
         self.release(tab);
         saved::take_run(tab)
     }
+}
+
+fn id_for(record: &Record, database: &impl Database) -> String {
+    let id = database.new_id();
+    match record.own_writes.last() {
+        Some(checksum) => format!("{id}{BEFORE_CHECKSUM}{checksum}"),
+        None => id,
+    }
+}
+
+fn supersedes(record: &Record, id: &str) -> bool {
+    let Some((_, checksum)) = id.split_once(BEFORE_CHECKSUM) else { return true };
+    checksum.parse().is_ok_and(|checksum| record.own_writes.contains(&checksum))
 }
 
 async fn load(id: &str, database: &impl Database) -> Option<Record> {

@@ -30,6 +30,8 @@ pub(crate) enum Sheet {
     /// The message would end a story's run, in which the visitor has written these files.
     Leave {
         files: Vec<String>,
+        /// Whether the lab has that run.
+        is_saved: bool,
         message: Box<Message>,
     },
 }

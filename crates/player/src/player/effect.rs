@@ -17,7 +17,7 @@ pub(crate) enum Effect {
     StartNoticeTimer,
     /// Stores free play, and answers with `Saved`.
     Save(Record),
-    /// Adds a story's run to the lab's saved runs. For a new one, it answers with `StorySaved`.
+    /// Adds a story's run to the lab's saved runs, and answers with `StorySaved` or `StoryNotSaved`.
     SaveStory(StoryRun),
     SaveSpeed(usize),
     /// Lets the browser's Back send `LeaveFailure`, instead of leaving the site.

@@ -27,7 +27,10 @@ pub(crate) enum Message {
     Visible(bool),
     Saved(Saved),
     /// A story's run has been added to the lab's saved runs.
-    StorySaved,
+    StorySaved {
+        is_new: bool,
+    },
+    StoryNotSaved,
     Notice(String),
     NoticeRead,
     Speed(usize),

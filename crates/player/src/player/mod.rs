@@ -67,6 +67,8 @@ pub(crate) struct Player {
     saved: Saved,
     /// Whether the guide or a narrow page shows its rare controls too.
     shows_all_controls: bool,
+    /// Whether the last save of a story's run has succeeded.
+    is_story_saved: bool,
 }
 
 impl Player {
@@ -82,6 +84,7 @@ impl Player {
             awaited: None,
             saved: Saved::Everything,
             shows_all_controls: false,
+            is_story_saved: false,
         }
     }
 
@@ -184,6 +187,15 @@ impl Player {
         std::mem::take(&mut self.context.effects)
     }
 
+    fn note_saved_story(&mut self, is_new: bool) {
+        self.is_story_saved = true;
+        if is_new {
+            // An upload may just have caused a notice.
+            let earlier = self.context.notice.take().map(|text| text + " ").unwrap_or_default();
+            self.context.show_notice(earlier + "What you wrote is saved in the lab, under “Your runs”.");
+        }
+    }
+
     fn ask_or_handle(&mut self, message: Message) -> Outcome {
         // A figure's page can rely on the event of *Start over* to follow the click.
         if !self.options().is_front && matches!(message, Message::Run(RunMessage::Replay)) {
@@ -193,7 +205,8 @@ impl Player {
         if files.is_empty() {
             return self.handle(message);
         }
-        Ok(Response::Show(Dialog::Sheet(Sheet::Leave { files, message: Box::new(message) })))
+        let sheet = Sheet::Leave { files, is_saved: self.is_story_saved, message: Box::new(message) };
+        Ok(Response::Show(Dialog::Sheet(sheet)))
     }
 
     fn handle_with_notice(&mut self, message: Message) -> Outcome {
@@ -231,10 +244,10 @@ impl Player {
             Message::Visible(is_visible) => self.context.playback.is_visible = is_visible,
             Message::Speed(index) => self.context.set_speed(index),
             Message::Saved(saved) => self.saved = saved,
-            Message::StorySaved => {
-                // An upload may just have caused a notice.
-                let earlier = self.context.notice.take().map(|text| text + " ").unwrap_or_default();
-                self.context.show_notice(earlier + "This run is saved with your files in the lab, under “Your runs”.");
+            Message::StorySaved { is_new } => self.note_saved_story(is_new),
+            Message::StoryNotSaved => {
+                self.is_story_saved = false;
+                self.context.show_notice("Your files could not be saved. They end with their run.".to_owned());
             }
             Message::Notice(text) => self.context.show_notice(text),
             Message::NoticeRead => self.context.notice = None,

@@ -7,7 +7,7 @@
 use std::fmt;
 
 use idb::{Database, DatabaseEvent as _, Factory, ObjectStoreParams, Query, Transaction, TransactionMode};
-use js_sys::{Array, Uint8Array};
+use js_sys::{Array, Date, JSON, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 
 /// The names of a database's two stores: the list entries and the bytes.
@@ -45,7 +45,7 @@ impl fmt::Display for Error {
 pub struct Entry {
     /// Its key, from [`new_id`].
     pub id: String,
-    /// The title of its scenario.
+    /// The title of its scenario, or for free play the number of writes.
     pub title: String,
     /// The number of its branches.
     pub branches: u32,
@@ -60,6 +60,13 @@ impl Entry {
     #[must_use]
     pub fn unreadable(id: String, at_ms: f64) -> Self {
         Self { id, title: "Untitled run".to_owned(), branches: 0, at_ms, is_unreadable: true }
+    }
+
+    /// The local time of its last use, such as "3 Jan 2027, 14:05:09".
+    #[must_use]
+    pub fn date(&self) -> String {
+        let options = JSON::parse(r#"{"dateStyle": "medium", "timeStyle": "medium"}"#).unwrap_or_default();
+        Date::new(&self.at_ms.into()).to_locale_string("en-GB", &options).into()
     }
 
     fn to_js(&self) -> JsValue {
@@ -182,7 +189,7 @@ pub fn new_id() -> String {
     // Both are non-negative, and the fraction doesn't matter.
     #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
     let whole = |number: f64| number as u64;
-    let time = whole(js_sys::Date::now());
+    let time = whole(Date::now());
     let random = whole(js_sys::Math::random() * 1e9);
     format!("{time:x}-{random:x}")
 }

@@ -53,7 +53,7 @@ impl Database for Disk {
         format!("{:06}", self.ids.replace(self.ids.get() + 1))
     }
 
-    async fn put(&self, id: &str, bytes: &[u8]) -> bool {
+    async fn put(&self, id: &str, _title: String, bytes: &[u8]) -> bool {
         !self.is_full.get() && self.records.borrow_mut().insert(id.to_owned(), bytes.to_vec()).is_none()
     }
 

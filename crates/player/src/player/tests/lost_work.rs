@@ -67,8 +67,25 @@ fn only_a_cluster_with_the_visitors_files_is_offered() {
     visitor.write("a");
     assert_eq!(visitor.new_tab().offered().len(), 1);
     assert!(visitor.reloaded().offered().is_empty());
-    visitor.send(RunMessage::Replay);
-    assert!(visitor.new_tab().offered().is_empty());
+}
+
+#[test]
+fn start_over_and_undo_keep_the_saved_cluster_and_going_back_adds_no_copy() {
+    for (away, back) in [(RunMessage::Replay, RunMessage::Undo), (RunMessage::Undo, RunMessage::Redo)] {
+        let mut visitor = after_writing("a").new_tab();
+        visitor.open_offered(0).unwrap();
+        for message in [away.clone(), back, away] {
+            visitor.send(message);
+            visitor = visitor.reloaded();
+            assert_eq!(visitor.new_tab().offered().len(), 1);
+        }
+        visitor.write("b");
+        for file in ["a", "b"] {
+            let mut next = visitor.new_tab();
+            next.open_offered(1).unwrap();
+            assert_eq!(written(&next), file);
+        }
+    }
 }
 
 #[test]
@@ -162,6 +179,18 @@ fn each_run_of_a_story_is_saved_once_it_has_the_visitors_files() {
     let files = saved.iter().map(|story| written_in(Branches::from_bytes(&story.bytes).unwrap().session()));
     assert_eq!(files.collect::<Vec<_>>(), ["a", "a b", "c"]);
     assert_eq!(saved.iter().map(|story| story.is_new).collect::<Vec<_>>(), [true, false, true]);
+}
+
+#[test]
+fn the_question_says_whether_the_last_save_has_succeeded() {
+    let mut visitor = in_story();
+    visitor.write("a");
+    for (answer, expected) in [(Message::StorySaved { is_new: true }, true), (Message::StoryNotSaved, false)] {
+        visitor.send(answer);
+        visitor.send(StoryMessage::Go(Move::Return));
+        assert!(matches!(visitor.sheet(), Some(Sheet::Leave { is_saved, .. }) if *is_saved == expected));
+        visitor.send(Message::Close);
+    }
 }
 
 #[test]

@@ -124,7 +124,7 @@ fn what_the_tab_has_no_room_for_comes_back_from_the_database() {
         visitor = visitor.reloaded().reloaded();
         assert_eq!(visitor.player.notice(), None);
         assert_eq!(visitor.board().row("a").is_some(), has_file);
-        assert_eq!(visitor.disk.records.borrow().len(), 1);
+        assert_eq!(visitor.disk.records.borrow().len(), if has_file { 1 } else { 2 });
     }
     visitor.disk.records.borrow_mut().values_mut().for_each(|bytes| bytes.truncate(9));
     let mut visitor = visitor.reloaded();

@@ -39,10 +39,15 @@ fn draw(screen: &Screen<'_>, sheet: &Sheet) -> Html {
                 <p class="bad">{ format!("Only the old one has {}.", listed(files)) }</p>
             </>
         },
-        Sheet::Leave { files, .. } => html! {
+        Sheet::Leave { files, is_saved, .. } => html! {
             <>
-                <p>{ "This opens another run, which doesn't have what you wrote here. Undo won't bring it back." }</p>
-                <p class="bad">{ verbatim(&format!("You wrote {}.", listed(files))) }</p>
+                <p>{ "This opens another run, which doesn't have what you wrote here." }</p>
+                <p>{ verbatim(&format!("You wrote {}.", listed(files))) }</p>
+                if *is_saved {
+                    <p>{ "What you wrote is saved in the lab, under “Your runs”." }</p>
+                } else {
+                    <p class="bad">{ "What you wrote is not saved, and Undo won't bring it back." }</p>
+                }
             </>
         },
         Sheet::Undo(_) => html! {

@@ -49,10 +49,10 @@ impl Database for Records {
         new_id()
     }
 
-    async fn put(&self, id: &str, bytes: &[u8]) -> bool {
+    async fn put(&self, id: &str, title: String, bytes: &[u8]) -> bool {
         // Without the key, no later visit would look for the record.
         let is_marked = has_been_used() || announce_change().is_some();
-        is_marked && STORE.put(&entry(id.to_owned(), String::new()), Some(bytes)).await.is_ok()
+        is_marked && STORE.put(&entry(id.to_owned(), title), Some(bytes)).await.is_ok()
     }
 
     async fn load(&self, id: &str) -> Option<Vec<u8>> {

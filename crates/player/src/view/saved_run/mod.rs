@@ -86,11 +86,7 @@ impl SavedRun {
                 Ok(part) => (part.save_story)(shared, story).await,
                 Err(NotLoaded) => false,
             };
-            if !is_saved {
-                answer.emit(Message::Notice("This run could not be saved. Leaving it loses your files.".to_owned()));
-            } else if is_new {
-                answer.emit(Message::StorySaved);
-            }
+            answer.emit(if is_saved { Message::StorySaved { is_new } } else { Message::StoryNotSaved });
         });
     }
 

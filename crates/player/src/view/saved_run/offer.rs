@@ -1,8 +1,7 @@
-//! Offers the clusters of other visits. Computers are shared, so it shows only their dates and opens none by itself.
+//! Offers the clusters of other visits. Computers are shared, so it shows no names or contents and opens none by itself.
 
 use std::rc::Rc;
 
-use js_sys::{Date, JSON};
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 
@@ -27,6 +26,8 @@ pub(super) enum Message {
     Open(String),
     Opened,
     Refused(&'static str),
+    AskToDiscard,
+    Keep,
     Discard(String),
     Discarded(String),
     Close,
@@ -38,7 +39,9 @@ pub(super) struct Offer {
     chosen: usize,
     /// Counts the changes of the entries.
     lists: usize,
-    refusal: Option<&'static str>,
+    /// What has become of the last request.
+    outcome: Option<&'static str>,
+    is_confirming: bool,
 }
 
 fn list(ctx: &Context<Offer>) {
@@ -46,9 +49,8 @@ fn list(ctx: &Context<Offer>) {
     ctx.link().send_future(async move { Message::Listed(database::others(&shared).await) });
 }
 
-fn date(entry: &Entry) -> String {
-    let options = JSON::parse(r#"{"dateStyle": "medium", "timeStyle": "short"}"#).unwrap_or_default();
-    Date::new(&entry.at_ms.into()).to_locale_string("en-GB", &options).into()
+fn label(entry: &Entry) -> String {
+    format!("{} ({})", entry.date(), entry.title)
 }
 
 impl Component for Offer {
@@ -78,16 +80,21 @@ impl Component for Offer {
                 ctx.props().opened.emit(());
             }
             Message::Refused(sentence) => {
-                self.refusal = Some(sentence);
+                self.outcome = Some(sentence);
                 list(ctx);
             }
+            Message::AskToDiscard => {
+                self.is_confirming = true;
+                self.outcome = None;
+            }
+            Message::Keep => self.is_confirming = false,
             Message::Discard(id) => ctx.link().send_future(async move {
                 Records.forget(&id).await;
                 Message::Discarded(id)
             }),
             Message::Discarded(id) => {
                 self.show(self.entries.iter().filter(|entry| entry.id != id).cloned().collect());
-                self.refusal = None;
+                self.outcome = Some("That cluster is discarded.");
             }
             Message::Close => {
                 shared.tab.clone().set(CLOSED, "1");
@@ -105,20 +112,38 @@ impl Component for Offer {
             html! { <button type="button" data-testid={id} {onclick}>{ label }</button> }
         };
         let entry = self.entries.get(self.chosen);
+        let text = entry.map(|entry| {
+            if self.is_confirming {
+                format!("Discard the cluster from {}? You can't undo that.", label(entry)).into()
+            } else {
+                html! { <>{ " This browser has a saved cluster from " }{ self.dates(ctx, entry) }</> }
+            }
+        });
+        // *Keep it* takes the element of *Discard it*, and thus the focus.
+        let choices = entry.map(|Entry { id, .. }| {
+            if self.is_confirming {
+                [
+                    button("saved-confirm", "Yes, discard it", Message::Discard(id.clone())),
+                    button("saved-keep", "Keep it", Message::Keep),
+                ]
+            } else {
+                [
+                    button("saved-open", "Open it", Message::Open(id.clone())),
+                    button("saved-discard", "Discard it", Message::AskToDiscard),
+                ]
+            }
+        });
         html! {
             <div role="status" data-testid="saved-clusters">
-                if entry.is_some() || self.refusal.is_some() {
+                if entry.is_some() || self.outcome.is_some() {
                     <div class="saved-offer" data-testid="saved-offer">
                         <p>
-                            <span class="bad">{ self.refusal }</span>
-                            if let Some(entry) = entry { { " This browser has a saved cluster from " }{ self.dates(ctx, entry) } }
+                            <b>{ self.outcome }</b>
+                            { text }
                         </p>
                         <div class="actions">
-                            if let Some(Entry { id, .. }) = entry {
-                                { button("saved-open", "Open it", Message::Open(id.clone())) }
-                                { button("saved-discard", "Discard it", Message::Discard(id.clone())) }
-                            }
-                            { button("saved-close", "Not now", Message::Close) }
+                            if let Some([first, second]) = choices { { first }{ second } }
+                            { button("saved-close", if entry.is_some() { "Not now" } else { "Close" }, Message::Close) }
                         </div>
                     </div>
                 }
@@ -131,18 +156,19 @@ impl Offer {
     fn show(&mut self, entries: Vec<Entry>) {
         self.entries = entries;
         self.chosen = 0;
+        self.is_confirming = false;
         self.lists += 1;
     }
 
     fn dates(&self, ctx: &Context<Self>, chosen: &Entry) -> Html {
         if self.entries.len() == 1 {
-            return format!("{}.", date(chosen)).into();
+            return format!("{}.", label(chosen)).into();
         }
         let onchange = ctx.link().callback(|event: Event| {
             let index = event.target_unchecked_into::<HtmlSelectElement>().selected_index();
             Message::Choose(usize::try_from(index).unwrap_or(0))
         });
-        let option = |entry: &Entry| html! { <option selected={entry == chosen}>{ date(entry) }</option> };
+        let option = |entry: &Entry| html! { <option selected={entry == chosen}>{ label(entry) }</option> };
         // A list that the visitor has used ignores `selected`, so other entries get a new element.
         html! {
             <select key={self.lists} aria-label="Saved cluster" data-testid="saved-dates" {onchange}>{ for self.entries.iter().map(option) }</select>
