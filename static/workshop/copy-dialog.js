@@ -40,6 +40,8 @@ async function copyableText(file) {
  */
 function copyControls(value, status) {
   const field = Object.assign(document.createElement("textarea"), { value, readOnly: true, ariaLabel: "Text to copy" });
+  // The focus scrolls to the caret, which would be at the end.
+  field.setSelectionRange(0, 0);
   const onclick = () => {
     field.select();
     // Unlike `navigator.clipboard`, this needs neither HTTPS nor a permission of the frame.
@@ -56,7 +58,7 @@ function copyControls(value, status) {
 async function copyableForm(file, status) {
   const text = await copyableText(file);
   if (text !== null) {
-    return { advice: "Copy this text, and paste it into a file with the name above.", content: copyControls(text, status) };
+    return { advice: `Copy this text, and paste it into a file named ${file.name}.`, content: copyControls(text, status) };
   }
   if (/\.(png|jpe?g|gif|webp)$/i.test(file.name)) {
     const picture = Object.assign(document.createElement("img"), { src: URL.createObjectURL(file), alt: file.name });
@@ -98,6 +100,8 @@ export async function showCopyDialog(file, reason = "") {
   });
   document.body.append(host);
   dialog.showModal();
+  // The dialog is centred in its frame, which may be taller than the window.
+  dialog.scrollIntoView({ block: "nearest" });
 }
 
 /** @param {File} file whose download has just been started */
