@@ -11,7 +11,7 @@ pub struct Failure {
     pub story: Story,
 }
 
-/// Skips the actions that the world refuses.
+/// Skips the actions that the world refuses, since shrinking a story may leave out what they need.
 pub fn replay(start: Start, actions: &[Action]) -> Result<(), Box<Failure>> {
     let mut story = Story::new(start);
     for action in actions.iter().copied().chain([Action::Settle]) {
@@ -42,22 +42,40 @@ fn check(before: &Story, action: Action, after: &Story) -> Checked {
     Ok(())
 }
 
-fn parse(line: &'static str) -> Story {
-    let (start, words) = line.split_once(':').expect("a story has a colon after its start");
-    let start = Story::new(Start::parse(start).expect("the start is valid"));
-    let next = |story: Story, word| Action::parse(word, &story).and_then(|action| story.with(action)).unwrap_or(story);
-    words.split_whitespace().fold(start, next)
+/// A story that lost an action would no longer test what it was kept for.
+fn parse(line: &'static str) -> Result<Story, String> {
+    let (start, words) = line.split_once(':').ok_or("a colon must follow the start")?;
+    let mut story = Story::new(Start::parse(start).ok_or("the start is not valid")?);
+    for word in words.split_whitespace() {
+        let action = Action::parse(word, &story).ok_or_else(|| format!("there is no action {word}"))?;
+        story = story.with(action).ok_or_else(|| format!("the world refuses {word}"))?;
+    }
+    Ok(story)
+}
+
+#[test]
+fn unknown_words_and_refused_actions_are_errors() {
+    for (line, error) in [
+        ("raft ABC all awake 1: Destroy(S1)", "there is no action Destroy(S1)"),
+        ("raft ABC all awake 1: Restart(S1)", "the world refuses Restart(S1)"),
+        ("raft ABC all asleep 1: Kill(S1)", "the start is not valid"),
+    ] {
+        assert_eq!(parse(line).err().as_deref(), Some(error));
+    }
 }
 
 #[test]
 fn stories_that_once_failed_keep_the_rules() {
     let asked = std::env::var("REPLICARIUM_STORY").ok().map(|text| &*text.leak());
     let mut failures = Failures::default();
-    for story in asked.unwrap_or(include_str!("failed.txt")).lines().map(parse) {
+    let mut invalid = Vec::new();
+    for line in asked.unwrap_or(include_str!("failed.txt")).lines() {
+        let Ok(story) = parse(line).inspect_err(|error| invalid.push(format!("{error} in {line}"))) else { continue };
         let start = Start { is_traced: asked.is_some(), ..story.start };
         if let Err(failure) = replay(start, &story.actions) {
             failures.report(failure.violation, &failure.story);
         }
     }
+    assert!(invalid.is_empty(), "{invalid:#?}");
     failures.assert_none();
 }

@@ -25,7 +25,12 @@ pub struct Start {
 impl Start {
     pub fn parse(text: &'static str) -> Option<Self> {
         let [protocol, zones, copies, groups, seed] = text.split(' ').collect::<Vec<_>>()[..] else { return None };
-        Some(Self { protocol, zones, copies, is_quiet: groups == "quiet", seed: seed.parse().ok()?, is_traced: false })
+        let is_quiet = match groups {
+            "quiet" => true,
+            "awake" => false,
+            _ => return None,
+        };
+        Some(Self { protocol, zones, copies, is_quiet, seed: seed.parse().ok()?, is_traced: false })
     }
 
     pub fn placements(self) -> impl Iterator<Item = Placement> {
