@@ -223,7 +223,7 @@ impl World {
         self.dispatch(due);
     }
 
-    pub(super) fn dispatch(&mut self, due: Due) {
+    fn dispatch(&mut self, due: Due) {
         match due {
             Due::Arrival(message) => self.on_arrival(message),
             Due::Served { server, incarnation, delivery } => self.on_served(server, incarnation, *delivery),

@@ -36,7 +36,8 @@ pub use runtime::apply::{
     CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
 };
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
-pub use state::backup::{BackupPlace, BackupSettings, Recovery};
+pub use state::backup::recovery::Recovery;
+pub use state::backup::settings::{BackupPlace, BackupSettings};
 pub use state::budget::CONTENTS_LIMIT_BYTES;
 pub use state::last_quorums::QuorumView;
 pub use status::ServerStatus;

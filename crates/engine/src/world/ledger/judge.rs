@@ -116,7 +116,7 @@ impl World {
 
     /// Judges a file, given the servers with an instance of its group, whether a change of it is under way, and the earlier
     /// losses that count.
-    fn assess(
+    pub(super) fn assess(
         &self,
         file: FileId,
         instances: &[ServerId],

@@ -18,7 +18,7 @@
 
 mod diagnosis;
 mod disks;
-mod evidence;
+pub(crate) mod evidence;
 mod failover;
 mod holdings;
 mod judge;
@@ -28,7 +28,7 @@ mod quorums;
 mod reach;
 mod restores;
 mod retries;
-mod rows;
+pub(crate) mod rows;
 mod single_log;
 mod sites;
 mod values;

@@ -56,6 +56,15 @@ impl Candidate {
     pub fn has_disk(&self) -> bool {
         self.condition < Condition::Killed
     }
+
+    pub fn is_ready(&self) -> bool {
+        self.condition == Condition::Ready
+    }
+
+    /// Whether it is running, but can't get or store updates.
+    pub fn is_blocked(&self) -> bool {
+        self.is_running() && !self.is_ready()
+    }
 }
 
 /// A server that the user has decided about, so that it is neither added nor removed.
@@ -104,7 +113,7 @@ impl Choice<'_> {
     /// Like [`Self::servers`], with one that is ready if there is any.
     pub fn with_ready_server(&self, current: &[ServerId]) -> Vec<ServerId> {
         let mut chosen = self.servers(current);
-        let is_ready = |server: &Candidate| server.condition == Condition::Ready;
+        let is_ready = |server: &Candidate| server.is_ready();
         if !self.find(&chosen).any(is_ready)
             && let Some(spare) = self.best_spare(&[], is_ready)
         {
@@ -119,7 +128,7 @@ impl Choice<'_> {
         let is_named = |server: &Candidate| Some(server.id) == self.decided();
         let mut preferred: Vec<&Candidate> =
             self.find(preferred).filter(|server| takes_all || server.is_running() || is_named(server)).collect();
-        preferred.sort_by_key(|server| server.is_suspected || server.condition != Condition::Ready);
+        preferred.sort_by_key(|server| server.is_suspected || !server.is_ready());
         self.adjusted(&preferred.iter().map(|server| server.id).take(self.count).collect::<Vec<_>>())
     }
 
@@ -161,7 +170,7 @@ impl Choice<'_> {
     fn spread<'a>(&'a self, chosen: &mut Vec<&'a Candidate>) {
         let crowded: Vec<&Candidate> =
             chosen.iter().copied().filter(|server| copies_in(server.zone, chosen) > 1).collect();
-        let is_fit = |spare: &Candidate| spare.condition == Condition::Ready && copies_in(spare.zone, chosen) == 0;
+        let is_fit = |spare: &Candidate| spare.is_ready() && copies_in(spare.zone, chosen) == 0;
         if self.wish.is_none()
             && let Some(surplus) = self.least_needed(&crowded)
             && let Some(spare) = self.best_spare(chosen, is_fit)
@@ -191,9 +200,7 @@ impl Choice<'_> {
             | Condition::NoRoom
             | Condition::Unreachable
             | Condition::Paused
-            | Condition::Crashed => {
-                self.best_spare(chosen, |spare| spare.condition == Condition::Ready && !is_in_sync(spare))
-            }
+            | Condition::Crashed => self.best_spare(chosen, |spare| spare.is_ready() && !is_in_sync(spare)),
         }
     }
 

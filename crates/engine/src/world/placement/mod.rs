@@ -3,3 +3,4 @@
 pub(crate) mod advice;
 pub(crate) mod choice;
 pub(crate) mod progress;
+pub(crate) mod writability;

@@ -81,7 +81,7 @@ impl Progress<'_> {
         if self.is_only_in_log {
             return Some(Blocker::OnlyInLog);
         }
-        let in_sync = self.servers.iter().filter(|server| is_ready(server) && server.standing <= Standing::InSync);
+        let in_sync = self.servers.iter().filter(|server| server.is_ready() && server.standing <= Standing::InSync);
         if in_sync.count() < self.fewest {
             return Some(Blocker::TooFewInSync(self.fewest));
         }
@@ -100,7 +100,7 @@ impl Progress<'_> {
         if self.chosen().filter(|server| has_copy(server)).count() < wanted {
             return Some(Blocker::MissingCopy);
         }
-        self.chosen().any(is_blocked).then_some(Blocker::BlockedReplica)
+        self.chosen().any(Candidate::is_blocked).then_some(Blocker::BlockedReplica)
     }
 
     /// A server that is away may have newer writes, so it comes back before another takes over.
@@ -124,7 +124,7 @@ impl Progress<'_> {
         let spares = self.staying().filter(|server| !self.chosen.contains(&server.id));
         let is_awaited = |server: &&Candidate| match blocker {
             Blocker::MissingCopy => !has_copy(server),
-            Blocker::BlockedReplica => is_blocked(server),
+            Blocker::BlockedReplica => server.is_blocked(),
             _ => true,
         };
         if let Some(action) = self.blocked_members().chain(self.chosen().filter(is_awaited)).find_map(bring_back) {
@@ -149,7 +149,7 @@ impl Progress<'_> {
     fn blocked_members(&self) -> impl Iterator<Item = &Candidate> {
         self.servers
             .iter()
-            .filter(|server| self.in_path.contains(&server.id) && is_blocked(server) && bring_back(server).is_some())
+            .filter(|server| self.in_path.contains(&server.id) && server.is_blocked() && bring_back(server).is_some())
     }
 
     fn chosen(&self) -> impl Iterator<Item = &Candidate> {
@@ -161,21 +161,13 @@ impl Progress<'_> {
     }
 }
 
-fn is_ready(server: &Candidate) -> bool {
-    server.condition == Condition::Ready
-}
-
-fn is_blocked(server: &Candidate) -> bool {
-    server.is_running() && !is_ready(server)
-}
-
 fn has_copy(server: &Candidate) -> bool {
     server.standing != Standing::Empty
 }
 
 /// What makes one of these servers ready, or adds another. None if one is ready already.
 fn one_more_of<'a>(mut servers: impl Iterator<Item = &'a Candidate> + Clone) -> Option<Intervention> {
-    if servers.clone().any(is_ready) {
+    if servers.clone().any(Candidate::is_ready) {
         return None;
     }
     Some(servers.find_map(bring_back).unwrap_or(Intervention::AddServer))

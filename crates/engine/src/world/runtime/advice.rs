@@ -7,7 +7,7 @@ use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Insta
 use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::placement::advice::{Advice, Intervention, TakeoverRisk};
-use crate::world::placement::choice::{Candidate, Condition, Standing};
+use crate::world::placement::choice::{Candidate, Standing};
 use crate::world::placement::progress::{Leadership, Progress, Stall};
 
 impl World {
@@ -108,7 +108,7 @@ impl World {
         servers
     }
 
-    fn missing_coordinator(&self, group: GroupId) -> Option<CoordinatorId> {
+    pub(super) fn missing_coordinator(&self, group: GroupId) -> Option<CoordinatorId> {
         if !self.is_appointed(group) || self.has_coordinator_majority() {
             return None;
         }
@@ -131,8 +131,7 @@ impl World {
                 takeover: Intervention::ForceConfiguration(holder, TakeoverRisk::Unconfirmed),
             };
         }
-        let is_ready =
-            |id: &ServerId| servers.iter().any(|server| server.id == *id && server.condition == Condition::Ready);
+        let is_ready = |id: &ServerId| servers.iter().any(|server| server.id == *id && server.is_ready());
         let ready_members = status.members.iter().filter(|member| is_ready(member)).count();
         let has_majority = status.quorum.is_none_or(|quorum| ready_members >= quorum);
         if let Some((leader, _)) = self.current_primary(group)
@@ -174,7 +173,7 @@ impl World {
         let has_write = |server: &Candidate| self.has_acknowledged(file, self.copy_on_disk(server.id, group, file));
         let is_awaited = |id: ServerId| only.map_or_else(|| membership.in_sync.contains(&id), |only| only == id);
         let mut awaited = servers.iter().filter(|server| server.has_disk() && is_awaited(server.id));
-        let is_stuck = awaited.clone().any(|server| server.condition != Condition::Ready);
+        let is_stuck = awaited.clone().any(|server| !server.is_ready());
         if !is_stuck || self.acknowledged(file).is_none() || awaited.any(has_write) {
             return None;
         }

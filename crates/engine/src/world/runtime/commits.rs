@@ -4,7 +4,8 @@ use crate::check::Oracle as _;
 use crate::replication::{Copy, Held, Revision, WriteOrder};
 use crate::sim::{Content, FileId, GroupId, OperationId, ServerId};
 use crate::world::engine::World;
-use crate::world::state::backup::{Backup, Reading};
+use crate::world::state::backup::journal::Reading;
+use crate::world::state::backup::store::Backup;
 
 impl World {
     /// A server has logged a change, which may be committed at any time from now on.

@@ -9,7 +9,7 @@ use crate::replication::{Incarnation, Input, InstanceEffect, Note, SyncPolicy};
 use crate::say;
 use crate::sim::{EventId, FileId, GroupId, ServerId};
 use crate::world::engine::World;
-use crate::world::ledger::Verdict;
+use crate::world::ledger::rows::Verdict;
 use crate::world::state::due::Due;
 
 impl World {

@@ -6,16 +6,14 @@ use core::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::apply::CommandError;
-use crate::check::{Oracle as _, Statement};
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
 use crate::replication::{Change, Instance, Update, WriteOrder};
-use crate::say;
 use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::engine::{CLIENT, World};
-use crate::world::placement::advice::{Blocker, Intervention};
-use crate::world::placement::choice::{Candidate, Condition};
-use crate::world::state::backup::{Recovery, Restore, RestorePlan};
+use crate::world::state::backup::recovery::{Recovery, Restore};
+use crate::world::state::backup::step::{FileRestore, RestoreAction, RestoreCondition, RestoreStep, Waited};
+use crate::world::state::backup::store::RestorePlan;
 use crate::world::state::due::Due;
 
 /// The number of files that are written at once.
@@ -30,7 +28,7 @@ impl World {
         self.backups.restore.is_some()
     }
 
-    pub(crate) fn is_being_restored(&self, file: FileId) -> bool {
+    pub(super) fn is_being_restored(&self, file: FileId) -> bool {
         self.backups.restore.as_ref().is_some_and(|restore| restore.covers(file))
     }
 
@@ -187,10 +185,13 @@ impl World {
             && let Some(group) = self.catalogue.group(file)
         {
             self.log.set_cause(Some(restore.event));
-            if self.description(group).has_leader() && !self.has_usable_leader(file, group) {
-                return self.appoint_leader(file, group, attempt);
-            }
-            let Some(target) = self.restore_target(file, group) else { return };
+            let is_for_one_file = restore.file.is_some();
+            let waited = restore.waited(self.now, attempt);
+            let target = match self.restore_step(file, group, is_for_one_file, waited).action {
+                Some(RestoreAction::Write(target)) => target,
+                Some(action) => return self.appoint_leader(file, group, action, is_for_one_file),
+                None => return,
+            };
             let sibling = restore.sibling(file);
             let value = self.backups.journal.restored_values(file, restore.point.length).nth(sibling);
             let content = value.and_then(|entry| entry.content.clone());
@@ -242,72 +243,9 @@ impl World {
         }
     }
 
-    /// A leader that clients can't reach is worth waiting for only if it has some of the file.
-    fn has_usable_leader(&self, file: FileId, group: GroupId) -> bool {
-        self.current_primary(group).is_some() && !self.needs_new_start(file, group)
-    }
-
-    /// Does what an operator has to do for a group that can't get a leader by itself.
-    fn appoint_leader(&mut self, file: FileId, group: GroupId, attempt: Span) {
-        let Some(restore) = &self.backups.restore else { return };
-        let is_overdue = |since| self.now.since(since) > attempt;
-        let is_destroyed = self.needs_new_start(file, group);
-        let is_stuck = match self.votes(group) {
-            Some(votes) => votes.left < votes.quorum,
-            None => self.waits_for_operator(group) || is_overdue(restore.progress_at),
-        };
-        if !(is_stuck || is_destroyed) || !restore.intervened_at.is_none_or(is_overdue) {
-            return;
-        }
-        let is_for_one_file = restore.file.is_some();
-        if is_for_one_file && self.takeover_risks_others(file, group) {
-            return;
-        }
-        let Some(server) = self.successor(file, group) else { return };
-        if let Some(restore) = &mut self.backups.restore {
-            restore.intervened_at = Some(self.now);
-        }
-        if is_destroyed {
-            self.recreate(file, group, server);
-        } else {
-            self.take_over(group, server, is_for_one_file);
-        }
-    }
-
-    /// What must be true before a restore can write a file, as a clause. None if the restore needs no help.
-    pub(crate) fn restore_condition(&self, file: FileId) -> Option<Statement> {
-        let group = self.catalogue.group(file)?;
-        let servers = self.all_candidates(Some(file));
-        let mut ready = servers.iter().filter(|server| server.condition == Condition::Ready);
-        if !self.description(group).has_leader() {
-            let needed = self.catalogue.protocol(group)?.members_needed(&self.settings.policy).max(1);
-            let members = ready.filter(|server| self.catalogue.members(group).contains(&server.id));
-            let who = match self.catalogue.members(group) {
-                [_] => "its only server runs, and",
-                _ => "enough of its servers",
-            };
-            return (members.count() < needed).then(|| say![who, " can take a write"]);
-        }
-        let advice = self.own_advice(file).filter(|advice| advice.blocker.stops_requests())?;
-        let is_blocked = |server: &Candidate| server.is_running() && server.condition != Condition::Ready;
-        let status = self.group_status(group)?;
-        let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
-        if advice.blocker == Blocker::BlockedReplica
-            && !servers.iter().any(|server| is_blocked(server) && is_in_path(server))
-        {
-            return None;
-        }
-        let takes_over = match advice.intervention {
-            Intervention::Promote(..) | Intervention::RaiseCopies(_) => true,
-            // A restore waits for voters that may return.
-            Intervention::ForceConfiguration(..) => self.votes(group).is_some_and(|votes| votes.left < votes.quorum),
-            Intervention::RestartCoordinator(_) => false,
-            _ => self.is_appointed(group) && self.current_primary(group).is_none(),
-        };
-        let has_enough = ready.nth(self.fewest_members(group).saturating_sub(1)).is_some();
-        let is_certain =
-            takes_over && has_enough && !servers.iter().any(is_blocked) && !self.takeover_risks_others(file, group);
-        (!is_certain).then(|| say!["its servers can take a write"])
+    /// What a restore of this file would wait for, if it began now.
+    pub(crate) fn restore_condition(&self, file: FileId) -> Option<RestoreCondition> {
+        self.restore_step(file, self.catalogue.group(file)?, true, Waited::Briefly).condition
     }
 
     /// An operation has ended. If it was a write of the restore that failed, the file is written again later.
@@ -361,6 +299,24 @@ impl World {
             recovery.finished = Some(self.now.since(self.backups.start));
             self.emit_as_cause(EventKind::RestoreFinished { backup, lost_writes });
             self.resume_logs();
+        }
+    }
+
+    fn restore_step(&self, file: FileId, group: GroupId, is_for_one_file: bool, waited: Waited) -> RestoreStep {
+        let writability = self.writability(file, group);
+        let risks_others = is_for_one_file && writability.vacancy.is_some() && self.takeover_risks_others(file, group);
+        FileRestore { writability, target: self.restore_target(file, group), risks_others, waited }.step()
+    }
+
+    fn appoint_leader(&mut self, file: FileId, group: GroupId, action: RestoreAction, is_for_one_file: bool) {
+        let Some(server) = self.prepare_takeover(file, group) else { return };
+        if let Some(restore) = &mut self.backups.restore {
+            restore.intervened_at = Some(self.now);
+        }
+        if action == RestoreAction::Recreate {
+            self.recreate(file, group, server);
+        } else {
+            self.take_over(group, server, is_for_one_file);
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Runs servers: starts, ticks, syncs, and the inputs and effects of their protocols.
 
-use crate::replication::mutation::{Mutation, broken};
 use std::collections::BTreeSet;
 
 use crate::event::EventKind;
+use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{
     ClientMessage, ControlMessage, Incarnation, Input, Instance, InstanceEffect, ProtocolKind, ProtocolTimer, Startup,
     share_of_sum,
@@ -44,7 +44,7 @@ impl World {
     }
 
     /// Starts a group's protocol on a server that is up, unless it runs already.
-    pub(super) fn start_instance(&mut self, id: ServerId, group: GroupId) {
+    fn start_instance(&mut self, id: ServerId, group: GroupId) {
         let effects = self.effects_of_start(id, group);
         self.apply_effects(id, group, effects, None);
     }
@@ -152,7 +152,7 @@ impl World {
         self.begin_sync(id);
     }
 
-    pub(crate) fn begin_sync(&mut self, id: ServerId) {
+    pub(super) fn begin_sync(&mut self, id: ServerId) {
         let now = self.now;
         let cause = self.log.cause();
         let Some(server) = self.servers.get_mut(id) else { return };

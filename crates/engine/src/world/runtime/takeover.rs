@@ -8,14 +8,16 @@ use crate::event::EventKind;
 use crate::replication::{Input, Instance};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
-use crate::world::placement::choice::{Candidate, Condition};
+use crate::world::placement::advice::Blocker;
+use crate::world::placement::choice::Candidate;
+use crate::world::placement::writability::{Vacancy, Writability, WriteNeed};
 
 impl World {
     /// Moves an adjustable file to usable servers if no disk has anything of it, so that it can be written again.
     pub(super) fn restart_if_destroyed(&mut self, file: FileId) {
         if let Some(group) = self.catalogue.group(file)
             && self.needs_new_start(file, group)
-            && let Some(server) = self.successor(file, group)
+            && let Some(server) = self.prepare_takeover(file, group)
         {
             self.recreate(file, group, server);
         } else if let Some(group) = self.catalogue.group(file)
@@ -38,7 +40,7 @@ impl World {
             return false;
         }
         let servers = self.all_candidates(Some(file));
-        let is_ready = |id: &ServerId| servers.iter().any(|one| one.id == *id && one.condition == Condition::Ready);
+        let is_ready = |id: &ServerId| servers.iter().any(|one| one.id == *id && one.is_ready());
         // A new file starts on the servers that its first write has asked for.
         let is_new = self.history.revisions(file).next().is_none();
         let may_move = !is_new && servers.iter().any(|server| is_ready(&server.id));
@@ -63,19 +65,16 @@ impl World {
         self.clients.redirect(group, server);
     }
 
-    /// The usable server that loses the least as the group's leader. An adjustable file first leaves its killed servers.
-    pub(super) fn successor(&mut self, file: FileId, group: GroupId) -> Option<ServerId> {
-        let assigned = self.replace_all_killed(group).unwrap_or_default();
-        if self.elects_leader(group) && self.catalogue.is_adjustable(group) {
-            self.update_members(group);
-        }
+    /// The usable server that loses the least as the group's leader.
+    fn successor(&self, file: FileId, group: GroupId) -> Option<ServerId> {
+        let assigned = self.catalogue.assigned(group).unwrap_or_default();
         let may_lead = |server: &ServerId| !self.elects_leader(group) || self.catalogue.members(group).contains(server);
         let rank = |&Candidate { id, .. }: &Candidate| {
             let log_end = self.servers.instance(id, group).and_then(Instance::log_end).filter(|end| end.index > 0);
             let is_member = self.membership(group).is_some_and(|membership| membership.has(id));
             (may_lead(&id), log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
         };
-        let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.condition == Condition::Ready);
+        let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.is_ready());
         // A former voter may have the last copy.
         let is_stranded = |server: ServerId| self.catalogue.is_adjustable(group) && self.has_entries(server, group);
         ready.filter(|server| may_lead(&server.id) || is_stranded(server.id)).max_by_key(rank).map(|server| server.id)
@@ -111,7 +110,7 @@ impl World {
             |server: &Candidate| self.servers.instance(server.id, group)?.log_end().filter(|end| end.index > 0);
         let servers = self.all_candidates(Some(file));
         let newest = servers.iter().max_by_key(|server| (log_end(server), Reverse(server.condition)));
-        newest.is_some_and(|server| server.condition != Condition::Ready)
+        newest.is_some_and(|server| !server.is_ready())
             && !self.catalogue.is_adjustable(group)
             && self.files().any(|other| other != file && self.catalogue.group(other) == Some(group))
     }
@@ -142,6 +141,71 @@ impl World {
         };
         for group in self.groups().into_iter().filter(is_rescued).collect::<Vec<_>>() {
             self.with_coordinators(|node, now, out| node.promote_in(now, group, server, out));
+        }
+    }
+
+    /// Moves an adjustable file off its killed servers. Returns the server that should lead it.
+    pub(super) fn prepare_takeover(&mut self, file: FileId, group: GroupId) -> Option<ServerId> {
+        self.replace_all_killed(group);
+        if self.elects_leader(group) && self.catalogue.is_adjustable(group) {
+            self.update_members(group);
+        }
+        self.successor(file, group)
+    }
+
+    pub(super) fn writability(&self, file: FileId, group: GroupId) -> Writability {
+        let servers = self.all_candidates(Some(file));
+        if !self.description(group).has_leader() {
+            return Writability {
+                vacancy: None,
+                need: self.missing_members(group, &servers),
+                takeover_suffices: false,
+            };
+        }
+        let vacancy = self.vacancy(file, group);
+        let has_successor = |vacancy| {
+            self.is_appointed(group) || (vacancy == Vacancy::AwaitsOperator && self.successor(file, group).is_some())
+        };
+        let takeover_suffices = vacancy.is_some_and(has_successor)
+            && servers.iter().filter(|server| server.is_ready()).count() >= self.fewest_members(group).max(1)
+            && !servers.iter().any(Candidate::is_blocked)
+            && self.missing_coordinator(group).is_none();
+        let need = self.stall_stops_writes(file, group, &servers).then_some(WriteNeed::Operator);
+        Writability { vacancy, need, takeover_suffices }
+    }
+
+    fn vacancy(&self, file: FileId, group: GroupId) -> Option<Vacancy> {
+        // A leader that clients can't reach is worth waiting for only if it has some of the file.
+        if self.needs_new_start(file, group) {
+            return Some(Vacancy::Destroyed);
+        }
+        if self.current_primary(group).is_some() {
+            return None;
+        }
+        Some(match self.votes(group) {
+            Some(votes) if votes.left < votes.quorum => Vacancy::AwaitsOperator,
+            Some(_) => Vacancy::AwaitsVoters,
+            None if self.waits_for_operator(group) => Vacancy::AwaitsOperator,
+            None => Vacancy::AwaitsFailover,
+        })
+    }
+
+    fn missing_members(&self, group: GroupId, servers: &[Candidate]) -> Option<WriteNeed> {
+        let needed = self.catalogue.protocol(group)?.members_needed(&self.settings.policy).max(1);
+        let members = self.catalogue.members(group);
+        let ready = servers.iter().filter(|server| server.is_ready() && members.contains(&server.id));
+        (ready.count() < needed).then_some(if members.len() == 1 { WriteNeed::OnlyServer } else { WriteNeed::Quorum })
+    }
+
+    fn stall_stops_writes(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> bool {
+        let Some((advice, status)) = self.own_advice(file).zip(self.group_status(group)) else { return false };
+        let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
+        match advice.blocker {
+            Blocker::NoLeader | Blocker::TooFewInSync(_) => true,
+            Blocker::BlockedReplica | Blocker::OnlyInLog => {
+                servers.iter().any(|server| server.is_blocked() && is_in_path(server))
+            }
+            Blocker::MissingCopy | Blocker::SurplusCopy(_) => false,
         }
     }
 }

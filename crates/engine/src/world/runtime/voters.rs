@@ -7,7 +7,6 @@ use crate::event::EventKind;
 use crate::replication::{ConsensusRole, Copy, GroupPlacement, Input, Instance, OperatorRequest, Voter, majority};
 use crate::sim::{GroupId, NodeId, ServerId};
 use crate::world::engine::World;
-use crate::world::placement::choice::Condition;
 use crate::world::state::server::Server;
 
 impl World {
@@ -191,7 +190,7 @@ impl World {
             return false;
         };
         let servers = self.all_candidates(self.catalogue.adjustable_file(group));
-        let mut blocked = servers.iter().filter(|server| server.has_disk() && server.condition != Condition::Ready);
+        let mut blocked = servers.iter().filter(|server| server.has_disk() && !server.is_ready());
         blocked.any(|server| wanted.contains(&server.id) && !self.has_entries(server.id, group))
     }
 

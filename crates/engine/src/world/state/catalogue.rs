@@ -230,4 +230,10 @@ impl Catalogue {
         }
         file
     }
+
+    /// The servers that were chosen for an adjustable group.
+    pub fn assigned(&self, group: GroupId) -> Option<&[ServerId]> {
+        let GroupPlacement::Adjustable(servers) = &self.spec(group)?.placement else { return None };
+        Some(servers)
+    }
 }

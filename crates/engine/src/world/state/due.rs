@@ -1,6 +1,6 @@
 //! The items in a world's event queue.
 
-use super::backup::Job;
+use super::backup::store::Job;
 use super::envelope::Delivery;
 use crate::replication::{Incarnation, ProtocolTimer};
 use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, MessageId, ServerId};

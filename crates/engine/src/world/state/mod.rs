@@ -15,4 +15,4 @@ pub(crate) mod ledger_model;
 pub(crate) mod operations;
 pub(crate) mod server;
 pub(crate) mod servers;
-pub(super) mod values;
+pub(crate) mod values;

@@ -6,8 +6,10 @@ use crate::say;
 use crate::sim::{Content, FileId, Span, Time};
 use crate::world::command::Command;
 use crate::world::engine::World;
-use crate::world::ledger::Verdict;
-use crate::world::state::backup::{Backup, BackupSettings, Entry};
+use crate::world::ledger::rows::Verdict;
+use crate::world::state::backup::journal::Entry;
+use crate::world::state::backup::settings::BackupSettings;
+use crate::world::state::backup::store::Backup;
 
 /// The state of a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -153,7 +155,7 @@ impl World {
         } else if self.is_restoring() {
             say![reason, " A restore is running."]
         } else if let Some(restorable) = self.restorable(file) {
-            let condition = self.restore_condition(file).map(|condition| say![" once ", condition]);
+            let condition = self.restore_condition(file).map(|condition| say![" once ", condition.clause()]);
             say![reason, " ", restorable, self.namesake_in_backup(file, verdict), condition, "."]
         } else {
             say![reason, Claim::NotRestorable, " No available backup has it."]

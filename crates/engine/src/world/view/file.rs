@@ -4,7 +4,7 @@ use crate::check::{CopyHealth, LostWrite, Oracle as _};
 use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundancy};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
-use crate::world::ledger::Holding;
+use crate::world::ledger::evidence::Holding;
 use crate::world::state::last_quorums::{Last, QuorumView};
 
 /// One file, in terms that fit every protocol.

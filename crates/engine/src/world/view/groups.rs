@@ -28,7 +28,7 @@ impl World {
 
     /// The group that "the primary" and "the epoch" refer to. If the main group has no files, it is that of the oldest file
     /// with the most servers, unless that file is deleted or gone.
-    pub(crate) fn representative_group(&self) -> GroupId {
+    pub(super) fn representative_group(&self) -> GroupId {
         if !self.is_bypassed(MAIN_GROUP) {
             return MAIN_GROUP;
         }

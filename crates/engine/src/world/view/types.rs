@@ -10,7 +10,7 @@ use crate::sim::{
     ClientId, Content, CoordinatorId, DiskCondition, FileId, GroupId, LinkQuality, MessageId, NodeId, OperationId,
     ServerId, Time, ZoneId,
 };
-use crate::world::ledger::Ledger;
+use crate::world::ledger::rows::Ledger;
 use crate::world::status::ServerStatus;
 
 /// A snapshot of the world at one moment.

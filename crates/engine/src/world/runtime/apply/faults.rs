@@ -162,7 +162,7 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn servers_of(&self, zone: ZoneId, wanted: impl Fn(ServerStatus) -> bool) -> Vec<ServerId> {
+    fn servers_of(&self, zone: ZoneId, wanted: impl Fn(ServerStatus) -> bool) -> Vec<ServerId> {
         let found = self.servers.iter().filter(|(_, server)| server.zone() == zone && wanted(server.status()));
         found.map(|(id, _)| id).collect()
     }

@@ -147,7 +147,7 @@ impl World {
         conflict.map_or(Ok(()), |(_, reason)| Err(CommandError::ImpossibleSetting(reason)))
     }
 
-    pub(super) fn check_new_file(&self, placement: Placement) -> Result<(), CommandError> {
+    fn check_new_file(&self, placement: Placement) -> Result<(), CommandError> {
         if self.catalogue.len() >= FILES_LIMIT {
             return Err(CommandError::TooManyFiles);
         }
@@ -179,7 +179,7 @@ impl World {
         self.not_a_service(file, name)
     }
 
-    pub(super) fn not_a_service(&self, file: FileId, name: &str) -> Result<FileId, CommandError> {
+    fn not_a_service(&self, file: FileId, name: &str) -> Result<FileId, CommandError> {
         let is_file = self.catalogue.entry(file).is_some_and(|entry| entry.placement.is_some());
         if is_file { Ok(file) } else { Err(CommandError::IsAService(name.to_owned())) }
     }

@@ -329,7 +329,7 @@ impl World {
     }
 
     /// Charges a new content to the budget, if it fits.
-    pub(super) fn reserve_bytes(&mut self, size_bytes: u64) -> Result<(), CommandError> {
+    pub(crate) fn reserve_bytes(&mut self, size_bytes: u64) -> Result<(), CommandError> {
         if self.contents.spend(size_bytes) { Ok(()) } else { Err(CommandError::TooManyBytes) }
     }
 

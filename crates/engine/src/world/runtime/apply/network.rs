@@ -20,7 +20,7 @@ impl World {
         }
     }
 
-    pub(super) fn cut_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
+    fn cut_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
         self.check_link(first, second)?;
         if self.is_cut_by_command(first, second) && self.is_cut_by_command(second, first) {
             return Err(CommandError::AlreadyCut { first, second });
@@ -30,7 +30,7 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn cut_one_way(&mut self, from: NodeId, to: NodeId) -> Result<(), CommandError> {
+    fn cut_one_way(&mut self, from: NodeId, to: NodeId) -> Result<(), CommandError> {
         self.check_link(from, to)?;
         if self.is_cut_by_command(from, to) {
             return Err(CommandError::AlreadyCutOneWay { from, to });
@@ -40,7 +40,7 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn partition(&mut self, side: Vec<NodeId>, direction: Direction) -> Result<(), CommandError> {
+    fn partition(&mut self, side: Vec<NodeId>, direction: Direction) -> Result<(), CommandError> {
         if let Some(unknown) = side.iter().find(|node| !self.network.has(**node)) {
             return Err(CommandError::NoSuchNode(*unknown));
         }
@@ -98,7 +98,7 @@ impl World {
         }
     }
 
-    pub(super) fn heal_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
+    fn heal_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
         self.check_link(first, second)?;
         let is_healthy =
             |from, to| !self.network.is_cut(from, to) && self.network.quality(from, to) == LinkQuality::default();
@@ -114,7 +114,7 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn heal_all(&mut self) -> Result<(), CommandError> {
+    fn heal_all(&mut self) -> Result<(), CommandError> {
         let cuts: Vec<(NodeId, NodeId)> = self.network.cuts().collect();
         let bad: Vec<(NodeId, NodeId)> = self.network.qualities().map(|(link, _)| link).collect();
         if cuts.is_empty() && bad.is_empty() {
@@ -131,7 +131,7 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn set_link(
+    fn set_link(
         &mut self,
         from: NodeId,
         to: NodeId,
@@ -152,7 +152,7 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn check_link(&self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
+    fn check_link(&self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
         if self.network.is_connected(first, second) { Ok(()) } else { Err(CommandError::NoSuchLink { first, second }) }
     }
 

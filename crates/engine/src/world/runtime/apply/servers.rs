@@ -125,7 +125,7 @@ impl World {
         self.with_coordinators(|node, now, out| node.remove_server(now, server, out));
     }
 
-    pub(super) fn single_copy_exists(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+    fn single_copy_exists(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let instance = self.servers.instance(server, group);
         let copy = instance.and_then(|instance| instance.copy_on_disk(file));
         copy.is_some_and(|copy| copy.content.is_some())
@@ -143,7 +143,7 @@ impl World {
         in_sync.any(|other| *other != server && self.servers.is_up(*other))
     }
 
-    pub(super) fn is_ahead_of_other_in_sync(&self, server: ServerId, group: GroupId) -> bool {
+    fn is_ahead_of_other_in_sync(&self, server: ServerId, group: GroupId) -> bool {
         let Some(membership) = self.membership(group) else { return false };
         let instance = |id: &ServerId| self.servers.instance(*id, group);
         let on_disk = |id: &ServerId| instance(id)?.log_end_on_disk();

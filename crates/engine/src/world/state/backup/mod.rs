@@ -3,20 +3,18 @@
 //! The journal lists every change that the servers have committed. A backup never has a gap, so whatever it can restore is a prefix of the
 //! journal, and it only has to record which prefixes it has.
 
-mod journal;
-mod recovery;
-mod settings;
-mod store;
-
-pub(crate) use journal::{Entry, Journal, Point, Reading};
-pub use recovery::Recovery;
-pub(crate) use recovery::{Restore, RestoreWrite};
-pub use settings::{BackupPlace, BackupSettings};
-pub(crate) use store::{Backup, Job, RestorePlan};
+pub(crate) mod journal;
+pub(crate) mod recovery;
+pub(crate) mod settings;
+pub(crate) mod step;
+pub(crate) mod store;
 
 use std::collections::BTreeSet;
 
 use crate::sim::{Content, FileId, OperationId, SharedMap, Time};
+use journal::Journal;
+use recovery::{Recovery, Restore, RestoreWrite};
+use store::Backup;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Backups {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::journal::{Journal, Point};
+use super::step::Waited;
 use crate::check::LostWrite;
 use crate::event::RestoreFailure;
 use crate::notation::shown;
@@ -43,6 +44,16 @@ impl Restore {
 
     pub fn write_of(&self, file: FileId) -> RestoreWrite {
         RestoreWrite { file, point: self.point, to: self.to, sibling: self.sibling(file) }
+    }
+
+    pub fn waited(&self, now: Time, attempt: Span) -> Waited {
+        if self.intervened_at.is_some_and(|at| now.since(at) <= attempt) {
+            Waited::SinceTakeover
+        } else if now.since(self.progress_at) > attempt {
+            Waited::TooLong
+        } else {
+            Waited::Briefly
+        }
     }
 }
 
