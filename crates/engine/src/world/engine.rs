@@ -3,29 +3,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::cluster::ClusterState;
 use super::settings::WorldSettings;
 use super::state::activity::Activity;
 use super::state::backup::Backups;
 use super::state::budget::ContentBudget;
-use super::state::catalogue::Catalogue;
-use super::state::clients::Clients;
-use super::state::coordinators::Coordinators;
 use super::state::due::Due;
-use super::state::envelope::Envelope;
 use super::state::event_log::EventLog;
-use super::state::forcings::Forcings;
 use super::state::last_quorums::LastQuorums;
 use super::state::ledger_model::LedgerModel;
 use super::state::operations::OperationRecords;
-use super::state::servers::Servers;
 use super::state::values::Values;
 use crate::check::WriteHistory;
 use crate::client::{Client, Contexts};
 use crate::event::{Event, EventKind};
-use crate::replication::{Coordinator, Description, GroupPlacement, GroupSpec, Layout};
-use crate::sim::{
-    ClientId, CoordinatorId, EventId, FileId, GroupId, Network, NodeId, Queue, ServerId, Streams, Time, ZoneId,
-};
+use crate::replication::{Coordinator, GroupPlacement, GroupSpec};
+use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, NodeId, Queue, ServerId, Streams, Time, ZoneId};
 
 /// The client that sends the requests of commands.
 pub(super) const CLIENT: ClientId = ClientId(1);
@@ -34,15 +27,9 @@ pub(super) const CLIENT: ClientId = ClientId(1);
 #[derive(Clone, Debug)]
 pub struct World {
     pub(super) now: Time,
-    pub(super) settings: Arc<WorldSettings>,
     pub(super) streams: Streams,
     pub(super) queue: Queue<Due>,
-    /// An envelope is boxed, because it is large and a flight moves several times.
-    pub(super) network: Network<Box<Envelope>>,
-    pub(super) servers: Servers,
-    pub(super) coordinators: Coordinators,
-    pub(super) clients: Clients,
-    pub(super) catalogue: Catalogue,
+    pub(super) cluster: ClusterState,
     pub(super) activity: Activity,
     pub(super) operations: OperationRecords,
     pub(super) contexts: Contexts,
@@ -64,11 +51,8 @@ pub struct World {
     pub(crate) drained: Vec<ServerId>,
     /// The cuts that no command has asked for, each with the isolated server that it comes from.
     pub(super) inherited_cuts: BTreeMap<(NodeId, NodeId), NodeId>,
-    /// The zones that have lost their power. No server starts there.
-    pub(super) zones_without_power: BTreeSet<ZoneId>,
     /// The links that lose their next message.
     pub(super) pending_drops: Vec<(NodeId, NodeId)>,
-    pub(super) forcings: Forcings,
     pub(super) backups: Backups,
     pub(super) workload_files: Arc<[String]>,
 }
@@ -82,11 +66,7 @@ impl World {
             now: Time::ZERO,
             streams,
             queue: Queue::default(),
-            network: Network::new(settings.network, streams),
-            servers: Servers::new(),
-            coordinators: Coordinators::default(),
-            clients: Clients::default(),
-            catalogue: Catalogue::default(),
+            cluster: ClusterState::new(settings, streams),
             activity: Activity::default(),
             operations: OperationRecords::default(),
             contexts: Contexts::default(),
@@ -101,15 +81,12 @@ impl World {
             drained: Vec::new(),
             corrupt_stores: BTreeSet::new(),
             inherited_cuts: BTreeMap::new(),
-            zones_without_power: BTreeSet::new(),
             pending_drops: Vec::new(),
-            forcings: Forcings::default(),
             backups: Backups::default(),
             workload_files: Arc::default(),
-            settings: Arc::new(settings),
         };
         world.place_coordinators();
-        let settings = Arc::clone(&world.settings);
+        let settings = Arc::clone(&world.cluster.settings);
         for (id, zone) in (1..).map(ServerId).zip(&settings.servers) {
             world.place_server(id, *zone);
         }
@@ -118,13 +95,13 @@ impl World {
         for service in &settings.services {
             let placement = GroupPlacement::Fixed(service.servers.clone());
             let group = world.add_group(&GroupSpec { placement, protocol: service.protocol });
-            world.catalogue.add_service(&service.name, group);
+            world.cluster.catalogue.add_service(&service.name, group);
         }
         world
     }
 
     fn place_coordinators(&mut self) {
-        let settings = Arc::clone(&self.settings);
+        let settings = Arc::clone(&self.cluster.settings);
         let servers: Vec<(ServerId, ZoneId)> =
             (1..).map(ServerId).zip(&settings.servers).map(|(id, zone)| (id, *zone)).collect();
         for number in 1..=settings.coordinators {
@@ -132,8 +109,8 @@ impl World {
             let policy = settings.policy;
             let ring = settings.ring;
             let node = Coordinator::new(id, settings.coordinators, policy, ring, servers.iter().copied());
-            self.coordinators.add(id, node.with_timing(settings.timing()));
-            self.network.add(NodeId::Coordinator(id), None);
+            self.cluster.coordinators.add(id, node.with_timing(settings.timing()));
+            self.cluster.network.add(NodeId::Coordinator(id), None);
         }
         self.with_coordinators(Coordinator::on_start);
     }
@@ -147,7 +124,7 @@ impl World {
     /// Its settings.
     #[must_use]
     pub fn settings(&self) -> &WorldSettings {
-        &self.settings
+        &self.cluster.settings
     }
 
     /// When the next item in the queue is due.
@@ -178,33 +155,10 @@ impl World {
         self.log.forget();
     }
 
-    /// The name of a file.
-    #[must_use]
-    pub fn file_name(&self, file: FileId) -> &str {
-        self.catalogue.name(file)
-    }
-
-    /// How the protocol of a group describes itself, with the group's own number of copies.
-    #[must_use]
-    pub fn description(&self, group: GroupId) -> Description {
-        let Some(spec) = self.catalogue.spec(group) else { return Description::new(Layout::Fan) };
-        let description = spec.protocol.description(&self.settings.policy);
-        match spec.placement {
-            GroupPlacement::Ring { factor, .. } => description.on_servers(factor),
-            GroupPlacement::Everyone | GroupPlacement::Fixed(_) | GroupPlacement::Adjustable(_) => description,
-        }
-    }
-
-    /// Whether the coordinator chooses the leader of a group.
-    #[must_use]
-    pub fn is_appointed(&self, group: GroupId) -> bool {
-        self.description(group).has_appointed_leader()
-    }
-
     /// Whether it has services and has never had a file.
     #[must_use]
     pub fn serves_only(&self) -> bool {
-        self.catalogue.len() > 0 && self.catalogue.services().count() == self.catalogue.len()
+        self.cluster.catalogue.len() > 0 && self.cluster.catalogue.services().count() == self.cluster.catalogue.len()
     }
 
     /// Runs everything that is due up to and including `until`, and advances the time to it.
@@ -236,7 +190,7 @@ impl World {
             Due::WriteOut { server, incarnation } => self.on_write_out(server, incarnation),
             Due::Disconnected { server, peer } => self.on_disconnected(server, peer),
             Due::CoordinatorTimer { node, start } => {
-                if self.coordinators.runs_since(node, start) {
+                if self.cluster.coordinators.runs_since(node, start) {
                     self.with_coordinator(node, Coordinator::on_timer);
                 }
             }
@@ -264,15 +218,15 @@ impl World {
     /// Creates a group. A managed group is announced to every coordinator node, and an unmanaged one gets its members
     /// from its placement.
     pub(super) fn add_group(&mut self, spec: &GroupSpec) -> GroupId {
-        let ledger_model = LedgerModel::of(spec.protocol.description(&self.settings.policy), &spec.placement);
-        let id = self.catalogue.add_group(spec.clone(), ledger_model);
+        let ledger_model = LedgerModel::of(spec.protocol.description(&self.cluster.settings.policy), &spec.placement);
+        let id = self.cluster.catalogue.add_group(spec.clone(), ledger_model);
         self.activity.record(id, self.now);
         if spec.protocol.is_managed() {
             self.with_coordinators(|node, now, out| node.add_group(now, id, spec.clone(), out));
         } else {
             self.settle_members(id);
             self.found_group(id);
-            if !self.catalogue.has_single_log(id) {
+            if !self.cluster.catalogue.has_single_log(id) {
                 self.announce_members(id);
             }
         }

@@ -16,10 +16,12 @@
 //! time, and covers everything written before it began, whatever the group. A `Volume` is one protocol's durable state
 //! and unsynced records. Input waits for the server's service time, and a paused server defers all of it.
 
+mod cluster;
 mod command;
 mod engine;
 pub mod ledger;
 mod placement;
+mod queries;
 mod random_fault;
 mod runtime;
 mod settings;
@@ -28,17 +30,17 @@ mod status;
 mod view;
 
 pub use crate::replication::CopyCount;
+pub use command::error::CONTENTS_LIMIT_BYTES;
+pub use command::error::{
+    CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
+};
 pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
 pub use placement::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
-pub use runtime::apply::{
-    CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
-};
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
 pub use state::backup::recovery::Recovery;
 pub use state::backup::settings::{BackupPlace, BackupSettings};
-pub use state::budget::CONTENTS_LIMIT_BYTES;
 pub use state::last_quorums::QuorumView;
 pub use status::ServerStatus;
 pub use view::backups::{BackupStatus, BackupView};

@@ -2,13 +2,13 @@
 //!
 //! This describes only the mechanism. Finding the faults that caused it takes an experiment.
 
-use super::evidence::Votes;
-use crate::check::{Claim, Obstacle, Oracle as _, Statement};
+use crate::check::{Claim, Obstacle, Statement};
 use crate::client::{Outcome, Refusal};
 use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::{Failover, Inquiry, Instance, Property, Wait};
 use crate::say;
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span};
+use crate::world::cluster::leaders::Votes;
 use crate::world::engine::World;
 use crate::world::state::operations::{Operation, Reply};
 use crate::world::status::ServerStatus;
@@ -28,7 +28,7 @@ impl World {
     #[must_use]
     pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
         let is_overdue = |operation: &Operation| {
-            let client = self.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
+            let client = self.cluster.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
             let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
             operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_LIMIT)
         };
@@ -39,9 +39,10 @@ impl World {
     /// Why the leader of a file can't serve it now, or why there is none, as a clause.
     #[must_use]
     pub fn outage(&self, file: FileId) -> Option<Statement> {
-        let group = self.catalogue.group(file)?;
+        let group = self.cluster.catalogue.group(file)?;
         self.missing_leader(group).or_else(|| {
-            let reader = self.reader(group).or(self.current_primary(group).map(|(leader, _)| leader))?;
+            let reader =
+                self.cluster.reader(group).or(self.cluster.current_primary(group).map(|(leader, _)| leader))?;
             self.wait_of(reader, group, Inquiry { operation: None, file, is_write: false }).map(|wait| say![wait])
         })
     }
@@ -53,12 +54,12 @@ impl World {
         if *outcome == Outcome::Refused(Refusal::NotANumber) {
             return say!["an increment needs a whole number, such as 12, but the file ", ("holds", "held"), " text"];
         }
-        let group = self.catalogue.group(operation.file).unwrap_or(MAIN_GROUP);
+        let group = self.cluster.catalogue.group(operation.file).unwrap_or(MAIN_GROUP);
         let trail = &operation.trail;
         let reported =
             trail.wait.as_deref().map(|(server, wait)| Claim::Waited { server: *server, wait: wait.clone() });
         if let Some((server, reply)) = trail.reply {
-            let role = self.description(group).roles().map_or("file's server", |roles| roles.leader);
+            let role = self.cluster.description(group).roles().map_or("file's server", |roles| roles.leader);
             let by = Claim::Answered(server);
             let is = (" is", " was");
             match (outcome, reply, &reported) {
@@ -67,7 +68,7 @@ impl World {
                     return say![by, (" finds", " found"), " only corrupt data"];
                 }
                 (Outcome::Refused(Refusal::TooFewInSync), _, None) => {
-                    let needed = Claim::InSyncNeeded(self.promises(group).acks.in_sync_min);
+                    let needed = Claim::InSyncNeeded(self.cluster.promises(group).acks.in_sync_min);
                     return say![
                         "fewer servers ",
                         ("are", "were"),
@@ -78,7 +79,7 @@ impl World {
                 }
                 (_, Reply::SteppedDown, _) => return say![by, " stepped down before it logged the request"],
                 (_, Reply::Result, _) => return self.missed_answer(operation, server),
-                (_, Reply::NotLeader { .. }, None) if self.description(group).has(Property::Opaque) => {
+                (_, Reply::NotLeader { .. }, None) if self.cluster.description(group).has(Property::Opaque) => {
                     return say![by, (" refuses", " refused"), " the client's last attempt"];
                 }
                 (_, Reply::NotLeader { redirects }, None) if operation.is_directed => {
@@ -92,7 +93,7 @@ impl World {
         let inquiry = Inquiry { operation: Some(id), file: operation.file, is_write };
         let waits = self.handler(operation).and_then(|server| self.wait_of(server, group, inquiry));
         let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
-        if needs_leader && let Some(shortage) = self.votes(group).and_then(Votes::shortage) {
+        if needs_leader && let Some(shortage) = self.cluster.votes(group).and_then(Votes::shortage) {
             shortage
         } else if let Some(wait) = waits.or(reported) {
             self.with_circumstances(group, wait)
@@ -109,22 +110,28 @@ impl World {
     /// The server that last received the request, unless it has stopped or restarted since.
     fn handler(&self, operation: &Operation) -> Option<ServerId> {
         let (id, incarnation) = operation.trail.received?;
-        self.servers.get(id).is_some_and(|server| server.is_up() && server.incarnation() == incarnation).then_some(id)
+        self.cluster
+            .servers
+            .get(id)
+            .is_some_and(|server| server.is_up() && server.incarnation() == incarnation)
+            .then_some(id)
     }
 
     fn wait_of(&self, server: ServerId, group: GroupId, inquiry: Inquiry) -> Option<Claim> {
-        let now = self.servers.get(server).filter(|found| found.is_up())?.clock.reading(self.now);
-        Some(Claim::Waited { server, wait: self.servers.instance(server, group)?.wait(now, inquiry)? })
+        let now = self.cluster.servers.get(server).filter(|found| found.is_up())?.clock.reading(self.now);
+        Some(Claim::Waited { server, wait: self.cluster.servers.instance(server, group)?.wait(now, inquiry)? })
     }
 
     /// A full disk holds back an ack, and a leader that waits for replicas needs the coordinator to stop waiting for them.
     fn with_circumstances(&self, group: GroupId, wait: Claim) -> Statement {
         let is_for_replies = matches!(wait, Claim::Waited { wait: Wait::Replies { .. }, .. });
-        let is_stuck = is_for_replies && self.is_appointed(group) && !self.has_coordinator_majority();
+        let is_stuck = is_for_replies && self.cluster.is_appointed(group) && !self.cluster.has_coordinator_majority();
         let is_for_acks = matches!(wait, Claim::Waited { wait: Wait::Replies { noun: "ack", .. }, .. });
-        let is_full =
-            |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.is_up() && server.disk_condition().full);
-        let full = if is_for_acks { self.servers.instances_of(group).map(|(id, _)| id).find(is_full) } else { None };
+        let is_full = |id: &ServerId| {
+            self.cluster.servers.get(*id).is_some_and(|server| server.is_up() && server.disk_condition().full)
+        };
+        let full =
+            if is_for_acks { self.cluster.servers.instances_of(group).map(|(id, _)| id).find(is_full) } else { None };
         say![
             wait,
             full.map(|server| say![", while ", Claim::DiskFull(server)]),
@@ -150,9 +157,9 @@ impl World {
     fn last_attempt(&self, group: GroupId, operation: &Operation) -> Statement {
         let client = NodeId::Client(operation.client);
         let trail = &operation.trail;
-        let asked_leader = trail
-            .asked
-            .is_some_and(|asked| self.answering(group, false).contains(&asked) || self.reader(group) == Some(asked));
+        let asked_leader = trail.asked.is_some_and(|asked| {
+            self.cluster.answering(group, false).contains(&asked) || self.cluster.reader(group) == Some(asked)
+        });
         if !asked_leader
             && !operation.is_directed
             && let Some(lookup) = self.failed_lookup(group, operation)
@@ -167,7 +174,7 @@ impl World {
         if trail.received.is_none_or(|(received, _)| received != server) {
             // An earlier attempt may still take effect, which matters more than the fate of the last one.
             if let Some(logger) = trail.logged_by {
-                return if self.servers.is_up(logger) {
+                return if self.cluster.servers.is_up(logger) {
                     say![
                         Claim::Received(logger),
                         gets,
@@ -197,8 +204,8 @@ impl World {
 
     /// Why a client can't ask the coordinator which server leads.
     fn failed_lookup(&self, group: GroupId, operation: &Operation) -> Option<Statement> {
-        let role = self.description(group).roles().filter(|roles| roles.is_appointed)?.leader;
-        if !self.has_coordinator_majority() {
+        let role = self.cluster.description(group).roles().filter(|roles| roles.is_appointed)?.leader;
+        if !self.cluster.has_coordinator_majority() {
             return Some(say![
                 self.coordinator_outage(),
                 ", so the client ",
@@ -208,50 +215,49 @@ impl World {
             ]);
         }
         let cut = Claim::CutFromCoordinator(NodeId::Client(operation.client));
-        (!self.reaches_coordinator(operation.client)).then(|| say![cut, " to look up the ", role])
+        (!self.cluster.reaches_coordinator(operation.client)).then(|| say![cut, " to look up the ", role])
     }
 
     fn stopped(&self, server: ServerId) -> Option<Claim> {
-        let status = self.servers.get(server)?.status();
+        let status = self.cluster.servers.get(server)?.status();
         (status != ServerStatus::Up).then_some(Claim::Stopped { server, is_paused: status == ServerStatus::Paused })
     }
 
     fn cut(&self, from: NodeId, to: NodeId) -> Option<Claim> {
-        self.network.is_cut(from, to).then_some(Claim::Cut(from, to))
+        self.cluster.network.is_cut(from, to).then_some(Claim::Cut(from, to))
     }
 
     /// Why a group that needs a leader has no working one.
     fn missing_leader(&self, group: GroupId) -> Option<Statement> {
-        let (roles, status) = self.description(group).roles().zip(self.group_status(group))?;
-        if let Some(shortage) = self.votes(group).and_then(Votes::shortage) {
+        let (roles, status) = self.cluster.description(group).roles().zip(self.cluster.group_status(group))?;
+        if let Some(shortage) = self.cluster.votes(group).and_then(Votes::shortage) {
             return Some(shortage);
         }
-        if let Some((leader, _)) = self.current_primary(group) {
+        if let Some((leader, _)) = self.cluster.current_primary(group) {
             let is_isolated = status.quorum.is_some() && !self.reaches_majority(leader, group);
             return is_isolated.then(|| say![Claim::Obstacle(Obstacle::NoQuorum(leader))]);
         }
         let stopped = status.leader.and_then(|leader| self.stopped(leader));
-        let is_suspected =
-            |leader| self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == leader));
+        let is_suspected = |leader| self.cluster.is_suspected(leader);
         let has = (" has", " had");
         let role = roles.leader;
-        let manual = |claim: Claim| match self.servers.ids().nth(1) {
+        let manual = |claim: Claim| match self.cluster.servers.ids().nth(1) {
             Some(_) => say![claim, "failover is manual and no operator", has, " promoted a server"],
             None => say!["there", (" is", " was"), " no other server"],
         };
         let why = if !roles.is_appointed {
             say!["no candidate", has, " won the votes of a majority"]
-        } else if !self.has_coordinator_majority() {
+        } else if !self.cluster.has_coordinator_majority() {
             say![self.coordinator_outage(), " and ", ("can't", "could not"), " choose a new ", role]
-        } else if self.waits_for_operator(group) {
+        } else if self.cluster.waits_for_operator(group) {
             manual(Claim::WaitsForOperator)
-        } else if self.is_failover_deferred() && self.is_electing(group) {
+        } else if self.cluster.is_failover_deferred() && self.cluster.is_electing(group) {
             say!["the coordinator ", ("waits", "waited"), " for a server that may have more acknowledged writes"]
-        } else if self.is_electing(group) {
+        } else if self.cluster.is_electing(group) {
             say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
-        } else if stopped.is_some() && self.policy().failover == Failover::Manual {
+        } else if stopped.is_some() && self.cluster.policy().failover == Failover::Manual {
             manual(Claim::FailoverIsManual)
-        } else if stopped.is_some() && !self.coordinators.have_quorum(self.policy().suspicion_quorum) {
+        } else if stopped.is_some() && !self.cluster.coordinators.have_quorum(self.cluster.policy().suspicion_quorum) {
             say!["too few nodes of the coordinator ", ("are", "were"), " running to reach their quorum"]
         } else if stopped.is_some() && !status.leader.is_some_and(is_suspected) {
             say![Claim::Undetected, "the coordinator's failure detector", has, " not noticed yet"]
@@ -259,13 +265,13 @@ impl World {
             say!["no server", has, " taken over as ", role, " yet"]
         };
         let has_stepped_down =
-            |leader: &ServerId| self.servers.instance(*leader, group).is_some_and(Instance::has_stepped_down);
+            |leader: &ServerId| self.cluster.servers.instance(*leader, group).is_some_and(Instance::has_stepped_down);
         let former = stopped.or(status.leader.filter(has_stepped_down).map(Claim::SteppedDown));
         Some(say![Claim::NoLeader, former.map(|former| say!["the ", role, " ", former, ", and "]), why])
     }
 
     fn coordinator_outage(&self) -> Statement {
-        if self.coordinators.running().next().is_none() {
+        if self.cluster.coordinators.running().next().is_none() {
             say![Claim::CoordinatorDown, "the coordinator ", ("is", "was"), " down"]
         } else {
             say![Claim::CoordinatorDown, "the coordinator ", ("has", "had"), " too few running nodes for a majority"]

@@ -1,7 +1,6 @@
 //! The evidence about a file whose writes no log orders. It comes from the disks alone.
 
 use super::evidence::{Deletion, FileEvidence, Holding, ServedBy, Share};
-use crate::check::Oracle as _;
 use crate::replication::{Copy, Roles, WriteOrder};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
@@ -44,19 +43,19 @@ impl World {
         let last = self.history.last_acknowledged(file)?;
         let held = |holding: &Holding| {
             let server = holding.server;
-            self.held_on_disk(server, group, file).committed().iter().map(move |copy| (server, copy))
+            self.cluster.held_on_disk(server, group, file).committed().iter().map(move |copy| (server, copy))
         };
         let (values, tombstones): (Vec<_>, Vec<_>) =
             holdings.iter().flat_map(held).partition(|(_, copy)| copy.content.is_some());
-        let are_concurrent = self.write_order(file) == WriteOrder::Concurrent;
+        let are_concurrent = self.cluster.write_order(file) == WriteOrder::Concurrent;
         let vector = |(server, copy): &(ServerId, &Copy)| {
-            self.servers.instance(*server, group)?.vector_on_disk(file, copy.version)
+            self.cluster.servers.instance(*server, group)?.vector_on_disk(file, copy.version)
         };
         // The history forgets old writes, but the vectors on the disks still say which of them a deletion has seen.
         let is_deleted = |value: &(ServerId, &Copy)| {
             tombstones.iter().any(|tombstone| {
                 self.history.descends_from(file, tombstone.1.revision(), value.1.revision())
-                    || (self.servers.instance(tombstone.0, group))
+                    || (self.cluster.servers.instance(tombstone.0, group))
                         .is_some_and(|site| site.has_replaced(file, value.1.revision()))
                     || (are_concurrent
                         && vector(tombstone).zip(vector(value)).is_some_and(|(later, earlier)| later.has_seen(earlier)))
@@ -64,7 +63,7 @@ impl World {
         };
         let is_current =
             |value: &(ServerId, &Copy)| !self.history.is_superseded(file, value.1.revision()) && !is_deleted(value);
-        let has_shards = self.description(group).splits_files();
+        let has_shards = self.cluster.description(group).splits_files();
         let has_value =
             values.iter().any(|value| is_current(value) && (!has_shards || self.has_acknowledged(file, Some(value.1))));
         let has_tombstone =
@@ -74,7 +73,9 @@ impl World {
         // A deletion outlasts its tombstones, unless a running member has a value that it can serve and spread again.
         let is_forgotten = || {
             let is_served = |value: &(ServerId, &Copy)| {
-                self.catalogue.members(group).contains(&value.0) && self.servers.is_up(value.0) && !is_deleted(value)
+                self.cluster.catalogue.members(group).contains(&value.0)
+                    && self.cluster.servers.is_up(value.0)
+                    && !is_deleted(value)
             };
             self.history.frontier(file).iter().all(|write| self.history.has_forgotten_deletion(file, *write))
                 && !values.iter().any(is_served)
@@ -93,7 +94,9 @@ impl World {
     /// A file without a leader that would be lost if a server left with its disk.
     pub(crate) fn file_that_needs(&self, server: ServerId) -> Option<FileId> {
         self.history.files().find(|file| {
-            let Some(group) = self.catalogue.group(*file).filter(|group| !self.catalogue.has_single_log(*group)) else {
+            let Some(group) =
+                self.cluster.catalogue.group(*file).filter(|group| !self.cluster.catalogue.has_single_log(*group))
+            else {
                 return false;
             };
             let is_intact =

@@ -139,14 +139,3 @@ pub enum Reach {
     /// No client gets an answer from the server that is meant to give it.
     Blocked(Obstacle),
 }
-
-/// The voters of a group that decides by majority.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Votes {
-    /// How many are running.
-    pub running: usize,
-    /// How many still have their disks.
-    pub left: usize,
-    /// How many make a majority.
-    pub quorum: usize,
-}

@@ -2,7 +2,7 @@
 
 use super::rows::Verdict;
 use super::verdict::Assessment;
-use crate::check::{Claim, Oracle as _, Statement};
+use crate::check::{Claim, Statement};
 use crate::replication::{AfterRestart, Successor};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
@@ -20,21 +20,22 @@ impl World {
     }
 
     fn failover_risk(&self, file: FileId, group: GroupId) -> Option<Statement> {
-        if !self.catalogue.protocol(group)?.has_failover_rules() {
+        if !self.cluster.catalogue.protocol(group)?.has_failover_rules() {
             return None;
         }
-        if self.policy().after_restart == AfterRestart::AlwaysResume {
-            let (primary, _) = self.current_primary(group)?;
+        if self.cluster.policy().after_restart == AfterRestart::AlwaysResume {
+            let (primary, _) = self.cluster.current_primary(group)?;
             let loss = " restarts with an empty disk, it remains the primary and the file is lost.";
             return Some(say!["If ", Claim::ResumesEmpty(primary), loss]);
         }
-        if self.policy().successor != Successor::FirstInSync {
+        if self.cluster.policy().successor != Successor::FirstInSync {
             return None;
         }
         let is_behind = |server: &ServerId| {
-            self.servers.is_up(*server) && !self.has_acknowledged(file, self.copy_in_memory(*server, group, file))
+            self.cluster.servers.is_up(*server)
+                && !self.has_acknowledged(file, self.cluster.copy_in_memory(*server, group, file))
         };
-        let behind = self.membership(group)?.in_sync.iter().copied().find(is_behind)?;
+        let behind = self.cluster.membership(group)?.in_sync.iter().copied().find(is_behind)?;
         Some(say![Claim::Lacks(behind), " lacks it, but counts as in sync and can be promoted."])
     }
 }

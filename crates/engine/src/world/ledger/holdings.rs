@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::evidence::{Holding, Share};
-use crate::check::{CopyHealth, Oracle as _};
+use crate::check::CopyHealth;
 use crate::replication::{Copy, Held, Packet, Payload as _, Property, Revision, intact_shards};
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
 use crate::world::engine::World;
@@ -11,12 +11,18 @@ use crate::world::engine::World;
 impl World {
     /// The members, and the other servers that have something of the file.
     pub(crate) fn holdings(&self, file: FileId, group: GroupId) -> Vec<Holding> {
-        let others =
-            self.servers.instances_of(group).filter(|(_, instance)| !instance.held_on_disk(file).all().is_empty());
-        let members =
-            self.group_status(group).map_or_else(|| self.fixed_members(group), |status| status.servers().collect());
+        let others = self
+            .cluster
+            .servers
+            .instances_of(group)
+            .filter(|(_, instance)| !instance.held_on_disk(file).all().is_empty());
+        let members = self
+            .cluster
+            .group_status(group)
+            .map_or_else(|| self.cluster.fixed_members(group), |status| status.servers().collect());
         let servers: BTreeSet<ServerId> = members.into_iter().chain(others.map(|(id, _)| id)).collect();
-        let held: Vec<Held<'_>> = servers.iter().map(|server| self.held_on_disk(*server, group, file)).collect();
+        let held: Vec<Held<'_>> =
+            servers.iter().map(|server| self.cluster.held_on_disk(*server, group, file)).collect();
         // Shards can be combined only within one version. Use the committed version with the most shards left.
         let candidates = held.iter().filter(|one| one.shard().is_some()).flat_map(|one| one.committed());
         let candidates = candidates.filter(|copy| self.has_acknowledged(file, Some(copy))).map(Copy::revision);
@@ -29,7 +35,7 @@ impl World {
                 (Some(_), _) => (self.share(file, *held).0, Share::Nothing),
                 (None, _) => self.share(file, *held),
             };
-            Holding { server, is_up: self.servers.is_up(server), health, share }
+            Holding { server, is_up: self.cluster.servers.is_up(server), health, share }
         };
         servers.into_iter().zip(&held).map(holding).collect()
     }
@@ -38,29 +44,29 @@ impl World {
     /// makes all of them whole again.
     pub(super) fn in_transit(&self, file: FileId, group: GroupId, writes: &[Revision]) -> Vec<ServerId> {
         // A leader's log decides what the group keeps, so nothing that arrives later adds to it.
-        let lacks = |(leader, _)| !self.has_acknowledged(file, self.copy_in_memory(leader, group, file));
-        if self.current_primary(group).is_some_and(lacks) {
+        let lacks = |(leader, _)| !self.has_acknowledged(file, self.cluster.copy_in_memory(leader, group, file));
+        if self.cluster.current_primary(group).is_some_and(lacks) {
             return Vec::new();
         }
         let mut moving: Vec<(ServerId, (u8, Copy))> = Vec::new();
-        let flights = self.network.flights().filter(|flight| flight.lost.is_none());
+        let flights = self.cluster.network.flights().filter(|flight| flight.lost.is_none());
         let unread =
-            self.servers.iter().flat_map(|(id, server)| server.unread().map(move |packet| (packet, id.into())));
+            self.cluster.servers.iter().flat_map(|(id, server)| server.unread().map(move |packet| (packet, id.into())));
         for (packet, to) in flights
             .map(|flight| (&flight.message.packet, flight.to))
             .chain(unread)
-            .filter(|(_, to)| self.can_receive(*to))
+            .filter(|(_, to)| self.cluster.can_receive(*to))
         {
             if let (Packet::Peer(message), NodeId::Server(to)) = (packet, to) {
-                let is_fenced = self.promises(group).acks.is_fenced
-                    && message.cargo().epoch.is_some_and(|epoch| epoch < self.epoch_of(to, group));
+                let is_fenced = self.cluster.promises(group).acks.is_fenced
+                    && message.cargo().epoch.is_some_and(|epoch| epoch < self.cluster.epoch_of(to, group));
                 if !is_fenced {
                     moving.extend(message.carried(file).into_iter().map(|piece| (to, piece)));
                 }
             }
         }
         let mut stored = Vec::new();
-        for (server, instance) in self.servers.instances_of(group) {
+        for (server, instance) in self.cluster.servers.instances_of(group) {
             let held = instance.held_on_disk(file);
             let pieces: Vec<_> =
                 held.all().iter().map(|copy| (held.shard().map_or(0, |(index, _)| index), copy.clone())).collect();
@@ -71,11 +77,11 @@ impl World {
         }
         // Without checksums, a server sees no reason to replace its corrupt copy of the same write.
         let is_ignored = |server: ServerId, copy: &Copy| {
-            let held = self.held_on_disk(server, group, file);
-            !self.policy().checksums && held.all().iter().any(|own| own.revision() == copy.revision())
+            let held = self.cluster.held_on_disk(server, group, file);
+            !self.cluster.policy().checksums && held.all().iter().any(|own| own.revision() == copy.revision())
         };
         moving.retain(|(server, (_, copy))| !is_ignored(*server, copy));
-        let needed = self.description(group).holders_needed();
+        let needed = self.cluster.description(group).holders_needed();
         // Shards can be combined only if they belong to the same write.
         let is_of = |copy: &Copy, write: Revision| {
             !copy.is_corrupt()
@@ -98,10 +104,10 @@ impl World {
     /// Whether a server's copy is corrupt, and its log can bring back what was acknowledged: by the next read, or as a
     /// further copy of an adjustable file.
     pub(crate) fn has_only_in_log(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
-        let Some(instance) = self.servers.instance(server, group) else { return false };
+        let Some(instance) = self.cluster.servers.instance(server, group) else { return false };
         instance.copy_on_disk(file).is_some_and(Copy::is_corrupt)
-            && self.policy().checksums
-            && (!self.is_appointed(group) || self.catalogue.is_adjustable(group))
+            && self.cluster.policy().checksums
+            && (!self.cluster.is_appointed(group) || self.cluster.catalogue.is_adjustable(group))
             && self.health(file, instance.logged_copy(file).as_ref()) == CopyHealth::Fresh
     }
 
@@ -114,11 +120,11 @@ impl World {
     /// How many servers, up or down, have the last acknowledged version on disk, intact.
     #[must_use]
     pub fn fresh_copies(&self, file: FileId) -> usize {
-        let Some(group) = self.catalogue.group(file) else { return 0 };
-        if !self.catalogue.has_single_log(group) {
+        let Some(group) = self.cluster.catalogue.group(file) else { return 0 };
+        if !self.cluster.catalogue.has_single_log(group) {
             return self.holdings(file, group).iter().filter(|holding| holding.health == CopyHealth::Fresh).count();
         }
-        let instances = self.servers.instances_of(group);
+        let instances = self.cluster.servers.instances_of(group);
         instances.filter(|(_, instance)| self.share(file, instance.held_on_disk(file)).0 == CopyHealth::Fresh).count()
     }
 
@@ -140,9 +146,10 @@ impl World {
             Held::Siblings(copies) => {
                 // A site rebuilds a corrupt copy from its own log.
                 let has_log = self
+                    .cluster
                     .catalogue
                     .group(file)
-                    .is_some_and(|group| self.description(group).has(Property::RebuildsFromLog));
+                    .is_some_and(|group| self.cluster.description(group).has(Property::RebuildsFromLog));
                 let intact = || copies.iter().filter(|copy| has_log || !copy.is_corrupt());
                 let has = |write: &Revision| intact().any(|copy| self.has_write(file, copy, *write));
                 let writes = self.history.frontier(file);

@@ -6,9 +6,9 @@ use super::evidence::Holding;
 use super::reach::ReadPaths;
 use super::rows::{Ledger, LedgerRow, Verdict};
 use super::verdict::Assessment;
-use crate::check::{Claim, CopyHealth, LostWrite, Oracle as _, Statement};
+use crate::check::{Claim, CopyHealth, LostWrite, Statement};
 use crate::event::{MAIN_GROUP, OperationKind};
-use crate::replication::{Instance, Property};
+use crate::replication::Property;
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
@@ -20,7 +20,7 @@ impl World {
     #[must_use]
     pub fn ledger(&self) -> Ledger {
         let mut instances: BTreeMap<GroupId, Vec<ServerId>> = BTreeMap::new();
-        for (id, server) in self.servers.iter() {
+        for (id, server) in self.cluster.servers.iter() {
             for (group, _) in server.instances() {
                 instances.entry(group).or_default().push(id);
             }
@@ -48,11 +48,11 @@ impl World {
     }
 
     fn paths_of(&self, group: GroupId, instances: &[ServerId]) -> ReadPaths {
-        self.read_paths(group, instances, self.current_primary(group).map(|(id, _)| id))
+        self.read_paths(group, instances, self.cluster.current_primary(group).map(|(id, _)| id))
     }
 
     fn group_of_row(&self, file: FileId) -> GroupId {
-        self.catalogue.group(file).unwrap_or(MAIN_GROUP)
+        self.cluster.catalogue.group(file).unwrap_or(MAIN_GROUP)
     }
 
     /// The verdict on a file, and its reason with the claims that it makes.
@@ -69,7 +69,7 @@ impl World {
 
     fn assess_file(&self, file: FileId, lost: &[LostWrite]) -> Assessment {
         let group = self.group_of_row(file);
-        let instances: Vec<ServerId> = self.servers.instances_of(group).map(|(id, _)| id).collect();
+        let instances: Vec<ServerId> = self.cluster.servers.instances_of(group).map(|(id, _)| id).collect();
         let paths = self.paths_of(group, &instances);
         self.assess(file, &instances, &paths, self.files_under_way().any(|changed| changed == file), lost)
     }
@@ -97,7 +97,7 @@ impl World {
         }
         LedgerRow {
             file,
-            name: self.file_name(file).to_owned(),
+            name: self.cluster.file_name(file).to_owned(),
             acknowledged: evidence.acknowledged.max(outranked),
             copies: evidence.holdings.iter().map(|holding| (holding.server, health(holding))).collect(),
             verdict,
@@ -148,7 +148,7 @@ impl World {
         if receivers.is_empty() {
             return assessment;
         }
-        if self.description(self.group_of_row(file)).has(Property::Opaque) {
+        if self.cluster.description(self.group_of_row(file)).has(Property::Opaque) {
             let place = say![" is only in the memory of ", Claim::InTransit(receivers), ", or on its way there."];
             return Assessment {
                 verdict: Verdict::AtRisk,
@@ -174,7 +174,7 @@ impl World {
         let group = self.group_of_row(file);
         // The reason names only the first.
         let lost_before = lost.iter().take(1).map(|lost| lost.version).collect();
-        match self.catalogue.ledger_model(group) {
+        match self.cluster.catalogue.ledger_model(group) {
             LedgerModel::SingleLog => self.assess_single_log(file, group, instances, paths, under_way, lost_before),
             LedgerModel::Quorums => self.assess_quorums(file, group, under_way, lost_before),
             LedgerModel::Sites => self.assess_sites(file, group, under_way, lost_before),
@@ -184,7 +184,7 @@ impl World {
     /// Whether a server would answer a client's read of the group of all servers as its primary.
     #[must_use]
     pub fn answers_reads(&self, server: ServerId) -> bool {
-        let Some(found) = self.servers.get(server).filter(|found| found.is_up()) else { return false };
+        let Some(found) = self.cluster.servers.get(server).filter(|found| found.is_up()) else { return false };
         let now = found.clock.reading(self.now);
         found.instance(MAIN_GROUP).is_some_and(|instance| instance.answers_reads(now))
     }
@@ -194,18 +194,5 @@ impl World {
         let changes = |kind| matches!(kind, OperationKind::Write | OperationKind::Delete);
         let open = self.operations.iter().map(|(_, found)| found);
         open.filter(move |found| changes(found.kind) && found.ended.is_none()).map(|found| found.file)
-    }
-
-    /// The primary that the coordinator named or the members elected, if it is up and knows it.
-    pub(crate) fn current_primary(&self, group: GroupId) -> Option<(ServerId, &Instance)> {
-        if self.is_electing(group) {
-            return None;
-        }
-        let status = self.group_status(group)?;
-        let id = status.leader?;
-        let server = self.servers.get(id).filter(|server| server.is_up())?;
-        let instance = server.instance(group)?;
-        let rank = instance.rank()?;
-        (rank.is_primary && rank.epoch == status.epoch).then_some((id, instance))
     }
 }

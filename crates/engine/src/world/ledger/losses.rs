@@ -16,7 +16,11 @@ impl World {
             // At sites, the dropped write may be all that is left.
             Some(lost)
                 if lost.outranked_by.is_some()
-                    && self.catalogue.group(file).is_some_and(|group| !self.catalogue.has_single_log(group)) =>
+                    && self
+                        .cluster
+                        .catalogue
+                        .group(file)
+                        .is_some_and(|group| !self.cluster.catalogue.has_single_log(group)) =>
             {
                 missing().or(Some(lost))
             }
@@ -38,7 +42,7 @@ impl World {
 
     /// The lost writes that no other acknowledged write has replaced.
     fn missing_writes(&self, file: FileId) -> Vec<LostWrite> {
-        let Some(group) = self.catalogue.group(file) else { return Vec::new() };
+        let Some(group) = self.cluster.catalogue.group(file) else { return Vec::new() };
         if !self.is_data_lost(file) {
             return Vec::new();
         }
@@ -61,7 +65,7 @@ impl World {
 
     /// Records which acknowledged writes are missing, before a new write hides that.
     pub(crate) fn mark_missing_writes(&mut self, file: FileId) {
-        let Some(group) = self.catalogue.group(file) else { return };
+        let Some(group) = self.cluster.catalogue.group(file) else { return };
         let is_deleted = self.history.last_acknowledged(file).is_some_and(|last| last.deletes);
         // A tombstone on some disk does not prove that the deletion still holds.
         let is_in_doubt = |write: &&Revision| is_deleted || !self.is_stored(file, group, **write, None);
@@ -74,11 +78,11 @@ impl World {
 
     /// Whether the disks have a write or a later one, even without the disk of one server.
     fn is_stored(&self, file: FileId, group: GroupId, write: Revision, without: Option<ServerId>) -> bool {
-        let servers = || self.servers.instances_of(group).filter(|(server, _)| Some(*server) != without);
-        if self.description(group).splits_files() {
+        let servers = || self.cluster.servers.instances_of(group).filter(|(server, _)| Some(*server) != without);
+        if self.cluster.description(group).splits_files() {
             return self.have_together(servers().map(|(server, _)| server), group, file, write);
         }
-        let has_log = self.description(group).has(Property::RebuildsFromLog);
+        let has_log = self.cluster.description(group).has(Property::RebuildsFromLog);
         let has_it = |copy: &Copy| (has_log || !copy.is_corrupt()) && self.has_write(file, copy, write);
         servers().any(|(server, instance)| {
             instance.held_on_disk(file).all().iter().any(has_it) || self.has_only_in_log(server, group, file)
@@ -90,10 +94,13 @@ impl World {
         self.history.files().any(|file| {
             let exists = self.history.last_acknowledged(file).is_some_and(|last| !last.deletes);
             let is_stale_elsewhere = |group| {
-                self.servers.ids().any(|other| other != server && self.copy_on_disk(other, group, file).is_some())
+                self.cluster
+                    .servers
+                    .ids()
+                    .any(|other| other != server && self.cluster.copy_on_disk(other, group, file).is_some())
             };
-            self.catalogue.group(file).is_some_and(|group| {
-                self.is_appointed(group)
+            self.cluster.catalogue.group(file).is_some_and(|group| {
+                self.cluster.is_appointed(group)
                     && self.needs_disk(file, group, server)
                     && (exists || is_stale_elsewhere(group))
             }) && !self.is_data_lost(file)
@@ -110,12 +117,12 @@ impl World {
     /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
     #[must_use]
     pub fn risk(&self, file: FileId) -> Option<Statement> {
-        let group = self.catalogue.group(file)?;
-        let name = Statement::quote(self.file_name(file));
+        let group = self.cluster.catalogue.group(file)?;
+        let name = Statement::quote(self.cluster.file_name(file));
         let (Verdict::AtRisk, reason) = self.ledger_reason(file) else { return None };
         let needs = |server| self.needs_disk(file, group, server);
         let is_in_memory = reason.claims().any(|claim| matches!(claim, Claim::InMemory(_)));
-        Some(if !is_in_memory && self.servers.instances_of(group).any(|(server, _)| needs(server)) {
+        Some(if !is_in_memory && self.cluster.servers.instances_of(group).any(|(server, _)| needs(server)) {
             say![Claim::CouldLose, "One more failure could lose ", name, "."]
         } else if reason.claims().any(|claim| *claim == Claim::CouldBlock) {
             say![Claim::CouldBlock, "One more failure could make ", name, " unreadable."]
@@ -129,15 +136,15 @@ impl World {
     pub fn losses_survived(&self) -> Option<usize> {
         let margin = |file: FileId| {
             self.history.last_acknowledged(file).filter(|last| !last.deletes)?;
-            let group = self.catalogue.group(file)?;
+            let group = self.cluster.catalogue.group(file)?;
             let frontier = self.history.frontier(file);
             // Concurrent writes may be on different servers, and each of them has to survive.
             let holders = |write: &Revision| {
                 let has_it = |server: &ServerId| self.have_together([*server].into_iter(), group, file, *write);
-                self.servers.ids().filter(has_it).count()
+                self.cluster.servers.ids().filter(has_it).count()
             };
             let fewest = if frontier.len() > 1 { frontier.iter().map(holders).min()? } else { self.fresh_copies(file) };
-            Some(fewest.saturating_sub(self.description(group).holders_needed()))
+            Some(fewest.saturating_sub(self.cluster.description(group).holders_needed()))
         };
         self.history.files().filter_map(margin).min()
     }

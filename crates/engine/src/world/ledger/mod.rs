@@ -34,6 +34,7 @@ mod sites;
 mod values;
 mod verdict;
 
-pub use evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share, Votes};
+pub use super::cluster::leaders::Votes;
+pub use evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
 pub use quorums::QuorumEvidence;
 pub use rows::{Ledger, LedgerRow, Verdict};

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::rows::Verdict;
 use super::verdict::Assessment;
-use crate::check::{Claim, Oracle as _};
+use crate::check::Claim;
 use crate::replication::{Copy, Version};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
@@ -41,10 +41,10 @@ impl World {
 
     /// Whether a disk has the acknowledged write under a lower version.
     fn has_earlier_attempt(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
-        let copy = self.copy_on_disk(server, group, file);
+        let copy = self.cluster.copy_on_disk(server, group, file);
         let is_lower = |copy: &Copy| self.history.frontier(file).iter().all(|write| copy.version < write.version);
         let has_all = |copy: &Copy| self.history.frontier(file).iter().all(|write| self.has_write(file, copy, *write));
-        (self.catalogue.has_single_log(group) || self.edits_siblings(file))
+        (self.cluster.catalogue.has_single_log(group) || self.cluster.edits_siblings(file))
             && copy.is_some_and(|copy| is_lower(copy) && has_all(copy))
     }
 
@@ -58,7 +58,7 @@ impl World {
         let mut newer: BTreeMap<Version, Vec<ServerId>> = BTreeMap::new();
         let acknowledged = self.history.frontier(file);
         for server in assessment.evidence.holders() {
-            let copies = self.held_on_disk(server, group, file).committed();
+            let copies = self.cluster.held_on_disk(server, group, file).committed();
             if let Some(version) = copies.iter().map(|copy| copy.version).min()
                 && acknowledged.iter().all(|write| write.version < version)
                 && assessment.reason.claims().all(|claim| *claim != Claim::Has { server, version })

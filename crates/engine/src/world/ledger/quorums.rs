@@ -3,7 +3,7 @@
 use super::evidence::{FileEvidence, Holding, is_whole};
 use super::rows::Verdict;
 use super::verdict::{Assessment, Judgement};
-use crate::check::{Claim, CopyHealth, LostWrite, Oracle as _, Statement};
+use crate::check::{Claim, CopyHealth, LostWrite, Statement};
 use crate::event::OperationKind;
 use crate::replication::{Copy, Description, Redundancy, Roles, Version, WriteOrder};
 use crate::say;
@@ -28,8 +28,8 @@ impl World {
 
     /// A file is available if some client can read it, so the smallest R of any client counts.
     fn description_for_reads(&self, file: FileId, group: GroupId) -> Description {
-        let description = self.description(group);
-        if self.settings.policy.clients.iter().next().is_none() {
+        let description = self.cluster.description(group);
+        if self.cluster.settings.policy.clients.iter().next().is_none() {
             return description;
         }
         let Some((copies, usual)) = description.servers().zip(description.quorums()) else {
@@ -37,6 +37,7 @@ impl World {
         };
         let own = |client| self.options_for(Requester::from(ClientId(client)), OperationKind::Read, file).read_quorum;
         let sizes = self
+            .cluster
             .settings
             .clients
             .iter()
@@ -51,6 +52,7 @@ impl World {
         let is_later = |copy: &Copy| Some(copy.version) > acknowledged;
         let has_unfinished_write = description.splits_files()
             && self
+                .cluster
                 .servers
                 .instances_of(group)
                 .any(|(_, instance)| instance.held_on_disk(file).all().iter().any(is_later));
@@ -58,8 +60,8 @@ impl World {
             has_unfinished_write,
             redundancy: description.redundancy(),
             reachable: self.reachable_sets(group),
-            has_timestamps: self.write_order(file) == WriteOrder::LastWriterWins,
-            serves_corrupt: !self.policy().checksums,
+            has_timestamps: self.cluster.write_order(file) == WriteOrder::LastWriterWins,
+            serves_corrupt: !self.cluster.policy().checksums,
             description,
             first_loss: self.history.losses(file).first().copied(),
         }
@@ -68,13 +70,14 @@ impl World {
     /// For each member that a client can reach, the servers that it can ask, beginning with itself. Includes one spare
     /// fallback.
     fn reachable_sets(&self, group: GroupId) -> Vec<Vec<ServerId>> {
-        let members = self.catalogue.members(group);
+        let members = self.cluster.catalogue.members(group);
         let asked_by = |coordinator: ServerId| {
             let answers = |other: &ServerId| {
                 *other == coordinator
-                    || (self.servers.is_up(*other) && self.can_communicate(coordinator.into(), (*other).into()))
+                    || (self.cluster.servers.is_up(*other)
+                        && self.cluster.can_communicate(coordinator.into(), (*other).into()))
             };
-            let all = members.iter().chain(self.catalogue.fallbacks(group)).copied();
+            let all = members.iter().chain(self.cluster.catalogue.fallbacks(group)).copied();
             let mut asked: Vec<ServerId> = all.filter(answers).take(members.len() + 1).collect();
             asked.sort_by_key(|server| *server != coordinator);
             asked
@@ -82,7 +85,7 @@ impl World {
         members
             .iter()
             .copied()
-            .filter(|member| self.servers.is_up(*member) && self.has_client(*member))
+            .filter(|member| self.cluster.servers.is_up(*member) && self.cluster.has_client(*member))
             .map(asked_by)
             .collect()
     }

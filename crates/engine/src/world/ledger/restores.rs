@@ -2,7 +2,7 @@
 
 use super::rows::Verdict;
 use super::verdict::Assessment;
-use crate::check::{LostWrite, Oracle as _};
+use crate::check::LostWrite;
 use crate::replication::Copy;
 use crate::say;
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
@@ -13,9 +13,9 @@ impl World {
     /// The history's losses, corrected for such commits. None if the file's restores have had all their acks.
     pub(super) fn losses_after_restores(&self, file: FileId) -> Option<Vec<LostWrite>> {
         self.backups.unacknowledged_restores.get(&file)?;
-        let group = self.catalogue.group(file)?;
-        let servers = self.servers.instances_of(group).map(|(id, _)| id);
-        let running: Vec<ServerId> = servers.filter(|id| self.servers.is_up(*id)).collect();
+        let group = self.cluster.catalogue.group(file)?;
+        let servers = self.cluster.servers.instances_of(group).map(|(id, _)| id);
+        let running: Vec<ServerId> = servers.filter(|id| self.cluster.servers.is_up(*id)).collect();
         let committed = self.committed(file, group, &running);
         let mut losses = self.history.losses(file).to_vec();
         // A discarded write is back if the servers with the restore's write have failed.
@@ -67,11 +67,13 @@ impl World {
 
     fn may_discard_more(&self, file: FileId, group: GroupId, lost: &[LostWrite]) -> bool {
         let Some(writes) = self.backups.unacknowledged_restores.get(&file) else { return false };
-        let copies = |id| self.held_on_disk(id, group, file).all().iter().chain(self.copy_in_memory(id, group, file));
-        let held = self.servers.ids().flat_map(copies).filter(|copy| self.has_acknowledged(file, Some(copy)));
+        let copies = |id| {
+            self.cluster.held_on_disk(id, group, file).all().iter().chain(self.cluster.copy_in_memory(id, group, file))
+        };
+        let held = self.cluster.servers.ids().flat_map(copies).filter(|copy| self.has_acknowledged(file, Some(copy)));
         let held: Vec<OperationId> = held.map(|copy| copy.write.operation).collect();
-        let is_any_paused = self.servers.iter().any(|(_, server)| server.status() == ServerStatus::Paused);
-        let mut waits = self.servers.instances_of(group).filter_map(|(_, instance)| instance.waiting());
+        let is_any_paused = self.cluster.servers.iter().any(|(_, server)| server.status() == ServerStatus::Paused);
+        let mut waits = self.cluster.servers.instances_of(group).filter_map(|(_, instance)| instance.waiting());
         let has_queue = is_any_paused || waits.any(|waiting| waiting.queued.contains(&file));
         let may_be_queued = |operation: OperationId| {
             has_queue && self.history.frontier(file).iter().all(|write| write.write.operation < operation)

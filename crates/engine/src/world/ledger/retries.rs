@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 
 use super::rows::Verdict;
 use super::verdict::Assessment;
-use crate::check::{Claim, LostWrite, Oracle as _};
-use crate::replication::{Copy, Property, Revision, Version, WriteOrder};
+use crate::check::{Claim, LostWrite};
+use crate::replication::{Copy, Revision, Version};
 use crate::say;
 use crate::sim::{FileId, ServerId};
 use crate::world::engine::World;
@@ -33,10 +33,15 @@ impl World {
 
     /// The copies from which a log can continue: the leader's, or without a leader any disk's.
     pub(super) fn continuing_copies(&self, file: FileId) -> Vec<&Copy> {
-        let Some(group) = self.catalogue.group(file) else { return Vec::new() };
-        match self.current_primary(group) {
-            Some((leader, _)) => self.copy_in_memory(leader, group, file).into_iter().collect(),
-            None => self.servers.instances_of(group).filter_map(|(_, instance)| instance.copy_on_disk(file)).collect(),
+        let Some(group) = self.cluster.catalogue.group(file) else { return Vec::new() };
+        match self.cluster.current_primary(group) {
+            Some((leader, _)) => self.cluster.copy_in_memory(leader, group, file).into_iter().collect(),
+            None => self
+                .cluster
+                .servers
+                .instances_of(group)
+                .filter_map(|(_, instance)| instance.copy_on_disk(file))
+                .collect(),
         }
     }
 
@@ -57,19 +62,12 @@ impl World {
         }
     }
 
-    /// Whether servers apply an edit to one sibling, so that it replaces no value that it doesn't include.
-    pub(super) fn edits_siblings(&self, file: FileId) -> bool {
-        self.write_order(file) == WriteOrder::Concurrent
-            && self.data_type(file).is_none()
-            && self.catalogue.group(file).is_some_and(|group| self.description(group).has(Property::ResolvesWrites))
-    }
-
     /// The servers that still have an overwritten change in another sibling.
     pub(crate) fn sibling_holders(&self, file: FileId, change: LostWrite) -> Vec<ServerId> {
-        if !self.edits_siblings(file) {
+        if !self.cluster.edits_siblings(file) {
             return Vec::new();
         }
-        self.disks_with(file, |copy| self.values.copy_accounts_for(copy, (change.operation, change.version)))
+        self.cluster.disks_with(file, |copy| self.values.copy_accounts_for(copy, (change.operation, change.version)))
     }
 
     /// The running sites that have some attempt of a retried write. A repetition replaces only the attempts that it saw.
@@ -77,13 +75,13 @@ impl World {
         if !self.is_retried_sibling(file, write) {
             return Vec::new();
         }
-        let mut holders = self.disks_with(file, |copy| copy.write.operation == write.write.operation);
-        holders.retain(|server| self.servers.is_up(*server));
+        let mut holders = self.cluster.disks_with(file, |copy| copy.write.operation == write.write.operation);
+        holders.retain(|server| self.cluster.servers.is_up(*server));
         holders
     }
 
     fn is_retried_sibling(&self, file: FileId, write: Revision) -> bool {
-        self.history.is_retried(file, write) && self.edits_siblings(file)
+        self.history.is_retried(file, write) && self.cluster.edits_siblings(file)
     }
 
     /// Whether a copy has an acknowledged write or a later one. Among siblings, any attempt of the write will do.
@@ -106,21 +104,15 @@ impl World {
         })
     }
 
-    fn disks_with(&self, file: FileId, is_wanted: impl Fn(&Copy) -> bool) -> Vec<ServerId> {
-        let instances = self.catalogue.group(file).into_iter().flat_map(|group| self.servers.instances_of(group));
-        let holders = instances.filter(|(_, instance)| instance.held_on_disk(file).committed().iter().any(&is_wanted));
-        holders.map(|(server, _)| server).collect()
-    }
-
     fn survivors(&self, file: FileId) -> Vec<Survivor> {
         let in_log = |write: Revision| Survivor {
             version: write.version,
-            holders: self.disks_with(file, |copy| self.logged_again_in(file, copy).contains(&write)),
+            holders: self.cluster.disks_with(file, |copy| self.logged_again_in(file, copy).contains(&write)),
         };
         let mut survivors: Vec<Survivor> = self.logged_again(file).into_iter().map(in_log).collect();
         let changes = self.history.unaccounted(file).into_iter().flatten();
         for change in
-            changes.filter(|change| self.edits_siblings(file) && !self.history.frontier(file).contains(change))
+            changes.filter(|change| self.cluster.edits_siblings(file) && !self.history.frontier(file).contains(change))
         {
             let holders = self.sibling_holders(file, self.history.as_lost(file, *change));
             survivors.push(Survivor { version: change.version, holders });

@@ -6,7 +6,7 @@ use super::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
 use super::reach::ReadPaths;
 use super::rows::Verdict;
 use super::verdict::Assessment;
-use crate::check::{Claim, CopyHealth, Obstacle, Oracle as _};
+use crate::check::{Claim, CopyHealth, Obstacle};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Roles, Version};
 use crate::say;
@@ -25,8 +25,8 @@ impl World {
         under_way: bool,
         lost_before: Vec<Version>,
     ) -> Assessment {
-        let roles = self.description(group).roles().unwrap_or(Roles::PRIMARY);
-        let reach = self.reach(file, group, self.current_primary(group).map(|(id, _)| id), paths);
+        let roles = self.cluster.description(group).roles().unwrap_or(Roles::PRIMARY);
+        let reach = self.reach(file, group, self.cluster.current_primary(group).map(|(id, _)| id), paths);
         let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
         let mut evidence = FileEvidence { readers, lost_before, ..self.evidence(file, group, instances, under_way) };
         if evidence.deletion.is_none() && matches!(reach, Reach::Blocked(_)) {
@@ -43,14 +43,14 @@ impl World {
         // A leader's log decides what the group keeps, so restarting the servers that have the write won't bring it back.
         if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
             && verdict == Verdict::Unavailable
-            && (self.is_appointed(group) || self.has_older_cluster(group))
+            && (self.cluster.is_appointed(group) || self.cluster.has_older_cluster(group))
         {
             (verdict, reason) = evidence.assess_leader(roles, leader);
         }
         // The old cluster may still answer reads when the forced one has stopped.
         if paths.votes.is_some()
             && reason.claims().any(|claim| *claim == Claim::CouldBlock)
-            && self.has_older_cluster(group)
+            && self.cluster.has_older_cluster(group)
         {
             reason = say![evidence.intact(), ", but one more failure would leave the new cluster without a majority."];
         }
@@ -58,7 +58,10 @@ impl World {
         if let Some(lacks) = lacks {
             let leader = say!["The ", roles.leader, " ", lacks];
             let holders = evidence.holders();
-            if holders.iter().all(|holder| self.cluster_of(*holder, group) < self.current_cluster(group)) {
+            if holders
+                .iter()
+                .all(|holder| self.cluster.cluster_of(*holder, group) < self.cluster.current_cluster(group))
+            {
                 let old = say!["It is only in the old cluster, on ", Claim::InOlderCluster(holders), "."];
                 reason = say![leader, " does not have ", evidence.data(), ". ", old];
             }
@@ -98,14 +101,15 @@ impl World {
     }
 
     pub(super) fn has_diverged(&self, server: ServerId, group: GroupId) -> bool {
-        self.policy().keep_diverged && self.servers.instance(server, group).is_some_and(Instance::has_diverged)
+        self.cluster.policy().keep_diverged
+            && self.cluster.servers.instance(server, group).is_some_and(Instance::has_diverged)
     }
 
     /// What the servers have of a file whose writes are in one log, or on one server.
     fn evidence(&self, file: FileId, group: GroupId, instances: &[ServerId], under_way: bool) -> FileEvidence {
-        let placement = self.catalogue.entry(file).and_then(|entry| entry.placement);
+        let placement = self.cluster.catalogue.entry(file).and_then(|entry| entry.placement);
         let holding = |id: ServerId| {
-            let server = self.servers.get(id)?;
+            let server = self.cluster.servers.get(id)?;
             let held = server.instance(group).map_or(Held::Copy(None), |instance| instance.held_on_disk(file));
             let (health, share) = self.share(file, held);
             Some(Holding { server: id, is_up: server.is_up(), health, share })
@@ -113,23 +117,23 @@ impl World {
         let mut holdings: Vec<Holding> =
             self.relevant_servers(group, placement, instances).into_iter().filter_map(holding).collect();
         let is_paused =
-            |id: &ServerId| self.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
+            |id: &ServerId| self.cluster.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
         let paused = holdings.iter().map(|holding| holding.server).filter(is_paused).collect();
         let last = self.history.last_acknowledged(file);
-        let primary = self.current_primary(group);
+        let primary = self.cluster.current_primary(group);
         let primary_id = primary.map(|(id, _)| id);
         self.count_memory(file, group, primary_id, &mut holdings);
         let held = primary.map(|(id, instance)| (id, instance.copies().and_then(|files| files.get(file))));
         let is_corrupt = |id: &ServerId| {
-            let copy = self.servers.instance(*id, group).and_then(|instance| instance.copies()?.get(file));
-            [copy, self.copy_shown(*id, group, file)]
+            let copy = self.cluster.servers.instance(*id, group).and_then(|instance| instance.copies()?.get(file));
+            [copy, self.cluster.copy_shown(*id, group, file)]
                 .into_iter()
                 .flatten()
                 .any(|copy| copy.content.as_ref().is_some_and(Content::is_corrupt))
         };
         let newest = held.and_then(|(_, copy)| copy).map(|copy| copy.version);
         let ahead = |id: &ServerId| {
-            let version = self.servers.instance(*id, group)?.copy_on_disk(file)?.version;
+            let version = self.cluster.servers.instance(*id, group)?.copy_on_disk(file)?.version;
             newest.is_some_and(|newest| version > newest).then_some((*id, version))
         };
         // Repairing a corrupt copy of an old version doesn't bring the acknowledged one back.
@@ -145,10 +149,10 @@ impl World {
             under_way,
             holdings,
             paused,
-            served_by: match (placement, self.catalogue.protocol(group)) {
+            served_by: match (placement, self.cluster.catalogue.protocol(group)) {
                 (Some(Placement::OneServer(_)), _) => ServedBy::OnlyServer,
-                (_, Some(kind)) if !self.description(group).has_leader() => {
-                    ServedBy::Members { needed: kind.members_needed(&self.settings.policy) }
+                (_, Some(kind)) if !self.cluster.description(group).has_leader() => {
+                    ServedBy::Members { needed: kind.members_needed(&self.cluster.settings.policy) }
                 }
                 _ => ServedBy::Primary(held.map(|(id, copy)| (id, health(copy)))),
             },
@@ -161,13 +165,13 @@ impl World {
     /// Counts the copies in memory if no running server has the file on disk: a policy may acknowledge before a sync.
     fn count_memory(&self, file: FileId, group: GroupId, primary: Option<ServerId>, holdings: &mut [Holding]) {
         let is_on_disk = holdings.iter().any(|holding| holding.is_up && holding.share != Share::Nothing);
-        if is_on_disk || self.membership(group).is_none() {
+        if is_on_disk || self.cluster.membership(group).is_none() {
             return;
         }
         for holding in holdings.iter_mut().filter(|holding| holding.share == Share::Nothing) {
             let server = holding.server;
             let shown = if primary == Some(server) { self.usable_shown_copy(server, group, file) } else { None };
-            let copies = [self.copy_in_memory(server, group, file), shown];
+            let copies = [self.cluster.copy_in_memory(server, group, file), shown];
             if copies.into_iter().any(|copy| self.health(file, copy) == CopyHealth::Fresh) {
                 holding.share = Share::All;
             }
@@ -177,10 +181,11 @@ impl World {
     /// The copy that a primary shows to reads. The head of a chain may show an intact copy of a write whose stored copy is
     /// corrupt. That is of no use unless the head serves reads, because repairs send the stored copy.
     fn usable_shown_copy(&self, primary: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
-        let shown = self.copy_shown(primary, group, file)?;
-        let is_latest = self.copy_in_memory(primary, group, file).is_some_and(|latest| latest.write == shown.write);
-        let serves_reads = self.reader(group).is_none_or(|reader| reader == primary)
-            || self.servers.instance(primary, group).is_some_and(Instance::answers_anyone);
+        let shown = self.cluster.copy_shown(primary, group, file)?;
+        let is_latest =
+            self.cluster.copy_in_memory(primary, group, file).is_some_and(|latest| latest.write == shown.write);
+        let serves_reads = self.cluster.reader(group).is_none_or(|reader| reader == primary)
+            || self.cluster.servers.instance(primary, group).is_some_and(Instance::answers_anyone);
         (serves_reads || !is_latest).then_some(shown)
     }
 
@@ -206,11 +211,11 @@ impl World {
         primary: Option<ServerId>,
         holdings: &[Holding],
     ) -> Option<Deletion> {
-        let reader = match self.catalogue.entry(file).and_then(|entry| entry.placement) {
+        let reader = match self.cluster.catalogue.entry(file).and_then(|entry| entry.placement) {
             Some(Placement::OneServer(only)) => Some(only),
-            _ => primary.map(|id| self.servers.instance(id, group).and_then(Instance::reader).unwrap_or(id)),
+            _ => primary.map(|id| self.cluster.servers.instance(id, group).and_then(Instance::reader).unwrap_or(id)),
         };
-        let shown = reader.and_then(|id| self.copy_shown(id, group, file));
+        let shown = reader.and_then(|id| self.cluster.copy_shown(id, group, file));
         let current = shown.filter(|copy| self.has_acknowledged(file, Some(copy)));
         if !self.history.last_acknowledged(file).is_some_and(|last| last.deletes) {
             return current.is_some_and(|copy| copy.content.is_none()).then_some(Deletion::Untold);
@@ -226,9 +231,9 @@ impl World {
             Some(Deletion::Undone { server, version: earlier.version })
         };
         let on_disks =
-            || holdings.iter().map(|holding| (holding.server, self.copy_on_disk(holding.server, group, file)));
+            || holdings.iter().map(|holding| (holding.server, self.cluster.copy_on_disk(holding.server, group, file)));
         let undone = match primary {
-            Some(primary) => undone(primary, self.copy_in_memory(primary, group, file)),
+            Some(primary) => undone(primary, self.cluster.copy_in_memory(primary, group, file)),
             None if on_disks().any(|(_, copy)| self.has_acknowledged(file, copy)) => None,
             None => on_disks().find_map(|(server, copy)| undone(server, copy)),
         };
@@ -249,11 +254,11 @@ impl World {
         if let Some(Placement::OneServer(only)) = placement {
             return BTreeSet::from([only]);
         }
-        let placed = self.catalogue.spec(group).map(|spec| &spec.placement);
+        let placed = self.cluster.catalogue.spec(group).map(|spec| &spec.placement);
         if placed == Some(&GroupPlacement::Everyone) {
-            return self.servers.ids().collect();
+            return self.cluster.servers.ids().collect();
         }
-        let status = self.group_status(group);
+        let status = self.cluster.group_status(group);
         status.iter().flat_map(GroupStatus::servers).chain(instances.iter().copied()).collect()
     }
 }

@@ -3,7 +3,7 @@
 use super::evidence::{Deletion, FileEvidence, Holding, is_whole};
 use super::rows::Verdict;
 use super::verdict::{Assessment, Judgement};
-use crate::check::{Claim, CopyHealth, LostWrite, Oracle as _, SiteDifference, Statement};
+use crate::check::{Claim, CopyHealth, LostWrite, SiteDifference, Statement};
 use crate::replication::{Copy, Description, Property, Roles, Version};
 use crate::say;
 use crate::sim::{Content, FileId, GroupId, ServerId};
@@ -17,23 +17,23 @@ impl World {
         under_way: bool,
         lost_before: Vec<Version>,
     ) -> Assessment {
-        let description = self.description(group);
+        let description = self.cluster.description(group);
         let mut evidence = FileEvidence { lost_before, ..self.evidence_on_disks(file, group, under_way, None) };
         evidence.paused =
-            self.servers.iter().filter(|(_, one)| one.receives() && !one.is_up()).map(|(id, _)| id).collect();
+            self.cluster.servers.iter().filter(|(_, one)| one.receives() && !one.is_up()).map(|(id, _)| id).collect();
         if description.has(Property::Opaque) {
             // Nothing on a disk shows how the user's code records a deletion.
             let last = self.history.last_acknowledged(file);
             evidence.deletion = last.is_some_and(|last| last.deletes).then_some(Deletion::Acknowledged);
         }
-        let is_reachable = |server: &ServerId| self.servers.is_up(*server) && self.has_client(*server);
+        let is_reachable = |server: &ServerId| self.cluster.servers.is_up(*server) && self.cluster.has_client(*server);
         let sites = SiteEvidence {
             description,
-            reachable: self.servers.instances_of(group).map(|(id, _)| id).filter(is_reachable).collect(),
+            reachable: self.cluster.servers.instances_of(group).map(|(id, _)| id).filter(is_reachable).collect(),
             difference: self.site_difference(file),
             first_loss: self.history.losses(file).first().copied(),
 
-            serves_corrupt: !self.policy().checksums,
+            serves_corrupt: !self.cluster.policy().checksums,
         };
         let (verdict, reason) = sites.assess(&evidence);
         let is_reachable = verdict != Verdict::Unavailable && !sites.reachable.is_empty();
@@ -44,16 +44,16 @@ impl World {
     /// file's protocol has no sites. Corrupt copies are left out.
     #[must_use]
     pub fn site_difference(&self, file: FileId) -> Option<SiteDifference> {
-        let group = self.catalogue.group(file)?;
-        let description = self.description(group);
+        let group = self.cluster.catalogue.group(file)?;
+        let description = self.cluster.description(group);
         if !description.has(Property::CanDiverge) {
             return None;
         }
         let values = if description.data_type().is_some() { 1 } else { usize::MAX };
         // One site for each different state.
         let mut states: Vec<(ServerId, Option<u64>, Vec<&Content>)> = Vec::new();
-        for &site in self.catalogue.members(group).iter().filter(|site| self.servers.is_up(**site)) {
-            let instance = self.servers.instance(site, group)?;
+        for &site in self.cluster.catalogue.members(group).iter().filter(|site| self.cluster.servers.is_up(**site)) {
+            let instance = self.cluster.servers.instance(site, group)?;
             let updates = instance.applied_updates(file);
             let copies = instance.held_on_disk(file).all();
             let contents: Vec<&Content> = copies.iter().filter_map(|copy| copy.content.as_ref()).take(values).collect();

@@ -2,8 +2,8 @@
 
 use super::rows::Verdict;
 use super::verdict::Assessment;
-use crate::check::{Claim, LostWrite, Oracle as _, Statement};
-use crate::replication::{Copy, Held, Property, Revision, Version};
+use crate::check::{Claim, LostWrite, Statement};
+use crate::replication::{Copy, Held, Revision, Version};
 use crate::say;
 use crate::sim::{FileId, GroupId, OperationId};
 use crate::world::engine::World;
@@ -33,9 +33,9 @@ impl World {
         if !self.records_values(file) {
             return None;
         }
-        let group = self.catalogue.group(file)?;
-        let merged = self.servers.instances_of(group).find_map(|(_, site)| site.counted_twice(file));
-        if self.edits_siblings(file) {
+        let group = self.cluster.catalogue.group(file)?;
+        let merged = self.cluster.servers.instances_of(group).find_map(|(_, site)| site.counted_twice(file));
+        if self.cluster.edits_siblings(file) {
             return merged.or_else(|| {
                 self.current_siblings(file, group).into_iter().find_map(|copy| self.values.doubled_in_copy(copy))
             });
@@ -47,7 +47,7 @@ impl World {
     fn current_siblings(&self, file: FileId, group: GroupId) -> Vec<&Copy> {
         let current = self.current_revisions(file);
         let mut siblings = Vec::new();
-        for (_, site) in self.servers.instances_of(group) {
+        for (_, site) in self.cluster.servers.instances_of(group) {
             let copies = site.held_on_disk(file).committed();
             let has_all = current.iter().all(|revision| copies.iter().any(|copy| copy.revision() == *revision));
             siblings.extend(copies.iter().filter(|copy| has_all || current.contains(&copy.revision())));
@@ -57,9 +57,13 @@ impl World {
 
     /// What the leader has of a file, or else the disks.
     fn served_revisions(&self, file: FileId, group: GroupId) -> Vec<Revision> {
-        match self.current_primary(group).and_then(|(leader, _)| self.copy_in_memory(leader, group, file)) {
+        match self
+            .cluster
+            .current_primary(group)
+            .and_then(|(leader, _)| self.cluster.copy_in_memory(leader, group, file))
+        {
             Some(copy) => vec![copy.revision()],
-            None if self.description(group).has_leader() => self.history.frontier(file).to_vec(),
+            None if self.cluster.description(group).has_leader() => self.history.frontier(file).to_vec(),
             None => self.current_revisions(file),
         }
     }
@@ -73,7 +77,7 @@ impl World {
     }
 
     pub(super) fn repetitions(&self, file: FileId) -> Vec<Repetition> {
-        let group = self.catalogue.group(file).filter(|_| self.history.has_repetition(file));
+        let group = self.cluster.catalogue.group(file).filter(|_| self.history.has_repetition(file));
         let served = group.into_iter().flat_map(|group| self.served_revisions(file, group));
         served
             .filter_map(|one| Some(Repetition { version: one.version, undone: self.history.undone_by(file, one)? }))
@@ -86,18 +90,10 @@ impl World {
         self.applied_twice(file).is_some() || self.history.overridden_deletion(file).is_some()
     }
 
-    /// An edit is safe in a log, and where changes are merged. Nothing is known about a user's own protocol.
-    pub(crate) fn can_lose_updates(&self, file: FileId) -> bool {
-        self.catalogue.group(file).is_some_and(|group| {
-            !self.catalogue.has_single_log(group)
-                && self.data_type(file).is_none()
-                && !self.description(group).has(Property::Opaque)
-        })
-    }
-
     /// What the disks will have of a file once they have exchanged their copies.
     fn current_revisions(&self, file: FileId) -> Vec<Revision> {
-        let instances = self.catalogue.group(file).into_iter().flat_map(|group| self.servers.instances_of(group));
+        let instances =
+            self.cluster.catalogue.group(file).into_iter().flat_map(|group| self.cluster.servers.instances_of(group));
         let stored = instances.flat_map(|(_, instance)| instance.held_on_disk(file).committed()).map(Copy::revision);
         let mut all: Vec<Revision> = Vec::new();
         for revision in stored.filter(|revision| !self.history.is_superseded(file, *revision)) {
@@ -112,7 +108,7 @@ impl World {
     /// Whether a state of a file is right about an acknowledged change. As a sibling, any result of a retried edit may
     /// be the one that survives.
     fn accounts_for(&self, file: FileId, state: Revision, change: (OperationId, Version)) -> bool {
-        if self.edits_siblings(file) {
+        if self.cluster.edits_siblings(file) {
             self.values.always_accounts_for(state, change)
         } else {
             self.values.accounts_for(state, change)
@@ -138,10 +134,10 @@ impl World {
 
     /// The acknowledged writes that an edit or a repeated write on the disks has replaced, acknowledged or not.
     pub(super) fn pending_lost_updates(&self, file: FileId) -> Vec<LostWrite> {
-        if let Some(undone) = self.undone_write(file).filter(|_| !self.is_in_log(file)) {
+        if let Some(undone) = self.undone_write(file).filter(|_| !self.cluster.is_in_log(file)) {
             return vec![undone];
         }
-        let Some(changes) = self.history.unaccounted(file).filter(|_| self.can_lose_updates(file)) else {
+        let Some(changes) = self.history.unaccounted(file).filter(|_| self.cluster.can_lose_updates(file)) else {
             return Vec::new();
         };
         let mut lost = self.overwritten(file, changes, &self.current_revisions(file));
@@ -155,23 +151,19 @@ impl World {
         let outranks = |stored: &Revision| {
             stored.write.operation < lost.write.operation && self.history.outranks(file, *stored, lost)
         };
-        let instances = self.servers.instances_of(self.catalogue.group(file)?);
+        let instances = self.cluster.servers.instances_of(self.cluster.catalogue.group(file)?);
         let mut stored =
             instances.flat_map(|(_, instance)| instance.held_on_disk(file).committed()).map(Copy::revision);
         let winner = stored.find(outranks)?.version;
         Some(say![Claim::Outranked { version: lost.version, winner }, ", although that write was sent earlier."])
     }
 
-    fn is_in_log(&self, file: FileId) -> bool {
-        self.catalogue.group(file).is_some_and(|group| self.catalogue.has_single_log(group))
-    }
-
     fn has_two_results(&self, file: FileId) -> bool {
-        if !self.records_values(file) || self.data_type(file).is_some() {
+        if !self.records_values(file) || self.cluster.data_type(file).is_some() {
             return false;
         }
-        let group = self.catalogue.group(file);
-        group.into_iter().flat_map(|group| self.servers.instances_of(group)).any(|(_, site)| {
+        let group = self.cluster.catalogue.group(file);
+        group.into_iter().flat_map(|group| self.cluster.servers.instances_of(group)).any(|(_, site)| {
             let Held::Siblings(copies) = site.held_on_disk(file) else { return false };
             copies.windows(2).any(|pair| pair[0].revision() == pair[1].revision() && !pair.iter().any(Copy::is_corrupt))
         })

@@ -2,8 +2,7 @@
 
 use core::cmp::Reverse;
 
-use crate::check::Oracle as _;
-use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Instance, Membership};
+use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Membership};
 use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::placement::advice::{Advice, Intervention, TakeoverRisk};
@@ -33,25 +32,25 @@ impl World {
         // Only a restore forces a configuration on a server that lacks the file.
         let has_unfinished_restore = self.recoveries().iter().any(|restore| restore.finished.is_none());
         self.files().find(|file| {
-            let Some(group) = self.catalogue.group(*file) else { return false };
+            let Some(group) = self.cluster.catalogue.group(*file) else { return false };
             let servers = || self.all_candidates(Some(*file));
-            if self.only_candidate(group).is_some() {
+            if self.cluster.only_candidate(group).is_some() {
                 return self.endangered_holder(*file, group, &servers()).is_some();
             }
             has_unfinished_restore
-                && self.has_older_cluster(group)
+                && self.cluster.has_older_cluster(group)
                 && self.holder_left_behind(*file, group, &servers()).is_some()
         })
     }
 
     pub(super) fn own_advice(&self, file: FileId) -> Option<Advice> {
-        let group = self.catalogue.group(file).filter(|group| self.description(*group).has_leader())?;
+        let group = self.cluster.catalogue.group(file).filter(|group| self.cluster.description(*group).has_leader())?;
         let unformed = || GroupStatus::from(&Membership::default());
-        let status = self.group_status(group).unwrap_or_else(unformed);
+        let status = self.cluster.group_status(group).unwrap_or_else(unformed);
         let servers = self.servers_for_advice(file, group, &status);
         let leaving: Vec<ServerId> =
-            self.servers.ids().filter(|server| !self.is_staying(*server)).chain(self.donor(file)).collect();
-        let chosen = match &self.catalogue.spec(group)?.placement {
+            self.cluster.servers.ids().filter(|server| !self.is_staying(*server)).chain(self.donor(file)).collect();
+        let chosen = match &self.cluster.catalogue.spec(group)?.placement {
             GroupPlacement::Adjustable(servers) | GroupPlacement::Fixed(servers) => servers.clone(),
             GroupPlacement::Everyone => self.staying_servers().collect(),
             GroupPlacement::Ring { .. } => status.servers().collect(),
@@ -62,31 +61,32 @@ impl World {
             chosen: &chosen,
             members: &status.members,
             in_path: &self.servers_in_path(file, group, &status),
-            count: match self.catalogue.wanted_copies(file) {
+            count: match self.cluster.catalogue.wanted_copies(file) {
                 Some(CopyCount::Exactly(count)) => Some(count.into()),
                 Some(CopyCount::EveryServer) | None => None,
             },
-            fewest: self.fewest_members(group),
+            fewest: self.cluster.fewest_members(group),
             leadership: self.leadership(file, group, &status, &servers),
             missing_coordinator: self.missing_coordinator(group),
-            is_only_in_log: self.is_appointed(group)
+            is_only_in_log: self.cluster.is_appointed(group)
                 && status.leader.is_some_and(|leader| self.has_only_in_log(leader, group, file))
                 && self.fresh_copies(file) == 0,
         };
         let Stall { blocker, intervention } = progress.stall()?;
-        let blocks_writes = self.reads_at_tail(group)
+        let blocks_writes = self.cluster.reads_at_tail(group)
             && matches!(intervention, Intervention::RepairDisk(server) if status.members.contains(&server));
-        Some(Advice { file: self.file_name(file).to_owned(), blocker, intervention, blocks_writes })
+        Some(Advice { file: self.cluster.file_name(file).to_owned(), blocker, intervention, blocks_writes })
     }
 
     /// A chain takes in a new server before it can know that its disk is faulty, or that clients can't reach it.
     fn servers_in_path(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<ServerId> {
         let blocks_chain = |server: &ServerId| {
-            self.reads_at_tail(group)
-                && (self.has_faulty_disk(*server) || (self.is_available(*server) && !self.has_client(*server)))
+            self.cluster.reads_at_tail(group)
+                && (self.cluster.has_faulty_disk(*server)
+                    || (self.cluster.is_available(*server) && !self.cluster.has_client(*server)))
         };
         if self.needs_new_start(file, group) {
-            let faulty = self.servers.ids().filter(blocks_chain);
+            let faulty = self.cluster.servers.ids().filter(blocks_chain);
             return faulty
                 .filter(|server| self.servers_after_loss(group).is_some_and(|next| next.contains(server)))
                 .collect();
@@ -97,10 +97,9 @@ impl World {
     fn servers_for_advice(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Vec<Candidate> {
         let mut servers = self.all_candidates(Some(file));
         // A group that has lost its data still takes writes.
-        if status
-            .leader
-            .is_some_and(|leader| !self.has_updates(leader, group) && self.is_working_primary(leader, group))
-        {
+        if status.leader.is_some_and(|leader| {
+            !self.cluster.has_updates(leader, group) && self.cluster.is_working_primary(leader, group)
+        }) {
             for server in servers.iter_mut().filter(|server| server.has_disk() && status.members.contains(&server.id)) {
                 server.standing = Standing::InSync;
             }
@@ -109,10 +108,10 @@ impl World {
     }
 
     pub(super) fn missing_coordinator(&self, group: GroupId) -> Option<CoordinatorId> {
-        if !self.is_appointed(group) || self.has_coordinator_majority() {
+        if !self.cluster.is_appointed(group) || self.cluster.has_coordinator_majority() {
             return None;
         }
-        self.coordinators.ids().find(|node| self.coordinators.status(*node) == Some(false))
+        self.cluster.coordinators.ids().find(|node| self.cluster.coordinators.status(*node) == Some(false))
     }
 
     fn leadership(&self, file: FileId, group: GroupId, status: &GroupStatus, servers: &[Candidate]) -> Leadership {
@@ -134,28 +133,31 @@ impl World {
         let is_ready = |id: &ServerId| servers.iter().any(|server| server.id == *id && server.is_ready());
         let ready_members = status.members.iter().filter(|member| is_ready(member)).count();
         let has_majority = status.quorum.is_none_or(|quorum| ready_members >= quorum);
-        if let Some((leader, _)) = self.current_primary(group)
-            && self.is_working_primary(leader, group)
+        if let Some((leader, _)) = self.cluster.current_primary(group)
+            && self.cluster.is_working_primary(leader, group)
         {
             // Nobody replaces a leader that only its clients can't use.
             let is_found = self.missing_coordinator(group).is_none() || self.is_asked_by_a_client(group, leader);
             let is_usable = is_ready(&leader)
                 && has_majority
                 && is_found
-                && (status.quorum.is_none() || self.can_commit(leader, group));
+                && (status.quorum.is_none() || self.cluster.can_commit(leader, group));
             return if is_usable { Leadership::Working } else { Leadership::Stuck { takeover: None } };
         }
-        let is_awaited = |id: &ServerId| self.servers.is_up(*id) && !is_ready(id);
-        if let Some(candidate) = self.only_candidate(group).filter(is_awaited) {
+        let is_awaited = |id: &ServerId| self.cluster.servers.is_up(*id) && !is_ready(id);
+        if let Some(candidate) = self.cluster.only_candidate(group).filter(is_awaited) {
             return Leadership::Awaiting(candidate);
         }
         let may_fail_over = match status.quorum {
             Some(_) => {
                 // A candidate counts by its own configuration, which may be older than that of a server that is away.
-                let ready =
-                    self.servers.instances_of(group).filter(|(id, _)| is_ready(id) && status.members.contains(id));
+                let ready = self
+                    .cluster
+                    .servers
+                    .instances_of(group)
+                    .filter(|(id, _)| is_ready(id) && status.members.contains(id));
                 let candidate = ready.max_by_key(|(_, instance)| instance.log_end());
-                has_majority && candidate.is_some_and(|(id, _)| self.can_commit(id, group))
+                has_majority && candidate.is_some_and(|(id, _)| self.cluster.can_commit(id, group))
             }
             None => self.may_appoint_leader(group, status, ready_members),
         };
@@ -168,9 +170,10 @@ impl World {
 
     /// The best server with the last acknowledged write, if none of those that the coordinator waits for has it.
     fn endangered_holder(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
-        let membership = self.membership(group).filter(|_| self.current_primary(group).is_none())?;
-        let only = self.only_candidate(group);
-        let has_write = |server: &Candidate| self.has_acknowledged(file, self.copy_on_disk(server.id, group, file));
+        let membership = self.cluster.membership(group).filter(|_| self.cluster.current_primary(group).is_none())?;
+        let only = self.cluster.only_candidate(group);
+        let has_write =
+            |server: &Candidate| self.has_acknowledged(file, self.cluster.copy_on_disk(server.id, group, file));
         let is_awaited = |id: ServerId| only.map_or_else(|| membership.in_sync.contains(&id), |only| only == id);
         let mut awaited = servers.iter().filter(|server| server.has_disk() && is_awaited(server.id));
         let is_stuck = awaited.clone().any(|server| !server.is_ready());
@@ -182,53 +185,50 @@ impl World {
 
     /// The best server with the last acknowledged write, if a forced configuration lacks it and has lost its majority.
     fn holder_left_behind(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
-        if !self.forcings.any() || self.acknowledged(file).is_none() || !self.catalogue.is_adjustable(group) {
+        if !self.cluster.forcings.any()
+            || self.acknowledged(file).is_none()
+            || !self.cluster.catalogue.is_adjustable(group)
+        {
             return None;
         }
-        self.votes(group).filter(|votes| votes.running < votes.quorum)?;
-        let left_behind = self.left_behind(group);
-        let holders =
-            servers.iter().filter(|server| self.has_acknowledged(file, self.copy_on_disk(server.id, group, file)));
+        self.cluster.votes(group).filter(|votes| votes.running < votes.quorum)?;
+        let left_behind = self.cluster.left_behind(group);
+        let holders = servers
+            .iter()
+            .filter(|server| self.has_acknowledged(file, self.cluster.copy_on_disk(server.id, group, file)));
         let best = holders.clone().min_by_key(|server| server.condition)?;
         holders.map(|server| server.id).all(|id| left_behind.contains(&id)).then_some(best.id)
     }
 
-    pub(super) fn only_candidate(&self, group: GroupId) -> Option<ServerId> {
-        self.coordinators.best_informed()?.only_candidate(group)
-    }
-
     fn may_appoint_leader(&self, group: GroupId, status: &GroupStatus, ready_members: usize) -> bool {
-        if self.waits_for_operator(group) {
+        if self.cluster.waits_for_operator(group) {
             return false;
         }
-        if self.is_electing(group) {
-            return !self.is_election_stalled(group);
+        if self.cluster.is_electing(group) {
+            return !self.cluster.is_election_stalled(group);
         }
-        let is_starting = status.leader.is_some_and(|leader| self.is_reachable(leader));
-        ready_members > 0 && (self.policy().failover == Failover::Automatic || is_starting)
-    }
-
-    pub(super) fn is_election_stalled(&self, group: GroupId) -> bool {
-        self.coordinators.best_informed().is_some_and(|node| node.is_election_stalled(group))
+        let is_starting = status.leader.is_some_and(|leader| self.cluster.is_reachable(leader));
+        ready_members > 0 && (self.cluster.policy().failover == Failover::Automatic || is_starting)
     }
 
     /// The takeover by the running server with the newest log.
     fn takeover(&self, file: FileId, group: GroupId, status: &GroupStatus) -> Option<Intervention> {
         let is_member = |server: &ServerId| status.members.contains(server);
-        let has_part = |server: &ServerId| self.has_updates(*server, group) || is_member(server);
-        let running = self.servers.ids().filter(|server| self.servers.is_up(*server));
-        let server = running.filter(has_part).max_by_key(|server| {
-            (self.servers.instance(*server, group).and_then(Instance::log_end), is_member(server), Reverse(*server))
-        })?;
+        let has_part = |server: &ServerId| self.cluster.has_updates(*server, group) || is_member(server);
+        let running = self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server));
+        let server = running
+            .filter(has_part)
+            .max_by_key(|server| (self.cluster.log_end(*server, group), is_member(server), Reverse(*server)))?;
         let is_written = self.acknowledged(file).is_some();
-        let risk = if is_written && !self.has_acknowledged(file, self.copy_in_memory(server, group, file)) {
+        let risk = if is_written && !self.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file)) {
             TakeoverRisk::Outdated
         } else if is_member(&server) && status.quorum.is_none() {
             TakeoverRisk::InSync
         } else {
             TakeoverRisk::Unconfirmed
         };
-        let action = if self.elects_leader(group) { Intervention::ForceConfiguration } else { Intervention::Promote };
+        let action =
+            if self.cluster.elects_leader(group) { Intervention::ForceConfiguration } else { Intervention::Promote };
         Some(action(server, risk))
     }
 }

@@ -4,19 +4,18 @@
 //! loses an acknowledged write, snapshots resume once that file is written again, and the log resumes with the next
 //! snapshot or restore.
 
-use super::apply::CommandError;
 use crate::check::{CopyHealth, Oracle as _};
 use crate::event::{BackupAction, BackupFailure, EventKind, RestoreFailure};
 use crate::notation::PERIOD_MIN;
 use crate::replication::{Revision, Version, WriteOrder};
-use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, ZoneId};
+use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
+use crate::world::command::error::CommandError;
 use crate::world::engine::World;
 use crate::world::state::backup::journal::{Entry, Point, Reading};
 use crate::world::state::backup::settings::{BackupPlace, BackupSettings};
 use crate::world::state::backup::store::{Backup, Job};
 use crate::world::state::due::Due;
 use crate::world::state::server::Server;
-use crate::world::status::ServerStatus;
 
 impl World {
     /// Gives a new world its backups, before any file is written. They are empty until [`Self::begin_backups`].
@@ -40,7 +39,7 @@ impl World {
         let settings = &self.backups.all[backup].settings;
         let interval = match job {
             Job::Snapshot => settings.every,
-            Job::ShipLog => settings.log_archive.or(settings.delay.map(|_| self.settings.timing().round_trip)),
+            Job::ShipLog => settings.log_archive.or(settings.delay.map(|_| self.cluster.settings.timing().round_trip)),
         };
         if let Some(interval) = interval {
             self.queue.push(self.now + interval.max(PERIOD_MIN), Due::BackupJob { backup, job });
@@ -154,17 +153,17 @@ impl World {
         match place {
             BackupPlace::OffSite => Vec::new(),
             BackupPlace::Zone(zone) => {
-                self.servers.iter().filter(|(_, server)| server.zone() == zone).map(|(id, _)| id).collect()
+                self.cluster.servers.iter().filter(|(_, server)| server.zone() == zone).map(|(id, _)| id).collect()
             }
             BackupPlace::Server(host) => vec![host],
         }
     }
 
     pub(super) fn reaches_place(&self, server: ServerId, place: BackupPlace) -> bool {
-        let reaches = |node: NodeId| self.can_communicate(server.into(), node);
+        let reaches = |node: NodeId| self.cluster.can_communicate(server.into(), node);
         let hosts = self.servers_at(place);
         if hosts.is_empty() {
-            self.has_client(server) || self.coordinators.ids().map(NodeId::Coordinator).any(reaches)
+            self.cluster.has_client(server) || self.cluster.coordinators.ids().map(NodeId::Coordinator).any(reaches)
         } else {
             hosts.contains(&server) || hosts.into_iter().map(NodeId::Server).any(reaches)
         }
@@ -173,20 +172,22 @@ impl World {
     /// Whether a restore, which a client carries out, can read a backup.
     pub(crate) fn is_place_readable(&self, place: BackupPlace) -> bool {
         let hosts = self.servers_at(place);
-        self.is_place_up(place) && (hosts.is_empty() || hosts.into_iter().any(|host| self.has_client(host)))
+        self.is_place_up(place) && (hosts.is_empty() || hosts.into_iter().any(|host| self.cluster.has_client(host)))
     }
 
     /// Whether those running servers that are in reach have what was acknowledged of a file.
     fn can_back_up(&self, file: FileId, is_in_reach: &dyn Fn(ServerId) -> bool) -> bool {
-        let Some(group) = self.catalogue.group(file) else { return false };
-        let running = || self.servers.ids().filter(|server| self.servers.is_up(*server) && is_in_reach(*server));
+        let Some(group) = self.cluster.catalogue.group(file) else { return false };
+        let running =
+            || self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server) && is_in_reach(*server));
         let is_stored = |write: &Revision| {
             self.have_together(running(), group, file, *write) || self.history.has_forgotten_deletion(file, *write)
         };
-        let is_in_memory = |server| self.health(file, self.copy_in_memory(server, group, file)) == CopyHealth::Fresh;
+        let is_in_memory =
+            |server| self.health(file, self.cluster.copy_in_memory(server, group, file)) == CopyHealth::Fresh;
         self.destroyed_writes(file) == self.backups.journal.losses(file)
             && (self.history.frontier(file).iter().all(is_stored)
-                || (self.catalogue.has_single_log(group) && running().any(is_in_memory)))
+                || (self.cluster.catalogue.has_single_log(group) && running().any(is_in_memory)))
     }
 
     /// The number of a file's writes that were lost to failures, and then replaced.
@@ -203,7 +204,8 @@ impl World {
         if !self.backups.all.is_empty()
             && let Some(change) = self.operations.get_mut(operation)
         {
-            change.crdt_update = self.servers.instance(site, group).and_then(|site| site.crdt_update(change.file));
+            change.crdt_update =
+                self.cluster.servers.instance(site, group).and_then(|site| site.crdt_update(change.file));
         }
     }
 
@@ -218,7 +220,7 @@ impl World {
         let is_value = revision.is_some();
         // The history records no loss for a deleted file, but its versions start again.
         let has_restarted = is_value
-            && self.write_order(file) == WriteOrder::OneLine
+            && self.cluster.write_order(file) == WriteOrder::OneLine
             && journal.unacknowledged_heads(file).next().is_none()
             && journal.value(file, journal.len()).is_some_and(|last| last.version >= version);
         let follows_loss = has_restarted || self.destroyed_writes(file) != journal.losses(file);
@@ -280,7 +282,7 @@ impl World {
         for index in 0..self.backups.all.len() {
             let is_lost = match self.backups.all[index].settings.place {
                 BackupPlace::OffSite => false,
-                BackupPlace::Zone(zone) => self.is_zone_destroyed(zone),
+                BackupPlace::Zone(zone) => self.cluster.is_zone_destroyed(zone),
                 BackupPlace::Server(host) => host == server,
             };
             if is_lost {
@@ -298,16 +300,13 @@ impl World {
         }
     }
 
-    fn is_zone_destroyed(&self, zone: ZoneId) -> bool {
-        let mut servers = self.servers.iter().filter(|(_, server)| server.zone() == zone).peekable();
-        servers.peek().is_some() && servers.all(|(_, server)| server.status() == ServerStatus::Killed)
-    }
-
     fn is_place_up(&self, place: BackupPlace) -> bool {
         match place {
             BackupPlace::OffSite => true,
-            BackupPlace::Zone(zone) => !self.zones_without_power.contains(&zone) && !self.is_zone_destroyed(zone),
-            BackupPlace::Server(server) => self.servers.get(server).is_some_and(Server::receives),
+            BackupPlace::Zone(zone) => {
+                !self.cluster.zones_without_power.contains(&zone) && !self.cluster.is_zone_destroyed(zone)
+            }
+            BackupPlace::Server(server) => self.cluster.servers.get(server).is_some_and(Server::receives),
         }
     }
 }

@@ -1,6 +1,5 @@
 //! How usable each server is for a file. The placement, the advice, the verdict and a restore all start from this.
 
-use crate::check::Oracle as _;
 use crate::replication::GroupStatus;
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
 use crate::world::engine::World;
@@ -11,20 +10,20 @@ use crate::world::status::ServerStatus;
 impl World {
     /// Every server, as this file or a new one sees it.
     pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
-        let group = file.and_then(|file| self.catalogue.group(file));
-        let status = group.and_then(|group| self.group_status(group));
+        let group = file.and_then(|file| self.cluster.catalogue.group(file));
+        let status = group.and_then(|group| self.cluster.group_status(group));
         let leader = status.as_ref().and_then(|status| status.leader);
         let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
         let has_stopped_copying = |id: ServerId| {
-            let Some((file, group)) = file.zip(group).filter(|_| !self.can_store(id)) else { return false };
-            let has_copy = |server: ServerId| self.copy_on_disk(server, group, file).is_some();
-            let has_source = self.current_primary(group).is_some() || self.servers.ids().any(has_copy);
-            self.catalogue.is_adjustable(group) && has_source && !has_copy(id)
+            let Some((file, group)) = file.zip(group).filter(|_| !self.cluster.can_store(id)) else { return false };
+            let has_copy = |server: ServerId| self.cluster.copy_on_disk(server, group, file).is_some();
+            let has_source = self.cluster.current_primary(group).is_some() || self.cluster.servers.ids().any(has_copy);
+            self.cluster.catalogue.is_adjustable(group) && has_source && !has_copy(id)
         };
         let standing = |id: ServerId| {
-            let has_updates = group.is_some_and(|group| self.has_updates(id, group));
+            let has_updates = group.is_some_and(|group| self.cluster.has_updates(id, group));
             // The coordinator may not have noticed a lost disk yet.
-            let is_empty = self.is_killed(id) || (is_written && !has_updates);
+            let is_empty = self.cluster.is_killed(id) || (is_written && !has_updates);
             match &status {
                 _ if is_empty => Standing::Empty,
                 _ if leader == Some(id) => Standing::Leader,
@@ -33,10 +32,11 @@ impl World {
                 _ => Standing::Empty,
             }
         };
-        let instances = group.into_iter().flat_map(|group| self.servers.instances_of(group));
+        let instances = group.into_iter().flat_map(|group| self.cluster.servers.instances_of(group));
         let size_bytes = instances.map(|(_, instance)| instance.held_bytes()).max().unwrap_or(0);
-        let is_unreachable =
-            |id| !self.is_reachable(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()));
+        let is_unreachable = |id| {
+            !self.cluster.is_reachable(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()))
+        };
         let candidate = |(id, server): (ServerId, &Server)| {
             let standing = standing(id);
             let condition = match server.status() {
@@ -45,54 +45,40 @@ impl World {
                 ServerStatus::Crashed => Condition::Crashed,
                 ServerStatus::Paused => Condition::Paused,
                 ServerStatus::Up if is_unreachable(id) => Condition::Unreachable,
-                ServerStatus::Up if !self.can_store(id) => Condition::DiskFaulty,
+                ServerStatus::Up if !self.cluster.can_store(id) => Condition::DiskFaulty,
                 ServerStatus::Up if standing == Standing::Empty && !server.has_room_for(size_bytes) => {
                     Condition::NoRoom
                 }
                 ServerStatus::Up => Condition::Ready,
             };
-            Candidate { id, zone: server.zone(), condition, standing, is_suspected: !self.is_available(id), load: 0 }
+            Candidate {
+                id,
+                zone: server.zone(),
+                condition,
+                standing,
+                is_suspected: !self.cluster.is_available(id),
+                load: 0,
+            }
         };
-        self.servers.iter().map(candidate).collect()
+        self.cluster.servers.iter().map(candidate).collect()
     }
 
     /// Whether a server can't get a group's updates, or can't take part in choosing its leader.
     fn is_isolated(&self, server: ServerId, group: GroupId, status: Option<&GroupStatus>) -> bool {
-        let reaches = |other: NodeId| other == server.into() || self.can_communicate(server.into(), other);
+        let reaches = |other: NodeId| other == server.into() || self.cluster.can_communicate(server.into(), other);
         let members = status.map_or(&[][..], |status| &status.members);
         // A new member of a chain copies from its tail.
-        let tail = (!members.contains(&server)).then(|| self.reader(group)).flatten();
+        let tail = (!members.contains(&server)).then(|| self.cluster.reader(group)).flatten();
         let mut sources = status.and_then(|status| status.leader).into_iter().chain(tail);
-        if sources.any(|source| self.is_reachable(source) && !reaches(source.into())) {
+        if sources.any(|source| self.cluster.is_reachable(source) && !reaches(source.into())) {
             return true;
         }
         let Some(quorum) = status.and_then(|status| status.quorum) else {
-            return self.has_coordinator_majority()
-                && !self.coordinators.running().map(NodeId::Coordinator).any(reaches);
+            return self.cluster.has_coordinator_majority()
+                && !self.cluster.coordinators.running().map(NodeId::Coordinator).any(reaches);
         };
         // A voter that is cut off itself says nothing about the others.
-        let running = || members.iter().filter(|voter| self.is_reachable(**voter));
+        let running = || members.iter().filter(|voter| self.cluster.is_reachable(**voter));
         running().filter(|voter| reaches((**voter).into())).count() < running().count().min(quorum)
-    }
-
-    /// Whether a server has any of a group's log, in its memory or on its disk.
-    pub(super) fn has_updates(&self, server: ServerId, group: GroupId) -> bool {
-        let Some(instance) = self.servers.instance(server, group) else { return false };
-        instance.log_end().max(instance.log_end_on_disk()).is_some_and(|end| end.index > 0)
-    }
-
-    /// Whether a server is running, and connected to some client.
-    pub(crate) fn is_reachable(&self, server: ServerId) -> bool {
-        self.servers.is_up(server) && self.has_client(server)
-    }
-
-    /// Whether a server is running, and its disk takes updates.
-    pub(crate) fn can_store(&self, server: ServerId) -> bool {
-        let disk = self.servers.get(server).filter(|server| server.is_up()).map(Server::disk_condition);
-        disk.is_some_and(|disk| !disk.full && !disk.is_stalled())
-    }
-
-    pub(super) fn has_faulty_disk(&self, server: ServerId) -> bool {
-        self.servers.is_up(server) && !self.can_store(server)
     }
 }

@@ -17,7 +17,8 @@ impl World {
 
     /// No server has the whole content of a split file, and its client is about to forget it.
     pub(super) fn keep_failed_write(&mut self, operation: OperationId, file: FileId) {
-        let is_split = self.catalogue.group(file).is_some_and(|group| self.description(group).splits_files());
+        let is_split =
+            self.cluster.catalogue.group(file).is_some_and(|group| self.cluster.description(group).splits_files());
         if is_split
             && !self.backups.all.is_empty()
             && let Some(content) = self.written_by(operation).cloned()
@@ -41,17 +42,18 @@ impl World {
     }
 
     pub(super) fn record_commits(&mut self, file: FileId, reading: Reading) {
-        let Some(group) = self.catalogue.group(file).filter(|_| !self.is_being_restored(file)) else { return };
+        let Some(group) = self.cluster.catalogue.group(file).filter(|_| !self.is_being_restored(file)) else { return };
         let is_source = |server: &ServerId| {
-            self.servers.is_up(*server)
+            self.cluster.servers.is_up(*server)
                 && self.backups.all.iter().any(|backup| self.reaches_place(*server, backup.settings.place))
         };
-        let sources: Vec<ServerId> = self.servers.instances_of(group).map(|(id, _)| id).filter(is_source).collect();
+        let sources: Vec<ServerId> =
+            self.cluster.servers.instances_of(group).map(|(id, _)| id).filter(is_source).collect();
         let heads = self.committed(file, group, &sources);
         if heads.is_empty() {
             return;
         }
-        let sites = sources.iter().filter_map(|server| self.servers.instance(*server, group));
+        let sites = sources.iter().filter_map(|server| self.cluster.servers.instance(*server, group));
         let logs: Vec<_> = sites.filter_map(|site| site.crdt_update(file)).collect();
         self.backups.journal.merge(file, &logs, reading);
         let discarded = self.discarded_by(file, &heads);
@@ -61,7 +63,7 @@ impl World {
     }
 
     pub(crate) fn committed(&self, file: FileId, group: GroupId, sources: &[ServerId]) -> Vec<Copy> {
-        if self.catalogue.has_single_log(group) || self.write_order(file) == WriteOrder::Unknown {
+        if self.cluster.catalogue.has_single_log(group) || self.cluster.write_order(file) == WriteOrder::Unknown {
             self.committed_in_log(file, group, sources).cloned().into_iter().collect()
         } else {
             self.committed_on_disks(file, group, sources)
@@ -70,13 +72,14 @@ impl World {
 
     /// What a read returns. While no server answers reads, it is the oldest state that a new leader may have.
     fn committed_in_log(&self, file: FileId, group: GroupId, sources: &[ServerId]) -> Option<&Copy> {
-        let reader = self.current_primary(group).map(|(leader, _)| self.reader(group).unwrap_or(leader));
+        let reader =
+            self.cluster.current_primary(group).map(|(leader, _)| self.cluster.reader(group).unwrap_or(leader));
         let reader = reader.filter(|reader| sources.contains(reader));
         let asked = || sources.iter().copied().filter(|server| reader.is_none_or(|reader| reader == *server));
         let is_current = |copy: &&Copy| {
             self.has_acknowledged(file, Some(copy)) || self.history.began_after_deletion(file, copy.revision())
         };
-        let shown = asked().filter_map(|server| self.copy_shown(server, group, file)).filter(is_current);
+        let shown = asked().filter_map(|server| self.cluster.copy_shown(server, group, file)).filter(is_current);
         let oldest = shown.min_by_key(|copy| copy.version).filter(|copy| !copy.is_corrupt())?;
         // A new leader shows a committed write only once it has committed an entry of its own.
         let is_hidden =
@@ -86,7 +89,7 @@ impl World {
 
     /// What a read of all these disks returns. It is empty if they lack an acknowledged write.
     fn committed_on_disks(&self, file: FileId, group: GroupId, sources: &[ServerId]) -> Vec<Copy> {
-        let held = sources.iter().map(|server| self.held_on_disk(*server, group, file));
+        let held = sources.iter().map(|server| self.cluster.held_on_disk(*server, group, file));
         let is_whole = |copy: &&Copy| {
             !copy.is_corrupt()
                 && !self.history.is_superseded(file, copy.revision())
@@ -102,14 +105,14 @@ impl World {
             return Vec::new();
         }
         copies.retain(|copy| !stored.iter().any(|other| self.history.replaces(file, *other, copy.revision())));
-        if self.write_order(file) != WriteOrder::Concurrent {
+        if self.cluster.write_order(file) != WriteOrder::Concurrent {
             copies = copies.pop().into_iter().collect();
         }
         copies.into_iter().filter_map(|copy| self.whole_copy(group, copy)).collect()
     }
 
     fn whole_copy(&self, group: GroupId, copy: &Copy) -> Option<Copy> {
-        if copy.content.is_none() || !self.description(group).splits_files() {
+        if copy.content.is_none() || !self.cluster.description(group).splits_files() {
             return Some(copy.clone());
         }
         let operation = copy.write.operation;
@@ -120,7 +123,7 @@ impl World {
     /// The heads of a file after an ack: the acknowledged ones, and the committed ones that these don't replace.
     pub(super) fn heads_after_ack(&self, file: FileId) -> Vec<Revision> {
         let acknowledged = self.history.frontier(file);
-        let is_concurrent = self.write_order(file) == WriteOrder::Concurrent;
+        let is_concurrent = self.cluster.write_order(file) == WriteOrder::Concurrent;
         let survives = |head: &Revision| {
             !self.is_being_restored(file)
                 && !self.history.is_superseded(file, *head)

@@ -6,16 +6,14 @@
 
 use std::collections::BTreeMap;
 
-use super::apply::CommandError;
-use crate::check::Oracle as _;
 use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{CopyCount, GroupPlacement, GroupSpec, Ring};
 use crate::sim::{FileId, GroupId, ServerId};
+use crate::world::command::error::CommandError;
 use crate::world::command::{FirstCopies, Placement};
 use crate::world::engine::World;
 use crate::world::placement::choice::{Candidate, Choice, Condition, Wish};
 use crate::world::state::catalogue::NamedServer;
-use crate::world::status::ServerStatus;
 
 /// An adjustable file, and where it should be.
 #[derive(Clone, PartialEq, Eq)]
@@ -52,16 +50,18 @@ impl World {
     /// Adds an adjustable file to the catalogue, with a new group.
     pub(super) fn add_adjustable_file(&mut self, name: &str, first: FirstCopies, mut spec: GroupSpec) -> FileId {
         let placement = Placement::Adjustable(first);
-        let fewest = spec.fewest_members(&self.settings.policy);
+        let fewest = spec.fewest_members(&self.cluster.settings.policy);
         let copies = at_least(placement.copies(), fewest);
         let mut servers = self.first_servers(name, first, fewest);
         spec.placement = GroupPlacement::Adjustable(servers.clone());
         let group = self.add_group(&spec);
-        let file = self.catalogue.add_file(name, placement, group);
-        self.catalogue.set_wanted_copies(file, copies);
+        let file = self.cluster.catalogue.add_file(name, placement, group);
+        self.cluster.catalogue.set_wanted_copies(file, copies);
         // A kill before the first adjustable file has planned no replacement.
-        if self.catalogue.adjustable_files().len() == 1 {
-            for killed in self.servers.ids().filter(|server| self.is_killed(*server)).collect::<Vec<_>>() {
+        if self.cluster.catalogue.adjustable_files().len() == 1 {
+            for killed in
+                self.cluster.servers.ids().filter(|server| self.cluster.is_killed(*server)).collect::<Vec<_>>()
+            {
                 self.plan_replacement(killed);
             }
         }
@@ -81,11 +81,11 @@ impl World {
         let (Some(current), Placement::Adjustable(first)) = (self.assignment(file), placement.adjustable()) else {
             return;
         };
-        let fewest = self.fewest_members(current.group);
+        let fewest = self.cluster.fewest_members(current.group);
         let copies = at_least(placement.copies(), fewest);
         let is_elsewhere = matches!(first, FirstCopies::OneServer(named) if !current.servers.contains(&named));
         if copies != current.copies || is_elsewhere {
-            let servers = self.first_servers(self.file_name(file), first, fewest);
+            let servers = self.first_servers(self.cluster.file_name(file), first, fewest);
             self.assign(Assignment { copies, servers, ..current });
             self.log.set_cause(None);
         }
@@ -105,13 +105,14 @@ impl World {
     fn preferred_servers(&self, name: &str, first: FirstCopies) -> Vec<ServerId> {
         match first {
             FirstCopies::EveryServer => {
-                let leader = self.group_status(MAIN_GROUP).and_then(|status| status.leader);
+                let leader = self.cluster.group_status(MAIN_GROUP).and_then(|status| status.leader);
                 leader.into_iter().chain(self.staying_servers().filter(|server| Some(*server) != leader)).collect()
             }
             FirstCopies::OneServer(named) => vec![named],
             FirstCopies::Count(_) => {
-                let zones = self.staying_servers().filter_map(|id| Some((id, self.servers.get(id)?.zone())));
-                Ring::new(self.settings.ring, zones).members(self.settings.ring.shard_of(name), usize::MAX)
+                let zones = self.staying_servers().filter_map(|id| Some((id, self.cluster.servers.get(id)?.zone())));
+                Ring::new(self.cluster.settings.ring, zones)
+                    .members(self.cluster.settings.ring.shard_of(name), usize::MAX)
             }
         }
     }
@@ -122,9 +123,9 @@ impl World {
         copies: CopyCount,
         named: Option<ServerId>,
     ) -> Result<(), CommandError> {
-        let name = self.file_name(file).to_owned();
+        let name = self.cluster.file_name(file).to_owned();
         let Some(current) = self.assignment(file) else {
-            return Err(if self.settings.can_adjust_copies(&name) {
+            return Err(if self.cluster.settings.can_adjust_copies(&name) {
                 CommandError::NotAdjustable(name)
             } else {
                 CommandError::FixedMembers(name)
@@ -133,7 +134,7 @@ impl World {
         if copies == CopyCount::Exactly(0) {
             return Err(CommandError::BadFactor(0));
         }
-        let needed = self.fewest_members(current.group);
+        let needed = self.cluster.fewest_members(current.group);
         if at_least(copies, needed) != copies {
             return Err(CommandError::TooFewCopies { file: name, needed });
         }
@@ -150,21 +151,21 @@ impl World {
         next.servers =
             Choice { wish: named.map(Wish::Named), ..self.choice(&next, &candidates) }.servers(&next.servers);
         if let Some(server) = named.filter(|server| !next.servers.contains(server)) {
-            let has_running_server = next.servers.iter().any(|other| self.servers.is_up(*other));
+            let has_running_server = next.servers.iter().any(|other| self.cluster.servers.is_up(*other));
             if !has_running_server || next.servers.len() < self.count_of(copies) {
                 return Err(CommandError::NoFreeServer { server, file: name });
             }
         }
-        let named = named.map(|id| NamedServer { id, had_faulty_disk: self.has_faulty_disk(id) });
-        self.catalogue.set_named_server(file, named);
+        let named = named.map(|id| NamedServer { id, had_faulty_disk: self.cluster.has_faulty_disk(id) });
+        self.cluster.catalogue.set_named_server(file, named);
         self.assign(next);
         Ok(())
     }
 
     /// Checks that a server can gain or lose a copy, given the present servers and the new number.
     fn check_named_server(&self, next: &Assignment, server: ServerId) -> Result<(), CommandError> {
-        self.servers.get(server).ok_or(CommandError::NoSuchServer(server))?;
-        let file = self.file_name(next.file).to_owned();
+        self.cluster.servers.get(server).ok_or(CommandError::NoSuchServer(server))?;
+        let file = self.cluster.file_name(next.file).to_owned();
         let count = self.count_of(next.copies);
         if next.servers.contains(&server) {
             if count > next.servers.len() || next.copies == CopyCount::EveryServer {
@@ -174,7 +175,7 @@ impl World {
             return Err(CommandError::HasNoCopy { server, file });
         } else if !self.is_staying(server) {
             return Err(CommandError::AlreadyLeaving(server));
-        } else if !self.servers.is_up(server) {
+        } else if !self.cluster.servers.is_up(server) {
             return Err(CommandError::Down(server));
         }
         Ok(())
@@ -182,7 +183,7 @@ impl World {
 
     /// Adapts each adjustable file to the present servers and policy. The server `leaving` is about to be drained.
     pub(super) fn reassign_copies(&mut self, leaving: Option<ServerId>) {
-        let files: Vec<FileId> = self.catalogue.adjustable_files().keys().copied().collect();
+        let files: Vec<FileId> = self.cluster.catalogue.adjustable_files().keys().copied().collect();
         let cause = self.log.cause();
         let mut loads = self.loads();
         for file in files {
@@ -191,7 +192,7 @@ impl World {
             let mut candidates = self.candidates(Some(current.file), &loads);
             candidates.retain(|candidate| Some(candidate.id) != leaving);
             let mut next = current.clone();
-            next.copies = at_least(next.copies, self.fewest_members(next.group));
+            next.copies = at_least(next.copies, self.cluster.fewest_members(next.group));
             let wish = self.donor(file).map(Wish::Donor).or_else(|| self.awaited_target(&current).map(Wish::Named));
             next.servers = Choice { wish, ..self.choice(&next, &candidates) }.servers(&current.servers);
             loads.add(&next.servers);
@@ -204,22 +205,24 @@ impl World {
 
     /// The server that the user has chosen in spite of its faulty disk, while nothing else keeps the copy from it.
     fn awaited_target(&self, current: &Assignment) -> Option<ServerId> {
-        let server = self.catalogue.named_server(current.file).filter(|named| named.had_faulty_disk)?.id;
-        let is_waiting = current.servers.contains(&server) && self.has_faulty_disk(server) && self.is_reachable(server);
-        let has_source = self.current_primary(current.group).is_some_and(|(leader, _)| self.is_staying(leader));
+        let server = self.cluster.catalogue.named_server(current.file).filter(|named| named.had_faulty_disk)?.id;
+        let is_waiting = current.servers.contains(&server)
+            && self.cluster.has_faulty_disk(server)
+            && self.cluster.is_reachable(server);
+        let has_source = self.cluster.current_primary(current.group).is_some_and(|(leader, _)| self.is_staying(leader));
         (is_waiting && has_source).then_some(server)
     }
 
     /// The server that the user has told to give up its copy, while it is still a member.
     pub(super) fn donor(&self, file: FileId) -> Option<ServerId> {
-        let server = self.catalogue.named_server(file)?.id;
+        let server = self.cluster.catalogue.named_server(file)?.id;
         let Assignment { group, servers, .. } = self.assignment(file)?;
-        (!servers.contains(&server) && self.group_status(group)?.members.contains(&server)).then_some(server)
+        (!servers.contains(&server) && self.cluster.group_status(group)?.members.contains(&server)).then_some(server)
     }
 
     /// Replaces the killed servers of a file that is about to be written anew. Returns its servers, if it is adjustable.
     pub(super) fn replace_all_killed(&mut self, group: GroupId) -> Option<Vec<ServerId>> {
-        let current = self.assignment(self.catalogue.adjustable_file(group)?)?;
+        let current = self.assignment(self.cluster.catalogue.adjustable_file(group)?)?;
         let servers = self.servers_after_loss(group)?;
         if servers != current.servers {
             self.assign(Assignment { servers: servers.clone(), ..current });
@@ -228,14 +231,14 @@ impl World {
     }
 
     pub(super) fn servers_after_loss(&self, group: GroupId) -> Option<Vec<ServerId>> {
-        let current = self.assignment(self.catalogue.adjustable_file(group)?)?;
+        let current = self.assignment(self.cluster.catalogue.adjustable_file(group)?)?;
         let mut candidates = self.candidates(Some(current.file), &self.loads());
         for candidate in candidates.iter_mut().filter(|candidate| candidate.condition == Condition::Killed) {
             candidate.condition = Condition::GivenUp;
         }
         let choice = Choice { has_source: true, ..self.choice(&current, &candidates) };
         // Only a member can start a new configuration.
-        Some(if self.elects_leader(group) {
+        Some(if self.cluster.elects_leader(group) {
             choice.with_ready_server(&current.servers)
         } else {
             choice.servers(&current.servers)
@@ -244,9 +247,11 @@ impl World {
 
     fn choice<'a>(&self, wanted: &Assignment, candidates: &'a [Candidate]) -> Choice<'a> {
         let count = self.count_of(wanted.copies);
-        let required = if wanted.copies == CopyCount::EveryServer { count } else { self.fewest_members(wanted.group) };
-        let has_source = self.servers.instances_of(wanted.group).any(|(server, _)| !self.is_killed(server))
-            || self.only_candidate(wanted.group).is_some();
+        let required =
+            if wanted.copies == CopyCount::EveryServer { count } else { self.cluster.fewest_members(wanted.group) };
+        let has_source =
+            self.cluster.servers.instances_of(wanted.group).any(|(server, _)| !self.cluster.is_killed(server))
+                || self.cluster.only_candidate(wanted.group).is_some();
         Choice { candidates, count, required, wish: None, has_source }
     }
 
@@ -257,7 +262,7 @@ impl World {
 
     fn loads(&self) -> Loads {
         let mut loads = Loads::default();
-        for (_, spec) in self.catalogue.groups() {
+        for (_, spec) in self.cluster.catalogue.groups() {
             if let GroupPlacement::Adjustable(servers) = &spec.placement {
                 loads.add(servers);
             }
@@ -266,17 +271,17 @@ impl World {
     }
 
     fn assignment(&self, file: FileId) -> Option<Assignment> {
-        let copies = self.catalogue.wanted_copies(file)?;
-        let group = self.catalogue.group(file)?;
-        let GroupPlacement::Adjustable(servers) = &self.catalogue.spec(group)?.placement else { return None };
+        let copies = self.cluster.catalogue.wanted_copies(file)?;
+        let group = self.cluster.catalogue.group(file)?;
+        let GroupPlacement::Adjustable(servers) = &self.cluster.catalogue.spec(group)?.placement else { return None };
         Some(Assignment { file, group, copies, servers: servers.clone() })
     }
 
     fn assign(&mut self, Assignment { file, group, copies, servers }: Assignment) {
-        let Some(protocol) = self.catalogue.protocol(group) else { return };
+        let Some(protocol) = self.cluster.catalogue.protocol(group) else { return };
         let spec = GroupSpec { placement: GroupPlacement::Adjustable(servers.clone()), protocol };
-        self.catalogue.set_wanted_copies(file, copies);
-        self.catalogue.set_spec(group, spec.clone());
+        self.cluster.catalogue.set_wanted_copies(file, copies);
+        self.cluster.catalogue.set_spec(group, spec.clone());
         let mut servers = servers;
         servers.sort_unstable();
         self.emit_as_cause(EventKind::CopiesPlaced { file, copies, servers });
@@ -295,31 +300,16 @@ impl World {
         }
     }
 
-    /// With fewer members than this, a group would acknowledge no write.
-    #[must_use]
-    pub fn fewest_members(&self, group: GroupId) -> usize {
-        self.catalogue.spec(group).map_or(1, |spec| spec.fewest_members(&self.settings.policy))
-    }
-
     pub(super) fn staying_servers(&self) -> impl Iterator<Item = ServerId> + '_ {
-        self.servers.ids().filter(|server| self.is_staying(*server))
+        self.cluster.servers.ids().filter(|server| self.is_staying(*server))
     }
 
     /// Whether a server is in the cluster, and is not being removed.
     #[must_use]
     pub fn is_staying(&self, server: ServerId) -> bool {
-        let is_draining = self.coordinators.best_informed().is_some_and(|node| node.is_draining(server));
-        self.servers.get(server).is_some() && !self.leaving.contains(&server) && !is_draining
-    }
-
-    pub(super) fn is_available(&self, server: ServerId) -> bool {
-        let is_suspected =
-            self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == server));
-        self.servers.is_up(server) && !is_suspected
-    }
-
-    pub(super) fn is_killed(&self, server: ServerId) -> bool {
-        self.servers.get(server).is_some_and(|found| found.status() == ServerStatus::Killed)
+        self.cluster.servers.get(server).is_some()
+            && !self.leaving.contains(&server)
+            && !self.cluster.is_draining(server)
     }
 }
 

@@ -28,7 +28,7 @@ impl World {
 
     /// A read has returned these siblings. If an edit waits for it, the edit will replace only one of them.
     pub(super) fn choose_edited_sibling(&mut self, read: OperationId, file: FileId, siblings: &[Sibling]) {
-        if self.write_order(file) == WriteOrder::Concurrent
+        if self.cluster.write_order(file) == WriteOrder::Concurrent
             && let Some(read) = self.operations.get_mut(read)
             && let Some(edit) = &mut read.edit
         {

@@ -1,7 +1,7 @@
 //! Runs the cluster: applies commands, delivers messages, fires timers, and carries out the effects of the parts.
 
 mod advice;
-pub(crate) mod apply;
+mod apply;
 mod backup_jobs;
 mod candidates;
 mod commits;

@@ -13,10 +13,10 @@ impl World {
     pub(super) fn emit_note(&mut self, server: ServerId, group: GroupId, note: Note) {
         match &note {
             Note::Logged(update) => {
-                if self.write_order(update.file) == WriteOrder::OneLine {
+                if self.cluster.write_order(update.file) == WriteOrder::OneLine {
                     self.history.on_logged(update);
                     self.record_update(update);
-                } else if self.description(group).has(Property::ResolvesWrites) {
+                } else if self.cluster.description(group).has(Property::ResolvesWrites) {
                     self.history.on_accepted(update);
                     self.record_restore_update(update);
                     self.keep_crdt_update(server, group, update.write.operation);
@@ -51,17 +51,17 @@ impl World {
                 self.quorums.record(*file, *is_write, quorum);
             }
             Note::Answered { update, .. } => {
-                if self.catalogue.has_quorums(group) {
+                if self.cluster.catalogue.has_quorums(group) {
                     self.quorums.record_size(update.file, update.copy().size_bytes());
                 }
-                let rank = self.servers.instance(server, group).and_then(Instance::rank);
+                let rank = self.cluster.servers.instance(server, group).and_then(Instance::rank);
                 let epoch = rank.map_or(update.position.epoch, |rank| rank.epoch);
-                self.history.on_answered(update, self.ack_rank(server, group, epoch));
+                self.history.on_answered(update, self.cluster.ack_rank(server, group, epoch, self.now));
             }
-            Note::OnDisk(update) if !self.settings.policy.control.checksums && update.copy().is_corrupt() => {
+            Note::OnDisk(update) if !self.cluster.settings.policy.control.checksums && update.copy().is_corrupt() => {
                 self.corrupt_stores.insert(self.log.next_id());
             }
-            Note::BecamePrimary(epoch) => self.forcings.on_leader(*epoch),
+            Note::BecamePrimary(epoch) => self.cluster.forcings.on_leader(*epoch),
             Note::BecameCandidate(_)
             | Note::EntryOnDisk(_)
             | Note::Committed(_)

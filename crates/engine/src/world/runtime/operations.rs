@@ -2,27 +2,28 @@
 
 use std::sync::Arc;
 
-use super::apply::FILES_LIMIT;
 use crate::client::{
     Client, ClientEffect, Outcome, PlannedKind, ReadTarget, Refusal, Target, content_bytes, workload_file_name,
 };
-use crate::event::{EventKind, MAIN_GROUP, OperationKind};
+use crate::event::{EventKind, OperationKind};
 use crate::replication::{
-    Change, ClientMessage, Copy, OperationOptions, Property, ProtocolKind, Request, Revision, Sibling, Update, WriteId,
-    WriteOrder,
+    Change, ClientMessage, Copy, OperationOptions, Request, Revision, Sibling, Update, WriteId, WriteOrder,
 };
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
 use crate::world::command::Placement;
+use crate::world::command::error::FILES_LIMIT;
 use crate::world::engine::World;
 use crate::world::state::due::Due;
 use crate::world::state::operations::{Operation, Requester, Trail};
 
 impl World {
     pub(crate) fn place_clients(&mut self) {
-        let settings = Arc::clone(&self.settings);
+        let settings = Arc::clone(&self.cluster.settings);
         for (id, client) in (1..).map(ClientId).zip(&settings.clients) {
-            self.network.add(NodeId::Client(id), client.zone);
-            self.clients.add(Client::new(id, client.clone(), settings.coordinators).with_timing(settings.timing()));
+            self.cluster.network.add(NodeId::Client(id), client.zone);
+            self.cluster
+                .clients
+                .add(Client::new(id, client.clone(), settings.coordinators).with_timing(settings.timing()));
         }
         self.update_client_neighbours();
     }
@@ -35,15 +36,16 @@ impl World {
 
     /// Starts the background workloads of all clients. Until then, clients act only on commands.
     pub fn begin_workloads(&mut self) {
-        for (client, at) in self.clients.begin_workloads(self.streams, self.now) {
+        for (client, at) in self.cluster.clients.begin_workloads(self.streams, self.now) {
             self.queue.push(at, Due::Workload(client));
         }
     }
 
     /// Tells each client which servers are in its zone.
     pub(super) fn update_client_neighbours(&mut self) {
-        let servers: Vec<(ServerId, ZoneId)> = self.servers.iter().map(|(id, server)| (id, server.zone())).collect();
-        self.clients.set_neighbours(&servers);
+        let servers: Vec<(ServerId, ZoneId)> =
+            self.cluster.servers.iter().map(|(id, server)| (id, server.zone())).collect();
+        self.cluster.clients.set_neighbours(&servers);
     }
 
     /// A client starts a write or a deletion; returns its id.
@@ -74,18 +76,18 @@ impl World {
     ) -> Option<Revision> {
         let &Operation { client, file, .. } = self.operations.get(operation)?;
         let value = if let Change::Put(content) = &change { Some(content.clone()) } else { None };
-        let is_causal = self.write_order(file) != WriteOrder::OneLine;
+        let is_causal = self.cluster.write_order(file) != WriteOrder::OneLine;
         let writer = self.sibling_writer(operation, file).unwrap_or(client);
         let mut context = is_causal.then(|| self.contexts.next_write(writer, file));
         if let Some((_, replaces)) = &mut context
-            && self.write_order(file) == WriteOrder::Unknown
+            && self.cluster.write_order(file) == WriteOrder::Unknown
         {
             *replaces = self.history.completed(file);
         }
         // The history learns of such a write from its client, since later ones replace it even if no server ever gets it.
         // A server that resolves writes reports what each replaces.
         let update = match &context {
-            Some((context, replaces)) if !self.resolves_writes(file) => {
+            Some((context, replaces)) if !self.cluster.resolves_writes(file) => {
                 Some(context.update(file, change.clone(), operation, replaces.clone()))
             }
             _ => None,
@@ -109,27 +111,14 @@ impl World {
         revision
     }
 
-    /// How the acknowledged writes of a file are ordered.
-    pub(crate) fn write_order(&self, file: FileId) -> WriteOrder {
-        self.protocol_of(file).map_or(WriteOrder::OneLine, |protocol| protocol.write_order_under(&self.settings.policy))
-    }
-
-    pub(super) fn resolves_writes(&self, file: FileId) -> bool {
-        self.catalogue.group(file).is_some_and(|group| self.description(group).has(Property::ResolvesWrites))
-    }
-
-    pub(super) fn protocol_of(&self, file: FileId) -> Option<ProtocolKind> {
-        self.catalogue.protocol(self.catalogue.group(file)?)
-    }
-
     /// An operation's own options, completed from those of its client.
     pub(crate) fn options_for(&self, by: Requester, kind: OperationKind, file: FileId) -> OperationOptions {
-        let policy = &self.settings.policy;
+        let policy = &self.cluster.settings.policy;
         let defaults = policy.clients.of(by.client);
-        let has_defaults = !defaults.is_empty() && self.protocol_of(file) == Some(policy.files);
+        let has_defaults = !defaults.is_empty() && self.cluster.protocol_of(file) == Some(policy.files);
         let options = if has_defaults { by.options.or(defaults) } else { by.options };
-        let group = if options.is_empty() { None } else { self.catalogue.group(file) };
-        let copies = group.and_then(|group| self.description(group).servers());
+        let group = if options.is_empty() { None } else { self.cluster.catalogue.group(file) };
+        let copies = group.and_then(|group| self.cluster.description(group).servers());
         let options = copies.map_or(options, |copies| options.for_copies(copies));
         if kind == OperationKind::Read { options.of_read() } else { options.of_write() }
     }
@@ -225,36 +214,9 @@ impl World {
         self.operations.get(operation).is_some_and(|found| found.ended.is_none())
     }
 
-    /// Where a client sends a request for a file.
-    pub(super) fn target(&self, file: FileId, read_target: ReadTarget) -> Target {
-        match self.catalogue.entry(file) {
-            Some(entry) => match entry.placement {
-                Some(Placement::OneServer(server)) => Target::Server(server),
-                _ => self.member(entry.group, read_target),
-            },
-            None => self.member(MAIN_GROUP, read_target),
-        }
-    }
-
-    /// Where a client sends a request for a group. In some protocols, any member can take a request meant for the
-    /// primary.
-    pub(super) fn member(&self, group: GroupId, read_target: ReadTarget) -> Target {
-        let Some(protocol) = self.catalogue.protocol(group) else { return Target::Group(group, read_target) };
-        let description = protocol.description(&self.settings.policy);
-        let read_target = match read_target {
-            // Coordinating a split file takes work, which clients spread over all members.
-            ReadTarget::Primary if description.compares_copies() || description.has(Property::AnswersLocally) => {
-                ReadTarget::Nearest
-            }
-            ReadTarget::Primary if protocol.all_answer() => ReadTarget::Any,
-            _ => read_target,
-        };
-        Target::Group(group, read_target)
-    }
-
     pub(crate) fn with_client(&mut self, id: ClientId, input: impl FnOnce(&mut Client, Time, &mut Vec<ClientEffect>)) {
         let now = self.now;
-        let Some(mut effects) = self.clients.step(id, |client, effects| input(client, now, effects)) else {
+        let Some(mut effects) = self.cluster.clients.step(id, |client, effects| input(client, now, effects)) else {
             return;
         };
         for effect in effects.drain(..) {
@@ -268,14 +230,14 @@ impl World {
                 ClientEffect::SetTimer { after } => self.queue.push(self.now + after, Due::ClientTimer(id)),
                 ClientEffect::Retried { operation, attempt } => {
                     let Some(file) = self.operations.get(operation).map(|found| found.file) else { continue };
-                    let with_key = self.clients.get(id).is_some_and(|client| client.settings().with_key);
+                    let with_key = self.cluster.clients.get(id).is_some_and(|client| client.settings().with_key);
                     let client = NodeId::Client(id);
                     self.emit(EventKind::OperationRetried { operation, client, file, attempt, with_key });
                 }
                 ClientEffect::End { operation, outcome } => self.end_operation(id, operation, outcome),
             }
         }
-        self.clients.recycle(effects);
+        self.cluster.clients.recycle(effects);
     }
 
     fn with_context(&self, message: ClientMessage) -> ClientMessage {
@@ -293,7 +255,7 @@ impl World {
 
     fn on_siblings(&mut self, client: ClientId, operation: OperationId, siblings: &[Sibling]) {
         let Some(file) = self.operations.get(operation).map(|found| found.file) else { return };
-        if self.resolves_writes(file) {
+        if self.cluster.resolves_writes(file) {
             self.contexts.on_site_read(client, file, siblings);
         } else {
             let history = &self.history;
@@ -314,7 +276,7 @@ impl World {
     fn group_of_request(&self, message: &ClientMessage) -> Option<GroupId> {
         let ClientMessage::Request { request, .. } = message else { return None };
         match request {
-            Request::Change { file, .. } | Request::Read { file, .. } => self.catalogue.group(*file),
+            Request::Change { file, .. } | Request::Read { file, .. } => self.cluster.catalogue.group(*file),
             Request::Call => None,
         }
     }
@@ -329,7 +291,7 @@ impl World {
         let Some((kind, file, started_event)) = ended else { return };
         if let Outcome::Found(copy) = &outcome
             && self.operations.get(operation).is_some_and(|found| found.is_commanded)
-            && matches!(self.write_order(file), WriteOrder::OneLine | WriteOrder::Unknown)
+            && matches!(self.cluster.write_order(file), WriteOrder::OneLine | WriteOrder::Unknown)
         {
             self.contexts.on_found(client, file, copy.as_ref());
         }
@@ -364,28 +326,28 @@ impl World {
 
     /// The next operation of a client's workload is due.
     pub(crate) fn on_workload(&mut self, id: ClientId) {
-        let Some((planned, next_at)) = self.clients.next_operation(id, self.now) else { return };
+        let Some((planned, next_at)) = self.cluster.clients.next_operation(id, self.now) else { return };
         if let Some(at) = next_at {
             self.queue.push(at, Due::Workload(id));
         }
-        let Some(settings) = self.clients.get(id).map(Client::settings) else { return };
+        let Some(settings) = self.cluster.clients.get(id).map(Client::settings) else { return };
         let read_from = settings.read_from;
         let factor = settings.replication_factor;
         let named = self.workload_files.get(planned.file_index as usize).cloned();
         let name = named.unwrap_or_else(|| workload_file_name(planned.file_index));
         let placement = factor.map_or(Placement::EveryServer, |factor| Placement::Ring { factor });
-        let known = self.catalogue.find(&name);
+        let known = self.cluster.catalogue.find(&name);
         match planned.kind {
             PlannedKind::Read => {
                 // Skip reads of a file that was never written.
                 let Some(file) = known else { return };
                 let any_server = read_from != ReadTarget::Primary;
-                let target = self.target(file, read_from);
+                let target = self.cluster.target(file, read_from);
                 self.start_request(id.into(), file, Request::Read { file, any_server }, target);
             }
             PlannedKind::Write { size_bytes, salt } => {
                 let new = known.is_none();
-                if new && self.catalogue.len() >= FILES_LIMIT {
+                if new && self.cluster.catalogue.len() >= FILES_LIMIT {
                     return;
                 }
                 if self.reserve_bytes(size_bytes).is_err() {
@@ -394,7 +356,7 @@ impl World {
                 }
                 let file = known.unwrap_or_else(|| self.add_to_catalogue(&name, placement));
                 let change = Change::Put(Content::new(&content_bytes(salt, size_bytes)));
-                let target = self.target(file, ReadTarget::Primary);
+                let target = self.cluster.target(file, ReadTarget::Primary);
                 self.start_change(id.into(), file, change, target, false);
             }
         }

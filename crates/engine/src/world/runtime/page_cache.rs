@@ -15,9 +15,9 @@ use crate::world::state::due::Due;
 impl World {
     /// Syncs every disk at once, as if the cluster had been idle for long. It has no effect if disks are never synced.
     pub fn flush_caches(&mut self) {
-        if let SyncPolicy::Every(_) = self.settings.policy.control.sync {
-            for id in self.servers.ids().collect::<Vec<_>>() {
-                self.servers.get_mut(id).map(|server| server.empty_cache(true));
+        if let SyncPolicy::Every(_) = self.cluster.settings.policy.control.sync {
+            for id in self.cluster.servers.ids().collect::<Vec<_>>() {
+                self.cluster.servers.get_mut(id).map(|server| server.empty_cache(true));
             }
         }
     }
@@ -34,11 +34,11 @@ impl World {
     }
 
     fn apply_written(&mut self, id: ServerId) -> Vec<GroupId> {
-        let is_cached = self.settings.policy.control.defers_syncs();
-        let Some(server) = self.servers.get_mut(id) else { return Vec::new() };
+        let is_cached = self.cluster.settings.policy.control.defers_syncs();
+        let Some(server) = self.cluster.servers.get_mut(id) else { return Vec::new() };
         let was_clean = server.dirty_cache().is_none();
         let groups = server.apply_written(is_cached);
-        if let Some(delay) = self.settings.policy.control.write_out_after
+        if let Some(delay) = self.cluster.settings.policy.control.write_out_after
             && is_cached
             && !groups.is_empty()
             && server.begin_buffering()
@@ -62,14 +62,15 @@ impl World {
     }
 
     fn plan_flush(&mut self, server: ServerId, generation: u64) {
-        if let SyncPolicy::Every(interval) = self.settings.policy.control.sync {
+        if let SyncPolicy::Every(interval) = self.cluster.settings.policy.control.sync {
             self.queue.push(self.now + interval, Due::Flush { server, generation, has_begun: false });
         }
     }
 
     /// A flush begins or ends. The operating system does it, so it continues while the process is down.
     pub(crate) fn on_flush(&mut self, id: ServerId, generation: u64, has_begun: bool) {
-        let Some(server) = self.servers.get_mut(id).filter(|server| server.dirty_cache() == Some(generation)) else {
+        let Some(server) = self.cluster.servers.get_mut(id).filter(|server| server.dirty_cache() == Some(generation))
+        else {
             return;
         };
         if has_begun {
@@ -88,7 +89,7 @@ impl World {
     pub(super) fn keep_written(&mut self, id: ServerId) {
         let now = self.now;
         for group in self.apply_written(id) {
-            let mut effects = self.servers.step(id, |server, effects| {
+            let mut effects = self.cluster.servers.step(id, |server, effects| {
                 let local = server.clock.reading(now);
                 if let Some(instance) = server.instance_mut(group) {
                     instance.handle(local, Input::Synced, effects);
@@ -107,10 +108,10 @@ impl World {
         verdict: Verdict,
         reason: Statement,
     ) -> (Verdict, Statement) {
-        if !self.settings.policy.control.defers_syncs() || !matches!(verdict, Verdict::Safe | Verdict::AtRisk) {
+        if !self.cluster.settings.policy.control.defers_syncs() || !matches!(verdict, Verdict::Safe | Verdict::AtRisk) {
             return (verdict, reason);
         }
-        let unsynced = self.servers.instances_of(group).filter(|(_, instance)| {
+        let unsynced = self.cluster.servers.instances_of(group).filter(|(_, instance)| {
             let share = |held| self.share(file, held).1;
             instance.held_before_cache(file).is_some_and(|held| share(held) != share(instance.held_on_disk(file)))
         });

@@ -5,11 +5,11 @@
 use core::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::apply::CommandError;
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
-use crate::replication::{Change, Instance, Update, WriteOrder};
+use crate::replication::{Change, Instance, Update};
 use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
+use crate::world::command::error::CommandError;
 use crate::world::engine::{CLIENT, World};
 use crate::world::state::backup::recovery::{Recovery, Restore};
 use crate::world::state::backup::step::{FileRestore, RestoreAction, RestoreCondition, RestoreStep, Waited};
@@ -46,7 +46,7 @@ impl World {
     /// entry for each client, so two writes under one ID can't be concurrent.
     pub(super) fn sibling_writer(&self, operation: OperationId, file: FileId) -> Option<ClientId> {
         let sibling = self.backups.restore.as_ref()?.sibling(file);
-        let writer = ClientId(u16::try_from(self.settings.clients.len() + sibling).ok()?);
+        let writer = ClientId(u16::try_from(self.cluster.settings.clients.len() + sibling).ok()?);
         (sibling > 0 && self.is_restore_write(operation)).then_some(writer)
     }
 
@@ -115,7 +115,7 @@ impl World {
         if let Some(file) = file
             && self.backups.journal.value(file, plan.point.length).is_none_or(|entry| entry.content.is_none())
         {
-            return Err(CommandError::NotInBackup(self.file_name(file).to_owned()));
+            return Err(CommandError::NotInBackup(self.cluster.file_name(file).to_owned()));
         }
         let source = &self.backups.all[index];
         let read_at = self.now + source.read_time(&self.backups.journal, plan, file);
@@ -138,7 +138,7 @@ impl World {
             has_failed_write: false,
             intervened_at: None,
         };
-        let file = file.map(|file| self.file_name(file).to_owned());
+        let file = file.map(|file| self.cluster.file_name(file).to_owned());
         let mut recovery = Recovery { backup, file, started: self.now.since(start), point, ..Recovery::default() };
         recovery.count_losses(&self.backups.journal, &restore);
         self.backups.recoveries.push(recovery);
@@ -160,8 +160,8 @@ impl World {
         if restore.queue.is_none() && !has_writes {
             restore.queue = Some(self.history.files().filter(|file| restore.covers(*file)).collect());
         }
-        let timing = self.settings.timing();
-        let attempt = timing.client_timeout + self.settings.patience();
+        let timing = self.cluster.settings.timing();
+        let attempt = timing.client_timeout + self.cluster.settings.patience();
         if restore.in_flight.is_empty() {
             if restore.queue.as_ref().is_some_and(std::collections::VecDeque::is_empty) {
                 self.end_restore(None);
@@ -182,7 +182,7 @@ impl World {
         while let Some(restore) = &self.backups.restore
             && restore.in_flight.len() < if restore.has_failed_write { 1 } else { WINDOW }
             && let Some(file) = restore.queue.as_ref().and_then(|queue| queue.front().copied())
-            && let Some(group) = self.catalogue.group(file)
+            && let Some(group) = self.cluster.catalogue.group(file)
         {
             self.log.set_cause(Some(restore.event));
             let is_for_one_file = restore.file.is_some();
@@ -207,28 +207,24 @@ impl World {
         }
     }
 
-    /// Whether a write replaces only the updates that the server which accepts it already has.
-    fn keeps_unseen_updates(&self, file: FileId) -> bool {
-        self.resolves_writes(file) && self.write_order(file) == WriteOrder::Concurrent
-    }
-
     /// Where the restore writes a file, or none if it has to wait. A site must have every update that is on any disk,
     /// or the missing ones would later be merged into the restored value.
     fn restore_target(&self, file: FileId, group: GroupId) -> Option<Target> {
-        if !self.keeps_unseen_updates(file) {
-            return Some(self.target(file, ReadTarget::Primary));
+        if !self.cluster.keeps_unseen_updates(file) {
+            return Some(self.cluster.target(file, ReadTarget::Primary));
         }
-        let sites = || self.servers.instances_of(group);
+        let sites = || self.cluster.servers.instances_of(group);
         let is_complete = |site: &Instance| {
             let mut stored = sites().flat_map(|(_, other)| other.held_on_disk(file).all());
             stored.all(|copy| site.has_applied(copy.write.operation))
         };
-        let is_reachable =
-            |id: ServerId| self.servers.is_up(id) && self.can_communicate(NodeId::Client(CLIENT), id.into());
+        let is_reachable = |id: ServerId| {
+            self.cluster.servers.is_up(id) && self.cluster.can_communicate(NodeId::Client(CLIENT), id.into())
+        };
         let usable = sites().filter(|(id, site)| is_reachable(*id) && is_complete(site));
         let usable: Vec<ServerId> = usable.map(|(id, _)| id).collect();
         if usable.len() == sites().count() {
-            return Some(self.target(file, ReadTarget::Primary));
+            return Some(self.cluster.target(file, ReadTarget::Primary));
         }
         usable.first().copied().map(Target::Server)
     }
@@ -237,7 +233,7 @@ impl World {
     pub(super) fn record_restore_update(&mut self, update: &Update) {
         let operation = update.write.operation;
         let is_first = self.is_restore_write(operation) && self.sibling_writer(operation, update.file).is_none();
-        if is_first && self.keeps_unseen_updates(update.file) {
+        if is_first && self.cluster.keeps_unseen_updates(update.file) {
             let earlier = self.history.frontier(update.file).iter().filter(|write| write.version < update.version);
             self.history.on_coordinated(&Update { replaces: earlier.copied().collect(), ..update.clone() });
         }
@@ -245,7 +241,7 @@ impl World {
 
     /// What a restore of this file would wait for, if it began now.
     pub(crate) fn restore_condition(&self, file: FileId) -> Option<RestoreCondition> {
-        self.restore_step(file, self.catalogue.group(file)?, true, Waited::Briefly).condition
+        self.restore_step(file, self.cluster.catalogue.group(file)?, true, Waited::Briefly).condition
     }
 
     /// An operation has ended. If it was a write of the restore that failed, the file is written again later.

@@ -21,21 +21,22 @@ impl World {
     /// Connects and starts a new server in `zone`; `id` is the next one.
     pub(crate) fn place_server(&mut self, id: ServerId, zone: ZoneId) {
         let stream = self.streams.stream(Purpose::DiskSync, (u64::from(id.0), 0));
-        let server = Server::new(zone, self.settings.disk, stream);
-        self.network.add(NodeId::Server(id), Some(zone));
-        self.servers.add(id, server);
+        let server = Server::new(zone, self.cluster.settings.disk, stream);
+        self.cluster.network.add(NodeId::Server(id), Some(zone));
+        self.cluster.servers.add(id, server);
         self.start_server(id);
     }
 
     /// Starts a server from its disk.
     pub(super) fn start_server(&mut self, id: ServerId) {
-        let Some(server) = self.servers.get_mut(id) else { return };
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
         let incarnation = server.start();
         let mut groups: Vec<GroupId> = server.instances().map(|(group, _)| group).collect();
         // With an empty disk it has no instance yet, and nobody else would start its timers.
-        let starts_itself = |group: &GroupId| self.elects_leader(*group) || !self.catalogue.has_single_log(*group);
-        let all = self.catalogue.groups().map(|(group, _)| group);
-        groups.extend(all.filter(|group| self.catalogue.members(*group).contains(&id)).filter(starts_itself));
+        let starts_itself =
+            |group: &GroupId| self.cluster.elects_leader(*group) || !self.cluster.catalogue.has_single_log(*group);
+        let all = self.cluster.catalogue.groups().map(|(group, _)| group);
+        groups.extend(all.filter(|group| self.cluster.catalogue.members(*group).contains(&id)).filter(starts_itself));
         for group in groups {
             self.start_instance(id, group);
         }
@@ -50,16 +51,16 @@ impl World {
     }
 
     fn effects_of_start(&mut self, id: ServerId, group: GroupId) -> Vec<InstanceEffect> {
-        if !self.servers.is_up(id) {
+        if !self.cluster.servers.is_up(id) {
             return Vec::new();
         }
-        let Some(kind) = self.catalogue.protocol(group) else { return Vec::new() };
-        let timing = self.settings.timing();
+        let Some(kind) = self.cluster.catalogue.protocol(group) else { return Vec::new() };
+        let timing = self.cluster.settings.timing();
         let now = self.now;
         let streams = self.streams;
-        let policy = &self.settings.policy;
-        let catalogue = &self.catalogue;
-        self.servers.step(id, |server, effects| {
+        let policy = &self.cluster.settings.policy;
+        let catalogue = &self.cluster.catalogue;
+        self.cluster.servers.step(id, |server, effects| {
             let incarnation = server.incarnation_in(group);
             let local = server.clock.reading(now);
             let instance = server.instance_or_new(group, kind);
@@ -78,16 +79,16 @@ impl World {
     }
 
     fn set_tick(&mut self, id: ServerId, start: u32) {
-        let Some(server) = self.servers.get(id) else { return };
-        let after = server.clock.real(self.settings.policy.control.heartbeat_every);
+        let Some(server) = self.cluster.servers.get(id) else { return };
+        let after = server.clock.real(self.cluster.settings.policy.control.heartbeat_every);
         self.queue.push(self.now + after, Due::ServerTick { server: id, start });
     }
 
     fn send_heartbeat(&mut self, id: ServerId) {
-        if self.settings.coordinators == 0 {
+        if self.cluster.settings.coordinators == 0 {
             return;
         }
-        let Some(server) = self.servers.get(id) else { return };
+        let Some(server) = self.cluster.servers.get(id) else { return };
         let number = |instance: &Instance| match instance.membership_number() {
             0 if instance.has_managed_files() => UNKNOWN_MEMBERSHIP,
             number => share_of_sum(number),
@@ -100,11 +101,11 @@ impl World {
 
     /// The server, if it is still in this incarnation.
     pub(super) fn current(&mut self, id: ServerId, incarnation: Incarnation) -> Option<&mut Server> {
-        self.servers.get_mut(id).filter(|server| server.incarnation() == incarnation)
+        self.cluster.servers.get_mut(id).filter(|server| server.incarnation() == incarnation)
     }
 
     pub(crate) fn on_server_tick(&mut self, id: ServerId, start: u32) {
-        let Some(server) = self.servers.get_mut(id).filter(|server| server.incarnation().start == start) else {
+        let Some(server) = self.cluster.servers.get_mut(id).filter(|server| server.incarnation().start == start) else {
             return;
         };
         if server.runs_or_defers(|| Due::ServerTick { server: id, start }) {
@@ -145,7 +146,7 @@ impl World {
         let groups = server.end_sync();
         self.log.set_cause(cause);
         for group in groups {
-            if self.servers.instance(id, group).is_some() {
+            if self.cluster.servers.instance(id, group).is_some() {
                 self.with_instance(id, group, Input::Synced);
             }
         }
@@ -155,8 +156,8 @@ impl World {
     pub(super) fn begin_sync(&mut self, id: ServerId) {
         let now = self.now;
         let cause = self.log.cause();
-        let Some(server) = self.servers.get_mut(id) else { return };
-        if self.settings.policy.control.defers_syncs() {
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
+        if self.cluster.settings.policy.control.defers_syncs() {
             self.queue.push(now, Due::Written { server: id, incarnation: server.incarnation(), cause });
         } else if let Some(span) = server.begin_sync() {
             let incarnation = server.incarnation();
@@ -166,7 +167,7 @@ impl World {
 
     /// Gives every protocol instance of a server the same input.
     pub(super) fn with_all_instances(&mut self, id: ServerId, input: impl Fn() -> Input<'static>) {
-        let after = |world: &Self, group: Option<GroupId>| world.servers.get(id)?.group_after(group);
+        let after = |world: &Self, group: Option<GroupId>| world.cluster.servers.get(id)?.group_after(group);
         let mut next = after(self, None);
         while let Some(group) = next {
             self.with_instance(id, group, input());
@@ -184,9 +185,9 @@ impl World {
     pub(super) fn effects_of(&mut self, id: ServerId, group: GroupId, input: Input<'_>) -> Vec<InstanceEffect> {
         self.wake_for_input(group, &input);
         let now = self.now;
-        let is_started = self.servers.instance(id, group).is_some_and(Instance::is_started);
+        let is_started = self.cluster.servers.instance(id, group).is_some_and(Instance::is_started);
         let mut started = if is_started { Vec::new() } else { self.effects_of_start(id, group) };
-        self.servers.step(id, |server, effects| {
+        self.cluster.servers.step(id, |server, effects| {
             effects.append(&mut started);
             let is_up = server.is_up();
             let local = server.clock.reading(now);
@@ -224,7 +225,7 @@ impl World {
                     self.report(from, Some(group), &ControlMessage::Report(report));
                 }
                 InstanceEffect::SetTimer { after, timer } => {
-                    let Some(server) = self.servers.get(id) else { continue };
+                    let Some(server) = self.cluster.servers.get(id) else { continue };
                     let incarnation = server.incarnation();
                     let at = self.now + server.clock.real(after);
                     self.queue.push(at, Due::Timer { server: id, incarnation, group, timer });
@@ -233,11 +234,11 @@ impl World {
                 InstanceEffect::Fact(fact) => self.emit_fact(id, group, fact),
                 InstanceEffect::Written { size_bytes } => {
                     wrote = true;
-                    self.servers.on_written(id, group, size_bytes);
+                    self.cluster.servers.on_written(id, group, size_bytes);
                 }
             }
         }
-        self.servers.recycle(effects);
+        self.cluster.servers.recycle(effects);
         if wrote {
             self.begin_sync(id);
         }
@@ -251,12 +252,12 @@ impl World {
         membership: u64,
         incarnation: Incarnation,
     ) {
-        let Some(server) = self.servers.get_mut(id).filter(|server| server.is_up()) else { return };
+        let Some(server) = self.cluster.servers.get_mut(id).filter(|server| server.is_up()) else { return };
         if server.incarnation() != incarnation {
             return;
         }
         let stays: BTreeSet<GroupId> = groups.iter().copied().collect();
-        let catalogue = &self.catalogue;
+        let catalogue = &self.cluster.catalogue;
         let is_dropped = |group: GroupId, instance: &Instance| {
             catalogue.protocol(group).is_none_or(ProtocolKind::is_managed)
                 && !stays.contains(&group)
@@ -270,11 +271,11 @@ impl World {
             .collect();
         for group in dropped {
             // The other copies may have been destroyed since the coordinator decided.
-            let is_last = |file| self.needs_disk(file, group, id) && self.current_primary(group).is_none();
-            if broken(Mutation::KeepForever) || self.catalogue.adjustable_file(group).is_some_and(is_last) {
+            let is_last = |file| self.needs_disk(file, group, id) && self.cluster.current_primary(group).is_none();
+            if broken(Mutation::KeepForever) || self.cluster.catalogue.adjustable_file(group).is_some_and(is_last) {
                 continue;
             }
-            if let Some(server) = self.servers.get_mut(id) {
+            if let Some(server) = self.cluster.servers.get_mut(id) {
                 server.leave(group);
             }
             self.emit(EventKind::GroupDropped { server: id, group });

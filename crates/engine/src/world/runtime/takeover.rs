@@ -3,9 +3,8 @@
 use core::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use crate::check::Oracle as _;
 use crate::event::EventKind;
-use crate::replication::{Input, Instance};
+use crate::replication::Input;
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::placement::advice::Blocker;
@@ -15,28 +14,22 @@ use crate::world::placement::writability::{Vacancy, Writability, WriteNeed};
 impl World {
     /// Moves an adjustable file to usable servers if no disk has anything of it, so that it can be written again.
     pub(super) fn restart_if_destroyed(&mut self, file: FileId) {
-        if let Some(group) = self.catalogue.group(file)
+        if let Some(group) = self.cluster.catalogue.group(file)
             && self.needs_new_start(file, group)
             && let Some(server) = self.prepare_takeover(file, group)
         {
             self.recreate(file, group, server);
-        } else if let Some(group) = self.catalogue.group(file)
+        } else if let Some(group) = self.cluster.catalogue.group(file)
             && self.acknowledged(file).is_some()
-            && self.is_destroyed(group)
+            && self.cluster.is_destroyed(group)
         {
             self.replace_all_killed(group);
         }
         self.log.set_cause(None);
     }
 
-    /// Whether no server has anything of an adjustable file, so that there is none to wait for.
-    pub(super) fn is_destroyed(&self, group: GroupId) -> bool {
-        self.catalogue.is_adjustable(group)
-            && !self.servers.instances_of(group).any(|(server, _)| self.has_updates(server, group))
-    }
-
     pub(super) fn needs_new_start(&self, file: FileId, group: GroupId) -> bool {
-        if !self.is_destroyed(group) {
+        if !self.cluster.is_destroyed(group) {
             return false;
         }
         let servers = self.all_candidates(Some(file));
@@ -44,39 +37,43 @@ impl World {
         // A new file starts on the servers that its first write has asked for.
         let is_new = self.history.revisions(file).next().is_none();
         let may_move = !is_new && servers.iter().any(|server| is_ready(&server.id));
-        if let Some(votes) = self.votes(group) {
-            let ready = self.elected_status(group).members.into_iter().filter(is_ready).count();
+        if let Some(votes) = self.cluster.votes(group) {
+            let ready = self.cluster.elected_status(group).members.into_iter().filter(is_ready).count();
             return votes.left < votes.quorum || (may_move && ready < votes.quorum);
         }
-        let Some(membership) = self.membership(group) else { return false };
-        let is_gone = |server: &ServerId| self.is_killed(*server) || !self.has_known_disk(*server, group);
-        let is_served = self.current_primary(group).is_some_and(|(primary, _)| is_ready(&primary));
+        let Some(membership) = self.cluster.membership(group) else { return false };
+        let is_gone =
+            |server: &ServerId| self.cluster.is_killed(*server) || !self.cluster.has_known_disk(*server, group);
+        let is_served = self.cluster.current_primary(group).is_some_and(|(primary, _)| is_ready(&primary));
         membership.in_sync.iter().all(is_gone) || (may_move && !is_served)
     }
 
     pub(super) fn recreate(&mut self, file: FileId, group: GroupId, server: ServerId) {
         self.emit_as_cause(EventKind::FileRecreated { file, group, server });
-        if self.elects_leader(group) {
-            let request = self.next_forcing();
+        if self.cluster.elects_leader(group) {
+            let request = self.cluster.forcings.next_request();
             self.with_instance(server, group, Input::Operator(request));
         } else {
             self.with_coordinators(|node, now, out| node.recreate(now, group, server, out));
         }
-        self.clients.redirect(group, server);
+        self.cluster.clients.redirect(group, server);
     }
 
     /// The usable server that loses the least as the group's leader.
     fn successor(&self, file: FileId, group: GroupId) -> Option<ServerId> {
-        let assigned = self.catalogue.assigned(group).unwrap_or_default();
-        let may_lead = |server: &ServerId| !self.elects_leader(group) || self.catalogue.members(group).contains(server);
+        let assigned = self.cluster.catalogue.assigned(group).unwrap_or_default();
+        let may_lead = |server: &ServerId| {
+            !self.cluster.elects_leader(group) || self.cluster.catalogue.members(group).contains(server)
+        };
         let rank = |&Candidate { id, .. }: &Candidate| {
-            let log_end = self.servers.instance(id, group).and_then(Instance::log_end).filter(|end| end.index > 0);
-            let is_member = self.membership(group).is_some_and(|membership| membership.has(id));
+            let log_end = self.cluster.log_end(id, group).filter(|end| end.index > 0);
+            let is_member = self.cluster.membership(group).is_some_and(|membership| membership.has(id));
             (may_lead(&id), log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
         };
         let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.is_ready());
         // A former voter may have the last copy.
-        let is_stranded = |server: ServerId| self.catalogue.is_adjustable(group) && self.has_entries(server, group);
+        let is_stranded =
+            |server: ServerId| self.cluster.catalogue.is_adjustable(group) && self.cluster.has_entries(server, group);
         ready.filter(|server| may_lead(&server.id) || is_stranded(server.id)).max_by_key(rank).map(|server| server.id)
     }
 
@@ -85,42 +82,48 @@ impl World {
     pub(super) fn spared_groups(&self, server: ServerId) -> BTreeSet<GroupId> {
         let mut behind = BTreeSet::new();
         let mut is_rescue = false;
-        for file in self.catalogue.adjustable_files().keys().copied() {
-            let Some(group) = self.catalogue.group(file) else { continue };
-            let log_end = |id| self.servers.instance(id, group).and_then(Instance::log_end);
+        for file in self.cluster.catalogue.adjustable_files().keys().copied() {
+            let Some(group) = self.cluster.catalogue.group(file) else { continue };
+            let log_end = |id| self.cluster.log_end(id, group);
             let is_outdated = self.acknowledged(file).is_some()
-                && !self.has_acknowledged(file, self.copy_in_memory(server, group, file));
+                && !self.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
             if is_outdated
-                && self.servers.ids().any(|other| self.has_updates(other, group) && log_end(other) > log_end(server))
+                && self
+                    .cluster
+                    .servers
+                    .ids()
+                    .any(|other| self.cluster.has_updates(other, group) && log_end(other) > log_end(server))
             {
                 behind.insert(group);
             } else {
-                is_rescue |=
-                    !self.current_primary(group).is_some_and(|(leader, _)| self.is_working_primary(leader, group))
-                        && self.has_updates(server, group);
+                is_rescue |= !self
+                    .cluster
+                    .current_primary(group)
+                    .is_some_and(|(leader, _)| self.cluster.is_working_primary(leader, group))
+                    && self.cluster.has_updates(server, group);
             }
         }
-        behind.retain(|group| is_rescue || !self.has_updates(server, *group));
+        behind.retain(|group| is_rescue || !self.cluster.has_updates(server, *group));
         behind
     }
 
     /// Whether a file shares its log with others, and a server that is away has more of that log than any usable one.
     pub(super) fn takeover_risks_others(&self, file: FileId, group: GroupId) -> bool {
         let log_end =
-            |server: &Candidate| self.servers.instance(server.id, group)?.log_end().filter(|end| end.index > 0);
+            |server: &Candidate| self.cluster.servers.instance(server.id, group)?.log_end().filter(|end| end.index > 0);
         let servers = self.all_candidates(Some(file));
         let newest = servers.iter().max_by_key(|server| (log_end(server), Reverse(server.condition)));
         newest.is_some_and(|server| !server.is_ready())
-            && !self.catalogue.is_adjustable(group)
-            && self.files().any(|other| other != file && self.catalogue.group(other) == Some(group))
+            && !self.cluster.catalogue.is_adjustable(group)
+            && self.files().any(|other| other != file && self.cluster.catalogue.group(other) == Some(group))
     }
 
     pub(super) fn take_over(&mut self, group: GroupId, server: ServerId, is_for_one_file: bool) {
-        if self.elects_leader(group) {
+        if self.cluster.elects_leader(group) {
             return self.force_groups(server, vec![group]);
         }
         self.emit_as_cause(EventKind::PromotionAsked { server });
-        if is_for_one_file || self.catalogue.is_adjustable(group) {
+        if is_for_one_file || self.cluster.catalogue.is_adjustable(group) {
             self.with_coordinators(|node, now, out| node.promote_in(now, group, server, out));
         } else {
             self.promote_everywhere(group, server);
@@ -133,13 +136,13 @@ impl World {
         self.with_coordinators(|node, now, out| node.promote(now, group, server, &spared, out));
         // The coordinator doesn't know of a copy that a former member has kept.
         let is_rescued = |group: &GroupId| {
-            self.catalogue.is_adjustable(*group)
+            self.cluster.catalogue.is_adjustable(*group)
                 && !spared.contains(group)
-                && self.has_updates(server, *group)
-                && self.only_candidate(*group) != Some(server)
-                && (self.is_election_stalled(*group) || self.waits_for_operator(*group))
+                && self.cluster.has_updates(server, *group)
+                && self.cluster.only_candidate(*group) != Some(server)
+                && (self.cluster.is_election_stalled(*group) || self.cluster.waits_for_operator(*group))
         };
-        for group in self.groups().into_iter().filter(is_rescued).collect::<Vec<_>>() {
+        for group in self.cluster.groups().into_iter().filter(is_rescued).collect::<Vec<_>>() {
             self.with_coordinators(|node, now, out| node.promote_in(now, group, server, out));
         }
     }
@@ -147,7 +150,7 @@ impl World {
     /// Moves an adjustable file off its killed servers. Returns the server that should lead it.
     pub(super) fn prepare_takeover(&mut self, file: FileId, group: GroupId) -> Option<ServerId> {
         self.replace_all_killed(group);
-        if self.elects_leader(group) && self.catalogue.is_adjustable(group) {
+        if self.cluster.elects_leader(group) && self.cluster.catalogue.is_adjustable(group) {
             self.update_members(group);
         }
         self.successor(file, group)
@@ -155,7 +158,7 @@ impl World {
 
     pub(super) fn writability(&self, file: FileId, group: GroupId) -> Writability {
         let servers = self.all_candidates(Some(file));
-        if !self.description(group).has_leader() {
+        if !self.cluster.description(group).has_leader() {
             return Writability {
                 vacancy: None,
                 need: self.missing_members(group, &servers),
@@ -164,10 +167,11 @@ impl World {
         }
         let vacancy = self.vacancy(file, group);
         let has_successor = |vacancy| {
-            self.is_appointed(group) || (vacancy == Vacancy::AwaitsOperator && self.successor(file, group).is_some())
+            self.cluster.is_appointed(group)
+                || (vacancy == Vacancy::AwaitsOperator && self.successor(file, group).is_some())
         };
         let takeover_suffices = vacancy.is_some_and(has_successor)
-            && servers.iter().filter(|server| server.is_ready()).count() >= self.fewest_members(group).max(1)
+            && servers.iter().filter(|server| server.is_ready()).count() >= self.cluster.fewest_members(group).max(1)
             && !servers.iter().any(Candidate::is_blocked)
             && self.missing_coordinator(group).is_none();
         let need = self.stall_stops_writes(file, group, &servers).then_some(WriteNeed::Operator);
@@ -179,26 +183,26 @@ impl World {
         if self.needs_new_start(file, group) {
             return Some(Vacancy::Destroyed);
         }
-        if self.current_primary(group).is_some() {
+        if self.cluster.current_primary(group).is_some() {
             return None;
         }
-        Some(match self.votes(group) {
+        Some(match self.cluster.votes(group) {
             Some(votes) if votes.left < votes.quorum => Vacancy::AwaitsOperator,
             Some(_) => Vacancy::AwaitsVoters,
-            None if self.waits_for_operator(group) => Vacancy::AwaitsOperator,
+            None if self.cluster.waits_for_operator(group) => Vacancy::AwaitsOperator,
             None => Vacancy::AwaitsFailover,
         })
     }
 
     fn missing_members(&self, group: GroupId, servers: &[Candidate]) -> Option<WriteNeed> {
-        let needed = self.catalogue.protocol(group)?.members_needed(&self.settings.policy).max(1);
-        let members = self.catalogue.members(group);
+        let needed = self.cluster.catalogue.protocol(group)?.members_needed(&self.cluster.settings.policy).max(1);
+        let members = self.cluster.catalogue.members(group);
         let ready = servers.iter().filter(|server| server.is_ready() && members.contains(&server.id));
         (ready.count() < needed).then_some(if members.len() == 1 { WriteNeed::OnlyServer } else { WriteNeed::Quorum })
     }
 
     fn stall_stops_writes(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> bool {
-        let Some((advice, status)) = self.own_advice(file).zip(self.group_status(group)) else { return false };
+        let Some((advice, status)) = self.own_advice(file).zip(self.cluster.group_status(group)) else { return false };
         let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
         match advice.blocker {
             Blocker::NoLeader | Blocker::TooFewInSync(_) => true,

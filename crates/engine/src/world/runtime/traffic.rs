@@ -1,6 +1,5 @@
 //! Messages: how they are sent, arrive, wait for their server, and are handled.
 
-use crate::check::Oracle as _;
 use crate::event::{Cargo, EventKind, LossReason, MessageKind};
 use crate::replication::coordinator::{CoordinatorEffect, CoordinatorOut};
 use crate::replication::{
@@ -11,7 +10,6 @@ use crate::sim::{CoordinatorId, EventId, GroupId, MessageId, Network, NodeId, Se
 use crate::world::engine::World;
 use crate::world::state::due::Due;
 use crate::world::state::envelope::{Delivery, Envelope};
-use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
 impl World {
@@ -31,7 +29,7 @@ impl World {
         let sent_event = self.log.next_id();
         let send = if packet.brings_data() { Network::send_update } else { Network::send };
         let envelope = Box::new(Envelope { packet, group, cargo, sent_event });
-        let Some(sent) = send(&mut self.network, self.now, from, to, size_bytes, envelope) else { return };
+        let Some(sent) = send(&mut self.cluster.network, self.now, from, to, size_bytes, envelope) else { return };
         let message = sent.id;
         self.emit(EventKind::MessageSent { message, from, to, cargo });
         if let Some(by_cut) = sent.lost_by_cut {
@@ -40,7 +38,7 @@ impl World {
         } else if let Some(place) = self.pending_drops.iter().position(|link| *link == (from, to)) {
             self.pending_drops.remove(place);
             let half_way = self.now + Span::from_micros(sent.arrives.since(self.now).as_micros() / 2);
-            self.network.drop_message(message, half_way);
+            self.cluster.network.drop_message(message, half_way);
             let reason = LossReason::Dropped;
             self.emit_caused_by(sent_event, EventKind::MessageLost { message, from, to, cargo, reason });
         }
@@ -55,12 +53,15 @@ impl World {
     fn is_repair(&self, to: NodeId, group: Option<GroupId>, packet: &Packet) -> bool {
         let (Packet::Peer(message), NodeId::Server(to), Some(group)) = (packet, to, group) else { return false };
         let is_learner = || {
-            let log = self.servers.instance(to, group).and_then(Instance::consensus_log);
-            log.is_some_and(|log| log.voters().iter().all(|voter| voter.server != to || !self.has_disk(group, *voter)))
+            let log = self.cluster.servers.instance(to, group).and_then(Instance::consensus_log);
+            log.is_some_and(|log| {
+                log.voters().iter().all(|voter| voter.server != to || !self.cluster.has_disk(group, *voter))
+            })
         };
-        let is_full = |servers| self.policy().is_in_sync_set_full(servers);
+        let is_full = |servers| self.cluster.policy().is_in_sync_set_full(servers);
         let is_joining = || {
-            self.membership(group)
+            self.cluster
+                .membership(group)
                 .map_or_else(is_learner, |named| named.joining.contains(&to) && !is_full(named.in_sync.len()))
         };
         message.is_repair() || (message.brings_data() && is_joining())
@@ -76,7 +77,7 @@ impl World {
     /// a log index, so they come from the sender's log.
     fn labelled_ack(&self, from: NodeId, cargo: Cargo) -> Option<Cargo> {
         let (MessageKind::Ack, NodeId::Server(sender)) = (cargo.kind, from) else { return None };
-        let (file, version) = self.servers.get(sender)?.instance(cargo.group?)?.written_at(cargo.count)?;
+        let (file, version) = self.cluster.servers.get(sender)?.instance(cargo.group?)?.written_at(cargo.count)?;
         Some(Cargo { file: Some(file), version: Some(version), ..cargo })
     }
 
@@ -89,7 +90,7 @@ impl World {
 
     /// Sends a message to every node of the coordinator.
     pub(super) fn report(&mut self, from: NodeId, group: Option<GroupId>, message: &ControlMessage) {
-        for number in 1..=self.settings.coordinators {
+        for number in 1..=self.cluster.settings.coordinators {
             self.send(from, NodeId::Coordinator(CoordinatorId(number)), group, message.clone().into());
         }
     }
@@ -97,6 +98,7 @@ impl World {
     /// Emits the loss of messages on a link that was just cut, or to or from a removed node.
     pub(super) fn emit_lost(&mut self, lost: &[MessageId]) {
         let losses: Vec<EventKind> = self
+            .cluster
             .network
             .flights()
             .filter(|flight| lost.contains(&flight.id))
@@ -114,7 +116,7 @@ impl World {
     }
 
     pub(crate) fn on_arrival(&mut self, id: MessageId) {
-        let Some(flight) = self.network.arrive(id) else { return };
+        let Some(flight) = self.cluster.network.arrive(id) else { return };
         let from = flight.from;
         let to = flight.to;
         let lost = flight.lost;
@@ -125,7 +127,7 @@ impl World {
             // Its loss was already emitted, when it was sent or when the link was cut.
             return;
         }
-        if !self.can_receive(to) {
+        if !self.cluster.can_receive(to) {
             self.emit(EventKind::MessageLost { message: id, from, to, cargo, reason: LossReason::ReceiverDown });
             return;
         }
@@ -149,20 +151,11 @@ impl World {
         }
     }
 
-    /// Whether a node receives messages. A paused server's machine still does.
-    pub(crate) fn can_receive(&self, node: NodeId) -> bool {
-        match node {
-            NodeId::Server(server) => self.servers.get(server).is_some_and(Server::receives),
-            NodeId::Coordinator(node) => self.coordinators.status(node) == Some(true),
-            NodeId::Client(_) => true,
-        }
-    }
-
     /// Queues a message at a server, which handles it as soon as it is free.
     fn on_arrival_at_server(&mut self, id: ServerId, delivery: Delivery) {
         let now = self.now;
-        let service_time = self.settings.service_time;
-        let Some(server) = self.servers.get_mut(id) else { return };
+        let service_time = self.cluster.settings.service_time;
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
         let incarnation = server.incarnation();
         if let Packet::Client(message) = &delivery.envelope.packet
             && let Some((operation, ..)) = message.request()
@@ -177,7 +170,7 @@ impl World {
         if let (Some(group), NodeId::Server(from), Packet::Peer(message)) = (*group, delivery.from, packet)
             && message.brings_data()
         {
-            let effects = self.servers.step(id, |server, effects| {
+            let effects = self.cluster.servers.step(id, |server, effects| {
                 let local = server.clock.reading(now);
                 if let Some(instance) = server.instance_mut(group) {
                     instance.handle(local, Input::Arrival { from, message }, effects);
@@ -189,7 +182,7 @@ impl World {
             self.handle(id, delivery);
             return;
         }
-        let Some(server) = self.servers.get_mut(id) else { return };
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
         let done = server.reserve_service_time(now, service_time);
         self.queue.push(done, Due::Served { server: id, incarnation, delivery: Box::new(delivery) });
     }
@@ -214,7 +207,7 @@ impl World {
                 self.drop_other_groups(id, groups, *membership, *incarnation);
             }
             (Some(group), packet) => {
-                let server = self.servers.get(id);
+                let server = self.cluster.servers.get(id);
                 if server.is_some_and(|server| server.has_no_room(group, packet)) && !self.redirects(id, group, packet)
                 {
                     self.refuse_for_full_disk(id, from, group, packet);
@@ -228,26 +221,25 @@ impl World {
 
     /// A server that doesn't lead sends a client on, whatever the state of its own disk.
     fn redirects(&self, id: ServerId, group: GroupId, packet: &Packet) -> bool {
-        let rank = self.servers.instance(id, group).and_then(crate::replication::Instance::rank);
         matches!(packet, Packet::Client(_))
-            && self.description(group).has_leader()
-            && rank.is_none_or(|rank| !rank.is_primary)
+            && self.cluster.description(group).has_leader()
+            && !self.cluster.claims_to_lead(id, group)
     }
 
     /// The server's instance of the group handles a message.
     fn handle_in_group(&mut self, id: ServerId, from: NodeId, group: GroupId, packet: Packet) {
-        let is_managed = self.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed);
+        let is_managed = self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed);
         if let Packet::Client(message) = &packet
             && let Some((.., Request::Change { file, .. } | Request::Read { file, .. })) = message.request()
-            && self.catalogue.protocol(group).is_some_and(ProtocolKind::needs_interpreter)
+            && self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::needs_interpreter)
         {
-            let name = self.catalogue.name_shared(*file);
+            let name = self.cluster.catalogue.name_shared(*file);
             self.with_instance(id, group, Input::FileName(*file, &name));
         }
         match (packet, from) {
             // A file with one copy must not get a second one that nobody reads.
             (Packet::Client(ClientMessage::Request { operation, sending, request: Request::Change { .. } }), _)
-                if self.fixed_servers(group).is_some_and(|servers| !servers.contains(&id)) =>
+                if self.cluster.fixed_servers(group).is_some_and(|servers| !servers.contains(&id)) =>
             {
                 let answer = ClientMessage::Answer { operation, sending: Some(sending), answer: Answer::NotPrimary };
                 self.send(id.into(), from, Some(group), answer.into());
@@ -292,7 +284,7 @@ impl World {
 
     /// Gives every coordinator node the same input.
     pub(crate) fn with_coordinators(&mut self, input: impl Fn(&mut Coordinator, Time, &mut CoordinatorOut)) {
-        for node in self.coordinators.ids().collect::<Vec<_>>() {
+        for node in self.cluster.coordinators.ids().collect::<Vec<_>>() {
             self.with_coordinator(node, &input);
         }
     }
@@ -304,7 +296,7 @@ impl World {
         input: impl FnOnce(&mut Coordinator, Time, &mut CoordinatorOut),
     ) {
         let now = self.now;
-        let work = self.coordinators.step(id, |node, out| input(node, now, out));
+        let work = self.cluster.coordinators.step(id, |node, out| input(node, now, out));
         let Some((mut out, start)) = work else { return };
         for effect in out.effects.drain(..) {
             match effect {
@@ -320,7 +312,7 @@ impl World {
                 CoordinatorEffect::Tell { group, note } => self.emit_coordinator_note(id, group, note),
             }
         }
-        self.coordinators.recycle(out);
+        self.cluster.coordinators.recycle(out);
     }
 }
 

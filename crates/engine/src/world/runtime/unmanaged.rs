@@ -10,45 +10,46 @@ use crate::world::status::ServerStatus;
 impl World {
     /// Computes an unmanaged group's members, and tells the clients.
     pub(crate) fn settle_members(&mut self, group: GroupId) {
-        let Some(spec) = self.catalogue.spec(group) else { return };
+        let Some(spec) = self.cluster.catalogue.spec(group) else { return };
         let members: Vec<ServerId> = match &spec.placement {
-            GroupPlacement::Everyone => self.servers.ids().filter(|id| !self.leaving.contains(id)).collect(),
+            GroupPlacement::Everyone => self.cluster.servers.ids().filter(|id| !self.leaving.contains(id)).collect(),
             GroupPlacement::Fixed(servers) => servers.clone(),
             GroupPlacement::Adjustable(servers) => return self.settle_voters(group, servers.clone()),
             GroupPlacement::Ring { shard, factor } => {
-                let staying = self.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
+                let staying = self.cluster.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
-                let ring = Ring::new(self.settings.ring, servers);
+                let ring = Ring::new(self.cluster.settings.ring, servers);
                 let factor = *factor;
-                if self.description(group).splits_files() {
+                if self.cluster.description(group).splits_files() {
                     self.shard_holders(group, &ring.members(*shard, usize::MAX), factor)
-                } else if spec.protocol.uses_fallbacks(&self.settings.policy) {
+                } else if spec.protocol.uses_fallbacks(&self.cluster.settings.policy) {
                     let mut members = ring.members(*shard, 2 * factor);
-                    self.catalogue.set_fallbacks(group, members.split_off(factor.min(members.len())));
+                    self.cluster.catalogue.set_fallbacks(group, members.split_off(factor.min(members.len())));
                     members
                 } else {
                     ring.members(*shard, factor)
                 }
             }
         };
-        self.clients.set_members(group, &members);
-        self.catalogue.set_members(group, members);
+        self.cluster.clients.set_members(group, &members);
+        self.cluster.catalogue.set_members(group, members);
     }
 
     /// The server of each shard, given all servers in the order of the ring. A shard moves only once its disk is gone, so
     /// that a move is no worse for a quorum than the loss of that disk was.
     fn shard_holders(&self, group: GroupId, ring: &[ServerId], shards: usize) -> Vec<ServerId> {
-        let mut holders = self.catalogue.members(group).to_vec();
+        let mut holders = self.cluster.catalogue.members(group).to_vec();
         if holders.is_empty() {
             holders = ring.iter().copied().take(shards).collect();
             holders.sort_unstable();
         }
-        let zone = |server: ServerId| self.servers.get(server).map(Server::zone);
-        let has_disk =
-            |server: ServerId| self.servers.get(server).is_some_and(|found| found.status() != ServerStatus::Killed);
+        let zone = |server: ServerId| self.cluster.servers.get(server).map(Server::zone);
+        let has_disk = |server: ServerId| {
+            self.cluster.servers.get(server).is_some_and(|found| found.status() != ServerStatus::Killed)
+        };
         for place in 0..holders.len() {
             let holder = holders[place];
-            if self.servers.get(holder).is_some_and(|server| !server.is_given_up()) {
+            if self.cluster.servers.get(holder).is_some_and(|server| !server.is_given_up()) {
                 continue;
             }
             let load = |spare: ServerId| {
@@ -58,7 +59,8 @@ impl World {
                 .iter()
                 .copied()
                 .filter(|spare| !holders.contains(spare) && (has_disk(*spare) || zone(holder).is_none()));
-            holders[place] = spares.min_by_key(|spare| (!self.servers.is_up(*spare), load(*spare))).unwrap_or(holder);
+            holders[place] =
+                spares.min_by_key(|spare| (!self.cluster.servers.is_up(*spare), load(*spare))).unwrap_or(holder);
         }
         holders
     }
@@ -66,11 +68,11 @@ impl World {
     /// A server has lost its disk. Unless it is restarted in time, spare servers will take over its shards and
     /// its copies of adjustable files.
     pub(super) fn plan_replacement(&mut self, id: ServerId) {
-        let policy = &self.settings.policy;
-        let mut protocols = self.settings.protocols.values().chain([&policy.files]);
+        let policy = &self.cluster.settings.policy;
+        let mut protocols = self.cluster.settings.protocols.values().chain([&policy.files]);
         let has_shards = protocols.any(|protocol| protocol.description(policy).splits_files());
-        if let Some(server) = self.servers.get(id)
-            && (has_shards || !self.catalogue.adjustable_files().is_empty())
+        if let Some(server) = self.cluster.servers.get(id)
+            && (has_shards || !self.cluster.catalogue.adjustable_files().is_empty())
         {
             self.queue.push(
                 self.now + policy.control.repair_after,
@@ -91,6 +93,7 @@ impl World {
         self.reassign_copies(None);
         let may_change = |placement: &GroupPlacement| !matches!(placement, GroupPlacement::Fixed(_));
         let groups: Vec<GroupId> = self
+            .cluster
             .catalogue
             .groups()
             .filter(|(_, spec)| !spec.protocol.is_managed() && may_change(&spec.placement))
@@ -98,10 +101,11 @@ impl World {
             .collect();
         for group in groups {
             self.settle_members(group);
-            let members = self.catalogue.members(group).to_vec();
-            let takes_part =
-                |world: &Self, id: ServerId| world.servers.is_up(id) && world.servers.instance(id, group).is_some();
-            if self.elects_leader(group) || !self.catalogue.has_single_log(group) {
+            let members = self.cluster.catalogue.members(group).to_vec();
+            let takes_part = |world: &Self, id: ServerId| {
+                world.cluster.servers.is_up(id) && world.cluster.servers.instance(id, group).is_some()
+            };
+            if self.cluster.elects_leader(group) || !self.cluster.catalogue.has_single_log(group) {
                 self.announce_members(group);
                 continue;
             }

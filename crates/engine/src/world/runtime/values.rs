@@ -23,12 +23,8 @@ impl World {
         self.history.unaccounted(file).is_some()
     }
 
-    pub(crate) fn data_type(&self, file: FileId) -> Option<DataType> {
-        self.description(self.catalogue.group(file)?).data_type()
-    }
-
     pub(super) fn record_request(&mut self, operation: OperationId, file: FileId, change: &Change) {
-        let data_type = self.data_type(file);
+        let data_type = self.cluster.data_type(file);
         if !self.records_values(file) {
             if data_type.is_none() && !matches!(change, Change::Edit(_)) {
                 return;
@@ -55,8 +51,10 @@ impl World {
                 self.values.entry(id).ended_before = Some(NEVER);
             }
         }
-        if let Some(group) = self.catalogue.group(file).filter(|group| !self.description(*group).splits_files()) {
-            for copy in self.servers.instances_of(group).flat_map(|(_, one)| one.held_on_disk(file).all()) {
+        if let Some(group) =
+            self.cluster.catalogue.group(file).filter(|group| !self.cluster.description(*group).splits_files())
+        {
+            for copy in self.cluster.servers.instances_of(group).flat_map(|(_, one)| one.held_on_disk(file).all()) {
                 self.values.keep(copy.write.operation, copy.content.as_ref());
             }
         }
@@ -66,7 +64,7 @@ impl World {
     /// A server has logged an update, which may be the result of an edit.
     pub(super) fn record_update(&mut self, update: &Update) {
         let operation = update.write.operation;
-        if !self.values.is_edit(operation) || self.data_type(update.file).is_some() {
+        if !self.values.is_edit(operation) || self.cluster.data_type(update.file).is_some() {
             return;
         }
         let read = self.values.entry(operation).read;
@@ -77,7 +75,7 @@ impl World {
         // A retry that reaches another site may replace the first result, and drop what only that one included.
         if let Some(included) = self.values.acknowledged_base(operation)
             && read.is_none()
-            && self.can_lose_updates(update.file)
+            && self.cluster.can_lose_updates(update.file)
         {
             let changes = self.history.unaccounted(update.file).into_iter().flatten().copied().chain([included]);
             self.history.set_unaccounted(update.file, changes.collect());
@@ -93,8 +91,8 @@ impl World {
         if let Some((latest, _)) = self.history.latest(file).filter(|(latest, _)| operation <= *latest)
             && let Some(next) = self.operations.get(operation).map_or(Some(latest), |one| one.trail.acknowledged_before)
             && !self.values.is_edit(operation)
-            && self.data_type(file).is_none()
-            && self.write_order(file) != WriteOrder::Unknown
+            && self.cluster.data_type(file).is_none()
+            && self.cluster.write_order(file) != WriteOrder::Unknown
         {
             self.history.on_repeated(file, update.revision(), next);
         }
@@ -113,10 +111,10 @@ impl World {
         {
             self.history.on_only_attempt(file, revision);
         }
-        self.history.on_acknowledged(file, operation, version, self.write_order(file));
+        self.history.on_acknowledged(file, operation, version, self.cluster.write_order(file));
         let Some(mut changes) = self.history.unaccounted(file).map(<[Revision]>::to_vec) else { return };
         self.values.entry(operation).ended_before = Some(next);
-        if !self.can_lose_updates(file) {
+        if !self.cluster.can_lose_updates(file) {
             return;
         }
         changes.extend(revision);
@@ -161,7 +159,7 @@ impl World {
             return Vec::new();
         }
         let unaccounted =
-            if self.can_lose_updates(file) { self.history.unaccounted(file).unwrap_or_default() } else { &[] };
+            if self.cluster.can_lose_updates(file) { self.history.unaccounted(file).unwrap_or_default() } else { &[] };
         let writes = self.history.frontier(file).iter().chain(unaccounted).chain(self.history.before_retry(file));
         let current = writes.map(|write| (write.write.operation, write.version));
         // A retry may have brought the last lost write back, but not the ones before it.
@@ -173,8 +171,8 @@ impl World {
     pub(super) fn record_answer(&mut self, server: ServerId, message: &ClientMessage) -> Option<()> {
         let ClientMessage::Answer { operation, answer: Answer::Siblings(_), .. } = message else { return None };
         let read = self.operations.get(*operation).filter(|read| read.ended.is_none())?;
-        self.data_type(read.file)?;
-        let site = self.servers.instance(server, self.catalogue.group(read.file)?)?;
+        self.cluster.data_type(read.file)?;
+        let site = self.cluster.servers.instance(server, self.cluster.catalogue.group(read.file)?)?;
         let missed = read.floors.iter().find(|(write, _)| !site.has_applied(*write)).map(|(_, version)| *version);
         self.operations.get_mut(*operation)?.missed = missed;
         Some(())
@@ -192,12 +190,12 @@ impl World {
             self.values.entry(operation).content.clone_from(&found.content);
             self.values.keep(found.write.operation, found.content.as_ref());
         }
-        if self.data_type(file).is_some() {
+        if self.cluster.data_type(file).is_some() {
             return None;
         }
         let read = self.operations.get(operation)?;
         let copies = || read.siblings.iter().chain([found]);
-        let is_opaque = self.description(self.group_of(file)?).has(Property::Opaque);
+        let is_opaque = self.cluster.description(self.group_of(file)?).has(Property::Opaque);
         let lacks = |change: &&(OperationId, Version)| {
             !is_opaque && !copies().any(|copy| self.values.copy_accounts_for(copy, **change))
         };

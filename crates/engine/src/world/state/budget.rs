@@ -1,9 +1,7 @@
 //! Limits the total size of the contents created in a run. They all stay in memory, because saved worlds keep them.
 
 use crate::sim::Time;
-
-/// The maximum total size of the contents that commands, workloads and bit rot create in a run: 256 MiB.
-pub const CONTENTS_LIMIT_BYTES: u64 = 256 * 1024 * 1024;
+use crate::world::command::error::CONTENTS_LIMIT_BYTES;
 
 /// The total size of the contents created so far.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,13 +1,13 @@
 //! The state that outlives the clusters of a group.
 
-use crate::replication::Epoch;
+use crate::replication::{Epoch, OperatorRequest};
 
 /// What a forced configuration has to know of the past, which may be on no disk any more.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Forcings {
-    pub last_cluster_id: u32,
+    last_cluster_id: u32,
     /// The highest epoch that has had a leader. A new cluster starts above it, so that no term is reported twice.
-    pub highest_epoch: Epoch,
+    highest_epoch: Epoch,
 }
 
 impl Forcings {
@@ -17,5 +17,10 @@ impl Forcings {
 
     pub fn any(self) -> bool {
         self.last_cluster_id > 0
+    }
+
+    pub fn next_request(&mut self) -> OperatorRequest {
+        self.last_cluster_id += 1;
+        OperatorRequest::ForceConfiguration { cluster_id: self.last_cluster_id, term: self.highest_epoch }
     }
 }

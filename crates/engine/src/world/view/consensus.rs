@@ -70,18 +70,18 @@ impl World {
     /// A view of the first group that elects its own leader, if there is one.
     #[must_use]
     pub fn consensus_view(&self) -> Option<ConsensusView> {
-        let representative = Some(self.representative_group()).filter(|group| self.elects_leader(*group));
-        self.consensus_view_of(representative.or_else(|| self.catalogue.electing_groups().first().copied())?)
+        let representative = Some(self.representative_group()).filter(|group| self.cluster.elects_leader(*group));
+        self.consensus_view_of(representative.or_else(|| self.cluster.catalogue.electing_groups().first().copied())?)
     }
 
     /// A view of this group, if it elects its own leader.
     #[must_use]
     pub fn consensus_view_of(&self, group: GroupId) -> Option<ConsensusView> {
-        let status = self.elects_leader(group).then(|| self.elected_status(group))?;
+        let status = self.cluster.elects_leader(group).then(|| self.cluster.elected_status(group))?;
         let takes_part = |(id, server): &(ServerId, &Server)| {
             server.instance(group).is_some() || status.servers().any(|member| member == *id)
         };
-        let servers = self.servers.iter().filter(takes_part);
+        let servers = self.cluster.servers.iter().filter(takes_part);
         let servers = servers.map(|(id, server)| self.consensus_server_view(id, server, group)).collect();
         Some(ConsensusView { now: self.now, group, status, servers })
     }
@@ -100,7 +100,7 @@ impl World {
             id,
             status: server.status(),
             role: state.as_ref().map(|state| state.role),
-            term: self.epoch_of(id, group),
+            term: self.cluster.epoch_of(id, group),
             voted_for: state.as_ref().map_or_else(|| instance?.vote_on_disk(), |state| state.voted_for),
             votes_needed: majority(log.map_or(0, |log| log.voters().len())),
             voters: log.map_or(&[][..], |log| log.voters()).iter().map(|voter| voter.server).collect(),
@@ -118,7 +118,7 @@ impl World {
         let label = match kind {
             EntryKind::NoOp => "no-op".to_owned(),
             EntryKind::Configuration { .. } => "config".to_owned(),
-            EntryKind::Update { file, version, .. } => format!("{} {version}", self.file_name(file)),
+            EntryKind::Update { file, version, .. } => format!("{} {version}", self.cluster.file_name(file)),
         };
         LogEntryView { index: position.index, term: position.epoch, kind, label }
     }

@@ -1,6 +1,6 @@
 //! A protocol-independent description of a file: its holders, its leader and its last quorums.
 
-use crate::check::{CopyHealth, LostWrite, Oracle as _};
+use crate::check::{CopyHealth, LostWrite};
 use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundancy};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
@@ -79,16 +79,16 @@ impl World {
     /// Describes a file; none if there is no such file.
     #[must_use]
     pub fn describe(&self, file: FileId) -> Option<FileDescription> {
-        let group = self.catalogue.group(file)?;
-        let protocol = self.description(group);
-        let members = self.catalogue.members(group);
-        let status = self.group_status(group);
+        let group = self.cluster.catalogue.group(file)?;
+        let protocol = self.cluster.description(group);
+        let members = self.cluster.catalogue.members(group);
+        let status = self.cluster.group_status(group);
         let has_shards = protocol.splits_files();
-        let held = |server: ServerId| self.held_on_disk(server, group, file).all();
+        let held = |server: ServerId| self.cluster.held_on_disk(server, group, file).all();
         let holder = |Holding { server, health, .. }: Holding| {
             let place = members.iter().position(|member| *member == server);
             let shown = if has_shards { held(server).len().saturating_sub(1) } else { 0 };
-            let instance = self.servers.instance(server, group);
+            let instance = self.cluster.servers.instance(server, group);
             HolderView {
                 server,
                 is_member: status.as_ref().map_or(place.is_some(), |status| status.servers().any(|one| one == server)),
@@ -105,8 +105,8 @@ impl World {
         Some(FileDescription {
             file,
             protocol,
-            placement: self.catalogue.spec(group)?.placement.clone(),
-            leader: self.current_primary(group).map(|(leader, _)| leader),
+            placement: self.cluster.catalogue.spec(group)?.placement.clone(),
+            leader: self.cluster.current_primary(group).map(|(leader, _)| leader),
             last_write: write,
             last_read: read,
             size_bytes: if protocol.waits_for_quorums() { size_bytes } else { size_of_copy },
@@ -114,14 +114,14 @@ impl World {
             holders,
             lost: self.lost_write(file),
             group,
-            wanted: self.catalogue.wanted_copies(file),
+            wanted: self.cluster.catalogue.wanted_copies(file),
         })
     }
 
     /// How a file is spread over the servers; none if its protocol has a leader.
     #[must_use]
     pub fn spread(&self, file: FileId) -> Option<SpreadView> {
-        self.catalogue.group(file).filter(|group| self.catalogue.has_quorums(*group))?;
+        self.cluster.catalogue.group(file).filter(|group| self.cluster.catalogue.has_quorums(*group))?;
         let FileDescription { protocol, holders, last_write, last_read, size_bytes, stored_bytes, .. } =
             self.describe(file)?;
         let redundancy = protocol.redundancy();

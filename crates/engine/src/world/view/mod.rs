@@ -6,8 +6,6 @@ mod divergence;
 pub(crate) mod file;
 mod groups;
 mod inspection;
-mod oracle;
-mod reader;
 pub(crate) mod ripple;
 mod sentences;
 pub(crate) mod server_state;

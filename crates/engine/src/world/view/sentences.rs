@@ -11,19 +11,20 @@ impl World {
     /// The sentence of an event of this world.
     #[must_use]
     pub fn sentence(&self, event: &Event) -> String {
-        let text =
-            self.own_sentence(&event.kind).unwrap_or_else(|| sentence(&event.kind, &|file| self.file_name(file)));
+        let text = self
+            .own_sentence(&event.kind)
+            .unwrap_or_else(|| sentence(&event.kind, &|file| self.cluster.file_name(file)));
         let text = self.reword(text);
         let text = event.kind.group().and_then(|group| self.with_file_for_group(&text, group)).unwrap_or(text);
         // Refer to a service's group by the service's name.
-        self.catalogue.services().fold(text, |text, (name, group)| {
+        self.cluster.catalogue.services().fold(text, |text, (name, group)| {
             text.replace(&in_group(group), &format!(" for {name}")).replace(&of_group(group), &format!(" of {name}"))
         })
     }
 
     /// Where each file has a group of its own, the text with that file's name.
     fn with_file_for_group(&self, text: &str, group: GroupId) -> Option<String> {
-        if self.is_bypassed(group) {
+        if self.cluster.is_bypassed(group) {
             return Some(format!("{text} This affects no file."));
         }
         let name = self.adjustable_name(group)?;
@@ -40,43 +41,48 @@ impl World {
     }
 
     fn adjustable_name(&self, group: GroupId) -> Option<&str> {
-        self.catalogue.adjustable_file(group).map(|file| self.file_name(file))
+        self.cluster.catalogue.adjustable_file(group).map(|file| self.cluster.file_name(file))
     }
 
     /// The sentence of an event, where the usual one would speak of copies, replicas or an in-sync set that the file lacks.
     fn own_sentence(&self, kind: &EventKind) -> Option<String> {
-        let description = |file: &FileId| Some(self.description(self.catalogue.group(*file)?));
-        let name = |file: &FileId| description(file)?.splits_files().then(|| self.file_name(*file));
-        let is_chain = |group: &GroupId| self.description(*group).layout() == Layout::Line;
-        let serves_alone = |group: &GroupId| self.catalogue.ledger_model(*group) == LedgerModel::Sites;
+        let description = |file: &FileId| Some(self.cluster.description(self.cluster.catalogue.group(*file)?));
+        let name = |file: &FileId| description(file)?.splits_files().then(|| self.cluster.file_name(*file));
+        let is_chain = |group: &GroupId| self.cluster.description(*group).layout() == Layout::Line;
+        let serves_alone = |group: &GroupId| self.cluster.catalogue.ledger_model(*group) == LedgerModel::Sites;
         Some(match kind {
             // A primary that resumes after a restart gets a new epoch too, but is not promoted.
             EventKind::Promoted { server, group, epoch, by_hand: false, .. }
-                if self.settings.policy.control.after_restart != AfterRestart::Elect =>
+                if self.cluster.settings.policy.control.after_restart != AfterRestart::Elect =>
             {
                 format!("Epoch {epoch} begins with {server} as primary{}.", of_group(*group))
             }
             EventKind::UpdateLogged { server, group, file, version, .. } if serves_alone(group) => {
-                let verb =
-                    if self.description(*group).has(Property::Opaque) { "receives the write of" } else { "accepts" };
-                format!("{server} {verb} {} {version}.", self.file_name(*file))
+                let verb = if self.cluster.description(*group).has(Property::Opaque) {
+                    "receives the write of"
+                } else {
+                    "accepts"
+                };
+                format!("{server} {verb} {} {version}.", self.cluster.file_name(*file))
             }
             EventKind::UpdateAnswered { server, group, file, version, .. } if serves_alone(group) => {
-                format!("{server} acknowledges {} {version}.", self.file_name(*file))
+                format!("{server} acknowledges {} {version}.", self.cluster.file_name(*file))
             }
             EventKind::AckCounted { server, group, by, index, .. } if is_chain(group) => {
                 format!("The head, {server}, learns that update {index} has reached the tail, {by}.")
             }
             EventKind::UpdateAnswered { server, group, file, version, .. } if is_chain(group) => {
-                let name = self.file_name(*file);
+                let name = self.cluster.file_name(*file);
                 format!("{name} {version} has reached the end of the chain, so {server} acknowledges it to the client.")
             }
             EventKind::OperationRefused { client, file, refusal: Refusal::TooFewInSync, .. } => {
-                let name = description(file)?.waits_for_quorums().then(|| self.file_name(*file))?;
+                let name = description(file)?.waits_for_quorums().then(|| self.cluster.file_name(*file))?;
                 format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
             }
-            EventKind::UpdateOnDisk { server, file, version, .. } if self.settings.policy.control.defers_syncs() => {
-                format!("{server} has written {} {version}, but has not synced it.", self.file_name(*file))
+            EventKind::UpdateOnDisk { server, file, version, .. }
+                if self.cluster.settings.policy.control.defers_syncs() =>
+            {
+                format!("{server} has written {} {version}, but has not synced it.", self.cluster.file_name(*file))
             }
             EventKind::UpdateOnDisk { server, file, version, .. } => {
                 format!("{server} has its shard of {} {version} on disk.", name(file)?)
@@ -90,17 +96,19 @@ impl World {
             EventKind::RotFound { server, file } => {
                 format!("{server} found that its shard of {} fails its checksum.", name(file)?)
             }
-            EventKind::PromotionAsked { server } if self.description(MAIN_GROUP).has(Property::AnyMemberServes) => {
+            EventKind::PromotionAsked { server }
+                if self.cluster.description(MAIN_GROUP).has(Property::AnyMemberServes) =>
+            {
                 format!("An operator asked {server} to take over. That has no effect, because no server leads.")
             }
             EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {
-                let name = description(file)?.waits_for_quorums().then(|| self.file_name(*file))?;
+                let name = description(file)?.waits_for_quorums().then(|| self.cluster.file_name(*file))?;
                 format!("{server} replaced its corrupt copy of {name} with a good one.")
             }
             EventKind::RotRepaired { server, file, .. } => {
                 format!("{server} replaced its corrupt shard of {}.", name(file)?)
             }
-            EventKind::RepairStarted { server, group } if self.catalogue.has_quorums(*group) => {
+            EventKind::RepairStarted { server, group } if self.cluster.catalogue.has_quorums(*group) => {
                 format!("{server} starts to rebuild the shards that it lacks.")
             }
             EventKind::GroupDropped { server, group } => {
@@ -116,14 +124,14 @@ impl World {
     /// A text about this world, with the protocol's own words for a primary, a replica and an epoch. File names are kept.
     #[must_use]
     pub fn reword(&self, text: String) -> String {
-        let Some(roles) = self.description(MAIN_GROUP).roles().filter(|roles| *roles != Roles::PRIMARY) else {
+        let Some(roles) = self.cluster.description(MAIN_GROUP).roles().filter(|roles| *roles != Roles::PRIMARY) else {
             return text;
         };
         let reworded = roles.reword(&text);
         let is_renamed = |(file, _)| {
-            let name = self.file_name(file);
+            let name = self.cluster.file_name(file);
             text.contains(name) && roles.reword(name) != name
         };
-        if reworded != text && self.catalogue.entries().any(is_renamed) { text } else { reworded }
+        if reworded != text && self.cluster.catalogue.entries().any(is_renamed) { text } else { reworded }
     }
 }

@@ -38,28 +38,29 @@ impl World {
     /// What a server's own clock shows.
     #[must_use]
     pub fn clock(&self, server: ServerId) -> Option<Time> {
-        Some(self.servers.get(server)?.clock.reading(self.now))
+        Some(self.cluster.servers.get(server)?.clock.reading(self.now))
     }
 
     /// How long the work in a server's queue will take.
     #[doc(hidden)]
     #[must_use]
     pub fn backlog(&self, server: ServerId) -> Option<Span> {
-        Some(self.servers.get(server)?.backlog(self.now))
+        Some(self.cluster.servers.get(server)?.backlog(self.now))
     }
 
     /// A server's latest read lease by its own clock, even if that has expired. `None` if it would serve no reads
     /// under one.
     #[must_use]
     pub fn lease(&self, server: ServerId) -> Option<Range<Time>> {
-        let leases = self.servers.get(server)?.instances().filter_map(|(_, instance)| instance.lease());
+        let leases = self.cluster.servers.get(server)?.instances().filter_map(|(_, instance)| instance.lease());
         leases.max_by_key(|lease| lease.end)
     }
 
     /// The window of a server that takes writes. If it leads several groups, this is the fullest one.
     #[must_use]
     pub fn window(&self, server: ServerId) -> Option<WindowView> {
-        let windows = self.servers.get(server)?.instances().filter_map(|(_, instance)| WindowView::of(instance));
+        let windows =
+            self.cluster.servers.get(server)?.instances().filter_map(|(_, instance)| WindowView::of(instance));
         windows.max_by_key(|window| window.in_flight.len() + window.queued.len())
     }
 
@@ -67,7 +68,7 @@ impl World {
     #[doc(hidden)]
     #[must_use]
     pub fn waiting(&self, server: ServerId, file: FileId) -> Option<WaitingView> {
-        self.waiting_view(self.servers.instance(server, self.catalogue.group(file)?)?)
+        self.waiting_view(self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?)
     }
 
     /// Whether this event stored a copy that was corrupt when it arrived.
@@ -80,18 +81,18 @@ impl World {
     /// The version of a file that a running server shows its readers. It may hold a newer one.
     #[must_use]
     pub fn visible_version(&self, server: ServerId, file: FileId) -> Option<Version> {
-        Some(self.servers.instance(server, self.catalogue.group(file)?)?.copy_shown(file)?.version)
+        Some(self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.copy_shown(file)?.version)
     }
 
     /// The copy of a file that a server would have after a crash.
     #[must_use]
     pub fn durable_copy(&self, server: ServerId, file: FileId) -> Option<&Copy> {
-        self.servers.instance(server, self.catalogue.group(file)?)?.copy_on_disk(file)
+        self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.copy_on_disk(file)
     }
 
     /// The timestamp of a running server's copy, if timestamps decide between the writes of its file.
     #[must_use]
     pub fn timestamp(&self, server: ServerId, file: FileId, version: Version) -> Option<Time> {
-        self.servers.instance(server, self.catalogue.group(file)?)?.timestamp(file, version)
+        self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.timestamp(file, version)
     }
 }

@@ -6,12 +6,12 @@ use super::types::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
     MessageView, OperationView, OutcomeView, Role, ServerView, ServiceView, View, WaitingView,
 };
-use crate::check::{CopyHealth, Oracle as _};
+use crate::check::CopyHealth;
 use crate::client::Outcome;
 use crate::event::{MAIN_GROUP, MessageKind};
 use crate::replication::{
-    ConsensusRole, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _, Property,
-    ProtocolKind, Revision,
+    ConsensusRole, Contract, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _,
+    Property, ProtocolKind, Revision,
 };
 use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
 use crate::world::engine::{CLIENT, World};
@@ -28,9 +28,10 @@ impl World {
         let group = self.representative_group();
         View {
             now: self.now,
-            servers: self.servers.iter().map(|(id, server)| self.server_view(id, server, group)).collect(),
+            servers: self.cluster.servers.iter().map(|(id, server)| self.server_view(id, server, group)).collect(),
             coordinator: self.coordinator_view(group),
             clients: self
+                .cluster
                 .clients
                 .iter()
                 .map(|client| ClientView { id: client.id(), zone: client.settings().zone })
@@ -41,7 +42,7 @@ impl World {
             operations: self.operations.iter().map(|(id, operation)| self.operation_view(id, operation)).collect(),
             services: self.service_views(),
             ledger: self.ledger(),
-            policy: self.settings.policy,
+            policy: self.cluster.settings.policy,
             contracts: self.contracts_of_files(),
         }
     }
@@ -49,7 +50,7 @@ impl World {
     /// The messages in flight, in the order in which they were sent. This part of the view changes all the time.
     #[must_use]
     pub fn messages(&self) -> Vec<MessageView> {
-        self.network.flights().map(|flight| self.message_view(flight)).collect()
+        self.cluster.network.flights().map(|flight| self.message_view(flight)).collect()
     }
 
     fn server_view(&self, id: ServerId, server: &Server, representative: GroupId) -> ServerView {
@@ -61,7 +62,7 @@ impl World {
         let role = match main_role {
             _ if !server.receives() => Role::Down,
             Some(main) => main.role,
-            None if self.description(MAIN_GROUP).has(Property::AnyMemberServes) => Role::Replica,
+            None if self.cluster.description(MAIN_GROUP).has(Property::AnyMemberServes) => Role::Replica,
             None if representative != MAIN_GROUP && !groups.is_empty() => Role::Replica,
             None => Role::Joining,
         };
@@ -73,10 +74,7 @@ impl World {
             role,
             station: shown.and_then(Instance::station),
             epoch: main_role.map_or(epoch_on_disk, |main| main.epoch),
-            suspected: self
-                .coordinators
-                .best_informed()
-                .is_some_and(|node| node.suspects().any(|suspect| suspect == id)),
+            suspected: self.cluster.is_suspected(id),
             last_index: main.and_then(Instance::log_end).map_or(0, |end| end.index),
             copies: self.copy_views(server),
             waiting: server.instances().find_map(|(_, instance)| self.waiting_view(instance)),
@@ -90,26 +88,26 @@ impl World {
     /// The protocol's details about a server, as labels and values. Empty if the server stores files of several groups.
     #[must_use]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
-        let shown = self.servers.get(server).and_then(|server| self.shown_instance(server));
+        let shown = self.cluster.servers.get(server).and_then(|server| self.shown_instance(server));
         shown.map(Instance::lines).unwrap_or_default()
     }
 
     /// The protocol's details about a server in one group. Empty if it is not a member.
     #[must_use]
     pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
-        self.servers.instance(server, group).map(Instance::lines).unwrap_or_default()
+        self.cluster.servers.instance(server, group).map(Instance::lines).unwrap_or_default()
     }
 
     /// The role that a server believes it has in a group. `None` while it is down.
     fn group_role(&self, id: ServerId, group: GroupId, instance: &Instance) -> Option<GroupRoleView> {
-        let in_sync = match self.membership(group) {
-            Some(membership) if self.settings.policy.control.is_in_sync_set_full(membership.in_sync.len()) => {
+        let in_sync = match self.cluster.membership(group) {
+            Some(membership) if self.cluster.settings.policy.control.is_in_sync_set_full(membership.in_sync.len()) => {
                 membership.has(id)
             }
             Some(membership) => membership.in_sync.contains(&id),
             // Without a coordinator, the members' own state decides.
             None => instance.consensus_state().map_or_else(
-                || self.catalogue.members(group).contains(&id),
+                || self.cluster.catalogue.members(group).contains(&id),
                 |state| state.role != ConsensusRole::Learner,
             ),
         };
@@ -132,7 +130,7 @@ impl World {
         };
         match (keeping.next(), keeping.next()) {
             (Some((_, only)), None) => Some(only),
-            (None, _) if !self.catalogue.groups().any(is_elsewhere) => server.instance(MAIN_GROUP),
+            (None, _) if !self.cluster.catalogue.groups().any(is_elsewhere) => server.instance(MAIN_GROUP),
             (None | Some(_), _) => None,
         }
     }
@@ -147,10 +145,10 @@ impl World {
                 let on_disk = instance.copy_on_disk(*file);
                 views.push(CopyView {
                     file: *file,
-                    name: self.file_name(*file).to_owned(),
+                    name: self.cluster.file_name(*file).to_owned(),
                     version: copy.version,
                     health: match instance.held_on_disk(*file) {
-                        held @ Held::Siblings([_, _, ..]) if !self.description(group).has(Property::Opaque) => {
+                        held @ Held::Siblings([_, _, ..]) if !self.cluster.description(group).has(Property::Opaque) => {
                             self.share(*file, held).0
                         }
                         _ => self.health(*file, Some(copy)),
@@ -181,7 +179,7 @@ impl World {
         let waiting = instance.waiting()?;
         Some(WaitingView {
             queued: waiting.queued.len(),
-            next_file: waiting.queued.first().map(|file| self.file_name(*file).to_owned()),
+            next_file: waiting.queued.first().map(|file| self.cluster.file_name(*file).to_owned()),
             acks: waiting.acks,
             acks_needed: waiting.acks_needed,
             missing: waiting.missing,
@@ -190,16 +188,18 @@ impl World {
     }
 
     fn coordinator_view(&self, representative: GroupId) -> CoordinatorView {
-        let groups: Vec<GroupView> = self.catalogue.groups().filter_map(|(id, _)| self.group_view(id)).collect();
+        let groups: Vec<GroupView> =
+            self.cluster.catalogue.groups().filter_map(|(id, _)| self.group_view(id)).collect();
         let main = groups.iter().find(|group| group.id == representative);
         CoordinatorView {
             epoch: main.map_or(Epoch(0), |main| main.epoch),
             primary: main.and_then(|main| main.primary),
             in_sync: main.map(|main| main.in_sync.clone()).unwrap_or_default(),
-            suspects: self.coordinators.best_informed().into_iter().flat_map(Coordinator::suspects).collect(),
+            suspects: self.cluster.coordinators.best_informed().into_iter().flat_map(Coordinator::suspects).collect(),
             electing: main.is_some_and(|main| main.electing),
             waits_for_operator: main.is_some_and(|main| main.waits_for_operator),
             nodes: self
+                .cluster
                 .coordinators
                 .statuses()
                 .map(|(id, is_up, leads)| CoordinatorNodeView { id, is_up, leads })
@@ -209,8 +209,8 @@ impl World {
     }
 
     fn group_view(&self, id: GroupId) -> Option<GroupView> {
-        let status = self.group_status(id)?;
-        let electing = self.is_electing(id);
+        let status = self.cluster.group_status(id)?;
+        let electing = self.cluster.is_electing(id);
         Some(GroupView {
             id,
             epoch: status.epoch,
@@ -218,25 +218,25 @@ impl World {
             in_sync: status.members,
             joining: status.joining,
             electing,
-            waits_for_operator: self.waits_for_operator(id),
+            waits_for_operator: self.cluster.waits_for_operator(id),
         })
     }
 
     fn service_views(&self) -> Vec<ServiceView> {
         let view = |service: &ServiceSettings| {
-            let group = self.catalogue.find(&service.name).and_then(|file| self.catalogue.group(file));
-            let servers = self.servers.iter();
+            let group = self.cluster.catalogue.find(&service.name).and_then(|file| self.cluster.catalogue.group(file));
+            let servers = self.cluster.servers.iter();
             ServiceView {
                 name: service.name.clone(),
                 mode: service.protocol.title(),
                 instances: servers.filter_map(|(id, server)| self.instance_view(group?, id, server)).collect(),
             }
         };
-        self.settings.services.iter().map(view).collect()
+        self.cluster.settings.services.iter().map(view).collect()
     }
 
     fn instance_view(&self, group: GroupId, id: ServerId, server: &Server) -> Option<InstanceView> {
-        let all_answer = self.catalogue.protocol(group).is_some_and(ProtocolKind::all_answer);
+        let all_answer = self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::all_answer);
         let role = self.group_role(id, group, server.instance(group)?);
         let duty = match (server.status(), role.map(|role| role.role)) {
             (ServerStatus::Paused | ServerStatus::Crashed | ServerStatus::Killed, _) => Duty::Down,
@@ -250,7 +250,8 @@ impl World {
 
     /// The links between servers and to the coordinator; those to clients are not shown.
     fn link_views(&self) -> Vec<LinkView> {
-        let nodes: Vec<NodeId> = self.network.nodes().filter(|node| !matches!(node, NodeId::Client(_))).collect();
+        let nodes: Vec<NodeId> =
+            self.cluster.network.nodes().filter(|node| !matches!(node, NodeId::Client(_))).collect();
         let mut views = Vec::with_capacity(nodes.len() * nodes.len() / 2);
         for (index, first) in nodes.iter().enumerate() {
             for second in &nodes[index + 1..] {
@@ -262,34 +263,34 @@ impl World {
 
     fn client_cuts(&self) -> Vec<LinkView> {
         let is_client = |node: &NodeId| matches!(node, NodeId::Client(_));
-        let with_client = self.network.cuts().filter(|(from, to)| is_client(from) || is_client(to));
+        let with_client = self.cluster.network.cuts().filter(|(from, to)| is_client(from) || is_client(to));
         let pairs: BTreeSet<(NodeId, NodeId)> = with_client.map(|(from, to)| (from.min(to), from.max(to))).collect();
         pairs.into_iter().map(|(first, second)| self.link_view(first, second)).collect()
     }
 
     fn link_view(&self, first: NodeId, second: NodeId) -> LinkView {
-        let cuts = (self.network.is_cut(first, second), self.network.is_cut(second, first));
+        let cuts = (self.cluster.network.is_cut(first, second), self.cluster.network.is_cut(second, first));
         let cut_from = match cuts {
             (true, false) => Some(first),
             (false, true) => Some(second),
             _ => None,
         };
-        let there = self.network.quality(first, second);
-        let back = self.network.quality(second, first);
+        let there = self.cluster.network.quality(first, second);
+        let back = self.cluster.network.quality(second, first);
         let quality = LinkQuality {
             loss_per_mille: there.loss_per_mille.max(back.loss_per_mille),
             duplicate_per_mille: there.duplicate_per_mille.max(back.duplicate_per_mille),
             reorder_per_mille: there.reorder_per_mille.max(back.reorder_per_mille),
             slow_factor: there.slow_factor.max(back.slow_factor),
         };
-        let since = [self.network.cut_since(first, second), self.network.cut_since(second, first)];
+        let since = [self.cluster.network.cut_since(first, second), self.cluster.network.cut_since(second, first)];
         let cut_since = since.into_iter().flatten().min();
         LinkView { first, second, cut: cuts.0 || cuts.1, cut_from, cut_since, quality }
     }
 
     fn message_view(&self, flight: &Flight<Box<Envelope>>) -> MessageView {
         let cargo = flight.message.cargo;
-        let receiver_is_down = !self.can_receive(flight.to);
+        let receiver_is_down = !self.cluster.can_receive(flight.to);
         let own_label = if let Packet::Peer(message) = &flight.message.packet { message.label() } else { None };
         let label = match (cargo.kind, cargo.version) {
             (MessageKind::Update, Some(version)) if cargo.count > 1 => format!("{} up to {version}", cargo.count),
@@ -320,7 +321,7 @@ impl World {
             client: operation.client,
             kind: operation.kind,
             file: operation.file,
-            name: self.catalogue.name_shared(operation.file),
+            name: self.cluster.catalogue.name_shared(operation.file),
             started: operation.started,
             ended,
             outcome,
@@ -332,6 +333,18 @@ impl World {
     #[must_use]
     pub fn client(&self) -> NodeId {
         NodeId::Client(CLIENT)
+    }
+
+    /// The distinct contracts of the groups that store files.
+    fn contracts_of_files(&self) -> Vec<Contract> {
+        let mut found = Vec::new();
+        for (group, _) in self.cluster.catalogue.groups().filter(|(_, spec)| spec.keeps_files()) {
+            let contract = self.cluster.contract(group);
+            if !found.contains(&contract) {
+                found.push(contract);
+            }
+        }
+        found
     }
 }
 

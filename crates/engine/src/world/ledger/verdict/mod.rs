@@ -1,11 +1,12 @@
 //! The rules that lead from the evidence to a verdict and its reason.
 
-use super::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share, Votes, is_whole};
+use super::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share, is_whole};
 use super::rows::Verdict;
 use crate::check::{Claim, CopyHealth, Obstacle, Statement};
 use crate::replication::{Roles, Version};
 use crate::say;
 use crate::sim::ServerId;
+use crate::world::cluster::leaders::Votes;
 
 /// The verdict on a file, and its evidence.
 pub(crate) struct Assessment {

@@ -1,9 +1,9 @@
 //! Commands that fail and restore servers, disks, clocks, zones and coordinator nodes.
 
-use super::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
 use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{Coordinator, UnsyncedIn};
 use crate::sim::{Clock, CoordinatorId, DRIFT_LIMIT_PPM, DiskCondition, NodeId, ServerId, ZoneId};
+use crate::world::command::error::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
 use crate::world::engine::World;
 use crate::world::status::ServerStatus;
 
@@ -33,8 +33,8 @@ impl World {
         }
         self.emit_as_cause(EventKind::ProcessCrashed { server: id });
         self.close_connections(id);
-        if self.settings.policy.control.unsynced_in == UnsyncedIn::Process {
-            if self.settings.policy.control.write_out_after.is_none() {
+        if self.cluster.settings.policy.control.unsynced_in == UnsyncedIn::Process {
+            if self.cluster.settings.policy.control.write_out_after.is_none() {
                 return self.crash(id);
             }
             let had_buffer = self.server_mut(id)?.empty_buffer(false);
@@ -48,7 +48,7 @@ impl World {
 
     pub(super) fn kill(&mut self, id: ServerId) -> Result<(), CommandError> {
         // A crashed server can still lose its disk; nothing else can stop twice.
-        if self.status(id)? == ServerStatus::Killed {
+        if self.cluster.status(id)? == ServerStatus::Killed {
             return Err(CommandError::AlreadyDown(id));
         }
         self.server_mut(id)?.kill();
@@ -59,7 +59,7 @@ impl World {
     }
 
     pub(super) fn wipe(&mut self, id: ServerId) -> Result<(), CommandError> {
-        let status = self.status(id)?;
+        let status = self.cluster.status(id)?;
         if status == ServerStatus::Killed {
             return Err(CommandError::AlreadyDown(id));
         }
@@ -73,26 +73,26 @@ impl World {
     }
 
     pub(super) fn restart(&mut self, id: ServerId) -> Result<(), CommandError> {
-        let with_empty_disk = match self.status(id)? {
+        let with_empty_disk = match self.cluster.status(id)? {
             ServerStatus::Up | ServerStatus::Paused => return Err(CommandError::AlreadyUp(id)),
             ServerStatus::Crashed => false,
             ServerStatus::Killed => true,
         };
         let zone = self.server_mut(id)?.zone();
-        let was_dropped_as_voter = self.server_mut(id)?.is_given_up() && self.elects_leader(MAIN_GROUP);
+        let was_dropped_as_voter = self.server_mut(id)?.is_given_up() && self.cluster.elects_leader(MAIN_GROUP);
         // Stored runs and the simple view end an outage one server at a time.
-        self.zones_without_power.remove(&zone);
+        self.cluster.zones_without_power.remove(&zone);
         self.emit_as_cause(EventKind::ServerRestarted { server: id, with_empty_disk });
         self.start_server(id);
         // It may be the spare that the shards of a killed server are waiting for.
-        if was_dropped_as_voter || self.servers.iter().any(|(_, server)| server.is_given_up()) {
+        if was_dropped_as_voter || self.cluster.servers.iter().any(|(_, server)| server.is_given_up()) {
             self.settle_all_members();
         }
         Ok(())
     }
 
     pub(super) fn pause(&mut self, id: ServerId) -> Result<(), CommandError> {
-        if self.status(id)? != ServerStatus::Up {
+        if self.cluster.status(id)? != ServerStatus::Up {
             return Err(CommandError::Down(id));
         }
         self.server_mut(id)?.pause();
@@ -101,7 +101,7 @@ impl World {
     }
 
     pub(super) fn resume(&mut self, id: ServerId) -> Result<(), CommandError> {
-        if self.status(id)? != ServerStatus::Paused {
+        if self.cluster.status(id)? != ServerStatus::Paused {
             return Err(CommandError::NotPaused(id));
         }
         let deferred = self.server_mut(id)?.resume();
@@ -113,11 +113,11 @@ impl World {
     }
 
     pub(super) fn rot(&mut self, id: ServerId, name: &str, bit: u64) -> Result<(), CommandError> {
-        self.status(id)?;
-        let file = self.find_file(name)?;
-        let group = self.catalogue.group(file).unwrap_or(MAIN_GROUP);
+        self.cluster.status(id)?;
+        let file = self.cluster.find_file(name)?;
+        let group = self.cluster.catalogue.group(file).unwrap_or(MAIN_GROUP);
         let no_copy = || CommandError::NoCopyToRot { server: id, file: name.to_owned() };
-        let instance = self.servers.instance(id, group).ok_or_else(no_copy)?;
+        let instance = self.cluster.servers.instance(id, group).ok_or_else(no_copy)?;
         let copy = instance.copy_on_disk(file).ok_or_else(no_copy)?;
         let version = copy.version;
         let size_bytes = copy.size_bytes();
@@ -134,7 +134,7 @@ impl World {
     }
 
     pub(super) fn set_disk(&mut self, id: ServerId, condition: DiskCondition) -> Result<(), CommandError> {
-        self.status(id)?;
+        self.cluster.status(id)?;
         if !condition.is_stalled() {
             check_slow_factor(condition.slow_factor)?;
         }
@@ -150,7 +150,7 @@ impl World {
     }
 
     pub(super) fn skew_clock(&mut self, id: ServerId, offset_us: i64, drift_ppm: i32) -> Result<(), CommandError> {
-        self.status(id)?;
+        self.cluster.status(id)?;
         if drift_ppm.abs() > DRIFT_LIMIT_PPM {
             return Err(CommandError::BadDrift(drift_ppm));
         }
@@ -162,19 +162,14 @@ impl World {
         Ok(())
     }
 
-    fn servers_of(&self, zone: ZoneId, wanted: impl Fn(ServerStatus) -> bool) -> Vec<ServerId> {
-        let found = self.servers.iter().filter(|(_, server)| server.zone() == zone && wanted(server.status()));
-        found.map(|(id, _)| id).collect()
-    }
-
     pub(super) fn zone_outage(&mut self, zone: ZoneId) -> Result<(), CommandError> {
-        let in_zone = self.servers.iter().filter(|(_, server)| server.zone() == zone);
+        let in_zone = self.cluster.servers.iter().filter(|(_, server)| server.zone() == zone);
         let powered = in_zone.filter(|(_, server)| server.receives() || server.dirty_cache().is_some());
         let servers: Vec<ServerId> = powered.map(|(id, _)| id).collect();
         if servers.is_empty() {
             return Err(CommandError::ZoneIsDown(zone));
         }
-        self.zones_without_power.insert(zone);
+        self.cluster.zones_without_power.insert(zone);
         let outage = self.emit_as_cause(EventKind::ZoneFailed { zone });
         for server in servers {
             self.log.set_cause(Some(outage));
@@ -184,8 +179,8 @@ impl World {
     }
 
     pub(super) fn zone_return(&mut self, zone: ZoneId) -> Result<(), CommandError> {
-        let servers = self.servers_of(zone, |status| status == ServerStatus::Crashed);
-        let had_power = !self.zones_without_power.remove(&zone);
+        let servers = self.cluster.servers_of(zone, |status| status == ServerStatus::Crashed);
+        let had_power = !self.cluster.zones_without_power.remove(&zone);
         if had_power && servers.is_empty() {
             return Err(CommandError::ZoneIsUp(zone));
         }
@@ -198,19 +193,19 @@ impl World {
     }
 
     pub(super) fn crash_coordinator(&mut self, id: CoordinatorId) -> Result<(), CommandError> {
-        if !self.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
+        if !self.cluster.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
             return Err(CommandError::CoordinatorDown(id));
         }
-        self.coordinators.crash(id);
+        self.cluster.coordinators.crash(id);
         self.emit_as_cause(EventKind::CoordinatorCrashed { node: id });
         Ok(())
     }
 
     pub(super) fn restart_coordinator(&mut self, id: CoordinatorId) -> Result<(), CommandError> {
-        if self.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
+        if self.cluster.coordinators.status(id).ok_or(CommandError::NoSuchNode(NodeId::Coordinator(id)))? {
             return Err(CommandError::CoordinatorUp(id));
         }
-        self.coordinators.restart(id);
+        self.cluster.coordinators.restart(id);
         self.emit_as_cause(EventKind::CoordinatorRestarted { node: id });
         self.with_coordinator(id, Coordinator::on_start);
         Ok(())

@@ -1,10 +1,10 @@
 //! Clients write, read and delete files, and call services.
 
-use super::{ADJUSTABLE_FILES_LIMIT, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT};
 use crate::client::{Outcome, ReadTarget, Refusal, Target};
 use crate::event::{MAIN_GROUP, OperationKind};
 use crate::replication::{Change, Copy, CopyCount, Edit, OperationOptions, Property, Request};
 use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
+use crate::world::command::error::{CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
 use crate::world::state::operations::Requester;
@@ -17,14 +17,14 @@ impl World {
         via: Option<ServerId>,
         request: FileRequest,
     ) -> Result<Option<OperationId>, CommandError> {
-        let via = via.map(|server| self.status(server).map(|_| Target::Server(server))).transpose()?;
+        let via = via.map(|server| self.cluster.status(server).map(|_| Target::Server(server))).transpose()?;
         let operation = match request {
             FileRequest::Write { file, content, placement } => self.write(by, via, &file, content, placement),
             FileRequest::Read { file, from } => self.read(by, via, &file, from),
             FileRequest::Delete { file } => self.delete(by, via, &file),
             FileRequest::Edit { file, edit } => self.edit(by, via, &file, edit),
             FileRequest::Merge { file, add } => {
-                let merged = self.contexts.merged(by.client, self.find_file(&file)?, &add);
+                let merged = self.contexts.merged(by.client, self.cluster.find_file(&file)?, &add);
                 self.write(by, via, &file, Content::new(&merged), Placement::EveryServer)
             }
         };
@@ -44,18 +44,19 @@ impl World {
             let reason = "a read can only have a read quorum, and a write can't have one";
             return Err(CommandError::ImpossibleSetting(reason.to_owned()));
         }
-        let known = self.catalogue.find(request.file()).and_then(|file| self.protocol_of(file));
-        let protocol = known.unwrap_or_else(|| self.settings.group_of_file(request.file(), placement).protocol);
-        let entry = self.catalogue.find(request.file()).and_then(|file| self.catalogue.entry(file));
+        let known = self.cluster.catalogue.find(request.file()).and_then(|file| self.cluster.protocol_of(file));
+        let protocol = known.unwrap_or_else(|| self.cluster.settings.group_of_file(request.file(), placement).protocol);
+        let entry = self.cluster.catalogue.find(request.file()).and_then(|file| self.cluster.catalogue.entry(file));
         let placement = entry.and_then(|entry| entry.placement).unwrap_or(placement);
         let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
-        let usual = protocol.description(&self.settings.policy).servers();
-        let mut servers = usual.map_or(self.servers.count(), |usual| copies.unwrap_or(usual));
-        let wanted = self.catalogue.find(request.file()).and_then(|file| self.catalogue.wanted_copies(file));
+        let usual = protocol.description(&self.cluster.settings.policy).servers();
+        let mut servers = usual.map_or(self.cluster.servers.count(), |usual| copies.unwrap_or(usual));
+        let wanted =
+            self.cluster.catalogue.find(request.file()).and_then(|file| self.cluster.catalogue.wanted_copies(file));
         if let Some(CopyCount::Exactly(count)) = wanted {
             servers = servers.min(count.into());
         }
-        let checked = protocol.check_options(&self.settings.policy, options, servers);
+        let checked = protocol.check_options(&self.cluster.settings.policy, options, servers);
         checked.map_err(CommandError::ImpossibleSetting)
     }
 
@@ -75,16 +76,16 @@ impl World {
         if size_bytes > FILE_SIZE_LIMIT_BYTES {
             return Err(CommandError::TooBig { size_bytes });
         }
-        let known = self.catalogue.find(name).map(|file| self.not_a_service(file, name)).transpose()?;
+        let known = self.cluster.catalogue.find(name).map(|file| self.cluster.not_a_service(file, name)).transpose()?;
         if known.is_none() {
-            self.check_new_file(placement)?;
-            self.check_spread(name, placement)?;
+            self.cluster.check_new_file(placement)?;
+            self.cluster.check_spread(name, placement)?;
         }
         self.reserve_bytes(size_bytes)?;
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
         self.place_again(file, placement);
         self.restart_if_destroyed(file);
-        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        let target = via.unwrap_or_else(|| self.cluster.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Put(content), target, true))
     }
 
@@ -95,12 +96,12 @@ impl World {
         name: &str,
         edit: Edit,
     ) -> Result<OperationId, CommandError> {
-        let file = self.find_file(name)?;
+        let file = self.cluster.find_file(name)?;
         let refuse = |reason: String| Err(CommandError::ImpossibleSetting(reason));
         if matches!(&edit, Edit::Add(item) | Edit::Remove(item) if item.is_empty() || item.contains('\n')) {
             return refuse("an item of a set is one line that is not empty".to_owned());
         }
-        let description = self.description(self.catalogue.group(file).unwrap_or(MAIN_GROUP));
+        let description = self.cluster.description(self.cluster.catalogue.group(file).unwrap_or(MAIN_GROUP));
         if let Some(data_type) = description.data_type().filter(|data_type| *data_type != edit.data_type()) {
             let is = data_type.noun();
             let needed = edit.data_type().noun();
@@ -108,7 +109,7 @@ impl World {
                 "{name} is a {is}, but this edit is for a {needed}; use another edit or another CRDT"
             ));
         }
-        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        let target = via.unwrap_or_else(|| self.cluster.target(file, ReadTarget::Primary));
         // A write that is still in flight may put a number there first.
         if matches!(edit, Edit::Increment(_))
             && self.history.is_text(file)
@@ -122,6 +123,7 @@ impl World {
         }
         // Every update keeps the whole result.
         let copies = self
+            .cluster
             .servers
             .iter()
             .flat_map(|(_, server)| server.instances())
@@ -139,49 +141,16 @@ impl World {
         })
     }
 
-    /// Checks that there are enough servers for a new file's protocol.
-    fn check_spread(&self, name: &str, placement: Placement) -> Result<(), CommandError> {
-        let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
-        let protocol = self.settings.group_of_file(name, placement).protocol;
-        let conflict = protocol.conflict(&self.settings.policy, copies, self.servers.count());
-        conflict.map_or(Ok(()), |(_, reason)| Err(CommandError::ImpossibleSetting(reason)))
-    }
-
-    fn check_new_file(&self, placement: Placement) -> Result<(), CommandError> {
-        if self.catalogue.len() >= FILES_LIMIT {
-            return Err(CommandError::TooManyFiles);
-        }
-        match placement {
-            Placement::OneServer(server) => self.status(server).map(|_| ()),
-            Placement::Ring { factor: 0 } => Err(CommandError::BadFactor(0)),
-            Placement::Ring { .. } | Placement::EveryServer => Ok(()),
-            Placement::Adjustable(_) if self.catalogue.adjustable_files().len() >= ADJUSTABLE_FILES_LIMIT => {
-                Err(CommandError::TooManyAdjustableFiles)
-            }
-            Placement::Adjustable(_) => self.check_new_file(placement.fixed()),
-        }
-    }
-
     /// Adds a new file to the catalogue, and creates its group if needed.
     pub(crate) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
-        let spec = self.settings.group_of_file(name, placement);
+        let spec = self.cluster.settings.group_of_file(name, placement);
         if let Placement::Adjustable(first) = placement
-            && self.settings.can_adjust_copies(name)
+            && self.cluster.settings.can_adjust_copies(name)
         {
             return self.add_adjustable_file(name, first, spec);
         }
-        let group = self.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
-        self.catalogue.add_file(name, placement.fixed(), group)
-    }
-
-    pub(super) fn find_file(&self, name: &str) -> Result<FileId, CommandError> {
-        let file = self.catalogue.find(name).ok_or_else(|| CommandError::NoSuchFile(name.to_owned()))?;
-        self.not_a_service(file, name)
-    }
-
-    fn not_a_service(&self, file: FileId, name: &str) -> Result<FileId, CommandError> {
-        let is_file = self.catalogue.entry(file).is_some_and(|entry| entry.placement.is_some());
-        if is_file { Ok(file) } else { Err(CommandError::IsAService(name.to_owned())) }
+        let group = self.cluster.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
+        self.cluster.catalogue.add_file(name, placement.fixed(), group)
     }
 
     fn read(
@@ -191,13 +160,13 @@ impl World {
         name: &str,
         from: ReadFrom,
     ) -> Result<OperationId, CommandError> {
-        let file = self.find_file(name)?;
+        let file = self.cluster.find_file(name)?;
         let (target, any_server) = match from {
-            ReadFrom::Primary => (self.target(file, ReadTarget::Primary), false),
-            ReadFrom::Nearest => (self.target(file, ReadTarget::Nearest), true),
-            ReadFrom::Any => (self.target(file, ReadTarget::Any), true),
+            ReadFrom::Primary => (self.cluster.target(file, ReadTarget::Primary), false),
+            ReadFrom::Nearest => (self.cluster.target(file, ReadTarget::Nearest), true),
+            ReadFrom::Any => (self.cluster.target(file, ReadTarget::Any), true),
             ReadFrom::Server(server) => {
-                self.status(server)?;
+                self.cluster.status(server)?;
                 (Target::Server(server), true)
             }
         };
@@ -207,18 +176,19 @@ impl World {
     }
 
     fn delete(&mut self, by: Requester, via: Option<Target>, name: &str) -> Result<OperationId, CommandError> {
-        let file = self.find_file(name)?;
+        let file = self.cluster.find_file(name)?;
         self.restart_if_destroyed(file);
-        let target = via.unwrap_or_else(|| self.target(file, ReadTarget::Primary));
+        let target = via.unwrap_or_else(|| self.cluster.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Delete, target, true))
     }
 
     pub(super) fn call(&mut self, client: ClientId, name: &str) -> Result<OperationId, CommandError> {
-        let service = self.catalogue.find(name).and_then(|file| Some((file, self.catalogue.entry(file)?)));
+        let service =
+            self.cluster.catalogue.find(name).and_then(|file| Some((file, self.cluster.catalogue.entry(file)?)));
         let Some((file, entry)) = service.filter(|(_, entry)| entry.placement.is_none()) else {
             return Err(CommandError::NoSuchService(name.to_owned()));
         };
-        let target = self.member(entry.group, ReadTarget::Primary);
+        let target = self.cluster.member(entry.group, ReadTarget::Primary);
         Ok(self.start_request(client.into(), file, Request::Call, target))
     }
 }

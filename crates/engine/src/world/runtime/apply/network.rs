@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::{CommandError, check_slow_factor};
 use crate::event::{Direction, EventKind, LossReason};
 use crate::sim::{LinkQuality, MessageId, NodeId};
 use crate::world::command::Command;
+use crate::world::command::error::{CommandError, check_slow_factor};
 use crate::world::engine::World;
 
 impl World {
@@ -41,11 +41,11 @@ impl World {
     }
 
     fn partition(&mut self, side: Vec<NodeId>, direction: Direction) -> Result<(), CommandError> {
-        if let Some(unknown) = side.iter().find(|node| !self.network.has(**node)) {
+        if let Some(unknown) = side.iter().find(|node| !self.cluster.network.has(**node)) {
             return Err(CommandError::NoSuchNode(*unknown));
         }
         let inside: BTreeSet<NodeId> = side.iter().copied().collect();
-        let outside: Vec<NodeId> = self.network.nodes().filter(|node| !inside.contains(node)).collect();
+        let outside: Vec<NodeId> = self.cluster.network.nodes().filter(|node| !inside.contains(node)).collect();
         if inside.is_empty() || outside.is_empty() {
             return Err(CommandError::OneSided);
         }
@@ -66,16 +66,16 @@ impl World {
     }
 
     fn is_cut_by_command(&self, from: NodeId, to: NodeId) -> bool {
-        self.network.is_cut(from, to) && !self.inherited_cuts.contains_key(&(from, to))
+        self.cluster.network.is_cut(from, to) && !self.inherited_cuts.contains_key(&(from, to))
     }
 
     /// A server that is cut off from every other node is cut off from a new one too, until any of its links is healed.
     pub(super) fn keep_isolated(&mut self, new: NodeId) {
         let is_isolated = |server: &NodeId| {
-            let mut others = self.network.nodes().filter(|node| node != server && *node != new);
-            others.all(|node| self.network.is_cut(*server, node) && self.network.is_cut(node, *server))
+            let mut others = self.cluster.network.nodes().filter(|node| node != server && *node != new);
+            others.all(|node| self.cluster.network.is_cut(*server, node) && self.cluster.network.is_cut(node, *server))
         };
-        let isolated: Vec<NodeId> = self.servers.ids().map(NodeId::Server).filter(is_isolated).collect();
+        let isolated: Vec<NodeId> = self.cluster.servers.ids().map(NodeId::Server).filter(is_isolated).collect();
         for server in isolated {
             let cuts = [(server, new), (new, server)];
             self.lose(&cuts);
@@ -85,7 +85,7 @@ impl World {
 
     fn end_isolation(&mut self, node: NodeId) {
         for ((from, to), _) in self.inherited_cuts.iter().filter(|(_, isolated)| **isolated == node) {
-            self.network.heal(*from, *to);
+            self.cluster.network.heal(*from, *to);
         }
         self.inherited_cuts.retain(|_, isolated| *isolated != node);
     }
@@ -93,39 +93,40 @@ impl World {
     fn lose(&mut self, cuts: &[(NodeId, NodeId)]) {
         for (from, to) in cuts {
             self.inherited_cuts.remove(&(*from, *to));
-            let lost = self.network.cut(*from, *to, self.now);
+            let lost = self.cluster.network.cut(*from, *to, self.now);
             self.emit_lost(&lost);
         }
     }
 
     fn heal_link(&mut self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
         self.check_link(first, second)?;
-        let is_healthy =
-            |from, to| !self.network.is_cut(from, to) && self.network.quality(from, to) == LinkQuality::default();
+        let is_healthy = |from, to| {
+            !self.cluster.network.is_cut(from, to) && self.cluster.network.quality(from, to) == LinkQuality::default()
+        };
         if is_healthy(first, second) && is_healthy(second, first) {
             return Err(CommandError::NotCut { first, second });
         }
         for (from, to) in [(first, second), (second, first)] {
             self.end_isolation(from);
-            self.network.heal(from, to);
-            self.network.set_quality(from, to, LinkQuality::default());
+            self.cluster.network.heal(from, to);
+            self.cluster.network.set_quality(from, to, LinkQuality::default());
         }
         self.emit_as_cause(EventKind::LinkHealed { first, second });
         Ok(())
     }
 
     fn heal_all(&mut self) -> Result<(), CommandError> {
-        let cuts: Vec<(NodeId, NodeId)> = self.network.cuts().collect();
-        let bad: Vec<(NodeId, NodeId)> = self.network.qualities().map(|(link, _)| link).collect();
+        let cuts: Vec<(NodeId, NodeId)> = self.cluster.network.cuts().collect();
+        let bad: Vec<(NodeId, NodeId)> = self.cluster.network.qualities().map(|(link, _)| link).collect();
         if cuts.is_empty() && bad.is_empty() {
             return Err(CommandError::NothingToHeal);
         }
         for (from, to) in cuts {
-            self.network.heal(from, to);
+            self.cluster.network.heal(from, to);
         }
         self.inherited_cuts.clear();
         for (from, to) in bad {
-            self.network.set_quality(from, to, LinkQuality::default());
+            self.cluster.network.set_quality(from, to, LinkQuality::default());
         }
         self.emit_as_cause(EventKind::AllHealed);
         Ok(())
@@ -144,16 +145,20 @@ impl World {
         if let Some(rate) = rates.into_iter().find(|rate| *rate > 1_000) {
             return Err(CommandError::BadRate(rate));
         }
-        self.network.set_quality(from, to, quality);
+        self.cluster.network.set_quality(from, to, quality);
         if both_ways {
-            self.network.set_quality(to, from, quality);
+            self.cluster.network.set_quality(to, from, quality);
         }
         self.emit_as_cause(EventKind::LinkChanged { from, to, both_ways, quality });
         Ok(())
     }
 
     fn check_link(&self, first: NodeId, second: NodeId) -> Result<(), CommandError> {
-        if self.network.is_connected(first, second) { Ok(()) } else { Err(CommandError::NoSuchLink { first, second }) }
+        if self.cluster.network.is_connected(first, second) {
+            Ok(())
+        } else {
+            Err(CommandError::NoSuchLink { first, second })
+        }
     }
 
     pub(super) fn drop_message(
@@ -163,7 +168,8 @@ impl World {
         message: Option<MessageId>,
     ) -> Result<(), CommandError> {
         self.check_link(from, to)?;
-        let on_link = self.network.flights().filter(|flight| (flight.from, flight.to, flight.lost) == (from, to, None));
+        let on_link =
+            self.cluster.network.flights().filter(|flight| (flight.from, flight.to, flight.lost) == (from, to, None));
         let found = on_link
             .map(|flight| (flight.id, flight.message.cargo))
             .find(|(id, _)| message.is_none_or(|wanted| wanted == *id));
@@ -173,7 +179,7 @@ impl World {
         self.emit_as_cause(EventKind::DropAsked { from, to });
         match found {
             Some((message, cargo)) => {
-                self.network.drop_message(message, self.now);
+                self.cluster.network.drop_message(message, self.now);
                 self.emit(EventKind::MessageLost { message, from, to, cargo, reason: LossReason::Dropped });
             }
             None => self.pending_drops.push((from, to)),

@@ -6,11 +6,11 @@
 
 use std::sync::Arc;
 
-use super::{CommandError, WORKLOAD_RATE_LIMIT_HUNDREDTHS};
 use crate::client::Workload;
 use crate::event::{EventKind, RandomFaultKind};
-use crate::replication::{GroupPlacement, GroupSpec, Input, Policy, PolicyChange};
+use crate::replication::{Input, PolicyChange};
 use crate::sim::{ClientId, ServerId, Span};
+use crate::world::command::error::{CommandError, WORKLOAD_RATE_LIMIT_HUNDREDTHS};
 use crate::world::engine::World;
 use crate::world::random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 use crate::world::state::due::Due;
@@ -24,53 +24,32 @@ impl World {
         if let Some(impossible) = changes.iter().find(|change| !change.is_possible()) {
             return Err(CommandError::BadRule(impossible.describe()));
         }
-        if let Some(idle) = self.settings.idle_rule(&changes) {
-            return Err(CommandError::NoSuchRule { rule: idle.name(), protocol: self.settings.policy.files });
+        if let Some(idle) = self.cluster.settings.idle_rule(&changes) {
+            return Err(CommandError::NoSuchRule { rule: idle.name(), protocol: self.cluster.settings.policy.files });
         }
-        if changes.iter().all(|change| change.holds(&self.settings.policy)) {
+        if changes.iter().all(|change| change.holds(&self.cluster.settings.policy)) {
             return Err(CommandError::SamePolicy);
         }
-        let mut policy = self.settings.policy;
+        let mut policy = self.cluster.settings.policy;
         for change in &changes {
             change.apply(&mut policy);
         }
-        self.check_spread_under(&policy, self.servers.count())?;
-        self.check_acks(&policy)?;
-        Arc::make_mut(&mut self.settings).policy = policy;
+        self.cluster.check_spread_under(&policy, self.cluster.servers.count())?;
+        self.cluster.check_acks(&policy)?;
+        Arc::make_mut(&mut self.cluster.settings).policy = policy;
         self.emit_as_cause(EventKind::PolicyChanged { changes });
         // Every server gets the new policy before any acts on it.
-        self.servers.set_policy(&policy);
+        self.cluster.servers.set_policy(&policy);
         self.with_coordinators(|node, now, out| node.set_policy(now, &policy, out));
-        for server in self.servers.ids().collect::<Vec<_>>() {
+        for server in self.cluster.servers.ids().collect::<Vec<_>>() {
             self.act_on_policy(server);
         }
         self.reassign_copies(None);
         Ok(())
     }
 
-    /// Checks that `servers` servers are enough for every leaderless file under this policy.
-    pub(super) fn check_spread_under(&self, policy: &Policy, servers: usize) -> Result<(), CommandError> {
-        let of_group = |(_, spec): (_, &GroupSpec)| match spec.placement {
-            GroupPlacement::Ring { factor, .. } => {
-                spec.protocol.conflict(policy, Some(factor), servers).map(|(_, why)| why)
-            }
-            GroupPlacement::Everyone | GroupPlacement::Fixed(_) | GroupPlacement::Adjustable(_) => None,
-        };
-        let conflict = self.settings.conflict(policy, servers).map(|(.., why)| why);
-        conflict
-            .or_else(|| self.catalogue.groups().find_map(of_group))
-            .map_or(Ok(()), |why| Err(CommandError::ImpossibleSetting(why)))
-    }
-
-    /// Rejects a policy that needs more acks than there are other servers, since writes would wait forever.
-    fn check_acks(&self, policy: &Policy) -> Result<(), CommandError> {
-        let acks = self.settings.replicas_needed(policy);
-        let others = self.servers.count().saturating_sub(1);
-        if acks > others { Err(CommandError::TooManyAcks { acks, others }) } else { Ok(()) }
-    }
-
     fn act_on_policy(&mut self, id: ServerId) {
-        let Some(server) = self.servers.get_mut(id) else { return };
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
         let incarnation = server.incarnation();
         for group in server.instances().map(|(group, _)| group).collect::<Vec<_>>() {
             if server.runs_or_defers(|| Due::PolicyChanged { server: id, incarnation, group }) {
@@ -87,7 +66,7 @@ impl World {
             (1..=RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS).contains(&fault.per_minute_hundredths)
                 && fault.lasts <= CHAOS_SPAN_LIMIT
         };
-        let servers = self.servers.count() as u64;
+        let servers = self.cluster.servers.count() as u64;
         let in_all: u64 = faults.iter().map(|fault| u64::from(fault.per_minute_hundredths)).sum();
         let expected = in_all.saturating_mul(servers).saturating_mul(span.as_micros() / 1_000) / 6_000_000;
         let is_known_length = span > Span::ZERO && span <= CHAOS_SPAN_LIMIT;
@@ -126,7 +105,7 @@ impl World {
         if let Some(percent) = read_percent.filter(|percent| *percent > 100) {
             return Err(CommandError::BadPercent(percent));
         }
-        let before = self.clients.workload(id).ok_or(CommandError::NoSuchClient(id))?;
+        let before = self.cluster.clients.workload(id).ok_or(CommandError::NoSuchClient(id))?;
         let workload = Workload {
             rate_per_second_hundredths: rate_per_second_hundredths.unwrap_or(before.rate_per_second_hundredths),
             read_percent: read_percent.unwrap_or(before.read_percent),
@@ -137,8 +116,8 @@ impl World {
         if workload == before {
             return Err(CommandError::SameWorkload(id));
         }
-        let next_at = self.clients.set_workload(id, workload, self.streams, self.now);
-        let settings = Arc::make_mut(&mut self.settings);
+        let next_at = self.cluster.clients.set_workload(id, workload, self.streams, self.now);
+        let settings = Arc::make_mut(&mut self.cluster.settings);
         if let Some(client) = settings.clients.get_mut(usize::from(id.0).saturating_sub(1)) {
             client.workload = Some(workload);
         }

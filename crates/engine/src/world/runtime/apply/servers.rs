@@ -2,20 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use super::CommandError;
-use crate::check::Oracle as _;
 use crate::event::EventKind;
 use crate::replication::{Coordinator, GroupPlacement, Instance};
 use crate::sim::{FileId, GroupId, NodeId, ServerId, ZoneId};
 use crate::world::command::Placement;
+use crate::world::command::error::CommandError;
 use crate::world::engine::World;
 use crate::world::status::ServerStatus;
 
 impl World {
     pub(super) fn add_server(&mut self, zone: Option<ZoneId>) -> Result<(), CommandError> {
-        let server = self.servers.next_id().ok_or(CommandError::TooManyServers)?;
+        let server = self.cluster.servers.next_id().ok_or(CommandError::TooManyServers)?;
         let zone = zone.unwrap_or_else(|| self.emptiest_zone());
-        if self.zones_without_power.contains(&zone) {
+        if self.cluster.zones_without_power.contains(&zone) {
             return Err(CommandError::NoPower(zone));
         }
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
@@ -30,37 +29,42 @@ impl World {
     /// The first of the zones with the fewest servers, preferring those that have power. An initial zone counts even if
     /// all its servers were removed.
     fn emptiest_zone(&self) -> ZoneId {
-        let at_first = self.settings.servers.iter().copied();
-        let zones: BTreeSet<ZoneId> = at_first.chain(self.servers.iter().map(|(_, server)| server.zone())).collect();
-        let population = |zone: ZoneId| self.servers.iter().filter(|(_, server)| server.zone() == zone).count();
+        let at_first = self.cluster.settings.servers.iter().copied();
+        let zones: BTreeSet<ZoneId> =
+            at_first.chain(self.cluster.servers.iter().map(|(_, server)| server.zone())).collect();
+        let population = |zone: ZoneId| self.cluster.servers.iter().filter(|(_, server)| server.zone() == zone).count();
         zones
             .into_iter()
-            .min_by_key(|zone| (self.zones_without_power.contains(zone), population(*zone), *zone))
+            .min_by_key(|zone| (self.cluster.zones_without_power.contains(zone), population(*zone), *zone))
             .unwrap_or(ZoneId(0))
     }
 
     pub(super) fn remove_server(&mut self, server: ServerId) -> Result<(), CommandError> {
-        let status = self.status(server)?;
+        let status = self.cluster.status(server)?;
         if self.leaving.contains(&server) {
             return Err(CommandError::AlreadyLeaving(server));
         }
         if self.staying_servers().eq([server]) {
             return Err(CommandError::LastServer);
         }
-        if self.coordinators.best_informed().is_some_and(|node| node.is_draining(server)) {
+        if self.cluster.is_draining(server) {
             return Err(CommandError::AlreadyLeaving(server));
         }
-        let only_here = self.catalogue.entries().find(|(file, entry)| {
+        let only_here = self.cluster.catalogue.entries().find(|(file, entry)| {
             entry.placement == Some(Placement::OneServer(server)) && self.single_copy_exists(server, entry.group, *file)
         });
         if let Some((_, entry)) = only_here {
             return Err(CommandError::OnlyCopy { server, file: entry.name.to_string() });
         }
-        self.check_spread_under(&self.settings.policy, self.servers.count() - self.leaving.len() - 1)?;
+        self.cluster
+            .check_spread_under(&self.cluster.settings.policy, self.cluster.servers.count() - self.leaving.len() - 1)?;
         if let Some(file) = self.file_that_needs(server) {
-            let is_only_member =
-                self.catalogue.group(file).is_some_and(|group| self.catalogue.members(group) == [server]);
-            let file = self.file_name(file).to_owned();
+            let is_only_member = self
+                .cluster
+                .catalogue
+                .group(file)
+                .is_some_and(|group| self.cluster.catalogue.members(group) == [server]);
+            let file = self.cluster.file_name(file).to_owned();
             return Err(if is_only_member {
                 CommandError::OnlyCopy { server, file }
             } else {
@@ -68,6 +72,7 @@ impl World {
             });
         }
         let groups: Vec<GroupId> = self
+            .cluster
             .coordinators
             .best_informed()
             .into_iter()
@@ -81,12 +86,12 @@ impl World {
         if groups.into_iter().any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group)) {
             return Err(CommandError::OnlyInSync(server));
         }
-        if !self.catalogue.electing_groups().is_empty() {
+        if !self.cluster.catalogue.electing_groups().is_empty() {
             // Even a server that is down keeps its vote until the others have committed its removal.
             self.announce_removal(server);
             self.leaving.push(server);
             self.settle_all_members();
-        } else if is_running && self.settings.coordinators > 0 {
+        } else if is_running && self.cluster.settings.coordinators > 0 {
             self.announce_removal(server);
             self.reassign_copies(Some(server));
             self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
@@ -102,9 +107,11 @@ impl World {
 
     fn announce_removal(&mut self, server: ServerId) {
         self.emit_as_cause(EventKind::ServerLeaves { server });
-        let needed = self.catalogue.groups().map(|(group, _)| self.fewest_members(group)).max().unwrap_or(1);
-        let others = self.staying_servers().filter(|other| *other != server && self.is_available(*other)).count();
-        if needed > 1 && others < needed && self.servers.is_up(server) {
+        let needed =
+            self.cluster.catalogue.groups().map(|(group, _)| self.cluster.fewest_members(group)).max().unwrap_or(1);
+        let others =
+            self.staying_servers().filter(|other| *other != server && self.cluster.is_available(*other)).count();
+        if needed > 1 && others < needed && self.cluster.servers.is_up(server) {
             self.emit(EventKind::RemovalWaits { server, needed });
         }
     }
@@ -113,12 +120,12 @@ impl World {
     pub(crate) fn decommission(&mut self, server: ServerId) {
         self.leaving.retain(|other| *other != server);
         self.drained.retain(|other| *other != server);
-        if !self.servers.remove(server) {
+        if !self.cluster.servers.remove(server) {
             return;
         }
         self.emit_as_cause(EventKind::ServerRemoved { server });
         self.on_disk_lost(server);
-        let lost = self.network.remove(NodeId::Server(server), self.now);
+        let lost = self.cluster.network.remove(NodeId::Server(server), self.now);
         self.emit_lost(&lost);
         self.update_client_neighbours();
         self.settle_all_members();
@@ -126,26 +133,26 @@ impl World {
     }
 
     fn single_copy_exists(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
-        let instance = self.servers.instance(server, group);
+        let instance = self.cluster.servers.instance(server, group);
         let copy = instance.and_then(|instance| instance.copy_on_disk(file));
         copy.is_some_and(|copy| copy.content.is_some())
     }
 
     /// Whether another running server would get the group's files before this one leaves.
     fn can_move(&self, server: ServerId, group: GroupId) -> bool {
-        let placement = self.catalogue.spec(group).map(|spec| &spec.placement);
+        let placement = self.cluster.catalogue.spec(group).map(|spec| &spec.placement);
         matches!(placement, Some(GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
-            && self.staying_servers().any(|other| other != server && self.servers.is_up(other))
+            && self.staying_servers().any(|other| other != server && self.cluster.servers.is_up(other))
     }
 
     fn has_other_in_sync_up(&self, server: ServerId, group: GroupId) -> bool {
-        let mut in_sync = self.membership(group).into_iter().flat_map(|membership| &membership.in_sync);
-        in_sync.any(|other| *other != server && self.servers.is_up(*other))
+        let mut in_sync = self.cluster.membership(group).into_iter().flat_map(|membership| &membership.in_sync);
+        in_sync.any(|other| *other != server && self.cluster.servers.is_up(*other))
     }
 
     fn is_ahead_of_other_in_sync(&self, server: ServerId, group: GroupId) -> bool {
-        let Some(membership) = self.membership(group) else { return false };
-        let instance = |id: &ServerId| self.servers.instance(*id, group);
+        let Some(membership) = self.cluster.membership(group) else { return false };
+        let instance = |id: &ServerId| self.cluster.servers.instance(*id, group);
         let on_disk = |id: &ServerId| instance(id)?.log_end_on_disk();
         let mut others = membership.in_sync.iter().filter(|other| **other != server);
         let own = instance(&server).and_then(Instance::log_end);

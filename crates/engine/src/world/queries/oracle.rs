@@ -4,38 +4,23 @@ use crate::check::{ByteCounts, Oracle};
 use crate::client::Outcome;
 use crate::replication::{
     ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
-    Incarnation, Instance, Membership, OperationOptions, Revision, Version, intact_shards, majority,
+    Instance, Membership, OperationOptions, Revision, Version, intact_shards,
 };
-use crate::sim::{Content, FileId, GroupId, NodeId, OperationId, ServerId};
+use crate::sim::{Content, FileId, GroupId, OperationId, ServerId};
 use crate::world::engine::World;
-
-impl World {
-    /// The distinct contracts of the groups that store files.
-    pub(super) fn contracts_of_files(&self) -> Vec<Contract> {
-        let mut found = Vec::new();
-        for (group, _) in self.catalogue.groups().filter(|(_, spec)| spec.keeps_files()) {
-            let contract = self.contract(group);
-            if !found.contains(&contract) {
-                found.push(contract);
-            }
-        }
-        found
-    }
-}
 
 impl Oracle for World {
     fn policy(&self) -> &ControlPolicy {
-        &self.settings.policy.control
+        self.cluster.policy()
     }
 
     fn contract(&self, group: GroupId) -> Contract {
-        let protocol = self.catalogue.protocol(group);
-        protocol.map_or(Contract::NONE, |protocol| protocol.contract(&self.settings.policy))
+        self.cluster.contract(group)
     }
 
     fn contract_while_synced(&self, group: GroupId) -> Contract {
-        let protocol = self.catalogue.protocol(group);
-        protocol.map_or(Contract::NONE, |protocol| protocol.contract_while_synced(&self.settings.policy))
+        let protocol = self.cluster.catalogue.protocol(group);
+        protocol.map_or(Contract::NONE, |protocol| protocol.contract_while_synced(&self.cluster.settings.policy))
     }
 
     fn description(&self, group: GroupId) -> Description {
@@ -43,78 +28,63 @@ impl Oracle for World {
     }
 
     fn groups(&self) -> Vec<GroupId> {
-        self.catalogue.groups().map(|(group, _)| group).collect()
+        self.cluster.groups()
     }
 
     fn group_spec(&self, group: GroupId) -> Option<&GroupSpec> {
-        self.catalogue.spec(group)
+        self.cluster.catalogue.spec(group)
     }
 
     fn group_of(&self, file: FileId) -> Option<GroupId> {
-        self.catalogue.group(file)
+        self.cluster.catalogue.group(file)
     }
 
     fn file_name(&self, file: FileId) -> &str {
-        self.catalogue.name(file)
+        self.cluster.catalogue.name(file)
     }
 
     fn membership(&self, group: GroupId) -> Option<&Membership> {
-        self.coordinators.best_informed()?.membership(group).map(AsRef::as_ref)
+        self.cluster.membership(group)
     }
 
     fn group_status(&self, group: GroupId) -> Option<GroupStatus> {
-        if self.elects_leader(group) {
-            Some(self.elected_status(group))
-        } else {
-            self.membership(group).map(GroupStatus::from)
-        }
+        self.cluster.group_status(group)
     }
 
     fn consensus_state(&self, server: ServerId, group: GroupId) -> Option<ConsensusState> {
-        self.servers.instance(server, group)?.consensus_state()
+        self.cluster.consensus_state(server, group)
     }
 
     fn consensus_log(&self, server: ServerId, group: GroupId) -> Option<&dyn ConsensusLog> {
-        self.servers.instance(server, group)?.consensus_log()
+        self.cluster.consensus_log(server, group)
     }
 
     fn is_split(&self, group: GroupId) -> bool {
-        self.has_older_cluster(group)
+        self.cluster.has_older_cluster(group)
     }
 
     fn fixed_members(&self, group: GroupId) -> Vec<ServerId> {
-        let exists = |server: &ServerId| self.servers.get(*server).is_some();
-        self.catalogue.members(group).iter().copied().filter(exists).collect()
+        self.cluster.fixed_members(group)
     }
 
     fn is_working_primary(&self, server: ServerId, group: GroupId) -> bool {
-        let leads =
-            |instance: &Instance| instance.rank().is_some_and(|rank| rank.is_primary) && !instance.has_stepped_down();
-        if !self.servers.is_up(server) || !self.servers.instance(server, group).is_some_and(leads) {
-            return false;
-        }
-        if self.elects_leader(group) {
-            return self.reaches_most_voters(server, group);
-        }
-        let nodes = self.coordinators.ids().map(NodeId::Coordinator);
-        let reached = nodes.filter(|node| !self.network.is_cut(server.into(), *node)).count();
-        reached >= majority(self.coordinators.ids().count())
+        self.cluster.is_working_primary(server, group)
     }
 
     fn is_unused(&self, group: GroupId) -> bool {
-        self.catalogue.len() > 0 && !self.catalogue.is_used(group)
+        self.cluster.catalogue.len() > 0 && !self.cluster.catalogue.is_used(group)
     }
 
     fn is_up(&self, server: ServerId) -> bool {
-        self.servers.is_up(server)
+        self.cluster.servers.is_up(server)
     }
 
     fn copy_on_disk(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
-        self.servers.instance(server, group)?.copy_on_disk(file)
+        self.cluster.copy_on_disk(server, group, file)
     }
 
     fn held_on_disk(&self, server: ServerId, group: GroupId, file: FileId) -> Held<'_> {
-        self.servers.instance(server, group).map_or(Held::Copy(None), |instance| instance.held_on_disk(file))
+        self.cluster.held_on_disk(server, group, file)
     }
 
     fn have_together(
@@ -124,7 +94,7 @@ impl Oracle for World {
         file: FileId,
         revision: Revision,
     ) -> bool {
-        let held: Vec<Held<'_>> = servers.map(|server| self.held_on_disk(server, group, file)).collect();
+        let held: Vec<Held<'_>> = servers.map(|server| self.cluster.held_on_disk(server, group, file)).collect();
         let comes_after = |copy: &&Copy| self.history.descends_from(file, copy.revision(), revision);
         let is_whole = |one: &Held<'_>, copy: &Copy| match one.shard() {
             Some((_, needed)) => intact_shards(held.iter().copied(), copy.revision()) >= usize::from(needed),
@@ -134,28 +104,26 @@ impl Oracle for World {
     }
 
     fn copy_in_memory(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
-        self.servers.instance(server, group).filter(|instance| instance.is_started())?.copies()?.get(file)
+        self.cluster.copy_in_memory(server, group, file)
     }
 
     fn has_known_disk(&self, server: ServerId, group: GroupId) -> bool {
-        let named = Oracle::membership(self, group);
-        let named = named.map_or(Incarnation::FIRST, |membership| membership.incarnation_of(server));
-        self.servers.get(server).is_some_and(|server| server.incarnation().disk == named.disk)
+        self.cluster.has_known_disk(server, group)
     }
 
     fn copy_shown(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
-        self.servers.instance(server, group)?.copy_shown(file)
+        self.cluster.copy_shown(server, group, file)
     }
 
     fn copies_in_memory(&self, server: ServerId, group: GroupId) -> Vec<(FileId, &Copy)> {
-        let instance = self.servers.instance(server, group).filter(|instance| instance.is_started());
+        let instance = self.cluster.servers.instance(server, group).filter(|instance| instance.is_started());
         let files = instance.and_then(Instance::files).into_iter().flatten();
         files.map(|(file, copy)| (*file, copy)).collect()
     }
 
     fn answers_reads_in(&self, server: ServerId, group: GroupId) -> Option<Epoch> {
-        let clock = self.servers.get(server)?.clock.reading(self.now);
-        let instance = self.servers.instance(server, group).filter(|instance| instance.answers_reads(clock))?;
+        let clock = self.cluster.servers.get(server)?.clock.reading(self.now);
+        let instance = self.cluster.servers.instance(server, group).filter(|instance| instance.answers_reads(clock))?;
         Some(instance.rank()?.epoch)
     }
 
@@ -190,7 +158,7 @@ impl Oracle for World {
     }
 
     fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64 {
-        self.servers.instance(server, group).and_then(Instance::log_end_on_disk).map_or(0, |end| end.index)
+        self.cluster.servers.instance(server, group).and_then(Instance::log_end_on_disk).map_or(0, |end| end.index)
     }
 
     fn first_files(&self, count: usize) -> Vec<FileId> {
@@ -203,16 +171,17 @@ impl Oracle for World {
 
     fn coordinated_bytes(&self, operation: OperationId) -> Option<u64> {
         let found = self.operations.get(operation)?;
-        self.catalogue
-            .has_quorums(self.catalogue.group(found.file)?)
+        self.cluster
+            .catalogue
+            .has_quorums(self.cluster.catalogue.group(found.file)?)
             .then(|| found.content.as_ref().map_or(0, Content::size_bytes))
     }
 
     fn bytes(&self) -> ByteCounts {
         ByteCounts {
-            sent: self.network.sent_bytes(),
-            written: self.servers.written_bytes(),
-            stored: self.servers.used_bytes(),
+            sent: self.cluster.network.sent_bytes(),
+            written: self.cluster.servers.written_bytes(),
+            stored: self.cluster.servers.used_bytes(),
         }
     }
 

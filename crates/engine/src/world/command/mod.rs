@@ -1,5 +1,7 @@
 //! What a person, a scenario or a test can do to a world.
 
+pub(crate) mod error;
+
 use std::borrow::Cow;
 
 use serde::{Deserialize, Serialize};

@@ -1,0 +1,53 @@
+//! The simulated machines, and the plain facts about them. Every decision reads the cluster through `&ClusterState`.
+//!
+//! Nothing here decides or changes anything. Only the runtime has mutable access.
+
+mod checks;
+mod disks;
+mod elections;
+mod idleness;
+pub(crate) mod leaders;
+mod protocols;
+mod servers;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::settings::WorldSettings;
+use super::state::catalogue::Catalogue;
+use super::state::clients::Clients;
+use super::state::coordinators::Coordinators;
+use super::state::envelope::Envelope;
+use super::state::forcings::Forcings;
+use super::state::servers::Servers;
+use crate::sim::{Network, Streams, ZoneId};
+
+#[derive(Clone, Debug)]
+pub(crate) struct ClusterState {
+    pub settings: Arc<WorldSettings>,
+    /// An envelope is boxed, because it is large and a flight moves several times.
+    pub network: Network<Box<Envelope>>,
+    pub servers: Servers,
+    pub coordinators: Coordinators,
+    pub clients: Clients,
+    pub catalogue: Catalogue,
+    /// No server starts in these zones.
+    pub zones_without_power: BTreeSet<ZoneId>,
+    pub forcings: Forcings,
+}
+
+impl ClusterState {
+    /// A cluster without any node.
+    pub fn new(settings: WorldSettings, streams: Streams) -> Self {
+        Self {
+            network: Network::new(settings.network, streams),
+            settings: Arc::new(settings),
+            servers: Servers::new(),
+            coordinators: Coordinators::default(),
+            clients: Clients::default(),
+            catalogue: Catalogue::default(),
+            zones_without_power: BTreeSet::new(),
+            forcings: Forcings::default(),
+        }
+    }
+}

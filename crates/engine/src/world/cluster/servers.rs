@@ -1,0 +1,88 @@
+//! Which servers run, and which nodes can talk to each other.
+
+use super::ClusterState;
+use crate::replication::mutation::{Mutation, broken};
+use crate::sim::{ClientId, NodeId, ServerId, ZoneId};
+use crate::world::state::server::Server;
+use crate::world::status::ServerStatus;
+
+/// The loss rate of a link that delivers nothing, per mille.
+const TOTAL_LOSS: u16 = 1_000;
+
+impl ClusterState {
+    /// Whether a node receives messages. A paused server's machine still does.
+    pub fn can_receive(&self, node: NodeId) -> bool {
+        match node {
+            NodeId::Server(server) => self.servers.get(server).is_some_and(Server::receives),
+            NodeId::Coordinator(node) => self.coordinators.status(node) == Some(true),
+            NodeId::Client(_) => true,
+        }
+    }
+
+    /// Whether a server is running, and connected to some client.
+    pub fn is_reachable(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && self.has_client(server)
+    }
+
+    /// Whether a server is running, and its disk takes updates.
+    pub fn can_store(&self, server: ServerId) -> bool {
+        let disk = self.servers.get(server).filter(|server| server.is_up()).map(Server::disk_condition);
+        disk.is_some_and(|disk| !disk.full && !disk.is_stalled())
+    }
+
+    pub fn has_faulty_disk(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && !self.can_store(server)
+    }
+
+    pub fn is_available(&self, server: ServerId) -> bool {
+        self.servers.is_up(server) && !self.is_suspected(server)
+    }
+
+    /// Whether the coordinator suspects a server.
+    pub fn is_suspected(&self, server: ServerId) -> bool {
+        self.coordinators.best_informed().is_some_and(|node| node.suspects().any(|one| one == server))
+    }
+
+    pub fn is_draining(&self, server: ServerId) -> bool {
+        self.coordinators.best_informed().is_some_and(|node| node.is_draining(server))
+    }
+
+    pub fn is_killed(&self, server: ServerId) -> bool {
+        self.servers.get(server).is_some_and(|found| found.status() == ServerStatus::Killed)
+    }
+
+    pub fn servers_of(&self, zone: ZoneId, wanted: impl Fn(ServerStatus) -> bool) -> Vec<ServerId> {
+        let found = self.servers.iter().filter(|(_, server)| server.zone() == zone && wanted(server.status()));
+        found.map(|(id, _)| id).collect()
+    }
+
+    pub fn is_zone_destroyed(&self, zone: ZoneId) -> bool {
+        let mut servers = self.servers.iter().filter(|(_, server)| server.zone() == zone).peekable();
+        servers.peek().is_some() && servers.all(|(_, server)| server.status() == ServerStatus::Killed)
+    }
+
+    pub fn has_client(&self, server: ServerId) -> bool {
+        self.clients.iter().any(|client| self.can_communicate(NodeId::Client(client.id()), server.into()))
+    }
+
+    pub fn can_communicate(&self, first: NodeId, second: NodeId) -> bool {
+        self.delivers(first, second) && self.delivers(second, first)
+    }
+
+    pub fn delivers(&self, from: NodeId, to: NodeId) -> bool {
+        let is_cut = self.network.is_cut(from, to) && !broken(Mutation::LedgerIgnoresCuts);
+        !is_cut && self.network.quality(from, to).loss_per_mille < TOTAL_LOSS
+    }
+
+    pub fn is_cut(&self, first: NodeId, second: NodeId) -> bool {
+        self.network.is_cut(first, second) || self.network.is_cut(second, first)
+    }
+
+    pub fn reaches_coordinator(&self, client: ClientId) -> bool {
+        self.coordinators.running().any(|node| !self.is_cut(NodeId::Client(client), NodeId::Coordinator(node)))
+    }
+
+    pub fn has_coordinator_majority(&self) -> bool {
+        self.coordinators.have_majority()
+    }
+}

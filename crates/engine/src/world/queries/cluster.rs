@@ -1,0 +1,104 @@
+//! Questions about servers, groups and links.
+
+use crate::replication::Description;
+use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
+use crate::world::engine::World;
+
+impl World {
+    /// The name of a file.
+    #[must_use]
+    pub fn file_name(&self, file: FileId) -> &str {
+        self.cluster.file_name(file)
+    }
+
+    /// How the protocol of a group describes itself, with the group's own number of copies.
+    #[must_use]
+    pub fn description(&self, group: GroupId) -> Description {
+        self.cluster.description(group)
+    }
+
+    /// Whether the coordinator chooses the leader of a group.
+    #[must_use]
+    pub fn is_appointed(&self, group: GroupId) -> bool {
+        self.cluster.is_appointed(group)
+    }
+
+    /// Whether the members of a group elect their own leader.
+    #[must_use]
+    pub fn elects_leader(&self, group: GroupId) -> bool {
+        self.cluster.elects_leader(group)
+    }
+
+    /// With fewer members than this, a group would acknowledge no write.
+    #[must_use]
+    pub fn fewest_members(&self, group: GroupId) -> usize {
+        self.cluster.fewest_members(group)
+    }
+
+    /// The servers of a group with a fixed placement.
+    #[must_use]
+    pub fn fixed_servers(&self, group: GroupId) -> Option<&[ServerId]> {
+        self.cluster.fixed_servers(group)
+    }
+
+    /// Whether a group has no files, in a cluster with adjustable files. Its roles and events then concern nobody.
+    #[must_use]
+    pub fn is_bypassed(&self, group: GroupId) -> bool {
+        self.cluster.is_bypassed(group)
+    }
+
+    /// Whether the link between two nodes is cut in at least one direction.
+    #[must_use]
+    pub fn is_cut(&self, first: NodeId, second: NodeId) -> bool {
+        self.cluster.is_cut(first, second)
+    }
+
+    /// Whether a client can reach a running coordinator node.
+    #[must_use]
+    pub fn reaches_coordinator(&self, client: ClientId) -> bool {
+        self.cluster.reaches_coordinator(client)
+    }
+
+    /// Whether a majority of the coordinator's nodes is running, which it needs for any decision.
+    #[must_use]
+    pub fn has_coordinator_majority(&self) -> bool {
+        self.cluster.has_coordinator_majority()
+    }
+
+    /// The server to which clients send their reads, if it is not the group's primary.
+    #[must_use]
+    pub fn reader(&self, group: GroupId) -> Option<ServerId> {
+        self.cluster.reader(group)
+    }
+
+    /// The servers that may answer a group's requests, up or down: the primary, or all in-sync servers if any member
+    /// will do. For an unmanaged group without a leader, its members.
+    #[must_use]
+    pub fn answering(&self, group: GroupId, any_member: bool) -> Vec<ServerId> {
+        self.cluster.answering(group, any_member)
+    }
+
+    /// Whether the group is electing a primary or a leader.
+    #[must_use]
+    pub fn is_electing(&self, group: GroupId) -> bool {
+        self.cluster.is_electing(group)
+    }
+
+    /// Whether the group's failover is waiting for an operator, as far as the coordinator knows.
+    #[must_use]
+    pub fn waits_for_operator(&self, group: GroupId) -> bool {
+        self.cluster.waits_for_operator(group)
+    }
+
+    /// Whether the coordinator could promote a server, but waits for a replica that may have more acknowledged writes.
+    #[must_use]
+    pub fn is_failover_deferred(&self) -> bool {
+        self.cluster.is_failover_deferred()
+    }
+
+    /// Whether a server is being brought up to date in some group, as far as the coordinator knows.
+    #[must_use]
+    pub fn is_repairing(&self) -> bool {
+        self.cluster.is_repairing()
+    }
+}

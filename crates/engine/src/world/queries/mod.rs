@@ -1,0 +1,4 @@
+//! The public questions about a world. Each passes on to the part that knows the answer.
+
+mod cluster;
+mod oracle;
