@@ -1,6 +1,6 @@
 //! The world's state and its event loop.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::cluster::ClusterState;
@@ -49,10 +49,6 @@ pub struct World {
     pub(super) leaving: Vec<ServerId>,
     /// The servers that the coordinator has let go, but that have the last copy of a file.
     pub(crate) drained: Vec<ServerId>,
-    /// The cuts that no command has asked for, each with the isolated server that it comes from.
-    pub(super) inherited_cuts: BTreeMap<(NodeId, NodeId), NodeId>,
-    /// The links that lose their next message.
-    pub(super) pending_drops: Vec<(NodeId, NodeId)>,
     pub(super) backups: Backups,
     pub(super) workload_files: Arc<[String]>,
 }
@@ -80,8 +76,6 @@ impl World {
             leaving: Vec::new(),
             drained: Vec::new(),
             corrupt_stores: BTreeSet::new(),
-            inherited_cuts: BTreeMap::new(),
-            pending_drops: Vec::new(),
             backups: Backups::default(),
             workload_files: Arc::default(),
         };
@@ -231,5 +225,11 @@ impl World {
             }
         }
         id
+    }
+
+    pub(super) fn emit_all(&mut self, events: Vec<EventKind>) {
+        for event in events {
+            self.emit(event);
+        }
     }
 }

@@ -20,6 +20,7 @@ mod cluster;
 mod command;
 mod engine;
 pub mod ledger;
+mod network;
 mod placement;
 mod queries;
 mod random_fault;

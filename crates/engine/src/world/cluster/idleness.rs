@@ -2,7 +2,7 @@
 
 use super::ClusterState;
 use crate::replication::{ConsensusRole, Copy, GroupStatus, Instance};
-use crate::sim::{GroupId, LinkQuality, NodeId, ServerId};
+use crate::sim::{GroupId, NodeId, ServerId};
 use crate::world::status::ServerStatus;
 
 impl ClusterState {
@@ -59,9 +59,7 @@ impl ClusterState {
     }
 
     fn have_good_links(&self, servers: &[ServerId]) -> bool {
-        let is_good = |from: NodeId, to: NodeId| {
-            from == to || (!self.network.is_cut(from, to) && self.network.quality(from, to) == LinkQuality::default())
-        };
+        let is_good = |from: NodeId, to: NodeId| from == to || self.network.is_healthy(from, to);
         servers.iter().all(|from| servers.iter().all(|to| is_good((*from).into(), (*to).into())))
     }
 }

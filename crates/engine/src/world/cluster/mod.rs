@@ -13,20 +13,19 @@ mod servers;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::network::FaultyNetwork;
 use super::settings::WorldSettings;
 use super::state::catalogue::Catalogue;
 use super::state::clients::Clients;
 use super::state::coordinators::Coordinators;
-use super::state::envelope::Envelope;
 use super::state::forcings::Forcings;
 use super::state::servers::Servers;
-use crate::sim::{Network, Streams, ZoneId};
+use crate::sim::{Streams, ZoneId};
 
 #[derive(Clone, Debug)]
 pub(crate) struct ClusterState {
     pub settings: Arc<WorldSettings>,
-    /// An envelope is boxed, because it is large and a flight moves several times.
-    pub network: Network<Box<Envelope>>,
+    pub network: FaultyNetwork,
     pub servers: Servers,
     pub coordinators: Coordinators,
     pub clients: Clients,
@@ -40,7 +39,7 @@ impl ClusterState {
     /// A cluster without any node.
     pub fn new(settings: WorldSettings, streams: Streams) -> Self {
         Self {
-            network: Network::new(settings.network, streams),
+            network: FaultyNetwork::new(settings.network, streams),
             settings: Arc::new(settings),
             servers: Servers::new(),
             coordinators: Coordinators::default(),

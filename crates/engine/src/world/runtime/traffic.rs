@@ -6,7 +6,7 @@ use crate::replication::{
     Answer, ClientMessage, ControlMessage, Coordinator, Incarnation, Input, Instance, Packet, Payload as _,
     ProtocolKind, Request,
 };
-use crate::sim::{CoordinatorId, EventId, GroupId, MessageId, Network, NodeId, ServerId, Span, Time};
+use crate::sim::{CoordinatorId, EventId, GroupId, MessageId, NodeId, ServerId, Span, Time};
 use crate::world::engine::World;
 use crate::world::state::due::Due;
 use crate::world::state::envelope::{Delivery, Envelope};
@@ -27,19 +27,11 @@ impl World {
             self.repair_bytes += size_bytes;
         }
         let sent_event = self.log.next_id();
-        let send = if packet.brings_data() { Network::send_update } else { Network::send };
         let envelope = Box::new(Envelope { packet, group, cargo, sent_event });
-        let Some(sent) = send(&mut self.cluster.network, self.now, from, to, size_bytes, envelope) else { return };
+        let Some(sent) = self.cluster.network.send(self.now, (from, to), size_bytes, envelope) else { return };
         let message = sent.id;
         self.emit(EventKind::MessageSent { message, from, to, cargo });
-        if let Some(by_cut) = sent.lost_by_cut {
-            let reason = if by_cut { LossReason::LinkCut } else { LossReason::BadLink };
-            self.emit_caused_by(sent_event, EventKind::MessageLost { message, from, to, cargo, reason });
-        } else if let Some(place) = self.pending_drops.iter().position(|link| *link == (from, to)) {
-            self.pending_drops.remove(place);
-            let half_way = self.now + Span::from_micros(sent.arrives.since(self.now).as_micros() / 2);
-            self.cluster.network.drop_message(message, half_way);
-            let reason = LossReason::Dropped;
+        if let Some(reason) = self.cluster.network.intercept(self.now, (from, to), &sent) {
             self.emit_caused_by(sent_event, EventKind::MessageLost { message, from, to, cargo, reason });
         }
         if let Some((duplicate, arrives)) = sent.duplicate {
@@ -92,26 +84,6 @@ impl World {
     pub(super) fn report(&mut self, from: NodeId, group: Option<GroupId>, message: &ControlMessage) {
         for number in 1..=self.cluster.settings.coordinators {
             self.send(from, NodeId::Coordinator(CoordinatorId(number)), group, message.clone().into());
-        }
-    }
-
-    /// Emits the loss of messages on a link that was just cut, or to or from a removed node.
-    pub(super) fn emit_lost(&mut self, lost: &[MessageId]) {
-        let losses: Vec<EventKind> = self
-            .cluster
-            .network
-            .flights()
-            .filter(|flight| lost.contains(&flight.id))
-            .map(|flight| EventKind::MessageLost {
-                message: flight.id,
-                from: flight.from,
-                to: flight.to,
-                cargo: flight.message.cargo,
-                reason: LossReason::LinkCut,
-            })
-            .collect();
-        for loss in losses {
-            self.emit(loss);
         }
     }
 

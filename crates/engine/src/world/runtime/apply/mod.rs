@@ -2,7 +2,6 @@
 
 mod faults;
 mod files;
-mod network;
 mod rules;
 mod servers;
 
@@ -11,6 +10,7 @@ use crate::sim::{ClientId, OperationId, ServerId, Time};
 use crate::world::command::error::CommandError;
 use crate::world::command::{Command, FileRequest};
 use crate::world::engine::{CLIENT, World};
+use crate::world::network::{FaultyNetwork, LinkChange};
 use crate::world::state::operations::Requester;
 use crate::world::state::server::Server;
 
@@ -67,6 +67,7 @@ impl World {
 
     /// Applies an operator's action or a fault.
     fn operate(&mut self, command: Command) -> Result<(), CommandError> {
+        let now = self.now;
         match command {
             // `apply_as` handles these.
             Command::Write { .. }
@@ -111,13 +112,19 @@ impl World {
             Command::ForceConfiguration { server } => {
                 self.cluster.check_up(server).and_then(|()| self.force_configuration(server))
             }
-            Command::DropMessage { from, to, message } => self.drop_message(from, to, message),
-            Command::CutLink { .. }
-            | Command::CutOneWay { .. }
-            | Command::HealLink { .. }
-            | Command::HealAll
-            | Command::Partition { .. }
-            | Command::SetLink { .. } => self.apply_to_network(command),
+            Command::DropMessage { from, to, message } => {
+                self.change_links(|network| network.drop_message(now, (from, to), message))
+            }
+            Command::CutLink { first, second } => self.change_links(|network| network.cut_link(now, first, second)),
+            Command::CutOneWay { from, to } => self.change_links(|network| network.cut_one_way(now, from, to)),
+            Command::HealLink { first, second } => self.change_links(|network| network.heal_link(first, second)),
+            Command::Partition { side, direction } => {
+                self.change_links(|network| network.partition(now, side, direction))
+            }
+            Command::SetLink { from, to, both_ways, quality } => {
+                self.change_links(|network| network.set_link((from, to), both_ways, quality))
+            }
+            Command::HealAll => self.change_links(FaultyNetwork::heal_all),
         }
     }
 
@@ -166,6 +173,16 @@ impl World {
         self.emit_as_cause(EventKind::PromotionAsked { server });
         self.transfer_leadership(server);
         self.promote_everywhere(MAIN_GROUP, server);
+        Ok(())
+    }
+
+    fn change_links(
+        &mut self,
+        change: impl FnOnce(&mut FaultyNetwork) -> Result<LinkChange, CommandError>,
+    ) -> Result<(), CommandError> {
+        let LinkChange { event, losses } = change(&mut self.cluster.network)?;
+        self.emit_as_cause(event);
+        self.emit_all(losses);
         Ok(())
     }
 }

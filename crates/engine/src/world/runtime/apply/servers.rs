@@ -20,7 +20,8 @@ impl World {
         self.emit_as_cause(EventKind::ServerAdded { server, zone });
         self.with_coordinators(|node, now, out| node.add_server(now, server, zone, out));
         self.place_server(server, zone);
-        self.keep_isolated(server.into());
+        let losses = self.cluster.network.keep_isolated(self.now, server.into());
+        self.emit_all(losses);
         self.update_client_neighbours();
         self.settle_all_members();
         Ok(())
@@ -126,7 +127,7 @@ impl World {
         self.emit_as_cause(EventKind::ServerRemoved { server });
         self.on_disk_lost(server);
         let lost = self.cluster.network.remove(NodeId::Server(server), self.now);
-        self.emit_lost(&lost);
+        self.emit_all(lost);
         self.update_client_neighbours();
         self.settle_all_members();
         self.with_coordinators(|node, now, out| node.remove_server(now, server, out));
