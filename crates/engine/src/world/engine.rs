@@ -4,24 +4,18 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::cluster::ClusterState;
+use super::requests::Requests;
 use super::settings::WorldSettings;
 use super::state::activity::Activity;
 use super::state::backup::Backups;
 use super::state::budget::ContentBudget;
 use super::state::due::Due;
 use super::state::event_log::EventLog;
-use super::state::last_quorums::LastQuorums;
 use super::state::ledger_model::LedgerModel;
-use super::state::operations::OperationRecords;
-use super::state::values::Values;
-use crate::check::WriteHistory;
-use crate::client::{Client, Contexts};
+use crate::client::Client;
 use crate::event::{Event, EventKind};
 use crate::replication::{Coordinator, GroupPlacement, GroupSpec};
-use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, NodeId, Queue, ServerId, Streams, Time, ZoneId};
-
-/// The client that sends the requests of commands.
-pub(super) const CLIENT: ClientId = ClientId(1);
+use crate::sim::{CoordinatorId, EventId, GroupId, NodeId, Queue, ServerId, Streams, Time, ZoneId};
 
 /// A deterministic world of servers, a coordinator, clients and the network between them.
 #[derive(Clone, Debug)]
@@ -30,15 +24,10 @@ pub struct World {
     pub(super) streams: Streams,
     pub(super) queue: Queue<Due>,
     pub(super) cluster: ClusterState,
+    pub(super) requests: Requests,
     pub(super) activity: Activity,
-    pub(super) operations: OperationRecords,
-    pub(super) contexts: Contexts,
-    /// The last quorums of the files that have no leader.
-    pub(super) quorums: LastQuorums,
     /// The bytes sent to restore copies and shards.
     pub(super) repair_bytes: u64,
-    pub(super) history: WriteHistory,
-    pub(super) values: Values,
     pub(super) contents: ContentBudget,
     /// When the chaos that a command started ends.
     pub(super) chaos_until: Option<Time>,
@@ -63,13 +52,9 @@ impl World {
             streams,
             queue: Queue::default(),
             cluster: ClusterState::new(settings, streams),
+            requests: Requests::default(),
             activity: Activity::default(),
-            operations: OperationRecords::default(),
-            contexts: Contexts::default(),
-            quorums: LastQuorums::default(),
             repair_bytes: 0,
-            history: WriteHistory::default(),
-            values: Values::default(),
             contents: ContentBudget::default(),
             chaos_until: None,
             log: EventLog::new(),

@@ -10,7 +10,7 @@ use crate::say;
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span};
 use crate::world::cluster::leaders::Votes;
 use crate::world::engine::World;
-use crate::world::state::operations::{Operation, Reply};
+use crate::world::requests::operations::{Operation, Reply};
 use crate::world::status::ServerStatus;
 
 /// An operation is overdue after one attempt of its client, within these limits.
@@ -21,7 +21,7 @@ impl World {
     /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
     #[must_use]
     pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
-        self.operations.get(operation)?.failure.as_deref()
+        self.requests.operations().get(operation)?.failure.as_deref()
     }
 
     /// The oldest operation on a file that has waited for a whole attempt, counted as 1 to 5 s, and a clause that says why.
@@ -32,7 +32,8 @@ impl World {
             let attempt = client.map_or(Span::ZERO, |client| client.attempt_time_out);
             operation.ended.is_none() && self.now.since(operation.started) > attempt.clamp(OVERDUE_MIN, OVERDUE_LIMIT)
         };
-        let (id, operation) = self.operations.iter().find(|(_, found)| found.file == file && is_overdue(found))?;
+        let (id, operation) =
+            self.requests.operations().iter().find(|(_, found)| found.file == file && is_overdue(found))?;
         Some((id, self.diagnose(id, operation, &Outcome::Unknown)))
     }
 

@@ -33,7 +33,7 @@ impl World {
         }
         let is_behind = |server: &ServerId| {
             self.cluster.servers.is_up(*server)
-                && !self.has_acknowledged(file, self.cluster.copy_in_memory(*server, group, file))
+                && !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(*server, group, file))
         };
         let behind = self.cluster.membership(group)?.in_sync.iter().copied().find(is_behind)?;
         Some(say![Claim::Lacks(behind), " lacks it, but counts as in sync and can be promoted."])

@@ -25,7 +25,7 @@ impl World {
             servers.iter().map(|server| self.cluster.held_on_disk(*server, group, file)).collect();
         // Shards can be combined only within one version. Use the committed version with the most shards left.
         let candidates = held.iter().filter(|one| one.shard().is_some()).flat_map(|one| one.committed());
-        let candidates = candidates.filter(|copy| self.has_acknowledged(file, Some(copy))).map(Copy::revision);
+        let candidates = candidates.filter(|copy| self.requests.has_acknowledged(file, Some(copy))).map(Copy::revision);
         let decodable = candidates.max_by_key(|revision| (intact_shards(held.iter().copied(), *revision), *revision));
         let holding = |(server, held): (ServerId, &Held<'_>)| {
             let (health, share) = match (held.shard(), decodable) {
@@ -44,7 +44,8 @@ impl World {
     /// makes all of them whole again.
     pub(super) fn in_transit(&self, file: FileId, group: GroupId, writes: &[Revision]) -> Vec<ServerId> {
         // A leader's log decides what the group keeps, so nothing that arrives later adds to it.
-        let lacks = |(leader, _)| !self.has_acknowledged(file, self.cluster.copy_in_memory(leader, group, file));
+        let lacks =
+            |(leader, _)| !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(leader, group, file));
         if self.cluster.current_primary(group).is_some_and(lacks) {
             return Vec::new();
         }
@@ -88,7 +89,7 @@ impl World {
                 && if needed > 1 {
                     copy.revision() == write
                 } else {
-                    self.history.descends_from(file, copy.revision(), write)
+                    self.requests.history().descends_from(file, copy.revision(), write)
                 }
         };
         let is_whole = |write: &Revision| {
@@ -108,13 +109,7 @@ impl World {
         instance.copy_on_disk(file).is_some_and(Copy::is_corrupt)
             && self.cluster.policy().checksums
             && (!self.cluster.is_appointed(group) || self.cluster.catalogue.is_adjustable(group))
-            && self.health(file, instance.logged_copy(file).as_ref()) == CopyHealth::Fresh
-    }
-
-    /// Whether a copy is of the last acknowledged change or a later one, corrupt or not.
-    pub(crate) fn has_acknowledged(&self, file: FileId, copy: Option<&Copy>) -> bool {
-        let writes = self.history.frontier(file);
-        copy.is_some_and(|copy| writes.iter().all(|write| self.history.descends_from(file, copy.revision(), *write)))
+            && self.requests.health(file, instance.logged_copy(file).as_ref()) == CopyHealth::Fresh
     }
 
     /// How many servers, up or down, have the last acknowledged version on disk, intact.
@@ -132,11 +127,11 @@ impl World {
     pub(crate) fn share(&self, file: FileId, held: Held<'_>) -> (CopyHealth, Share) {
         match held {
             Held::Copy(copy) => {
-                let health = self.health(file, copy);
+                let health = self.requests.health(file, copy);
                 (health, if health == CopyHealth::Fresh { Share::All } else { Share::Nothing })
             }
             Held::Shard { copy, index, needed } => {
-                let health = self.health(file, Some(copy));
+                let health = self.requests.health(file, Some(copy));
                 (health, if health == CopyHealth::Fresh { Share::Shard { index, needed } } else { Share::Nothing })
             }
             Held::Shards { index, needed, .. } => match held.committed().first() {
@@ -152,7 +147,7 @@ impl World {
                     .is_some_and(|group| self.cluster.description(group).has(Property::RebuildsFromLog));
                 let intact = || copies.iter().filter(|copy| has_log || !copy.is_corrupt());
                 let has = |write: &Revision| intact().any(|copy| self.has_write(file, copy, *write));
-                let writes = self.history.frontier(file);
+                let writes = self.requests.history().frontier(file);
                 let places: Vec<usize> =
                     (0..).zip(writes).filter(|(_, write)| has(write)).map(|(place, _)| place).collect();
                 let (health, share) = match (intact().count(), copies.len()) {

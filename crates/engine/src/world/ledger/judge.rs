@@ -7,7 +7,7 @@ use super::reach::ReadPaths;
 use super::rows::{Ledger, LedgerRow, Verdict};
 use super::verdict::Assessment;
 use crate::check::{Claim, CopyHealth, LostWrite, Statement};
-use crate::event::{MAIN_GROUP, OperationKind};
+use crate::event::MAIN_GROUP;
 use crate::replication::Property;
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
@@ -25,7 +25,7 @@ impl World {
                 instances.entry(group).or_default().push(id);
             }
         }
-        let under_way: BTreeSet<FileId> = self.files_under_way().collect();
+        let under_way: BTreeSet<FileId> = self.requests.files_under_way().collect();
         let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
         let row = |file| {
             let group = self.group_of_row(file);
@@ -33,12 +33,12 @@ impl World {
             let paths = paths.entry(group).or_insert_with(|| self.paths_of(group, instances));
             self.row(file, self.assess(file, instances, paths, under_way.contains(&file), &self.earlier_losses(file)))
         };
-        Ledger { rows: self.history.files().map(row).collect() }
+        Ledger { rows: self.requests.history().files().map(row).collect() }
     }
 
     /// The files that were ever written.
     pub fn files(&self) -> impl Iterator<Item = FileId> + '_ {
-        self.history.files()
+        self.requests.history().files()
     }
 
     /// One file's line in the ledger.
@@ -71,12 +71,12 @@ impl World {
         let group = self.group_of_row(file);
         let instances: Vec<ServerId> = self.cluster.servers.instances_of(group).map(|(id, _)| id).collect();
         let paths = self.paths_of(group, &instances);
-        self.assess(file, &instances, &paths, self.files_under_way().any(|changed| changed == file), lost)
+        self.assess(file, &instances, &paths, self.requests.files_under_way().any(|changed| changed == file), lost)
     }
 
     fn row(&self, file: FileId, assessment: Assessment) -> LedgerRow {
         let Assessment { evidence, verdict, reason, is_reachable, obstacle } = assessment;
-        let lost = self.history.losses(file);
+        let lost = self.requests.history().losses(file);
         // Under last-writer-wins, the last acknowledged write may be one that was dropped.
         let outranked = lost.iter().filter(|lost| lost.outranked_by.is_some()).map(|lost| lost.version).max();
         let health = |holding: &Holding| match holding.health {
@@ -110,7 +110,7 @@ impl World {
 
     /// Whether the change that the ledger judges is a deletion.
     pub(crate) fn is_about_deletion(&self, file: FileId) -> bool {
-        let last = || self.history.last_acknowledged(file).is_some_and(|last| last.deletes);
+        let last = || self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes);
         self.earlier_losses(file).first().map_or_else(last, |lost| lost.deletes)
     }
 
@@ -141,7 +141,7 @@ impl World {
         let assessment = self.with_pending_restore(file, self.group_of_row(file), lost, assessment);
         let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
         let receivers = if is_gone {
-            self.in_transit(file, self.group_of_row(file), self.history.frontier(file))
+            self.in_transit(file, self.group_of_row(file), self.requests.history().frontier(file))
         } else {
             Vec::new()
         };
@@ -187,12 +187,5 @@ impl World {
         let Some(found) = self.cluster.servers.get(server).filter(|found| found.is_up()) else { return false };
         let now = found.clock.reading(self.now);
         found.instance(MAIN_GROUP).is_some_and(|instance| instance.answers_reads(now))
-    }
-
-    /// The files with a change in progress.
-    pub(crate) fn files_under_way(&self) -> impl Iterator<Item = FileId> + '_ {
-        let changes = |kind| matches!(kind, OperationKind::Write | OperationKind::Delete);
-        let open = self.operations.iter().map(|(_, found)| found);
-        open.filter(move |found| changes(found.kind) && found.ended.is_none()).map(|found| found.file)
     }
 }

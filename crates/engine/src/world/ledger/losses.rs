@@ -46,7 +46,7 @@ impl World {
         if !self.is_data_lost(file) {
             return Vec::new();
         }
-        let frontier = self.history.frontier(file);
+        let frontier = self.requests.history().frontier(file);
         let overwritten = self.pending_lost_updates(file);
         if !overwritten.is_empty() {
             return overwritten;
@@ -57,23 +57,24 @@ impl World {
         };
         // If a retry of the last write survives, then the lost write is an earlier one.
         let lost = |write: &Revision| {
-            let lacked = |copy: &Copy| self.history.lacked_predecessor(file, copy.revision(), *write);
+            let lacked = |copy: &Copy| self.requests.history().lacked_predecessor(file, copy.revision(), *write);
             self.continuing_copies(file).into_iter().find_map(lacked).unwrap_or(*write)
         };
-        frontier.iter().filter(is_missing).map(|write| self.history.as_lost(file, lost(write))).collect()
+        frontier.iter().filter(is_missing).map(|write| self.requests.history().as_lost(file, lost(write))).collect()
     }
 
     /// Records which acknowledged writes are missing, before a new write hides that.
     pub(crate) fn mark_missing_writes(&mut self, file: FileId) {
         let Some(group) = self.cluster.catalogue.group(file) else { return };
-        let is_deleted = self.history.last_acknowledged(file).is_some_and(|last| last.deletes);
+        let is_deleted = self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes);
         // A tombstone on some disk does not prove that the deletion still holds.
         let is_in_doubt = |write: &&Revision| is_deleted || !self.is_stored(file, group, **write, None);
-        let mut missing: Vec<Revision> = self.history.frontier(file).iter().filter(is_in_doubt).copied().collect();
+        let mut missing: Vec<Revision> =
+            self.requests.history().frontier(file).iter().filter(is_in_doubt).copied().collect();
         if !missing.is_empty() && !self.is_data_lost(file) {
             missing.clear();
         }
-        self.history.mark_missing(file, &missing);
+        self.requests.mark_missing(file, &missing);
     }
 
     /// Whether the disks have a write or a later one, even without the disk of one server.
@@ -91,8 +92,8 @@ impl World {
 
     /// Whether some file that the coordinator manages is intact only because of this server's disk.
     pub(crate) fn has_last_copy(&self, server: ServerId) -> bool {
-        self.history.files().any(|file| {
-            let exists = self.history.last_acknowledged(file).is_some_and(|last| !last.deletes);
+        self.requests.history().files().any(|file| {
+            let exists = self.requests.history().last_acknowledged(file).is_some_and(|last| !last.deletes);
             let is_stale_elsewhere = |group| {
                 self.cluster
                     .servers
@@ -111,7 +112,7 @@ impl World {
         let is_needed = |write: &Revision| {
             self.is_stored(file, group, *write, None) && !self.is_stored(file, group, *write, Some(server))
         };
-        self.history.frontier(file).iter().any(is_needed)
+        self.requests.history().frontier(file).iter().any(is_needed)
     }
 
     /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
@@ -135,9 +136,9 @@ impl World {
     #[must_use]
     pub fn losses_survived(&self) -> Option<usize> {
         let margin = |file: FileId| {
-            self.history.last_acknowledged(file).filter(|last| !last.deletes)?;
+            self.requests.history().last_acknowledged(file).filter(|last| !last.deletes)?;
             let group = self.cluster.catalogue.group(file)?;
-            let frontier = self.history.frontier(file);
+            let frontier = self.requests.history().frontier(file);
             // Concurrent writes may be on different servers, and each of them has to survive.
             let holders = |write: &Revision| {
                 let has_it = |server: &ServerId| self.have_together([*server].into_iter(), group, file, *write);
@@ -146,6 +147,6 @@ impl World {
             let fewest = if frontier.len() > 1 { frontier.iter().map(holders).min()? } else { self.fresh_copies(file) };
             Some(fewest.saturating_sub(self.cluster.description(group).holders_needed()))
         };
-        self.history.files().filter_map(margin).min()
+        self.requests.history().files().filter_map(margin).min()
     }
 }

@@ -9,7 +9,7 @@ use crate::replication::{Copy, Description, Redundancy, Roles, Version, WriteOrd
 use crate::say;
 use crate::sim::{ClientId, FileId, GroupId, ServerId};
 use crate::world::engine::World;
-use crate::world::state::operations::Requester;
+use crate::world::requests::operations::Requester;
 
 impl World {
     pub(super) fn assess_quorums(
@@ -35,7 +35,9 @@ impl World {
         let Some((copies, usual)) = description.servers().zip(description.quorums()) else {
             return description;
         };
-        let own = |client| self.options_for(Requester::from(ClientId(client)), OperationKind::Read, file).read_quorum;
+        let own = |client| {
+            Requester::from(ClientId(client)).options_for(&self.cluster, OperationKind::Read, file).read_quorum
+        };
         let sizes = self
             .cluster
             .settings
@@ -48,7 +50,7 @@ impl World {
 
     fn quorum_evidence(&self, file: FileId, group: GroupId) -> QuorumEvidence {
         let description = self.description_for_reads(file, group);
-        let acknowledged = self.history.last_acknowledged(file).map(|last| last.revision.version);
+        let acknowledged = self.requests.history().last_acknowledged(file).map(|last| last.revision.version);
         let is_later = |copy: &Copy| Some(copy.version) > acknowledged;
         let has_unfinished_write = description.splits_files()
             && self
@@ -63,7 +65,7 @@ impl World {
             has_timestamps: self.cluster.write_order(file) == WriteOrder::LastWriterWins,
             serves_corrupt: !self.cluster.policy().checksums,
             description,
-            first_loss: self.history.losses(file).first().copied(),
+            first_loss: self.requests.history().losses(file).first().copied(),
         }
     }
 

@@ -110,8 +110,8 @@ impl World {
 
     /// Whether any client can read a file.
     pub(super) fn reach(&self, file: FileId, group: GroupId, primary: Option<ServerId>, paths: &ReadPaths) -> Reach {
-        let has_it = |server| self.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
-        let is_expected = || !self.history.frontier(file).is_empty() && primary.is_some_and(has_it);
+        let has_it = |server| self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
+        let is_expected = || !self.requests.history().frontier(file).is_empty() && primary.is_some_and(has_it);
         let obstacle = match paths.regular {
             Ok(reader) if (!has_it(reader) && is_expected()) || self.holds_back(reader, group, file) => {
                 Obstacle::NotReady(reader)
@@ -148,7 +148,8 @@ impl World {
                     self.cluster.servers.is_up(other)
                         && self.cluster.can_communicate(server.into(), other.into())
                         && self.shows_acknowledged(other, group, file)
-                        && self.health(file, self.cluster.copy_in_memory(server, group, file)) == CopyHealth::Fresh
+                        && self.requests.health(file, self.cluster.copy_in_memory(server, group, file))
+                            == CopyHealth::Fresh
                 }
             }
         };
@@ -159,8 +160,8 @@ impl World {
     fn shows_acknowledged(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let shown = self.cluster.copy_shown(server, group, file);
         let is_deleted = shown.map(|copy| copy.content.is_none());
-        self.has_acknowledged(file, shown)
-            && is_deleted == self.history.last_acknowledged(file).map(|last| last.deletes)
+        self.requests.has_acknowledged(file, shown)
+            && is_deleted == self.requests.history().last_acknowledged(file).map(|last| last.deletes)
             && !self.holds_back(server, group, file)
     }
 
@@ -247,7 +248,7 @@ impl World {
         let Some((client, other)) = self.cluster.clients.get(client).zip(self.cluster.clients.get(other)) else {
             return false;
         };
-        self.files().filter_map(|file| self.cluster.catalogue.group(file)).any(|group| {
+        self.requests.history().files().filter_map(|file| self.cluster.catalogue.group(file)).any(|group| {
             let known = other.taken_for_reader(group);
             known.is_some_and(|server| self.asks(other, group, server) && !self.asks(client, group, server))
         })
@@ -275,7 +276,7 @@ impl World {
     fn refuses_as_corrupt(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let latest = self.cluster.copy_in_memory(server, group, file);
         let copy = self.cluster.copy_shown(server, group, file).or(latest);
-        if self.health(file, copy) != CopyHealth::Corrupt || !self.cluster.policy().checksums {
+        if self.requests.health(file, copy) != CopyHealth::Corrupt || !self.cluster.policy().checksums {
             return false;
         }
         // Only the latest copy is ever repaired.
@@ -288,7 +289,7 @@ impl World {
         let can_repair = |member: &ServerId| {
             let other = self.cluster.copy_in_memory(*member, group, file);
             other.map(|other| other.write) == copy.map(|copy| copy.write)
-                && self.health(file, other) != CopyHealth::Corrupt
+                && self.requests.health(file, other) != CopyHealth::Corrupt
                 && self.cluster.servers.is_up(*member)
                 && self.cluster.can_communicate(server.into(), (*member).into())
         };

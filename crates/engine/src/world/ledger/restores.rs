@@ -17,7 +17,7 @@ impl World {
         let servers = self.cluster.servers.instances_of(group).map(|(id, _)| id);
         let running: Vec<ServerId> = servers.filter(|id| self.cluster.servers.is_up(*id)).collect();
         let committed = self.committed(file, group, &running);
-        let mut losses = self.history.losses(file).to_vec();
+        let mut losses = self.requests.history().losses(file).to_vec();
         // A discarded write is back if the servers with the restore's write have failed.
         losses.retain(|lost| !lost.by_restore || committed.iter().all(|copy| copy.write.operation != lost.operation));
         let mut discarded = self.discarded_by(file, &committed);
@@ -38,7 +38,7 @@ impl World {
     /// Records those losses, before a new write or a fault hides them.
     pub(crate) fn record_discarded(&mut self, file: FileId) {
         if let Some(losses) = self.losses_after_restores(file) {
-            self.history.set_losses(file, losses);
+            self.requests.set_losses(file, losses);
         }
     }
 
@@ -70,13 +70,14 @@ impl World {
         let copies = |id| {
             self.cluster.held_on_disk(id, group, file).all().iter().chain(self.cluster.copy_in_memory(id, group, file))
         };
-        let held = self.cluster.servers.ids().flat_map(copies).filter(|copy| self.has_acknowledged(file, Some(copy)));
+        let held =
+            self.cluster.servers.ids().flat_map(copies).filter(|copy| self.requests.has_acknowledged(file, Some(copy)));
         let held: Vec<OperationId> = held.map(|copy| copy.write.operation).collect();
         let is_any_paused = self.cluster.servers.iter().any(|(_, server)| server.status() == ServerStatus::Paused);
         let mut waits = self.cluster.servers.instances_of(group).filter_map(|(_, instance)| instance.waiting());
         let has_queue = is_any_paused || waits.any(|waiting| waiting.queued.contains(&file));
         let may_be_queued = |operation: OperationId| {
-            has_queue && self.history.frontier(file).iter().all(|write| write.write.operation < operation)
+            has_queue && self.requests.history().frontier(file).iter().all(|write| write.write.operation < operation)
         };
         let mut pending = writes.iter().filter(|(operation, _)| held.contains(operation) || may_be_queued(**operation));
         let is_intact = |write: &LostWrite| lost.iter().all(|known| known.operation != write.operation);

@@ -23,7 +23,8 @@ struct Survivor {
 impl World {
     /// The acknowledged writes that were replaced by other writes, and that no retry has brought back.
     pub(super) fn earlier_losses(&self, file: FileId) -> Cow<'_, [LostWrite]> {
-        let mut losses = self.losses_after_restores(file).map_or(Cow::Borrowed(self.history.losses(file)), Cow::Owned);
+        let mut losses =
+            self.losses_after_restores(file).map_or(Cow::Borrowed(self.requests.history().losses(file)), Cow::Owned);
         let kept: BTreeSet<_> = self.logged_again(file).iter().map(|write| write.write.operation).collect();
         if !kept.is_empty() {
             losses.to_mut().retain(|lost| !kept.contains(&lost.operation));
@@ -47,7 +48,7 @@ impl World {
 
     /// The discarded writes that the continuing log has another attempt of.
     fn logged_again(&self, file: FileId) -> Vec<Revision> {
-        if !self.history.has_discarded_attempt(file) {
+        if !self.requests.history().has_discarded_attempt(file) {
             return Vec::new();
         }
         let by_copy = self.continuing_copies(file).into_iter().map(|copy| self.logged_again_in(file, copy));
@@ -55,24 +56,16 @@ impl World {
     }
 
     fn logged_again_in(&self, file: FileId, copy: &Copy) -> Vec<Revision> {
-        if self.has_acknowledged(file, Some(copy)) {
-            self.history.logged_again(file, copy.revision())
+        if self.requests.has_acknowledged(file, Some(copy)) {
+            self.requests.history().logged_again(file, copy.revision())
         } else {
             Vec::new()
         }
     }
 
-    /// The servers that still have an overwritten change in another sibling.
-    pub(crate) fn sibling_holders(&self, file: FileId, change: LostWrite) -> Vec<ServerId> {
-        if !self.cluster.edits_siblings(file) {
-            return Vec::new();
-        }
-        self.cluster.disks_with(file, |copy| self.values.copy_accounts_for(copy, (change.operation, change.version)))
-    }
-
     /// The running sites that have some attempt of a retried write. A repetition replaces only the attempts that it saw.
     pub(super) fn retry_holders(&self, file: FileId, write: Revision) -> Vec<ServerId> {
-        if !self.is_retried_sibling(file, write) {
+        if !self.requests.is_retried_sibling(&self.cluster, file, write) {
             return Vec::new();
         }
         let mut holders = self.cluster.disks_with(file, |copy| copy.write.operation == write.write.operation);
@@ -80,28 +73,17 @@ impl World {
         holders
     }
 
-    fn is_retried_sibling(&self, file: FileId, write: Revision) -> bool {
-        self.history.is_retried(file, write) && self.cluster.edits_siblings(file)
-    }
-
     /// Whether a copy has an acknowledged write or a later one. Among siblings, any attempt of the write will do.
     pub(super) fn has_write(&self, file: FileId, copy: &Copy, write: Revision) -> bool {
-        let has_attempt = |write: &Revision| self.history.has_attempt(file, copy.revision(), write.write.operation);
+        let has_attempt =
+            |write: &Revision| self.requests.history().has_attempt(file, copy.revision(), write.write.operation);
         // The write that replaced an attempt is in the frontier, and is judged there.
         let is_replaced = || {
-            self.history.is_other_attempt_replaced(file, write) && self.history.frontier(file).iter().any(has_attempt)
+            self.requests.history().is_other_attempt_replaced(file, write)
+                && self.requests.history().frontier(file).iter().any(has_attempt)
         };
-        self.history.descends_from(file, copy.revision(), write)
-            || (self.is_retried_sibling(file, write) && (has_attempt(&write) || is_replaced()))
-    }
-
-    /// Whether a current edit includes a change that another attempt of that edit may lack.
-    pub(crate) fn is_in_retried_edit(&self, file: FileId, change: Revision) -> bool {
-        self.history.frontier(file).iter().any(|edit| {
-            self.is_retried_sibling(file, *edit)
-                && self.values.is_edit(edit.write.operation)
-                && self.values.accounts_for(*edit, (change.write.operation, change.version))
-        })
+        self.requests.history().descends_from(file, copy.revision(), write)
+            || (self.requests.is_retried_sibling(&self.cluster, file, write) && (has_attempt(&write) || is_replaced()))
     }
 
     fn survivors(&self, file: FileId) -> Vec<Survivor> {
@@ -110,11 +92,12 @@ impl World {
             holders: self.cluster.disks_with(file, |copy| self.logged_again_in(file, copy).contains(&write)),
         };
         let mut survivors: Vec<Survivor> = self.logged_again(file).into_iter().map(in_log).collect();
-        let changes = self.history.unaccounted(file).into_iter().flatten();
-        for change in
-            changes.filter(|change| self.cluster.edits_siblings(file) && !self.history.frontier(file).contains(change))
-        {
-            let holders = self.sibling_holders(file, self.history.as_lost(file, *change));
+        let changes = self.requests.history().unaccounted(file).into_iter().flatten();
+        for change in changes.filter(|change| {
+            self.cluster.edits_siblings(file) && !self.requests.history().frontier(file).contains(change)
+        }) {
+            let holders =
+                self.requests.sibling_holders(&self.cluster, file, self.requests.history().as_lost(file, *change));
             survivors.push(Survivor { version: change.version, holders });
         }
         for undone in self.repetitions(file).into_iter().map(|repetition| repetition.undone) {

@@ -119,7 +119,7 @@ impl World {
         let is_paused =
             |id: &ServerId| self.cluster.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
         let paused = holdings.iter().map(|holding| holding.server).filter(is_paused).collect();
-        let last = self.history.last_acknowledged(file);
+        let last = self.requests.history().last_acknowledged(file);
         let primary = self.cluster.current_primary(group);
         let primary_id = primary.map(|(id, _)| id);
         self.count_memory(file, group, primary_id, &mut holdings);
@@ -137,15 +137,15 @@ impl World {
             newest.is_some_and(|newest| version > newest).then_some((*id, version))
         };
         // Repairing a corrupt copy of an old version doesn't bring the acknowledged one back.
-        let health = |copy: Option<&Copy>| match self.health(file, copy) {
-            CopyHealth::Corrupt if !self.has_acknowledged(file, copy) => CopyHealth::Stale,
+        let health = |copy: Option<&Copy>| match self.requests.health(file, copy) {
+            CopyHealth::Corrupt if !self.requests.has_acknowledged(file, copy) => CopyHealth::Stale,
             health => health,
         };
         FileEvidence {
             ahead: if under_way { Vec::new() } else { instances.iter().filter_map(ahead).collect() },
             acknowledged: last.map(|last| last.revision.version),
             deletion: self.deletion(file, group, primary_id, &holdings),
-            writes: self.history.frontier(file).len(),
+            writes: self.requests.history().frontier(file).len(),
             under_way,
             holdings,
             paused,
@@ -172,7 +172,7 @@ impl World {
             let server = holding.server;
             let shown = if primary == Some(server) { self.usable_shown_copy(server, group, file) } else { None };
             let copies = [self.cluster.copy_in_memory(server, group, file), shown];
-            if copies.into_iter().any(|copy| self.health(file, copy) == CopyHealth::Fresh) {
+            if copies.into_iter().any(|copy| self.requests.health(file, copy) == CopyHealth::Fresh) {
                 holding.share = Share::All;
             }
         }
@@ -216,25 +216,26 @@ impl World {
             _ => primary.map(|id| self.cluster.servers.instance(id, group).and_then(Instance::reader).unwrap_or(id)),
         };
         let shown = reader.and_then(|id| self.cluster.copy_shown(id, group, file));
-        let current = shown.filter(|copy| self.has_acknowledged(file, Some(copy)));
-        if !self.history.last_acknowledged(file).is_some_and(|last| last.deletes) {
+        let current = shown.filter(|copy| self.requests.has_acknowledged(file, Some(copy)));
+        if !self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes) {
             return current.is_some_and(|copy| copy.content.is_none()).then_some(Deletion::Untold);
         }
-        let is_newer = |copy: &Copy| self.history.began_after_deletion(file, copy.revision());
+        let is_newer = |copy: &Copy| self.requests.history().began_after_deletion(file, copy.revision());
         if current.or(shown.filter(|copy| is_newer(copy))).is_some_and(|copy| copy.content.is_some()) {
             return Some(Deletion::Rewritten);
         }
         // A deletion is not undone if all earlier versions are gone too.
         let undone = |server: ServerId, copy: Option<&Copy>| {
-            let earlier = copy
-                .filter(|copy| copy.content.is_some() && !self.has_acknowledged(file, Some(copy)) && !is_newer(copy))?;
+            let earlier = copy.filter(|copy| {
+                copy.content.is_some() && !self.requests.has_acknowledged(file, Some(copy)) && !is_newer(copy)
+            })?;
             Some(Deletion::Undone { server, version: earlier.version })
         };
         let on_disks =
             || holdings.iter().map(|holding| (holding.server, self.cluster.copy_on_disk(holding.server, group, file)));
         let undone = match primary {
             Some(primary) => undone(primary, self.cluster.copy_in_memory(primary, group, file)),
-            None if on_disks().any(|(_, copy)| self.has_acknowledged(file, copy)) => None,
+            None if on_disks().any(|(_, copy)| self.requests.has_acknowledged(file, copy)) => None,
             None => on_disks().find_map(|(server, copy)| undone(server, copy)),
         };
         if undone.is_some() && !broken(Mutation::LedgerIgnoresUndoneDeletions) {

@@ -23,7 +23,7 @@ impl World {
             self.cluster.servers.iter().filter(|(_, one)| one.receives() && !one.is_up()).map(|(id, _)| id).collect();
         if description.has(Property::Opaque) {
             // Nothing on a disk shows how the user's code records a deletion.
-            let last = self.history.last_acknowledged(file);
+            let last = self.requests.history().last_acknowledged(file);
             evidence.deletion = last.is_some_and(|last| last.deletes).then_some(Deletion::Acknowledged);
         }
         let is_reachable = |server: &ServerId| self.cluster.servers.is_up(*server) && self.cluster.has_client(*server);
@@ -31,7 +31,7 @@ impl World {
             description,
             reachable: self.cluster.servers.instances_of(group).map(|(id, _)| id).filter(is_reachable).collect(),
             difference: self.site_difference(file),
-            first_loss: self.history.losses(file).first().copied(),
+            first_loss: self.requests.history().losses(file).first().copied(),
 
             serves_corrupt: !self.cluster.policy().checksums,
         };

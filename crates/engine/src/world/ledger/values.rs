@@ -30,17 +30,21 @@ impl World {
     /// An operation whose change the current contents of a file include more than once.
     #[must_use]
     pub fn applied_twice(&self, file: FileId) -> Option<OperationId> {
-        if !self.records_values(file) {
+        if !self.requests.records_values(file) {
             return None;
         }
         let group = self.cluster.catalogue.group(file)?;
         let merged = self.cluster.servers.instances_of(group).find_map(|(_, site)| site.counted_twice(file));
         if self.cluster.edits_siblings(file) {
             return merged.or_else(|| {
-                self.current_siblings(file, group).into_iter().find_map(|copy| self.values.doubled_in_copy(copy))
+                self.current_siblings(file, group)
+                    .into_iter()
+                    .find_map(|copy| self.requests.values().doubled_in_copy(copy))
             });
         }
-        merged.or_else(|| self.served_revisions(file, group).into_iter().find_map(|one| self.values.doubled_in(one)))
+        merged.or_else(|| {
+            self.served_revisions(file, group).into_iter().find_map(|one| self.requests.values().doubled_in(one))
+        })
     }
 
     /// The copies of the current revisions, and those that a site keeps beside all of them.
@@ -63,7 +67,7 @@ impl World {
             .and_then(|(leader, _)| self.cluster.copy_in_memory(leader, group, file))
         {
             Some(copy) => vec![copy.revision()],
-            None if self.cluster.description(group).has_leader() => self.history.frontier(file).to_vec(),
+            None if self.cluster.description(group).has_leader() => self.requests.history().frontier(file).to_vec(),
             None => self.current_revisions(file),
         }
     }
@@ -73,21 +77,23 @@ impl World {
     pub fn undone_write(&self, file: FileId) -> Option<LostWrite> {
         let is_gone = |repetition: &Repetition| self.retry_holders(file, repetition.undone).is_empty();
         let Repetition { version, undone } = self.repetitions(file).into_iter().find(is_gone)?;
-        Some(LostWrite { undone_by: Some(version), ..self.history.as_lost(file, undone) })
+        Some(LostWrite { undone_by: Some(version), ..self.requests.history().as_lost(file, undone) })
     }
 
     pub(super) fn repetitions(&self, file: FileId) -> Vec<Repetition> {
-        let group = self.cluster.catalogue.group(file).filter(|_| self.history.has_repetition(file));
+        let group = self.cluster.catalogue.group(file).filter(|_| self.requests.history().has_repetition(file));
         let served = group.into_iter().flat_map(|group| self.served_revisions(file, group));
         served
-            .filter_map(|one| Some(Repetition { version: one.version, undone: self.history.undone_by(file, one)? }))
+            .filter_map(|one| {
+                Some(Repetition { version: one.version, undone: self.requests.history().undone_by(file, one)? })
+            })
             .collect()
     }
 
     /// Whether a file counts an edit more than once, or is still there after a deletion that began after its write.
     #[must_use]
     pub fn has_wrong_contents(&self, file: FileId) -> bool {
-        self.applied_twice(file).is_some() || self.history.overridden_deletion(file).is_some()
+        self.applied_twice(file).is_some() || self.requests.history().overridden_deletion(file).is_some()
     }
 
     /// What the disks will have of a file once they have exchanged their copies.
@@ -96,40 +102,13 @@ impl World {
             self.cluster.catalogue.group(file).into_iter().flat_map(|group| self.cluster.servers.instances_of(group));
         let stored = instances.flat_map(|(_, instance)| instance.held_on_disk(file).committed()).map(Copy::revision);
         let mut all: Vec<Revision> = Vec::new();
-        for revision in stored.filter(|revision| !self.history.is_superseded(file, *revision)) {
-            if !all.iter().any(|other| *other == revision || self.history.prevails(file, *other, revision)) {
-                all.retain(|other| !self.history.prevails(file, revision, *other));
+        for revision in stored.filter(|revision| !self.requests.history().is_superseded(file, *revision)) {
+            if !all.iter().any(|other| *other == revision || self.requests.history().prevails(file, *other, revision)) {
+                all.retain(|other| !self.requests.history().prevails(file, revision, *other));
                 all.push(revision);
             }
         }
         all
-    }
-
-    /// Whether a state of a file is right about an acknowledged change. As a sibling, any result of a retried edit may
-    /// be the one that survives.
-    fn accounts_for(&self, file: FileId, state: Revision, change: (OperationId, Version)) -> bool {
-        if self.cluster.edits_siblings(file) {
-            self.values.always_accounts_for(state, change)
-        } else {
-            self.values.accounts_for(state, change)
-        }
-    }
-
-    /// The acknowledged `changes` that an edit among `current` has replaced, without starting from them.
-    pub(crate) fn overwritten(&self, file: FileId, changes: &[Revision], current: &[Revision]) -> Vec<LostWrite> {
-        let lost = |change: &Revision| {
-            let replaces = |one: &&Revision| {
-                self.values.is_edit(one.write.operation)
-                    && (self.history.prevails(file, **one, *change) || self.history.is_superseded(file, *change))
-            };
-            let is_kept = |one: &Revision| self.accounts_for(file, *one, (change.write.operation, change.version));
-            let by = current.iter().find(replaces)?;
-            if current.iter().any(is_kept) {
-                return None;
-            }
-            Some(LostWrite { overwritten_by: Some(by.version), ..self.history.as_lost(file, *change) })
-        };
-        changes.iter().filter_map(lost).collect()
     }
 
     /// The acknowledged writes that an edit or a repeated write on the disks has replaced, acknowledged or not.
@@ -137,19 +116,20 @@ impl World {
         if let Some(undone) = self.undone_write(file).filter(|_| !self.cluster.is_in_log(file)) {
             return vec![undone];
         }
-        let Some(changes) = self.history.unaccounted(file).filter(|_| self.cluster.can_lose_updates(file)) else {
+        let Some(changes) = self.requests.history().unaccounted(file).filter(|_| self.cluster.can_lose_updates(file))
+        else {
             return Vec::new();
         };
-        let mut lost = self.overwritten(file, changes, &self.current_revisions(file));
-        lost.retain(|lost| self.sibling_holders(file, *lost).is_empty());
+        let mut lost = self.requests.overwritten(&self.cluster, file, changes, &self.current_revisions(file));
+        lost.retain(|lost| self.requests.sibling_holders(&self.cluster, file, *lost).is_empty());
         lost
     }
 
     /// Why the last acknowledged write is lost, if the disks have an earlier write with a later timestamp instead.
     fn outranked_on_disks(&self, file: FileId) -> Option<Statement> {
-        let lost = self.history.last_acknowledged(file)?.revision;
+        let lost = self.requests.history().last_acknowledged(file)?.revision;
         let outranks = |stored: &Revision| {
-            stored.write.operation < lost.write.operation && self.history.outranks(file, *stored, lost)
+            stored.write.operation < lost.write.operation && self.requests.history().outranks(file, *stored, lost)
         };
         let instances = self.cluster.servers.instances_of(self.cluster.catalogue.group(file)?);
         let mut stored =
@@ -159,7 +139,7 @@ impl World {
     }
 
     fn has_two_results(&self, file: FileId) -> bool {
-        if !self.records_values(file) || self.cluster.data_type(file).is_some() {
+        if !self.requests.records_values(file) || self.cluster.data_type(file).is_some() {
             return false;
         }
         let group = self.cluster.catalogue.group(file);
@@ -198,11 +178,11 @@ impl World {
             assessment.verdict = Verdict::AtRisk;
             assessment.reason = say![assessment.reason, " A retried edit has left two different values, as siblings."];
         }
-        if let Some(deletion) = self.history.concurrent_deletion(file)
+        if let Some(deletion) = self.requests.history().concurrent_deletion(file)
             && assessment.verdict <= Verdict::Unavailable
         {
             // If the write began last, clients see what one server would have done too.
-            if self.history.overridden_deletion(file).is_some() {
+            if self.requests.history().overridden_deletion(file).is_some() {
                 assessment.verdict = assessment.verdict.max(Verdict::AtRisk);
             }
             let kept = " was acknowledged, but a concurrent write keeps the file.";

@@ -1,4 +1,5 @@
 //! The public questions about a world. Each passes on to the part that knows the answer.
 
 mod cluster;
+mod files;
 mod oracle;

@@ -95,7 +95,7 @@ impl Oracle for World {
         revision: Revision,
     ) -> bool {
         let held: Vec<Held<'_>> = servers.map(|server| self.cluster.held_on_disk(server, group, file)).collect();
-        let comes_after = |copy: &&Copy| self.history.descends_from(file, copy.revision(), revision);
+        let comes_after = |copy: &&Copy| self.requests.history().descends_from(file, copy.revision(), revision);
         let is_whole = |one: &Held<'_>, copy: &Copy| match one.shard() {
             Some((_, needed)) => intact_shards(held.iter().copied(), copy.revision()) >= usize::from(needed),
             None => !copy.is_corrupt(),
@@ -128,33 +128,33 @@ impl Oracle for World {
     }
 
     fn writes_corrupt_data(&self, operation: OperationId) -> bool {
-        let content = self.operations.get(operation).and_then(|found| found.content.as_ref());
+        let content = self.requests.operations().get(operation).and_then(|found| found.content.as_ref());
         content.is_some_and(crate::sim::Content::is_corrupt)
     }
 
     fn was_refused(&self, operation: OperationId) -> bool {
-        let found = self.operations.get(operation);
+        let found = self.requests.operations().get(operation);
         found.is_some_and(|found| matches!(found.ended, Some((_, Outcome::Refused(_)))))
     }
 
     fn frontier(&self, file: FileId) -> &[Revision] {
-        self.history.frontier(file)
+        self.requests.history().frontier(file)
     }
 
     fn overwritten_by_loss(&self, file: FileId) -> usize {
-        self.history.overwritten_by_loss(file).len()
+        self.requests.history().overwritten_by_loss(file).len()
     }
 
     fn descends_from(&self, file: FileId, revision: Revision, ancestor: Revision) -> bool {
-        self.history.descends_from(file, revision, ancestor)
+        self.requests.history().descends_from(file, revision, ancestor)
     }
 
     fn asks_primary(&self, operation: OperationId) -> bool {
-        self.operations.get(operation).is_some_and(|found| found.asks_primary)
+        self.requests.operations().get(operation).is_some_and(|found| found.asks_primary)
     }
 
     fn options(&self, operation: OperationId) -> OperationOptions {
-        self.operations.get(operation).map(|found| found.options).unwrap_or_default()
+        self.requests.operations().get(operation).map(|found| found.options).unwrap_or_default()
     }
 
     fn last_on_disk(&self, server: ServerId, group: GroupId) -> u64 {
@@ -162,7 +162,7 @@ impl Oracle for World {
     }
 
     fn first_files(&self, count: usize) -> Vec<FileId> {
-        self.history.files().take(count).collect()
+        self.requests.history().files().take(count).collect()
     }
 
     fn fresh_copies(&self, file: FileId) -> usize {
@@ -170,7 +170,7 @@ impl Oracle for World {
     }
 
     fn coordinated_bytes(&self, operation: OperationId) -> Option<u64> {
-        let found = self.operations.get(operation)?;
+        let found = self.requests.operations().get(operation)?;
         self.cluster
             .catalogue
             .has_quorums(self.cluster.catalogue.group(found.file)?)
@@ -186,16 +186,21 @@ impl Oracle for World {
     }
 
     fn may_be_absent(&self, file: FileId) -> bool {
-        self.history.last_acknowledged(file).is_some_and(|last| last.deletes)
-            || self.history.frontier(file).iter().all(|write| self.history.has_forgotten_deletion(file, *write))
+        self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes)
+            || self
+                .requests
+                .history()
+                .frontier(file)
+                .iter()
+                .all(|write| self.requests.history().has_forgotten_deletion(file, *write))
     }
 
     fn missed_by(&self, read: OperationId) -> Option<Version> {
-        self.operations.get(read)?.missed
+        self.requests.operations().get(read)?.missed
     }
 
     fn version_found(&self, operation: OperationId) -> Option<Version> {
-        match &self.operations.get(operation)?.ended {
+        match &self.requests.operations().get(operation)?.ended {
             Some((_, Outcome::Found(copy))) => Some(copy.as_ref().map_or(Version(0), |copy| copy.version)),
             _ => None,
         }

@@ -31,7 +31,7 @@ impl World {
     fn endangered_by_takeover(&self) -> Option<FileId> {
         // Only a restore forces a configuration on a server that lacks the file.
         let has_unfinished_restore = self.recoveries().iter().any(|restore| restore.finished.is_none());
-        self.files().find(|file| {
+        self.requests.history().files().find(|file| {
             let Some(group) = self.cluster.catalogue.group(*file) else { return false };
             let servers = || self.all_candidates(Some(*file));
             if self.cluster.only_candidate(group).is_some() {
@@ -172,12 +172,13 @@ impl World {
     fn endangered_holder(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
         let membership = self.cluster.membership(group).filter(|_| self.cluster.current_primary(group).is_none())?;
         let only = self.cluster.only_candidate(group);
-        let has_write =
-            |server: &Candidate| self.has_acknowledged(file, self.cluster.copy_on_disk(server.id, group, file));
+        let has_write = |server: &Candidate| {
+            self.requests.has_acknowledged(file, self.cluster.copy_on_disk(server.id, group, file))
+        };
         let is_awaited = |id: ServerId| only.map_or_else(|| membership.in_sync.contains(&id), |only| only == id);
         let mut awaited = servers.iter().filter(|server| server.has_disk() && is_awaited(server.id));
         let is_stuck = awaited.clone().any(|server| !server.is_ready());
-        if !is_stuck || self.acknowledged(file).is_none() || awaited.any(has_write) {
+        if !is_stuck || self.requests.acknowledged(file).is_none() || awaited.any(has_write) {
             return None;
         }
         servers.iter().filter(|server| has_write(server)).min_by_key(|server| server.condition).map(|server| server.id)
@@ -186,7 +187,7 @@ impl World {
     /// The best server with the last acknowledged write, if a forced configuration lacks it and has lost its majority.
     fn holder_left_behind(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
         if !self.cluster.forcings.any()
-            || self.acknowledged(file).is_none()
+            || self.requests.acknowledged(file).is_none()
             || !self.cluster.catalogue.is_adjustable(group)
         {
             return None;
@@ -195,7 +196,7 @@ impl World {
         let left_behind = self.cluster.left_behind(group);
         let holders = servers
             .iter()
-            .filter(|server| self.has_acknowledged(file, self.cluster.copy_on_disk(server.id, group, file)));
+            .filter(|server| self.requests.has_acknowledged(file, self.cluster.copy_on_disk(server.id, group, file)));
         let best = holders.clone().min_by_key(|server| server.condition)?;
         holders.map(|server| server.id).all(|id| left_behind.contains(&id)).then_some(best.id)
     }
@@ -219,14 +220,15 @@ impl World {
         let server = running
             .filter(has_part)
             .max_by_key(|server| (self.cluster.log_end(*server, group), is_member(server), Reverse(*server)))?;
-        let is_written = self.acknowledged(file).is_some();
-        let risk = if is_written && !self.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file)) {
-            TakeoverRisk::Outdated
-        } else if is_member(&server) && status.quorum.is_none() {
-            TakeoverRisk::InSync
-        } else {
-            TakeoverRisk::Unconfirmed
-        };
+        let is_written = self.requests.acknowledged(file).is_some();
+        let risk =
+            if is_written && !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file)) {
+                TakeoverRisk::Outdated
+            } else if is_member(&server) && status.quorum.is_none() {
+                TakeoverRisk::InSync
+            } else {
+                TakeoverRisk::Unconfirmed
+            };
         let action =
             if self.cluster.elects_leader(group) { Intervention::ForceConfiguration } else { Intervention::Promote };
         Some(action(server, risk))

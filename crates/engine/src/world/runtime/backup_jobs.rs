@@ -8,7 +8,7 @@ use crate::check::{CopyHealth, Oracle as _};
 use crate::event::{BackupAction, BackupFailure, EventKind, RestoreFailure};
 use crate::notation::PERIOD_MIN;
 use crate::replication::{Revision, Version, WriteOrder};
-use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId};
+use crate::sim::{FileId, NodeId, OperationId, ServerId};
 use crate::world::command::error::CommandError;
 use crate::world::engine::World;
 use crate::world::state::backup::journal::{Entry, Point, Reading};
@@ -80,13 +80,13 @@ impl World {
     }
 
     fn take_snapshot(&mut self, index: usize) -> Result<(), BackupFailure> {
-        for file in self.history.files().collect::<Vec<_>>() {
+        for file in self.requests.history().files().collect::<Vec<_>>() {
             self.record_commits(file, Reading::Whole);
         }
         let present = self.present();
         self.backups.journal.files(present.length).try_for_each(|entry| self.check_copy(index, entry.file))?;
         // A deletion has to reach the backup too, although the snapshot needs no data for it.
-        if self.history.files().any(|file| self.check_copy(index, file) == Err(BackupFailure::Unreachable)) {
+        if self.requests.history().files().any(|file| self.check_copy(index, file) == Err(BackupFailure::Unreachable)) {
             return Err(BackupFailure::Unreachable);
         }
         if self.backups.all[index].has_log() {
@@ -181,32 +181,24 @@ impl World {
         let running =
             || self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server) && is_in_reach(*server));
         let is_stored = |write: &Revision| {
-            self.have_together(running(), group, file, *write) || self.history.has_forgotten_deletion(file, *write)
+            self.have_together(running(), group, file, *write)
+                || self.requests.history().has_forgotten_deletion(file, *write)
         };
         let is_in_memory =
-            |server| self.health(file, self.cluster.copy_in_memory(server, group, file)) == CopyHealth::Fresh;
+            |server| self.requests.health(file, self.cluster.copy_in_memory(server, group, file)) == CopyHealth::Fresh;
         self.destroyed_writes(file) == self.backups.journal.losses(file)
-            && (self.history.frontier(file).iter().all(is_stored)
+            && (self.requests.history().frontier(file).iter().all(is_stored)
                 || (self.cluster.catalogue.has_single_log(group) && running().any(is_in_memory)))
     }
 
     /// The number of a file's writes that were lost to failures, and then replaced.
     fn destroyed_writes(&self, file: FileId) -> usize {
-        self.history
+        self.requests
+            .history()
             .losses(file)
             .iter()
             .filter(|lost| lost.outranked_by.is_none() && lost.overwritten_by.is_none() && !lost.by_restore)
             .count()
-    }
-
-    /// Keeps the update of a CRDT that a site has just logged, since the site may be gone when its ack arrives.
-    pub(super) fn keep_crdt_update(&mut self, site: ServerId, group: GroupId, operation: OperationId) {
-        if !self.backups.all.is_empty()
-            && let Some(change) = self.operations.get_mut(operation)
-        {
-            change.crdt_update =
-                self.cluster.servers.instance(site, group).and_then(|site| site.crdt_update(change.file));
-        }
     }
 
     /// Adds an acknowledged change to the journal.
@@ -229,12 +221,12 @@ impl World {
             (true, false) => None,
             (false, _) => Some(operation),
         };
-        let content = self.operations.get(operation).and_then(|found| found.content.clone());
+        let content = self.requests.operations().get(operation).and_then(|found| found.content.clone());
         let acknowledged_at = Some(self.now);
         let entry =
             Entry { at: self.now, file, version, content, operation, origin, revision, follows_loss, acknowledged_at };
         let losses = self.destroyed_writes(file);
-        let crdt_update = self.operations.get_mut(operation).and_then(|found| found.crdt_update.take());
+        let crdt_update = self.requests.take_crdt_update(operation);
         // A restore starts afresh, because the cluster may have lost some of the earlier updates.
         let reading = if entry.is_from_client() { Reading::Changes } else { Reading::Whole };
         self.backups.journal.merge(file, crdt_update.as_slice(), reading);

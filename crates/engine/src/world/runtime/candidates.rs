@@ -13,7 +13,7 @@ impl World {
         let group = file.and_then(|file| self.cluster.catalogue.group(file));
         let status = group.and_then(|group| self.cluster.group_status(group));
         let leader = status.as_ref().and_then(|status| status.leader);
-        let is_written = file.is_some_and(|file| self.acknowledged(file).is_some());
+        let is_written = file.is_some_and(|file| self.requests.acknowledged(file).is_some());
         let has_stopped_copying = |id: ServerId| {
             let Some((file, group)) = file.zip(group).filter(|_| !self.cluster.can_store(id)) else { return false };
             let has_copy = |server: ServerId| self.cluster.copy_on_disk(server, group, file).is_some();

@@ -21,7 +21,7 @@ impl World {
             self.cluster.catalogue.group(file).is_some_and(|group| self.cluster.description(group).splits_files());
         if is_split
             && !self.backups.all.is_empty()
-            && let Some(content) = self.written_by(operation).cloned()
+            && let Some(content) = self.requests.written_by(operation).cloned()
         {
             self.backups.failed_writes.insert(operation, content);
         }
@@ -34,8 +34,8 @@ impl World {
         }
         for file in self.backups.in_doubt.clone() {
             self.record_commits(file, Reading::Changes);
-            let acknowledged = self.history.frontier(file);
-            if self.history.revisions(file).all(|write| acknowledged.contains(&write)) {
+            let acknowledged = self.requests.history().frontier(file);
+            if self.requests.history().revisions(file).all(|write| acknowledged.contains(&write)) {
                 self.backups.in_doubt.remove(&file);
             }
         }
@@ -57,7 +57,7 @@ impl World {
         let logs: Vec<_> = sites.filter_map(|site| site.crdt_update(file)).collect();
         self.backups.journal.merge(file, &logs, reading);
         let discarded = self.discarded_by(file, &heads);
-        let mut acknowledged = self.history.frontier(file).to_vec();
+        let mut acknowledged = self.requests.history().frontier(file).to_vec();
         acknowledged.retain(|write| discarded.iter().all(|lost| lost.operation != write.write.operation));
         self.backups.journal.push_committed(self.now, file, &heads, &acknowledged);
     }
@@ -77,7 +77,8 @@ impl World {
         let reader = reader.filter(|reader| sources.contains(reader));
         let asked = || sources.iter().copied().filter(|server| reader.is_none_or(|reader| reader == *server));
         let is_current = |copy: &&Copy| {
-            self.has_acknowledged(file, Some(copy)) || self.history.began_after_deletion(file, copy.revision())
+            self.requests.has_acknowledged(file, Some(copy))
+                || self.requests.history().began_after_deletion(file, copy.revision())
         };
         let shown = asked().filter_map(|server| self.cluster.copy_shown(server, group, file)).filter(is_current);
         let oldest = shown.min_by_key(|copy| copy.version).filter(|copy| !copy.is_corrupt())?;
@@ -92,19 +93,21 @@ impl World {
         let held = sources.iter().map(|server| self.cluster.held_on_disk(*server, group, file));
         let is_whole = |copy: &&Copy| {
             !copy.is_corrupt()
-                && !self.history.is_superseded(file, copy.revision())
+                && !self.requests.history().is_superseded(file, copy.revision())
                 && self.have_together(sources.iter().copied(), group, file, copy.revision())
         };
         let mut copies: Vec<&Copy> = held.flat_map(Held::committed).filter(is_whole).collect();
         copies.sort_by_key(|copy| copy.revision());
         copies.dedup_by_key(|copy| copy.revision());
         let stored: Vec<Revision> = copies.iter().map(|copy| copy.revision()).collect();
-        let is_stored =
-            |write: &Revision| stored.iter().any(|one| one == write || self.history.replaces(file, *one, *write));
-        if !self.history.frontier(file).iter().all(is_stored) {
+        let is_stored = |write: &Revision| {
+            stored.iter().any(|one| one == write || self.requests.history().replaces(file, *one, *write))
+        };
+        if !self.requests.history().frontier(file).iter().all(is_stored) {
             return Vec::new();
         }
-        copies.retain(|copy| !stored.iter().any(|other| self.history.replaces(file, *other, copy.revision())));
+        copies
+            .retain(|copy| !stored.iter().any(|other| self.requests.history().replaces(file, *other, copy.revision())));
         if self.cluster.write_order(file) != WriteOrder::Concurrent {
             copies = copies.pop().into_iter().collect();
         }
@@ -116,21 +119,24 @@ impl World {
             return Some(copy.clone());
         }
         let operation = copy.write.operation;
-        let content: &Content = self.written_by(operation).or_else(|| self.backups.failed_writes.get(&operation))?;
+        let content: &Content =
+            self.requests.written_by(operation).or_else(|| self.backups.failed_writes.get(&operation))?;
         Some(Copy { content: Some(content.clone()), ..copy.clone() })
     }
 
     /// The heads of a file after an ack: the acknowledged ones, and the committed ones that these don't replace.
     pub(super) fn heads_after_ack(&self, file: FileId) -> Vec<Revision> {
-        let acknowledged = self.history.frontier(file);
+        let acknowledged = self.requests.history().frontier(file);
         let is_concurrent = self.cluster.write_order(file) == WriteOrder::Concurrent;
         let survives = |head: &Revision| {
             !self.is_being_restored(file)
-                && !self.history.is_superseded(file, *head)
-                && (is_concurrent || acknowledged.iter().all(|write| self.history.replaces(file, *head, *write)))
+                && !self.requests.history().is_superseded(file, *head)
+                && (is_concurrent
+                    || acknowledged.iter().all(|write| self.requests.history().replaces(file, *head, *write)))
         };
         let mut heads: Vec<Revision> = self.backups.journal.unacknowledged_heads(file).filter(survives).collect();
-        let is_kept = |write: &&Revision| heads.iter().all(|head| !self.history.replaces(file, *head, **write));
+        let is_kept =
+            |write: &&Revision| heads.iter().all(|head| !self.requests.history().replaces(file, *head, **write));
         let kept: Vec<Revision> = acknowledged.iter().filter(is_kept).copied().collect();
         heads.extend(kept);
         heads

@@ -75,7 +75,7 @@ impl World {
     /// A file that is written after its deletion gets the copies that this write asks for, as a new file would.
     pub(super) fn place_again(&mut self, file: FileId, placement: Placement) {
         // This is also the placement of a write that asks for none.
-        if placement == Placement::EveryServer || !self.acknowledged(file).is_some_and(|last| last.deletes) {
+        if placement == Placement::EveryServer || !self.requests.acknowledged(file).is_some_and(|last| last.deletes) {
             return;
         }
         let (Some(current), Placement::Adjustable(first)) = (self.assignment(file), placement.adjustable()) else {

@@ -162,7 +162,7 @@ impl World {
         let is_stuck = |group: GroupId| match self.cluster.catalogue.adjustable_file(group) {
             Some(file) => {
                 self.cluster.is_destroyed(group)
-                    && self.files_under_way().all(|other| other != file)
+                    && self.requests.files_under_way().all(|other| other != file)
                     && !self.is_being_restored(file)
             }
             None => group == MAIN_GROUP && self.cluster.is_bypassed(group) && is_main_stuck,

@@ -1,63 +1,33 @@
 //! Turns the notes of protocols and of the coordinator into events.
 
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::{
-    CoordinatorNote, Instance, Note, Position, Property, ProtocolFact, Revisions, Update, WriteOrder,
-};
+use crate::replication::{CoordinatorNote, Note, Position, ProtocolFact};
 use crate::sim::{CoordinatorId, GroupId, ServerId};
 use crate::world::engine::World;
-use crate::world::state::last_quorums::QuorumView;
 
 impl World {
     /// Handles a note, which any protocol can emit.
     pub(super) fn emit_note(&mut self, server: ServerId, group: GroupId, note: Note) {
         match &note {
             Note::Logged(update) => {
-                if self.cluster.write_order(update.file) == WriteOrder::OneLine {
-                    self.history.on_logged(update);
-                    self.record_update(update);
-                } else if self.cluster.description(group).has(Property::ResolvesWrites) {
-                    self.history.on_accepted(update);
-                    self.record_restore_update(update);
-                    self.keep_crdt_update(server, group, update.write.operation);
-                    self.contexts.on_labelled(update.file, update.version);
-                    self.operations.set_content(update.write.operation, update.copy().content);
-                    self.record_update(update);
-                } else {
-                    debug_assert!(
-                        self.is_as_requested(update),
-                        "a protocol logs the update of `WriteContext::update`, or declares `ResolvesWrites`"
-                    );
-                    self.history.on_coordinated(update);
+                let operation = update.write.operation;
+                self.requests.on_logged(
+                    &self.cluster,
+                    server,
+                    group,
+                    update,
+                    self.is_fresh_start(operation, update.file),
+                );
+                if !self.backups.all.is_empty() && self.cluster.resolves_writes(update.file) {
+                    self.requests.keep_crdt_update(&self.cluster, server, group, operation);
                 }
-                self.history.on_taken(update.file, update.revision());
-                self.record_repetition(update);
                 self.watch_for_commit(update.file);
-                self.operations.on_logged(update.write.operation, server);
             }
-            Note::GaveUp { operation, wait } => self.operations.on_given_up(*operation, server, wait.clone()),
-            Note::Timestamped { file, revision, timestamp } => {
-                self.history.on_timestamped(*file, *revision, *timestamp);
-            }
-            Note::DeletionForgotten { file, revision } => self.history.on_deletion_forgotten(*file, *revision),
-            Note::QuorumReached { file, operation, is_write, version, servers } => {
-                let quorum = QuorumView {
-                    operation: *operation,
-                    coordinator: server,
-                    version: *version,
-                    servers: servers.clone(),
-                    at: self.now,
-                };
-                self.quorums.record(*file, *is_write, quorum);
-            }
-            Note::Answered { update, .. } => {
-                if self.cluster.catalogue.has_quorums(group) {
-                    self.quorums.record_size(update.file, update.copy().size_bytes());
-                }
-                let rank = self.cluster.servers.instance(server, group).and_then(Instance::rank);
-                let epoch = rank.map_or(update.position.epoch, |rank| rank.epoch);
-                self.history.on_answered(update, self.cluster.ack_rank(server, group, epoch, self.now));
-            }
+            Note::GaveUp { .. }
+            | Note::Timestamped { .. }
+            | Note::DeletionForgotten { .. }
+            | Note::QuorumReached { .. }
+            | Note::Answered { .. } => self.requests.on_note(&self.cluster, self.now, server, group, &note),
             Note::OnDisk(update) if !self.cluster.settings.policy.control.checksums && update.copy().is_corrupt() => {
                 self.corrupt_stores.insert(self.log.next_id());
             }
@@ -89,15 +59,6 @@ impl World {
         } else {
             self.emit(event);
         }
-    }
-
-    /// The history knows such a write by the revision that its client gave it, and would miss the ack of any other.
-    fn is_as_requested(&self, update: &Update) -> bool {
-        let operation = update.write.operation;
-        self.operations.get(operation).and_then(|found| found.context.as_ref()).is_none_or(|context| {
-            context.update(update.file, update.change.clone(), operation, Revisions::None).revision()
-                == update.revision()
-        })
     }
 
     /// Emits a protocol-specific fact.

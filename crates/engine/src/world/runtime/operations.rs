@@ -6,15 +6,14 @@ use crate::client::{
     Client, ClientEffect, Outcome, PlannedKind, ReadTarget, Refusal, Target, content_bytes, workload_file_name,
 };
 use crate::event::{EventKind, OperationKind};
-use crate::replication::{
-    Change, ClientMessage, Copy, OperationOptions, Request, Revision, Sibling, Update, WriteId, WriteOrder,
-};
+use crate::replication::{Change, ClientMessage, Copy, Edit, Request, Revision, WriteId};
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
 use crate::world::command::Placement;
 use crate::world::command::error::FILES_LIMIT;
 use crate::world::engine::World;
+use crate::world::requests::edits::EditStep;
+use crate::world::requests::operations::{Operation, Requester, WaitingEdit};
 use crate::world::state::due::Due;
-use crate::world::state::operations::{Operation, Requester, Trail};
 
 impl World {
     pub(crate) fn place_clients(&mut self) {
@@ -61,47 +60,22 @@ impl World {
         self.record_discarded(file);
         self.mark_missing_writes(file);
         let operation = self.begin_operation(by, kind, file, target);
-        self.record_request(operation, file, &change);
+        self.requests.record_request(&self.cluster, operation, file, &change);
         self.send_change(operation, change, target, is_commanded);
         operation
     }
 
     /// The client of an operation that has begun sends its change. Returns the revision, if the client chooses it.
-    pub(super) fn send_change(
+    fn send_change(
         &mut self,
         operation: OperationId,
         change: Change,
         target: Target,
         is_commanded: bool,
     ) -> Option<Revision> {
-        let &Operation { client, file, .. } = self.operations.get(operation)?;
-        let value = if let Change::Put(content) = &change { Some(content.clone()) } else { None };
-        let is_causal = self.cluster.write_order(file) != WriteOrder::OneLine;
+        let &Operation { client, file, .. } = self.requests.operations().get(operation)?;
         let writer = self.sibling_writer(operation, file).unwrap_or(client);
-        let mut context = is_causal.then(|| self.contexts.next_write(writer, file));
-        if let Some((_, replaces)) = &mut context
-            && self.cluster.write_order(file) == WriteOrder::Unknown
-        {
-            *replaces = self.history.completed(file);
-        }
-        // The history learns of such a write from its client, since later ones replace it even if no server ever gets it.
-        // A server that resolves writes reports what each replaces.
-        let update = match &context {
-            Some((context, replaces)) if !self.cluster.resolves_writes(file) => {
-                Some(context.update(file, change.clone(), operation, replaces.clone()))
-            }
-            _ => None,
-        };
-        if let Some(update) = &update {
-            self.history.on_logged(update);
-        }
-        let revision = update.as_ref().map(Update::revision);
-        if is_causal || is_commanded {
-            self.contexts.on_written(writer, file, revision, value.clone());
-        }
-        let record = self.operations.get_mut(operation)?;
-        record.content = value;
-        record.context = context.map(|(context, _)| context);
+        let revision = self.requests.prepare_change(&self.cluster, operation, writer, &change, is_commanded);
         if self.is_being_restored(file) && !self.is_restore_write(operation) {
             self.end_operation(client, operation, Outcome::Refused(Refusal::Restoring));
         } else {
@@ -111,34 +85,16 @@ impl World {
         revision
     }
 
-    /// An operation's own options, completed from those of its client.
-    pub(crate) fn options_for(&self, by: Requester, kind: OperationKind, file: FileId) -> OperationOptions {
-        let policy = &self.cluster.settings.policy;
-        let defaults = policy.clients.of(by.client);
-        let has_defaults = !defaults.is_empty() && self.cluster.protocol_of(file) == Some(policy.files);
-        let options = if has_defaults { by.options.or(defaults) } else { by.options };
-        let group = if options.is_empty() { None } else { self.cluster.catalogue.group(file) };
-        let copies = group.and_then(|group| self.cluster.description(group).servers());
-        let options = copies.map_or(options, |copies| options.for_copies(copies));
-        if kind == OperationKind::Read { options.of_read() } else { options.of_write() }
-    }
-
-    /// What a write stores, if it is pending or among the last 200 operations.
-    #[must_use]
-    pub fn written_by(&self, operation: OperationId) -> Option<&crate::sim::Content> {
-        self.operations.get(operation)?.content.as_ref()
-    }
-
     /// All values that a read returned, if there were several.
     #[must_use]
     pub fn siblings(&self, operation: OperationId) -> &[Copy] {
-        self.operations.get(operation).map_or(&[], |found| &found.siblings)
+        self.requests.operations().get(operation).map_or(&[], |found| &found.siblings)
     }
 
     /// The tombstones among a read's siblings. Each has deleted some values, and left those that were written concurrently.
     #[must_use]
     pub fn tombstones(&self, operation: OperationId) -> &[Copy] {
-        self.operations.get(operation).map_or(&[], |found| &found.tombstones)
+        self.requests.operations().get(operation).map_or(&[], |found| &found.tombstones)
     }
 
     /// A client starts a read or a call; returns its id.
@@ -151,13 +107,7 @@ impl World {
     ) -> OperationId {
         let kind = if request == Request::Call { OperationKind::Call } else { OperationKind::Read };
         let operation = self.begin_operation(by, kind, file, target);
-        let latest = self.history.latest(file);
-        let floors = self.floors(file);
-        if let Some(record) = self.operations.get_mut(operation) {
-            record.asks_primary = matches!(request, Request::Read { any_server: false, .. });
-            record.latest = latest;
-            record.floors = floors;
-        }
+        self.requests.prepare_request(&self.cluster, operation, file, &request);
         self.with_client(by.client, |client, now, effects| client.start(now, operation, request, target, effects));
         operation
     }
@@ -170,48 +120,28 @@ impl World {
         file: FileId,
         target: Target,
     ) -> OperationId {
-        let client = by.client;
-        let options = self.options_for(by, kind, file);
-        let operation = self.operations.next_id();
-        let node = NodeId::Client(client);
-        let started_event = self.emit_as_cause(EventKind::OperationStarted { operation, client: node, kind, file });
-        let record = Operation {
-            client,
+        let operation = self.requests.operations().peek_id();
+        let event = self.emit_as_cause(EventKind::OperationStarted {
+            operation,
+            client: NodeId::Client(by.client),
             kind,
             file,
-            asks_primary: false,
-            started: self.now,
-            ended: None,
-            started_event,
-            is_commanded: false,
-            content: None,
-            context: None,
-            options,
-            siblings: Vec::new(),
-            tombstones: Vec::new(),
-            is_directed: matches!(target, Target::Server(_)),
-            trail: Trail::default(),
-            failure: None,
-            latest: None,
-            floors: Vec::new(),
-            missed: None,
-            edit: None,
-            crdt_update: None,
-        };
-        self.operations.begin(operation, record);
+        });
+        let by = Requester { options: by.options_for(&self.cluster, kind, file), ..by };
+        self.requests.begin(Operation::new(by, kind, file, target, self.now, event));
         operation
     }
 
     /// An operation's outcome. `None` while it is pending, or once it is no longer remembered.
     #[must_use]
     pub fn outcome_of(&self, operation: OperationId) -> Option<&Outcome> {
-        self.operations.get(operation)?.ended.as_ref().map(|(_, outcome)| outcome)
+        self.requests.operations().get(operation)?.ended.as_ref().map(|(_, outcome)| outcome)
     }
 
     /// Whether an operation has begun, and its client has no answer yet.
     #[must_use]
     pub fn is_pending(&self, operation: OperationId) -> bool {
-        self.operations.get(operation).is_some_and(|found| found.ended.is_none())
+        self.requests.operations().get(operation).is_some_and(|found| found.ended.is_none())
     }
 
     pub(crate) fn with_client(&mut self, id: ClientId, input: impl FnOnce(&mut Client, Time, &mut Vec<ClientEffect>)) {
@@ -224,12 +154,18 @@ impl World {
                 ClientEffect::Send { to, group, message } => {
                     // A file with one copy has a group of its own, which clients need not know.
                     let group = group.or_else(|| self.group_of_request(&message));
-                    self.send(NodeId::Client(id), to, group, self.with_context(message).into());
+                    self.send(NodeId::Client(id), to, group, self.requests.with_context(message).into());
                 }
-                ClientEffect::Saw { operation, siblings } => self.on_siblings(id, operation, &siblings),
+                ClientEffect::Saw { operation, siblings } => {
+                    if let Some(event) = self.requests.on_siblings(&self.cluster, id, operation, &siblings) {
+                        self.emit(event);
+                    }
+                }
                 ClientEffect::SetTimer { after } => self.queue.push(self.now + after, Due::ClientTimer(id)),
                 ClientEffect::Retried { operation, attempt } => {
-                    let Some(file) = self.operations.get(operation).map(|found| found.file) else { continue };
+                    let Some(file) = self.requests.operations().get(operation).map(|found| found.file) else {
+                        continue;
+                    };
                     let with_key = self.cluster.clients.get(id).is_some_and(|client| client.settings().with_key);
                     let client = NodeId::Client(id);
                     self.emit(EventKind::OperationRetried { operation, client, file, attempt, with_key });
@@ -240,39 +176,6 @@ impl World {
         self.cluster.clients.recycle(effects);
     }
 
-    fn with_context(&self, message: ClientMessage) -> ClientMessage {
-        let ClientMessage::Request { operation, sending, request } = message else { return message };
-        let found = self.operations.get(operation);
-        let options = found.map(|found| found.options).unwrap_or_default();
-        match found.and_then(|found| found.context.clone()) {
-            context if !options.is_empty() => {
-                ClientMessage::RequestWith { operation, sending, request, context, options }
-            }
-            Some(context) => ClientMessage::CausalRequest { operation, sending, request, context },
-            None => ClientMessage::Request { operation, sending, request },
-        }
-    }
-
-    fn on_siblings(&mut self, client: ClientId, operation: OperationId, siblings: &[Sibling]) {
-        let Some(file) = self.operations.get(operation).map(|found| found.file) else { return };
-        if self.cluster.resolves_writes(file) {
-            self.contexts.on_site_read(client, file, siblings);
-        } else {
-            let history = &self.history;
-            self.contexts.on_siblings(client, file, siblings, |revision| history.is_superseded(file, revision));
-            self.choose_edited_sibling(operation, file, siblings);
-        }
-        let copies = siblings.iter().map(|sibling| &sibling.copy);
-        self.operations
-            .set_tombstones(operation, copies.clone().filter(|copy| copy.content.is_none()).cloned().collect());
-        let values = copies.filter(|copy| copy.content.is_some());
-        if values.clone().count() > 1 {
-            let versions = values.clone().map(|copy| copy.version).collect();
-            self.operations.set_siblings(operation, values.cloned().collect());
-            self.emit(EventKind::SiblingsFound { operation, client: NodeId::Client(client), file, versions });
-        }
-    }
-
     fn group_of_request(&self, message: &ClientMessage) -> Option<GroupId> {
         let ClientMessage::Request { request, .. } = message else { return None };
         match request {
@@ -281,31 +184,25 @@ impl World {
         }
     }
 
-    pub(super) fn end_operation(&mut self, client: ClientId, operation: OperationId, outcome: Outcome) {
-        if let (Outcome::Refused(_) | Outcome::Unknown, Some(failed)) = (&outcome, self.operations.get(operation))
+    pub(super) fn end_operation(&mut self, id: ClientId, operation: OperationId, outcome: Outcome) {
+        if let (Outcome::Refused(_) | Outcome::Unknown, Some(failed)) =
+            (&outcome, self.requests.operations().get(operation))
             && failed.failure.is_none()
         {
-            self.operations.set_failure(operation, self.diagnose(operation, failed, &outcome));
+            self.requests.set_failure(operation, self.diagnose(operation, failed, &outcome));
         }
-        let ended = self.operations.end(operation, self.now, outcome.clone());
-        let Some((kind, file, started_event)) = ended else { return };
-        if let Outcome::Found(copy) = &outcome
-            && self.operations.get(operation).is_some_and(|found| found.is_commanded)
-            && matches!(self.cluster.write_order(file), WriteOrder::OneLine | WriteOrder::Unknown)
-        {
-            self.contexts.on_found(client, file, copy.as_ref());
-        }
-        let client = NodeId::Client(client);
+        let Some((kind, file, started_event)) = self.requests.end(&self.cluster, self.now, operation, &outcome) else {
+            return;
+        };
+        let client = NodeId::Client(id);
         // A client's timeout has no other cause, so attribute it to the operation's start.
         self.log.set_cause(self.log.cause().or(Some(started_event)));
         let event = match outcome {
             Outcome::Done(version) => {
-                self.record_ack(operation, file, version);
                 self.record_change(operation, file, version);
                 EventKind::OperationDone { operation, client, kind, file, version }
             }
             Outcome::Found(copy) => {
-                self.record_read(operation, file, copy.as_ref());
                 self.log_commits();
                 let found = copy.filter(|copy| copy.content.is_some());
                 let corrupt = found.as_ref().and_then(|copy| copy.content.as_ref()).is_some_and(Content::is_corrupt);
@@ -321,7 +218,10 @@ impl World {
         };
         let event = self.emit(event);
         self.on_restore_write_ended(operation, file);
-        self.continue_edit(operation, event);
+        if let Some(step) = self.requests.edit_step(operation) {
+            self.log.set_cause(Some(event));
+            self.continue_edit(id, file, step);
+        }
     }
 
     /// The next operation of a client's workload is due.
@@ -360,5 +260,32 @@ impl World {
                 self.start_change(id.into(), file, change, target, false);
             }
         }
+    }
+
+    fn continue_edit(&mut self, client: ClientId, file: FileId, step: EditStep) {
+        match step {
+            EditStep::Send { write, content, target } => {
+                self.mark_missing_writes(file);
+                if let Some(revision) = self.send_change(write, Change::Put(content.clone()), target, true) {
+                    self.requests.on_edit_sent(revision, content);
+                }
+            }
+            EditStep::Fail { write, refusal } => self.end_operation(client, write, Outcome::Refused(refusal)),
+        }
+    }
+
+    /// Returns the write, which lasts from before the read until its own end.
+    pub(super) fn start_read_modify_write(
+        &mut self,
+        by: Requester,
+        file: FileId,
+        edit: Edit,
+        target: Target,
+    ) -> OperationId {
+        let write = self.begin_operation(by, OperationKind::Write, file, target);
+        self.requests.record_request(&self.cluster, write, file, &Change::Edit(edit));
+        let read = self.start_request(by.client.into(), file, Request::Read { file, any_server: false }, target);
+        self.requests.wait_for_read(read, WaitingEdit { write, target, sibling: None });
+        write
     }
 }

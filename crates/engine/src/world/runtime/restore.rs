@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
-use crate::replication::{Change, Instance, Update};
+use crate::replication::{Change, Instance};
 use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
 use crate::world::command::error::CommandError;
-use crate::world::engine::{CLIENT, World};
+use crate::world::engine::World;
+use crate::world::requests::CLIENT;
 use crate::world::state::backup::recovery::{Recovery, Restore};
 use crate::world::state::backup::step::{FileRestore, RestoreAction, RestoreCondition, RestoreStep, Waited};
 use crate::world::state::backup::store::RestorePlan;
@@ -155,10 +156,10 @@ impl World {
             self.check_restore_source();
         }
         // Earlier writes have to end first, or they could overwrite what is restored.
-        let has_writes = self.files_under_way().any(|file| self.is_being_restored(file));
+        let has_writes = self.requests.files_under_way().any(|file| self.is_being_restored(file));
         let Some(restore) = self.backups.restore.as_mut().filter(|restore| restore.event == event) else { return };
         if restore.queue.is_none() && !has_writes {
-            restore.queue = Some(self.history.files().filter(|file| restore.covers(*file)).collect());
+            restore.queue = Some(self.requests.history().files().filter(|file| restore.covers(*file)).collect());
         }
         let timing = self.cluster.settings.timing();
         let attempt = timing.client_timeout + self.cluster.settings.patience();
@@ -197,11 +198,11 @@ impl World {
             let content = value.and_then(|entry| entry.content.clone());
             if let Some(Restore { queue: Some(queue), in_flight, intervened_at, .. }) = &mut self.backups.restore {
                 queue.pop_front();
-                in_flight.push(self.operations.peek_id());
+                in_flight.push(self.requests.operations().peek_id());
                 *intervened_at = None;
             }
             if sibling == 0 {
-                self.contexts.learn_all(CLIENT, file, self.history.revisions(file));
+                self.requests.learn_all(file);
             }
             self.start_change(CLIENT.into(), file, content.map_or(Change::Delete, Change::Put), target, true);
         }
@@ -227,16 +228,6 @@ impl World {
             return Some(self.cluster.target(file, ReadTarget::Primary));
         }
         usable.first().copied().map(Target::Server)
-    }
-
-    /// A site has accepted an update. If it is the restore's, it also replaces the writes that no site has any more.
-    pub(super) fn record_restore_update(&mut self, update: &Update) {
-        let operation = update.write.operation;
-        let is_first = self.is_restore_write(operation) && self.sibling_writer(operation, update.file).is_none();
-        if is_first && self.cluster.keeps_unseen_updates(update.file) {
-            let earlier = self.history.frontier(update.file).iter().filter(|write| write.version < update.version);
-            self.history.on_coordinated(&Update { replaces: earlier.copied().collect(), ..update.clone() });
-        }
     }
 
     /// What a restore of this file would wait for, if it began now.
@@ -274,10 +265,11 @@ impl World {
         let point = restore.point;
         let sibling = restore.sibling(file);
         let restored = journal.restored_values(file, point.length).nth(sibling);
-        self.history.on_restored(file, &journal.restored_operations(file, point.length, sibling));
-        for lost in restore.write_of(file).discarded(journal) {
-            self.history.on_discarded(file, lost);
-        }
+        self.requests.on_restored(
+            file,
+            &journal.restored_operations(file, point.length, sibling),
+            restore.write_of(file).discarded(journal),
+        );
         restored?.origin
     }
 
@@ -314,5 +306,10 @@ impl World {
         } else {
             self.take_over(group, server, is_for_one_file);
         }
+    }
+
+    /// Whether an operation is the write of a restore that replaces all that the file has.
+    pub(super) fn is_fresh_start(&self, operation: OperationId, file: FileId) -> bool {
+        self.is_restore_write(operation) && self.sibling_writer(operation, file).is_none()
     }
 }

@@ -20,7 +20,7 @@ impl World {
         {
             self.recreate(file, group, server);
         } else if let Some(group) = self.cluster.catalogue.group(file)
-            && self.acknowledged(file).is_some()
+            && self.requests.acknowledged(file).is_some()
             && self.cluster.is_destroyed(group)
         {
             self.replace_all_killed(group);
@@ -35,7 +35,7 @@ impl World {
         let servers = self.all_candidates(Some(file));
         let is_ready = |id: &ServerId| servers.iter().any(|one| one.id == *id && one.is_ready());
         // A new file starts on the servers that its first write has asked for.
-        let is_new = self.history.revisions(file).next().is_none();
+        let is_new = self.requests.history().revisions(file).next().is_none();
         let may_move = !is_new && servers.iter().any(|server| is_ready(&server.id));
         if let Some(votes) = self.cluster.votes(group) {
             let ready = self.cluster.elected_status(group).members.into_iter().filter(is_ready).count();
@@ -85,8 +85,8 @@ impl World {
         for file in self.cluster.catalogue.adjustable_files().keys().copied() {
             let Some(group) = self.cluster.catalogue.group(file) else { continue };
             let log_end = |id| self.cluster.log_end(id, group);
-            let is_outdated = self.acknowledged(file).is_some()
-                && !self.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
+            let is_outdated = self.requests.acknowledged(file).is_some()
+                && !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
             if is_outdated
                 && self
                     .cluster
@@ -115,7 +115,11 @@ impl World {
         let newest = servers.iter().max_by_key(|server| (log_end(server), Reverse(server.condition)));
         newest.is_some_and(|server| !server.is_ready())
             && !self.cluster.catalogue.is_adjustable(group)
-            && self.files().any(|other| other != file && self.cluster.catalogue.group(other) == Some(group))
+            && self
+                .requests
+                .history()
+                .files()
+                .any(|other| other != file && self.cluster.catalogue.group(other) == Some(group))
     }
 
     pub(super) fn take_over(&mut self, group: GroupId, server: ServerId, is_for_one_file: bool) {

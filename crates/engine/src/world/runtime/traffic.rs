@@ -15,10 +15,7 @@ use crate::world::status::ServerStatus;
 impl World {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, group: Option<GroupId>, packet: Packet) {
         if let Packet::Client(message) = &packet {
-            self.operations.on_sent(from, to, message);
-            if let NodeId::Server(server) = from {
-                self.record_answer(server, message);
-            }
+            self.requests.on_sent(&self.cluster, from, to, message);
         }
         let cargo = packet.cargo(group);
         let cargo = self.labelled_ack(from, cargo).unwrap_or(cargo);
@@ -132,7 +129,7 @@ impl World {
         if let Packet::Client(message) = &delivery.envelope.packet
             && let Some((operation, ..)) = message.request()
         {
-            self.operations.on_received(operation, id, incarnation);
+            self.requests.on_received(operation, id, incarnation);
         }
         if server.status() == ServerStatus::Paused {
             server.runs_or_defers(|| Due::Served { server: id, incarnation, delivery: Box::new(delivery) });

@@ -112,7 +112,8 @@ impl World {
 
     /// The members that clients are told of. They must not look for a new file's leader on a server that doesn't answer.
     fn contacts(&self, group: GroupId, members: &[ServerId]) -> Vec<ServerId> {
-        let is_new = self.cluster.catalogue.adjustable_file(group).is_none_or(|file| self.acknowledged(file).is_none());
+        let is_new =
+            self.cluster.catalogue.adjustable_file(group).is_none_or(|file| self.requests.acknowledged(file).is_none());
         let reachable: Vec<ServerId> =
             members.iter().copied().filter(|server| self.cluster.is_reachable(*server)).collect();
         if is_new && reachable.len() >= majority(members.len()) { reachable } else { members.to_vec() }
@@ -229,7 +230,7 @@ impl World {
         let has_no_file =
             self.cluster.left_behind(group).iter().all(|old| self.cluster.copy_on_disk(*old, group, file).is_none());
         (self.cluster.left_behind(group).len() < quorum || has_no_file)
-            && self.health(file, self.cluster.copy_on_disk(leader, group, file)) == CopyHealth::Fresh
+            && self.requests.health(file, self.cluster.copy_on_disk(leader, group, file)) == CopyHealth::Fresh
             && self.cluster.servers.is_up(server)
             && self.cluster.can_communicate(leader.into(), server.into())
             && !self.cluster.servers.instance(server, group).is_some_and(Instance::has_unsynced)

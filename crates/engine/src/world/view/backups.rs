@@ -115,7 +115,10 @@ impl World {
         let (version, operation) = if verdict == Verdict::LostAcknowledged {
             self.lost_write(file).map(|lost| (lost.version, lost.operation))?
         } else {
-            self.history.last_acknowledged(file).map(|last| (last.revision.version, last.revision.write.operation))?
+            self.requests
+                .history()
+                .last_acknowledged(file)
+                .map(|last| (last.revision.version, last.revision.write.operation))?
         };
         if version != entry.version || self.backups.journal.origin(file, operation) == entry.origin {
             return None;
@@ -135,7 +138,7 @@ impl World {
         }
         let (index, _) = self.best_restore(Some(self.now)).ok()?;
         let journal = &self.backups.journal;
-        let values = self.history.files().filter_map(|file| journal.value(file, journal.len()));
+        let values = self.requests.history().files().filter_map(|file| journal.value(file, journal.len()));
         let deleted =
             values.filter(|entry| entry.content.is_none() && entry.is_from_client()).max_by_key(|entry| entry.at);
         if let Some(Claim::Restorable { backup, to, .. }) = deleted.and_then(|entry| self.restorable(entry.file)) {

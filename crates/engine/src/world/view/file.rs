@@ -5,7 +5,7 @@ use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundanc
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::engine::World;
 use crate::world::ledger::evidence::Holding;
-use crate::world::state::last_quorums::{Last, QuorumView};
+use crate::world::requests::last_quorums::{Last, QuorumView};
 
 /// One file, in terms that fit every protocol.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -99,7 +99,7 @@ impl World {
             }
         };
         let holders: Vec<HolderView> = self.holdings(file, group).into_iter().map(holder).collect();
-        let Last { write, read, size_bytes } = self.quorums.get(file);
+        let Last { write, read, size_bytes } = self.requests.quorums().get(file);
         let fresh = holders.iter().filter(|holder| holder.health == CopyHealth::Fresh);
         let size_of_copy = fresh.filter_map(|holder| holder.copies.last()).map(Copy::size_bytes).next().unwrap_or(0);
         Some(FileDescription {

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::Acknowledged;
 use crate::client::Client;
 use crate::replication::{GroupPlacement, ProtocolKind, Version};
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId};
@@ -14,7 +13,7 @@ impl World {
     /// operations that were pending, and a running restore stops.
     pub fn silence_clients(&mut self) {
         self.cluster.clients.silence();
-        self.operations.forget_open();
+        self.requests.forget_open();
         self.backups.restore = None;
     }
 
@@ -58,7 +57,7 @@ impl World {
     /// The contents of a write that is pending or ended recently.
     #[must_use]
     pub fn written_content(&self, write: OperationId) -> Option<&Content> {
-        self.operations.get(write)?.content.as_ref()
+        self.requests.operations().get(write)?.content.as_ref()
     }
 
     /// Whether any file is placed by the ring or is adjustable, so that its copies can be recreated elsewhere.
@@ -70,16 +69,10 @@ impl World {
             .any(|(_, spec)| matches!(spec.placement, GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
     }
 
-    /// The last acknowledged write of a file, if any.
-    #[must_use]
-    pub fn acknowledged(&self, file: FileId) -> Option<Acknowledged> {
-        self.history.last_acknowledged(file)
-    }
-
     /// The acknowledged versions of a file that were lost and then replaced by other acknowledged writes.
     #[must_use]
     pub fn lost_versions(&self, file: FileId) -> &[Version] {
-        self.history.overwritten_by_loss(file)
+        self.requests.history().overwritten_by_loss(file)
     }
 
     /// All servers that are a part of the cluster, up or down, in the order of their ids.

@@ -6,18 +6,18 @@ use super::types::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
     MessageView, OperationView, OutcomeView, Role, ServerView, ServiceView, View, WaitingView,
 };
-use crate::check::CopyHealth;
 use crate::client::Outcome;
 use crate::event::{MAIN_GROUP, MessageKind};
 use crate::replication::{
-    ConsensusRole, Contract, Coordinator, Copy, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _,
-    Property, ProtocolKind, Revision,
+    ConsensusRole, Contract, Coordinator, Epoch, FilesRef, GroupSpec, Held, Instance, Packet, Payload as _, Property,
+    ProtocolKind,
 };
-use crate::sim::{FileId, Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
-use crate::world::engine::{CLIENT, World};
+use crate::sim::{Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
+use crate::world::engine::World;
+use crate::world::requests::CLIENT;
+use crate::world::requests::operations::Operation;
 use crate::world::settings::ServiceSettings;
 use crate::world::state::envelope::Envelope;
-use crate::world::state::operations::Operation;
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
@@ -39,7 +39,12 @@ impl World {
             links: self.link_views(),
             client_cuts: self.client_cuts(),
             messages: self.messages(),
-            operations: self.operations.iter().map(|(id, operation)| self.operation_view(id, operation)).collect(),
+            operations: self
+                .requests
+                .operations()
+                .iter()
+                .map(|(id, operation)| self.operation_view(id, operation))
+                .collect(),
             services: self.service_views(),
             ledger: self.ledger(),
             policy: self.cluster.settings.policy,
@@ -151,7 +156,7 @@ impl World {
                         held @ Held::Siblings([_, _, ..]) if !self.cluster.description(group).has(Property::Opaque) => {
                             self.share(*file, held).0
                         }
-                        _ => self.health(*file, Some(copy)),
+                        _ => self.requests.health(*file, Some(copy)),
                     },
                     on_disk: on_disk.is_some_and(|on_disk| on_disk.write == copy.write),
                     is_dirty: is_in_chain && instance.copy_shown(*file).is_none_or(|shown| shown.write != copy.write),
@@ -163,16 +168,6 @@ impl World {
         }
         views.sort_by_key(|view| view.file);
         views
-    }
-
-    /// How a copy compares with what was acknowledged; before the first acknowledgement every copy is fresh.
-    pub(crate) fn health(&self, file: FileId, copy: Option<&Copy>) -> CopyHealth {
-        let Some(copy) = copy else { return CopyHealth::Missing };
-        if copy.content.as_ref().is_some_and(crate::sim::Content::is_corrupt) {
-            return CopyHealth::Corrupt;
-        }
-        let has = |write: &Revision| self.history.descends_from(file, copy.revision(), *write);
-        if self.history.frontier(file).iter().all(has) { CopyHealth::Fresh } else { CopyHealth::Stale }
     }
 
     pub(super) fn waiting_view(&self, instance: &Instance) -> Option<WaitingView> {

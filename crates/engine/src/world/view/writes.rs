@@ -11,10 +11,11 @@ impl World {
     pub fn holds_write(&self, server: ServerId, file: FileId, write: OperationId) -> bool {
         let group = self.cluster.catalogue.group(file).filter(|group| !self.cluster.description(*group).splits_files());
         // A log keeps the write when its server appends the next one.
-        let logged = self.history.frontier(file).iter().find(|revision| revision.write.operation == write);
+        let logged = self.requests.history().frontier(file).iter().find(|revision| revision.write.operation == write);
         let has_log = group.is_some_and(|group| self.cluster.catalogue.has_single_log(group));
         let follows = |copy: &Copy| {
-            has_log && logged.is_some_and(|logged| self.history.descends_from(file, copy.revision(), *logged))
+            has_log
+                && logged.is_some_and(|logged| self.requests.history().descends_from(file, copy.revision(), *logged))
         };
         let is_it = |copy: &Copy| (copy.write.operation == write || follows(copy)) && !copy.is_corrupt();
         group.and_then(|group| self.cluster.servers.instance(server, group)).is_some_and(|instance| {

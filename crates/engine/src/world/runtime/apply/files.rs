@@ -7,7 +7,7 @@ use crate::sim::{ClientId, Content, FileId, OperationId, ServerId};
 use crate::world::command::error::{CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES};
 use crate::world::command::{FileRequest, Placement, ReadFrom};
 use crate::world::engine::World;
-use crate::world::state::operations::Requester;
+use crate::world::requests::operations::Requester;
 
 impl World {
     /// Starts a client's operation on a file. With `via`, the client asks only that server.
@@ -24,7 +24,7 @@ impl World {
             FileRequest::Delete { file } => self.delete(by, via, &file),
             FileRequest::Edit { file, edit } => self.edit(by, via, &file, edit),
             FileRequest::Merge { file, add } => {
-                let merged = self.contexts.merged(by.client, self.cluster.find_file(&file)?, &add);
+                let merged = self.requests.contexts().merged(by.client, self.cluster.find_file(&file)?, &add);
                 self.write(by, via, &file, Content::new(&merged), Placement::EveryServer)
             }
         };
@@ -112,12 +112,12 @@ impl World {
         let target = via.unwrap_or_else(|| self.cluster.target(file, ReadTarget::Primary));
         // A write that is still in flight may put a number there first.
         if matches!(edit, Edit::Increment(_))
-            && self.history.is_text(file)
-            && !self.files_under_way().any(|other| other == file)
+            && self.requests.history().is_text(file)
+            && !self.requests.files_under_way().any(|other| other == file)
         {
             // The request fails, but the command stays valid, because stored runs may contain it.
             let operation = self.begin_operation(by, OperationKind::Write, file, target);
-            self.record_request(operation, file, &Change::Edit(edit));
+            self.requests.record_request(&self.cluster, operation, file, &Change::Edit(edit));
             self.end_operation(by.client, operation, Outcome::Refused(Refusal::NotANumber));
             return Ok(operation);
         }
@@ -128,8 +128,8 @@ impl World {
             .iter()
             .flat_map(|(_, server)| server.instances())
             .filter_map(|(_, one)| one.copies()?.get(file));
-        let size_bytes =
-            copies.map(Copy::size_bytes).fold(self.quorums.get(file).size_bytes, u64::max) + edit.size_bytes();
+        let size_bytes = copies.map(Copy::size_bytes).fold(self.requests.quorums().get(file).size_bytes, u64::max)
+            + edit.size_bytes();
         if size_bytes > FILE_SIZE_LIMIT_BYTES {
             return Err(CommandError::TooBig { size_bytes });
         }
@@ -171,7 +171,7 @@ impl World {
             }
         };
         let operation = self.start_request(by, file, Request::Read { file, any_server }, via.unwrap_or(target));
-        self.operations.mark_commanded(operation);
+        self.requests.mark_commanded(operation);
         Ok(operation)
     }
 

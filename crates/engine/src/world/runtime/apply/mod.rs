@@ -9,9 +9,10 @@ use crate::event::{EventKind, MAIN_GROUP};
 use crate::sim::{ClientId, OperationId, ServerId, Time};
 use crate::world::command::error::CommandError;
 use crate::world::command::{Command, FileRequest};
-use crate::world::engine::{CLIENT, World};
+use crate::world::engine::World;
 use crate::world::network::{FaultyNetwork, LinkChange};
-use crate::world::state::operations::Requester;
+use crate::world::requests::CLIENT;
+use crate::world::requests::operations::Requester;
 use crate::world::state::server::Server;
 
 impl World {

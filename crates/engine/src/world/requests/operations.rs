@@ -11,6 +11,7 @@ use crate::replication::{
     Answer, ClientMessage, Copy, Incarnation, OperationOptions, Revision, Version, Wait, WriteContext,
 };
 use crate::sim::{ClientId, Content, EventId, FileId, NodeId, OperationId, ServerId, Time};
+use crate::world::cluster::ClusterState;
 
 /// How many finished operations are kept for the view. The events cover all of them.
 const OPERATIONS_SHOWN: usize = 200;
@@ -20,6 +21,20 @@ const OPERATIONS_SHOWN: usize = 200;
 pub(crate) struct Requester {
     pub client: ClientId,
     pub options: OperationOptions,
+}
+
+impl Requester {
+    /// An operation's own options, completed from those of its client.
+    pub fn options_for(self, cluster: &ClusterState, kind: OperationKind, file: FileId) -> OperationOptions {
+        let policy = &cluster.settings.policy;
+        let defaults = policy.clients.of(self.client);
+        let has_defaults = !defaults.is_empty() && cluster.protocol_of(file) == Some(policy.files);
+        let options = if has_defaults { self.options.or(defaults) } else { self.options };
+        let group = if options.is_empty() { None } else { cluster.catalogue.group(file) };
+        let copies = group.and_then(|group| cluster.description(group).servers());
+        let options = copies.map_or(options, |copies| options.for_copies(copies));
+        if kind == OperationKind::Read { options.of_read() } else { options.of_write() }
+    }
 }
 
 impl From<ClientId> for Requester {
@@ -74,6 +89,41 @@ pub(crate) struct Operation {
     pub edit: Option<WaitingEdit>,
     /// For a change of a CRDT in a world with backups, the update that a site has logged.
     pub crdt_update: Option<Arc<dyn CrdtUpdate>>,
+}
+
+impl Operation {
+    pub fn new(
+        by: Requester,
+        kind: OperationKind,
+        file: FileId,
+        target: Target,
+        started: Time,
+        started_event: EventId,
+    ) -> Self {
+        Self {
+            client: by.client,
+            kind,
+            file,
+            asks_primary: false,
+            started,
+            ended: None,
+            started_event,
+            is_commanded: false,
+            content: None,
+            context: None,
+            options: by.options,
+            siblings: Vec::new(),
+            tombstones: Vec::new(),
+            is_directed: matches!(target, Target::Server(_)),
+            trail: Trail::default(),
+            failure: None,
+            latest: None,
+            floors: Vec::new(),
+            missed: None,
+            edit: None,
+            crdt_update: None,
+        }
+    }
 }
 
 /// How far an operation got.
@@ -176,12 +226,6 @@ impl OperationRecords {
         }
     }
 
-    pub fn on_received(&mut self, id: OperationId, server: ServerId, incarnation: Incarnation) {
-        if let Some(trail) = self.trail(id) {
-            trail.received = Some((server, incarnation));
-        }
-    }
-
     pub fn on_logged(&mut self, id: OperationId, server: ServerId) {
         if let Some(trail) = self.trail(id) {
             trail.logged_by = Some(server);
@@ -198,22 +242,10 @@ impl OperationRecords {
         self.all.get_mut(&id).map(|operation| &mut operation.trail)
     }
 
-    pub fn set_failure(&mut self, id: OperationId, failure: Statement) {
-        if let Some(operation) = self.all.get_mut(&id) {
-            operation.failure = Some(Arc::new(failure));
-        }
-    }
-
     /// A server has worked out what a write leaves in its file.
     pub fn set_content(&mut self, id: OperationId, content: Option<Content>) {
         if let Some(operation) = self.all.get_mut(&id) {
             operation.content = content;
-        }
-    }
-
-    pub fn mark_commanded(&mut self, id: OperationId) {
-        if let Some(operation) = self.all.get_mut(&id) {
-            operation.is_commanded = true;
         }
     }
 
