@@ -12,12 +12,13 @@ const CALLS: [&str; 3] = ["sites", "has_peers", "runs_user_code"];
 const RUNTIME_QUESTIONS: [&str; 2] = ["elects_leader", "is_managed"];
 
 /// The modules outside `replication` that build the released views.
-const VIEWS: [&str; 4] = ["world", "world::view::file", "world::ledger::quorums", "session::description"];
+const VIEWS: [&str; 4] = ["world", "world::view::file", "world::assessment::quorums", "session::description"];
 
 fn questions(module: &[String], source: &Source) -> Vec<String> {
     let name = module.join("::");
     let layer = module.first().map_or("", String::as_str);
-    let is_runtime = layer == "world" && module.get(1).is_none_or(|folder| folder != "ledger");
+    let is_runtime =
+        layer == "world" && module.get(1).is_none_or(|folder| folder != "ledger" && folder != "assessment");
     let is_forbidden = |word: &&String| {
         let is_question = QUESTIONS.contains(&word.as_str()) || word.to_lowercase().contains("leaderless");
         (is_question && !VIEWS.contains(&name.as_str()))

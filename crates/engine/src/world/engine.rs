@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::assessment::Assessor;
 use super::cluster::ClusterState;
 use super::requests::Requests;
 use super::settings::WorldSettings;
@@ -216,5 +217,9 @@ impl World {
         for event in events {
             self.emit(event);
         }
+    }
+
+    pub(super) fn assessor(&self) -> Assessor<'_> {
+        Assessor::new(self.now, &self.cluster, &self.requests)
     }
 }

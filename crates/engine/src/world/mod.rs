@@ -16,6 +16,7 @@
 //! time, and covers everything written before it began, whatever the group. A `Volume` is one protocol's durable state
 //! and unsynced records. Input waits for the server's service time, and a paused server defers all of it.
 
+mod assessment;
 mod cluster;
 mod command;
 mod engine;

@@ -1,19 +1,18 @@
 //! Judges the files of a world, each by the model of its group.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::evidence::Holding;
-use super::reach::ReadPaths;
-use super::rows::{Ledger, LedgerRow, Verdict};
-use super::verdict::Assessment;
+use super::rows::{Ledger, LedgerRow};
 use crate::check::{Claim, CopyHealth, LostWrite, Statement};
-use crate::event::MAIN_GROUP;
-use crate::replication::Property;
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
+use crate::world::assessment::EarlierLosses;
+use crate::world::assessment::evidence::Holding;
+use crate::world::assessment::reach::ReadPaths;
+use crate::world::assessment::verdict::{Assessment, Verdict};
 use crate::world::engine::World;
 use crate::world::placement::advice::Blocker;
-use crate::world::state::ledger_model::LedgerModel;
 
 impl World {
     /// The survival ledger of this moment.
@@ -28,50 +27,28 @@ impl World {
         let under_way: BTreeSet<FileId> = self.requests.files_under_way().collect();
         let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
         let row = |file| {
-            let group = self.group_of_row(file);
+            let group = self.assessor().group_of(file);
             let instances = instances.get(&group).map_or(&[][..], Vec::as_slice);
-            let paths = paths.entry(group).or_insert_with(|| self.paths_of(group, instances));
-            self.row(file, self.assess(file, instances, paths, under_way.contains(&file), &self.earlier_losses(file)))
+            let paths = paths.entry(group).or_insert_with(|| self.assessor().paths_of(group, instances));
+            self.row(
+                file,
+                self.assessor().assess(file, instances, paths, under_way.contains(&file), &self.losses_to_assess(file)),
+            )
         };
         Ledger { rows: self.requests.history().files().map(row).collect() }
-    }
-
-    /// The files that were ever written.
-    pub fn files(&self) -> impl Iterator<Item = FileId> + '_ {
-        self.requests.history().files()
     }
 
     /// One file's line in the ledger.
     #[must_use]
     pub fn ledger_row(&self, file: FileId) -> LedgerRow {
-        self.row(file, self.assess_file(file, &self.earlier_losses(file)))
-    }
-
-    fn paths_of(&self, group: GroupId, instances: &[ServerId]) -> ReadPaths {
-        self.read_paths(group, instances, self.cluster.current_primary(group).map(|(id, _)| id))
-    }
-
-    fn group_of_row(&self, file: FileId) -> GroupId {
-        self.cluster.catalogue.group(file).unwrap_or(MAIN_GROUP)
+        self.row(file, self.assessor().assess_file(file, &self.losses_to_assess(file)))
     }
 
     /// The verdict on a file, and its reason with the claims that it makes.
     #[must_use]
     pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
-        let Assessment { verdict, reason, .. } = self.assess_file(file, &self.earlier_losses(file));
+        let Assessment { verdict, reason, .. } = self.assessor().assess_file(file, &self.losses_to_assess(file));
         (verdict, self.with_restorable(file, verdict, reason))
-    }
-
-    /// Whether the last acknowledged data is lost, ignoring earlier losses.
-    pub(super) fn is_data_lost(&self, file: FileId) -> bool {
-        self.assess_file(file, &[]).verdict == Verdict::LostAcknowledged
-    }
-
-    fn assess_file(&self, file: FileId, lost: &[LostWrite]) -> Assessment {
-        let group = self.group_of_row(file);
-        let instances: Vec<ServerId> = self.cluster.servers.instances_of(group).map(|(id, _)| id).collect();
-        let paths = self.paths_of(group, &instances);
-        self.assess(file, &instances, &paths, self.requests.files_under_way().any(|changed| changed == file), lost)
     }
 
     fn row(&self, file: FileId, assessment: Assessment) -> LedgerRow {
@@ -80,7 +57,9 @@ impl World {
         // Under last-writer-wins, the last acknowledged write may be one that was dropped.
         let outranked = lost.iter().filter(|lost| lost.outranked_by.is_some()).map(|lost| lost.version).max();
         let health = |holding: &Holding| match holding.health {
-            CopyHealth::Fresh | CopyHealth::Stale if self.has_diverged(holding.server, self.group_of_row(file)) => {
+            CopyHealth::Fresh | CopyHealth::Stale
+                if self.assessor().has_diverged(holding.server, self.assessor().group_of(file)) =>
+            {
                 CopyHealth::Diverged
             }
             health => health,
@@ -114,78 +93,68 @@ impl World {
         self.earlier_losses(file).first().map_or_else(last, |lost| lost.deletes)
     }
 
-    /// Judges a file, given the servers with an instance of its group, whether a change of it is under way, and the earlier
-    /// losses that count.
-    pub(super) fn assess(
-        &self,
-        file: FileId,
-        instances: &[ServerId],
-        paths: &ReadPaths,
-        under_way: bool,
-        lost: &[LostWrite],
-    ) -> Assessment {
-        let assessment = self.assess_servers(file, instances, paths, under_way, lost);
-        if let Some(first) = lost.first().filter(|lost| lost.by_restore) {
-            let reason = say![
-                Claim::Written(first.version),
-                " was acknowledged, but a restore went back to a state without it."
-            ];
-            return self.with_pending_restore(file, self.group_of_row(file), lost, Assessment { reason, ..assessment });
+    /// The acknowledged writes that were replaced by other writes, and that no retry has brought back.
+    fn earlier_losses(&self, file: FileId) -> Cow<'_, [LostWrite]> {
+        let mut losses =
+            self.losses_after_restores(file).map_or(Cow::Borrowed(self.requests.history().losses(file)), Cow::Owned);
+        let kept: BTreeSet<_> = self.assessor().logged_again(file).iter().map(|write| write.write.operation).collect();
+        if !kept.is_empty() {
+            losses.to_mut().retain(|lost| !kept.contains(&lost.operation));
         }
-        let (verdict, reason) =
-            self.with_unsynced(file, self.group_of_row(file), assessment.verdict, assessment.reason);
-        let assessment = self.with_values(file, lost, Assessment { verdict, reason, ..assessment });
-        let assessment = self.with_failover_risk(file, self.group_of_row(file), assessment);
-        let assessment = self.with_newer_versions(file, self.group_of_row(file), assessment);
-        let assessment = self.with_retries(file, assessment);
-        let assessment = self.with_pending_restore(file, self.group_of_row(file), lost, assessment);
-        let is_gone = assessment.reason.claims().any(|claim| *claim == Claim::Gone);
-        let receivers = if is_gone {
-            self.in_transit(file, self.group_of_row(file), self.requests.history().frontier(file))
-        } else {
-            Vec::new()
-        };
-        if receivers.is_empty() {
-            return assessment;
-        }
-        if self.cluster.description(self.group_of_row(file)).has(Property::Opaque) {
-            let place = say![" is only in the memory of ", Claim::InTransit(receivers), ", or on its way there."];
-            return Assessment {
-                verdict: Verdict::AtRisk,
-                reason: say![assessment.evidence.data(), place],
-                ..assessment
-            };
-        }
-        let rest =
-            say![", but data in memory or in flight may still restore that on ", Claim::InTransit(receivers), "."];
-        let reason = say!["The disks no longer have all of ", assessment.evidence.data(), rest];
-        Assessment { verdict: Verdict::Unavailable, reason, is_reachable: false, ..assessment }
+        losses
     }
 
-    /// Like `assess`, ignoring messages in flight.
-    fn assess_servers(
-        &self,
-        file: FileId,
-        instances: &[ServerId],
-        paths: &ReadPaths,
-        under_way: bool,
-        lost: &[LostWrite],
-    ) -> Assessment {
-        let group = self.group_of_row(file);
-        // The reason names only the first.
-        let lost_before = lost.iter().take(1).map(|lost| lost.version).collect();
-        match self.cluster.catalogue.ledger_model(group) {
-            LedgerModel::SingleLog => self.assess_single_log(file, group, instances, paths, under_way, lost_before),
-            LedgerModel::Quorums => self.assess_quorums(file, group, under_way, lost_before),
-            LedgerModel::Sites => self.assess_sites(file, group, under_way, lost_before),
-        }
-    }
-
-    /// Whether a server would answer a client's read of the group of all servers as its primary.
+    /// The acknowledged write that the ledger calls lost: the first that another write replaced, or else a current one.
     #[must_use]
-    pub fn answers_reads(&self, server: ServerId) -> bool {
-        let Some(found) = self.cluster.servers.get(server).filter(|found| found.is_up()) else { return false };
-        let now = found.clock.reading(self.now);
-        found.instance(MAIN_GROUP).is_some_and(|instance| instance.answers_reads(now))
+    pub fn lost_write(&self, file: FileId) -> Option<LostWrite> {
+        let missing = || self.assessor().missing_writes(file).first().copied();
+        match self.earlier_losses(file).first().copied() {
+            // At sites, the dropped write may be all that is left.
+            Some(lost)
+                if lost.outranked_by.is_some()
+                    && self
+                        .cluster
+                        .catalogue
+                        .group(file)
+                        .is_some_and(|group| !self.cluster.catalogue.has_single_log(group)) =>
+            {
+                missing().or(Some(lost))
+            }
+            lost => lost.or_else(missing),
+        }
+    }
+
+    /// Every acknowledged write of a file that is lost, in the order in which the losses were recorded.
+    #[must_use]
+    pub fn lost_writes(&self, file: FileId) -> Vec<LostWrite> {
+        let mut lost = self.earlier_losses(file).into_owned();
+        for missing in self.assessor().missing_writes(file) {
+            if lost.iter().all(|known| known.operation != missing.operation) {
+                lost.push(missing);
+            }
+        }
+        lost
+    }
+
+    /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
+    #[must_use]
+    pub fn risk(&self, file: FileId) -> Option<Statement> {
+        let group = self.cluster.catalogue.group(file)?;
+        let name = Statement::quote(self.cluster.file_name(file));
+        let (Verdict::AtRisk, reason) = self.ledger_reason(file) else { return None };
+        let needs = |server| self.assessor().needs_disk(file, group, server);
+        let is_in_memory = reason.claims().any(|claim| matches!(claim, Claim::InMemory(_)));
+        Some(if !is_in_memory && self.cluster.servers.instances_of(group).any(|(server, _)| needs(server)) {
+            say![Claim::CouldLose, "One more failure could lose ", name, "."]
+        } else if reason.claims().any(|claim| *claim == Claim::CouldBlock) {
+            say![Claim::CouldBlock, "One more failure could make ", name, " unreadable."]
+        } else {
+            say![name, " is at risk."]
+        })
+    }
+
+    fn losses_to_assess(&self, file: FileId) -> EarlierLosses<'_> {
+        let writes = self.earlier_losses(file);
+        EarlierLosses { may_grow: self.may_discard_more(file, self.assessor().group_of(file), &writes), writes }
     }
 }

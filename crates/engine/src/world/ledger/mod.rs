@@ -1,8 +1,7 @@
 //! The survival ledger: for each file, what was acknowledged, what is left of it, and whether clients can read it.
 //!
-//! `judge` asks the model of the file's group: `single_log`, `quorums` or `sites`. A model collects the `evidence`, from
-//! the servers' `holdings` and the clients' `reach`, and the rules in `verdict` make `rows` of it. Version
-//! numbers can be right while the contents are wrong, which `values` checks.
+//! A row joins the answers of three parts, and predicts nothing by itself: the assessor's verdict, the membership's
+//! advice, and the next step of a restore.
 //!
 //! # Edge cases
 //!
@@ -16,25 +15,12 @@
 //! - Reads from replicas count towards reachability only where the protocol promises that they are current, as a chain
 //!   with apportioned reads does.
 
-mod diagnosis;
-mod disks;
-pub(crate) mod evidence;
-mod failover;
-mod holdings;
 mod judge;
-mod losses;
-mod newer;
-mod quorums;
-mod reach;
 mod restores;
-mod retries;
 pub(crate) mod rows;
-mod single_log;
-mod sites;
-mod values;
-mod verdict;
 
+pub use super::assessment::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
+pub use super::assessment::quorums::QuorumEvidence;
+pub use super::assessment::verdict::Verdict;
 pub use super::cluster::leaders::Votes;
-pub use evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
-pub use quorums::QuorumEvidence;
-pub use rows::{Ledger, LedgerRow, Verdict};
+pub use rows::{Ledger, LedgerRow};

@@ -1,10 +1,7 @@
 //! A restore's write that got no ack can still be committed, even after the restore has failed.
 
-use super::rows::Verdict;
-use super::verdict::Assessment;
 use crate::check::LostWrite;
 use crate::replication::Copy;
-use crate::say;
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 use crate::world::engine::World;
 use crate::world::status::ServerStatus;
@@ -49,23 +46,7 @@ impl World {
         }
     }
 
-    pub(super) fn with_pending_restore(
-        &self,
-        file: FileId,
-        group: GroupId,
-        lost: &[LostWrite],
-        assessment: Assessment,
-    ) -> Assessment {
-        if !self.may_discard_more(file, group, lost) {
-            return assessment;
-        }
-        let verdict = if assessment.verdict == Verdict::Safe { Verdict::AtRisk } else { assessment.verdict };
-        let reason =
-            say![assessment.reason, " An unfinished restore may still replace the file with an earlier state."];
-        Assessment { verdict, reason, ..assessment }
-    }
-
-    fn may_discard_more(&self, file: FileId, group: GroupId, lost: &[LostWrite]) -> bool {
+    pub(super) fn may_discard_more(&self, file: FileId, group: GroupId, lost: &[LostWrite]) -> bool {
         let Some(writes) = self.backups.unacknowledged_restores.get(&file) else { return false };
         let copies = |id| {
             self.cluster.held_on_disk(id, group, file).all().iter().chain(self.cluster.copy_in_memory(id, group, file))

@@ -4,33 +4,7 @@ use crate::check::{Claim, CopyHealth, Obstacle, Statement};
 use crate::replication::Version;
 use crate::say;
 use crate::sim::{FileId, ServerId};
-
-/// The state of a file's acknowledged data.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Verdict {
-    /// A client can read it, and at least two running servers have what was acknowledged.
-    Safe,
-    /// A client can read it, but one more failure can lose it or make it unreachable.
-    AtRisk,
-    /// It is intact, but no client can read it now.
-    Unavailable,
-    /// An acknowledged write is gone, or an acknowledged deletion was undone.
-    LostAcknowledged,
-    /// The write was never acknowledged, and no copy is left.
-    LostUnacknowledged,
-    /// A write is under way and nothing was acknowledged yet.
-    Pending,
-    /// A client deleted it.
-    Deleted,
-}
-
-impl Verdict {
-    /// Whether nothing is lost.
-    #[must_use]
-    pub const fn is_intact(self) -> bool {
-        !matches!(self, Self::LostAcknowledged | Self::LostUnacknowledged)
-    }
-}
+use crate::world::assessment::verdict::Verdict;
 
 /// One file's line in the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,5 +1,6 @@
 //! Questions about servers, groups and links.
 
+use crate::event::MAIN_GROUP;
 use crate::replication::Description;
 use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
 use crate::world::engine::World;
@@ -100,5 +101,13 @@ impl World {
     #[must_use]
     pub fn is_repairing(&self) -> bool {
         self.cluster.is_repairing()
+    }
+
+    /// Whether a server would answer a client's read of the group of all servers as its primary.
+    #[must_use]
+    pub fn answers_reads(&self, server: ServerId) -> bool {
+        let Some(found) = self.cluster.servers.get(server).filter(|found| found.is_up()) else { return false };
+        let now = found.clock.reading(self.now);
+        found.instance(MAIN_GROUP).is_some_and(|instance| instance.answers_reads(now))
     }
 }

@@ -1,8 +1,8 @@
 //! Questions about files, operations and backups.
 
-use crate::check::Acknowledged;
+use crate::check::{Acknowledged, LostWrite, SiteDifference, Statement};
 use crate::replication::Edit;
-use crate::sim::{Content, FileId, OperationId};
+use crate::sim::{ClientId, Content, FileId, OperationId};
 use crate::world::engine::World;
 
 impl World {
@@ -31,5 +31,72 @@ impl World {
     #[must_use]
     pub fn records_values(&self, file: FileId) -> bool {
         self.requests.records_values(file)
+    }
+
+    /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
+    #[must_use]
+    pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
+        self.requests.operations().get(operation)?.failure.as_deref()
+    }
+
+    /// The files that were ever written.
+    pub fn files(&self) -> impl Iterator<Item = FileId> + '_ {
+        self.requests.history().files()
+    }
+
+    /// The oldest operation on a file that has waited for a whole attempt, counted as 1 to 5 s, and a clause that says why.
+    #[must_use]
+    pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
+        self.assessor().overdue(file)
+    }
+
+    /// Why the leader of a file can't serve it now, or why there is none, as a clause.
+    #[must_use]
+    pub fn outage(&self, file: FileId) -> Option<Statement> {
+        self.assessor().outage(file)
+    }
+
+    /// How many servers, up or down, have the last acknowledged version on disk, intact.
+    #[must_use]
+    pub fn fresh_copies(&self, file: FileId) -> usize {
+        self.assessor().fresh_copies(file)
+    }
+
+    /// How many disks can be lost now, whichever they are, without losing an acknowledged file; none without such a file.
+    #[must_use]
+    pub fn losses_survived(&self) -> Option<usize> {
+        self.assessor().losses_survived()
+    }
+
+    /// Whether a client can't find the server through which another client still reads some file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn lacks_route_of(&self, client: ClientId, other: ClientId) -> bool {
+        self.assessor().lacks_route_of(client, other)
+    }
+
+    /// Two running sites that disagree about a file, preferably two with the same updates. None if all agree, or if the
+    /// file's protocol has no sites. Corrupt copies are left out.
+    #[must_use]
+    pub fn site_difference(&self, file: FileId) -> Option<SiteDifference> {
+        self.assessor().site_difference(file)
+    }
+
+    /// An operation whose change the current contents of a file include more than once.
+    #[must_use]
+    pub fn applied_twice(&self, file: FileId) -> Option<OperationId> {
+        self.assessor().applied_twice(file)
+    }
+
+    /// The acknowledged write that a repetition of an earlier one has replaced.
+    #[must_use]
+    pub fn undone_write(&self, file: FileId) -> Option<LostWrite> {
+        self.assessor().undone_write(file)
+    }
+
+    /// Whether a file counts an edit more than once, or is still there after a deletion that began after its write.
+    #[must_use]
+    pub fn has_wrong_contents(&self, file: FileId) -> bool {
+        self.assessor().has_wrong_contents(file)
     }
 }

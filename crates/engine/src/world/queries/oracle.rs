@@ -4,7 +4,7 @@ use crate::check::{ByteCounts, Oracle};
 use crate::client::Outcome;
 use crate::replication::{
     ConsensusLog, ConsensusState, Contract, ControlPolicy, Copy, Description, Epoch, GroupSpec, GroupStatus, Held,
-    Instance, Membership, OperationOptions, Revision, Version, intact_shards,
+    Instance, Membership, OperationOptions, Revision, Version,
 };
 use crate::sim::{Content, FileId, GroupId, OperationId, ServerId};
 use crate::world::engine::World;
@@ -94,13 +94,7 @@ impl Oracle for World {
         file: FileId,
         revision: Revision,
     ) -> bool {
-        let held: Vec<Held<'_>> = servers.map(|server| self.cluster.held_on_disk(server, group, file)).collect();
-        let comes_after = |copy: &&Copy| self.requests.history().descends_from(file, copy.revision(), revision);
-        let is_whole = |one: &Held<'_>, copy: &Copy| match one.shard() {
-            Some((_, needed)) => intact_shards(held.iter().copied(), copy.revision()) >= usize::from(needed),
-            None => !copy.is_corrupt(),
-        };
-        held.iter().any(|one| one.committed().iter().filter(comes_after).any(|copy| is_whole(one, copy)))
+        self.assessor().have_together(servers, group, file, revision)
     }
 
     fn copy_in_memory(&self, server: ServerId, group: GroupId, file: FileId) -> Option<&Copy> {
@@ -122,9 +116,7 @@ impl Oracle for World {
     }
 
     fn answers_reads_in(&self, server: ServerId, group: GroupId) -> Option<Epoch> {
-        let clock = self.cluster.servers.get(server)?.clock.reading(self.now);
-        let instance = self.cluster.servers.instance(server, group).filter(|instance| instance.answers_reads(clock))?;
-        Some(instance.rank()?.epoch)
+        self.assessor().answers_reads_in(server, group)
     }
 
     fn writes_corrupt_data(&self, operation: OperationId) -> bool {

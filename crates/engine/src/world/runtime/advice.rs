@@ -69,8 +69,8 @@ impl World {
             leadership: self.leadership(file, group, &status, &servers),
             missing_coordinator: self.missing_coordinator(group),
             is_only_in_log: self.cluster.is_appointed(group)
-                && status.leader.is_some_and(|leader| self.has_only_in_log(leader, group, file))
-                && self.fresh_copies(file) == 0,
+                && status.leader.is_some_and(|leader| self.assessor().has_only_in_log(leader, group, file))
+                && self.assessor().fresh_copies(file) == 0,
         };
         let Stall { blocker, intervention } = progress.stall()?;
         let blocks_writes = self.cluster.reads_at_tail(group)
@@ -137,7 +137,8 @@ impl World {
             && self.cluster.is_working_primary(leader, group)
         {
             // Nobody replaces a leader that only its clients can't use.
-            let is_found = self.missing_coordinator(group).is_none() || self.is_asked_by_a_client(group, leader);
+            let is_found =
+                self.missing_coordinator(group).is_none() || self.assessor().is_asked_by_a_client(group, leader);
             let is_usable = is_ready(&leader)
                 && has_majority
                 && is_found

@@ -4,7 +4,7 @@
 //! loses an acknowledged write, snapshots resume once that file is written again, and the log resumes with the next
 //! snapshot or restore.
 
-use crate::check::{CopyHealth, Oracle as _};
+use crate::check::CopyHealth;
 use crate::event::{BackupAction, BackupFailure, EventKind, RestoreFailure};
 use crate::notation::PERIOD_MIN;
 use crate::replication::{Revision, Version, WriteOrder};
@@ -181,7 +181,7 @@ impl World {
         let running =
             || self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server) && is_in_reach(*server));
         let is_stored = |write: &Revision| {
-            self.have_together(running(), group, file, *write)
+            self.assessor().have_together(running(), group, file, *write)
                 || self.requests.history().has_forgotten_deletion(file, *write)
         };
         let is_in_memory =

@@ -1,6 +1,5 @@
 //! Reads what the servers have committed into the backups' journal, whether or not its writer got an answer.
 
-use crate::check::Oracle as _;
 use crate::replication::{Copy, Held, Revision, WriteOrder};
 use crate::sim::{Content, FileId, GroupId, OperationId, ServerId};
 use crate::world::engine::World;
@@ -84,7 +83,7 @@ impl World {
         let oldest = shown.min_by_key(|copy| copy.version).filter(|copy| !copy.is_corrupt())?;
         // A new leader shows a committed write only once it has committed an entry of its own.
         let is_hidden =
-            |head: Revision| head.version > oldest.version && self.have_together(asked(), group, file, head);
+            |head: Revision| head.version > oldest.version && self.assessor().have_together(asked(), group, file, head);
         (!self.backups.journal.heads(file).any(is_hidden)).then_some(oldest)
     }
 
@@ -94,7 +93,7 @@ impl World {
         let is_whole = |copy: &&Copy| {
             !copy.is_corrupt()
                 && !self.requests.history().is_superseded(file, copy.revision())
-                && self.have_together(sources.iter().copied(), group, file, copy.revision())
+                && self.assessor().have_together(sources.iter().copied(), group, file, copy.revision())
         };
         let mut copies: Vec<&Copy> = held.flat_map(Held::committed).filter(is_whole).collect();
         copies.sort_by_key(|copy| copy.revision());

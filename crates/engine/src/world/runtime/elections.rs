@@ -107,7 +107,7 @@ impl World {
                 .into_iter()
                 .any(|group| self.cluster.membership(group).is_some_and(|members| members.has(server)))
         };
-        self.drained.iter().copied().find(|server| !is_member(*server) && !self.has_last_copy(*server))
+        self.drained.iter().copied().find(|server| !is_member(*server) && !self.assessor().has_last_copy(*server))
     }
 
     /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.
@@ -151,7 +151,7 @@ impl World {
             let is_settled = self.cluster.current_primary(group).is_some_and(|(leader, _)| match status.quorum {
                 Some(_) => self.cluster.has_committed_configuration(leader, group),
                 // A faulty disk may never finish erasing its part.
-                None => self.cluster.has_faulty_disk(server) && !self.has_last_copy(server),
+                None => self.cluster.has_faulty_disk(server) && !self.assessor().has_last_copy(server),
             });
             let may_be_elected = self.cluster.is_electing(group) && !self.cluster.is_election_stalled(group);
             may_be_elected

@@ -189,7 +189,7 @@ impl World {
             (&outcome, self.requests.operations().get(operation))
             && failed.failure.is_none()
         {
-            self.requests.set_failure(operation, self.diagnose(operation, failed, &outcome));
+            self.requests.set_failure(operation, self.assessor().diagnose(operation, failed, &outcome));
         }
         let Some((kind, file, started_event)) = self.requests.end(&self.cluster, self.now, operation, &outcome) else {
             return;
@@ -287,5 +287,10 @@ impl World {
         let read = self.start_request(by.client.into(), file, Request::Read { file, any_server: false }, target);
         self.requests.wait_for_read(read, WaitingEdit { write, target, sibling: None });
         write
+    }
+
+    fn mark_missing_writes(&mut self, file: FileId) {
+        let missing = self.assessor().unstored_writes(file);
+        self.requests.mark_missing(file, &missing);
     }
 }

@@ -3,13 +3,10 @@
 //! With deferred syncs a protocol is told at once that its records are on disk. The real sync follows an interval after
 //! the oldest of them, which is the longest that a periodic sync can take to begin.
 
-use crate::check::{Claim, Statement};
 use crate::event::EventKind;
 use crate::replication::{Incarnation, Input, InstanceEffect, Note, SyncPolicy};
-use crate::say;
-use crate::sim::{EventId, FileId, GroupId, ServerId};
+use crate::sim::{EventId, GroupId, ServerId};
 use crate::world::engine::World;
-use crate::world::ledger::rows::Verdict;
 use crate::world::state::due::Due;
 
 impl World {
@@ -98,30 +95,5 @@ impl World {
             effects.retain(|effect| matches!(effect, InstanceEffect::Note(Note::OnDisk(_) | Note::EntryOnDisk(_))));
             self.apply_effects(id, group, effects, None);
         }
-    }
-
-    /// Adds to a verdict that some servers have not synced the acknowledged data.
-    pub(crate) fn with_unsynced(
-        &self,
-        file: FileId,
-        group: GroupId,
-        verdict: Verdict,
-        reason: Statement,
-    ) -> (Verdict, Statement) {
-        if !self.cluster.settings.policy.control.defers_syncs() || !matches!(verdict, Verdict::Safe | Verdict::AtRisk) {
-            return (verdict, reason);
-        }
-        let unsynced = self.cluster.servers.instances_of(group).filter(|(_, instance)| {
-            let share = |held| self.share(file, held).1;
-            instance.held_before_cache(file).is_some_and(|held| share(held) != share(instance.held_on_disk(file)))
-        });
-        let servers: Vec<ServerId> = unsynced.map(|(server, _)| server).collect();
-        if servers.is_empty() {
-            return (verdict, reason);
-        }
-        (
-            Verdict::AtRisk,
-            say![reason, " It is not synced on ", Claim::Unsynced(servers), ", where a power cut would erase it."],
-        )
     }
 }

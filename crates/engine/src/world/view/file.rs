@@ -3,8 +3,8 @@
 use crate::check::{CopyHealth, LostWrite};
 use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundancy};
 use crate::sim::{FileId, GroupId, ServerId};
+use crate::world::assessment::evidence::Holding;
 use crate::world::engine::World;
-use crate::world::ledger::evidence::Holding;
 use crate::world::requests::last_quorums::{Last, QuorumView};
 
 /// One file, in terms that fit every protocol.
@@ -98,7 +98,7 @@ impl World {
                 hints: instance.map(|instance| instance.hints(file).to_vec()).unwrap_or_default(),
             }
         };
-        let holders: Vec<HolderView> = self.holdings(file, group).into_iter().map(holder).collect();
+        let holders: Vec<HolderView> = self.assessor().holdings(file, group).into_iter().map(holder).collect();
         let Last { write, read, size_bytes } = self.requests.quorums().get(file);
         let fresh = holders.iter().filter(|holder| holder.health == CopyHealth::Fresh);
         let size_of_copy = fresh.filter_map(|holder| holder.copies.last()).map(Copy::size_bytes).next().unwrap_or(0);

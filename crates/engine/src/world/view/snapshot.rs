@@ -154,7 +154,7 @@ impl World {
                     version: copy.version,
                     health: match instance.held_on_disk(*file) {
                         held @ Held::Siblings([_, _, ..]) if !self.cluster.description(group).has(Property::Opaque) => {
-                            self.share(*file, held).0
+                            self.assessor().share(*file, held).0
                         }
                         _ => self.requests.health(*file, Some(copy)),
                     },

@@ -59,7 +59,7 @@ impl World {
         }
         self.cluster
             .check_spread_under(&self.cluster.settings.policy, self.cluster.servers.count() - self.leaving.len() - 1)?;
-        if let Some(file) = self.file_that_needs(server) {
+        if let Some(file) = self.assessor().file_that_needs(server) {
             let is_only_member = self
                 .cluster
                 .catalogue
@@ -98,7 +98,7 @@ impl World {
             self.with_coordinators(|node, now, out| node.drain_server(now, server, out));
             // Another server may have left in between, while this one still counted as staying.
             self.reassign_copies(None);
-        } else if self.has_last_copy(server) {
+        } else if self.assessor().has_last_copy(server) {
             return Err(CommandError::OnlyInSync(server));
         } else {
             self.decommission(server);

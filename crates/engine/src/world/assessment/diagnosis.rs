@@ -2,6 +2,7 @@
 //!
 //! This describes only the mechanism. Finding the faults that caused it takes an experiment.
 
+use super::Assessor;
 use crate::check::{Claim, Obstacle, Statement};
 use crate::client::{Outcome, Refusal};
 use crate::event::{MAIN_GROUP, OperationKind};
@@ -9,7 +10,6 @@ use crate::replication::{Failover, Inquiry, Instance, Property, Wait};
 use crate::say;
 use crate::sim::{FileId, GroupId, NodeId, OperationId, ServerId, Span};
 use crate::world::cluster::leaders::Votes;
-use crate::world::engine::World;
 use crate::world::requests::operations::{Operation, Reply};
 use crate::world::status::ServerStatus;
 
@@ -17,15 +17,7 @@ use crate::world::status::ServerStatus;
 const OVERDUE_MIN: Span = Span::from_millis(1_000);
 const OVERDUE_LIMIT: Span = Span::from_millis(5_000);
 
-impl World {
-    /// Why an operation failed, as a clause about the moment at which it ended; none if it did not fail, or too long ago.
-    #[must_use]
-    pub fn failure(&self, operation: OperationId) -> Option<&Statement> {
-        self.requests.operations().get(operation)?.failure.as_deref()
-    }
-
-    /// The oldest operation on a file that has waited for a whole attempt, counted as 1 to 5 s, and a clause that says why.
-    #[must_use]
+impl Assessor<'_> {
     pub fn overdue(&self, file: FileId) -> Option<(OperationId, Statement)> {
         let is_overdue = |operation: &Operation| {
             let client = self.cluster.settings.clients.get(usize::from(operation.client.0).wrapping_sub(1));
@@ -37,8 +29,6 @@ impl World {
         Some((id, self.diagnose(id, operation, &Outcome::Unknown)))
     }
 
-    /// Why the leader of a file can't serve it now, or why there is none, as a clause.
-    #[must_use]
     pub fn outage(&self, file: FileId) -> Option<Statement> {
         let group = self.cluster.catalogue.group(file)?;
         self.missing_leader(group).or_else(|| {
@@ -48,7 +38,7 @@ impl World {
         })
     }
 
-    pub(crate) fn diagnose(&self, id: OperationId, operation: &Operation, outcome: &Outcome) -> Statement {
+    pub fn diagnose(&self, id: OperationId, operation: &Operation, outcome: &Outcome) -> Statement {
         if *outcome == Outcome::Refused(Refusal::Restoring) {
             return say!["a restore ", ("is", "was"), " running"];
         }

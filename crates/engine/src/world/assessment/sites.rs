@@ -1,15 +1,14 @@
 //! The model for a file that each server serves by itself.
 
+use super::Assessor;
 use super::evidence::{Deletion, FileEvidence, Holding, is_whole};
-use super::rows::Verdict;
-use super::verdict::{Assessment, Judgement};
+use super::verdict::{Assessment, Judgement, Verdict};
 use crate::check::{Claim, CopyHealth, LostWrite, SiteDifference, Statement};
 use crate::replication::{Copy, Description, Property, Roles, Version};
 use crate::say;
 use crate::sim::{Content, FileId, GroupId, ServerId};
-use crate::world::engine::World;
 
-impl World {
+impl Assessor<'_> {
     pub(super) fn assess_sites(
         &self,
         file: FileId,
@@ -23,7 +22,7 @@ impl World {
             self.cluster.servers.iter().filter(|(_, one)| one.receives() && !one.is_up()).map(|(id, _)| id).collect();
         if description.has(Property::Opaque) {
             // Nothing on a disk shows how the user's code records a deletion.
-            let last = self.requests.history().last_acknowledged(file);
+            let last = self.history.last_acknowledged(file);
             evidence.deletion = last.is_some_and(|last| last.deletes).then_some(Deletion::Acknowledged);
         }
         let is_reachable = |server: &ServerId| self.cluster.servers.is_up(*server) && self.cluster.has_client(*server);
@@ -31,7 +30,7 @@ impl World {
             description,
             reachable: self.cluster.servers.instances_of(group).map(|(id, _)| id).filter(is_reachable).collect(),
             difference: self.site_difference(file),
-            first_loss: self.requests.history().losses(file).first().copied(),
+            first_loss: self.history.losses(file).first().copied(),
 
             serves_corrupt: !self.cluster.policy().checksums,
         };
@@ -40,9 +39,6 @@ impl World {
         Assessment { evidence, verdict, reason, is_reachable, obstacle: None }
     }
 
-    /// Two running sites that disagree about a file, preferably two with the same updates. None if all agree, or if the
-    /// file's protocol has no sites. Corrupt copies are left out.
-    #[must_use]
     pub fn site_difference(&self, file: FileId) -> Option<SiteDifference> {
         let group = self.cluster.catalogue.group(file)?;
         let description = self.cluster.description(group);

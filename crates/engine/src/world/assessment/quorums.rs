@@ -1,17 +1,16 @@
 //! The model for a file whose operations wait for quorums.
 
+use super::Assessor;
 use super::evidence::{FileEvidence, Holding, is_whole};
-use super::rows::Verdict;
-use super::verdict::{Assessment, Judgement};
+use super::verdict::{Assessment, Judgement, Verdict};
 use crate::check::{Claim, CopyHealth, LostWrite, Statement};
 use crate::event::OperationKind;
 use crate::replication::{Copy, Description, Redundancy, Roles, Version, WriteOrder};
 use crate::say;
 use crate::sim::{ClientId, FileId, GroupId, ServerId};
-use crate::world::engine::World;
 use crate::world::requests::operations::Requester;
 
-impl World {
+impl Assessor<'_> {
     pub(super) fn assess_quorums(
         &self,
         file: FileId,
@@ -35,9 +34,8 @@ impl World {
         let Some((copies, usual)) = description.servers().zip(description.quorums()) else {
             return description;
         };
-        let own = |client| {
-            Requester::from(ClientId(client)).options_for(&self.cluster, OperationKind::Read, file).read_quorum
-        };
+        let own =
+            |client| Requester::from(ClientId(client)).options_for(self.cluster, OperationKind::Read, file).read_quorum;
         let sizes = self
             .cluster
             .settings
@@ -50,7 +48,7 @@ impl World {
 
     fn quorum_evidence(&self, file: FileId, group: GroupId) -> QuorumEvidence {
         let description = self.description_for_reads(file, group);
-        let acknowledged = self.requests.history().last_acknowledged(file).map(|last| last.revision.version);
+        let acknowledged = self.history.last_acknowledged(file).map(|last| last.revision.version);
         let is_later = |copy: &Copy| Some(copy.version) > acknowledged;
         let has_unfinished_write = description.splits_files()
             && self
@@ -65,7 +63,7 @@ impl World {
             has_timestamps: self.cluster.write_order(file) == WriteOrder::LastWriterWins,
             serves_corrupt: !self.cluster.policy().checksums,
             description,
-            first_loss: self.requests.history().losses(file).first().copied(),
+            first_loss: self.history.losses(file).first().copied(),
         }
     }
 

@@ -3,16 +3,12 @@
 //! A new leader may log another attempt of a discarded write after that version. And an edit that is retried through
 //! another site has two results, of which a later edit replaces only one.
 
-use std::borrow::Cow;
-use std::collections::BTreeSet;
-
-use super::rows::Verdict;
-use super::verdict::Assessment;
-use crate::check::{Claim, LostWrite};
+use super::Assessor;
+use super::verdict::{Assessment, Verdict};
+use crate::check::Claim;
 use crate::replication::{Copy, Revision, Version};
 use crate::say;
 use crate::sim::{FileId, ServerId};
-use crate::world::engine::World;
 
 struct Survivor {
     version: Version,
@@ -20,18 +16,7 @@ struct Survivor {
     holders: Vec<ServerId>,
 }
 
-impl World {
-    /// The acknowledged writes that were replaced by other writes, and that no retry has brought back.
-    pub(super) fn earlier_losses(&self, file: FileId) -> Cow<'_, [LostWrite]> {
-        let mut losses =
-            self.losses_after_restores(file).map_or(Cow::Borrowed(self.requests.history().losses(file)), Cow::Owned);
-        let kept: BTreeSet<_> = self.logged_again(file).iter().map(|write| write.write.operation).collect();
-        if !kept.is_empty() {
-            losses.to_mut().retain(|lost| !kept.contains(&lost.operation));
-        }
-        losses
-    }
-
+impl Assessor<'_> {
     /// The copies from which a log can continue: the leader's, or without a leader any disk's.
     pub(super) fn continuing_copies(&self, file: FileId) -> Vec<&Copy> {
         let Some(group) = self.cluster.catalogue.group(file) else { return Vec::new() };
@@ -47,8 +32,8 @@ impl World {
     }
 
     /// The discarded writes that the continuing log has another attempt of.
-    fn logged_again(&self, file: FileId) -> Vec<Revision> {
-        if !self.requests.history().has_discarded_attempt(file) {
+    pub fn logged_again(&self, file: FileId) -> Vec<Revision> {
+        if !self.history.has_discarded_attempt(file) {
             return Vec::new();
         }
         let by_copy = self.continuing_copies(file).into_iter().map(|copy| self.logged_again_in(file, copy));
@@ -57,7 +42,7 @@ impl World {
 
     fn logged_again_in(&self, file: FileId, copy: &Copy) -> Vec<Revision> {
         if self.requests.has_acknowledged(file, Some(copy)) {
-            self.requests.history().logged_again(file, copy.revision())
+            self.history.logged_again(file, copy.revision())
         } else {
             Vec::new()
         }
@@ -65,7 +50,7 @@ impl World {
 
     /// The running sites that have some attempt of a retried write. A repetition replaces only the attempts that it saw.
     pub(super) fn retry_holders(&self, file: FileId, write: Revision) -> Vec<ServerId> {
-        if !self.requests.is_retried_sibling(&self.cluster, file, write) {
+        if !self.requests.is_retried_sibling(self.cluster, file, write) {
             return Vec::new();
         }
         let mut holders = self.cluster.disks_with(file, |copy| copy.write.operation == write.write.operation);
@@ -75,15 +60,13 @@ impl World {
 
     /// Whether a copy has an acknowledged write or a later one. Among siblings, any attempt of the write will do.
     pub(super) fn has_write(&self, file: FileId, copy: &Copy, write: Revision) -> bool {
-        let has_attempt =
-            |write: &Revision| self.requests.history().has_attempt(file, copy.revision(), write.write.operation);
+        let has_attempt = |write: &Revision| self.history.has_attempt(file, copy.revision(), write.write.operation);
         // The write that replaced an attempt is in the frontier, and is judged there.
         let is_replaced = || {
-            self.requests.history().is_other_attempt_replaced(file, write)
-                && self.requests.history().frontier(file).iter().any(has_attempt)
+            self.history.is_other_attempt_replaced(file, write) && self.history.frontier(file).iter().any(has_attempt)
         };
-        self.requests.history().descends_from(file, copy.revision(), write)
-            || (self.requests.is_retried_sibling(&self.cluster, file, write) && (has_attempt(&write) || is_replaced()))
+        self.history.descends_from(file, copy.revision(), write)
+            || (self.requests.is_retried_sibling(self.cluster, file, write) && (has_attempt(&write) || is_replaced()))
     }
 
     fn survivors(&self, file: FileId) -> Vec<Survivor> {
@@ -92,12 +75,11 @@ impl World {
             holders: self.cluster.disks_with(file, |copy| self.logged_again_in(file, copy).contains(&write)),
         };
         let mut survivors: Vec<Survivor> = self.logged_again(file).into_iter().map(in_log).collect();
-        let changes = self.requests.history().unaccounted(file).into_iter().flatten();
-        for change in changes.filter(|change| {
-            self.cluster.edits_siblings(file) && !self.requests.history().frontier(file).contains(change)
-        }) {
-            let holders =
-                self.requests.sibling_holders(&self.cluster, file, self.requests.history().as_lost(file, *change));
+        let changes = self.history.unaccounted(file).into_iter().flatten();
+        for change in
+            changes.filter(|change| self.cluster.edits_siblings(file) && !self.history.frontier(file).contains(change))
+        {
+            let holders = self.requests.sibling_holders(self.cluster, file, self.history.as_lost(file, *change));
             survivors.push(Survivor { version: change.version, holders });
         }
         for undone in self.repetitions(file).into_iter().map(|repetition| repetition.undone) {

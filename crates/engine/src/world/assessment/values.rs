@@ -1,12 +1,11 @@
 //! Whether the contents of a file are right: each acknowledged edit is in them once, and no deletion was ignored.
 
-use super::rows::Verdict;
-use super::verdict::Assessment;
+use super::Assessor;
+use super::verdict::{Assessment, Verdict};
 use crate::check::{Claim, LostWrite, Statement};
 use crate::replication::{Copy, Held, Revision, Version};
 use crate::say;
 use crate::sim::{FileId, GroupId, OperationId};
-use crate::world::engine::World;
 
 impl LostWrite {
     /// The sentence about the edit or the repeated write that replaced it, if one did.
@@ -26,9 +25,7 @@ pub(super) struct Repetition {
     pub undone: Revision,
 }
 
-impl World {
-    /// An operation whose change the current contents of a file include more than once.
-    #[must_use]
+impl Assessor<'_> {
     pub fn applied_twice(&self, file: FileId) -> Option<OperationId> {
         if !self.requests.records_values(file) {
             return None;
@@ -67,33 +64,27 @@ impl World {
             .and_then(|(leader, _)| self.cluster.copy_in_memory(leader, group, file))
         {
             Some(copy) => vec![copy.revision()],
-            None if self.cluster.description(group).has_leader() => self.requests.history().frontier(file).to_vec(),
+            None if self.cluster.description(group).has_leader() => self.history.frontier(file).to_vec(),
             None => self.current_revisions(file),
         }
     }
 
-    /// The acknowledged write that a repetition of an earlier one has replaced.
-    #[must_use]
     pub fn undone_write(&self, file: FileId) -> Option<LostWrite> {
         let is_gone = |repetition: &Repetition| self.retry_holders(file, repetition.undone).is_empty();
         let Repetition { version, undone } = self.repetitions(file).into_iter().find(is_gone)?;
-        Some(LostWrite { undone_by: Some(version), ..self.requests.history().as_lost(file, undone) })
+        Some(LostWrite { undone_by: Some(version), ..self.history.as_lost(file, undone) })
     }
 
     pub(super) fn repetitions(&self, file: FileId) -> Vec<Repetition> {
-        let group = self.cluster.catalogue.group(file).filter(|_| self.requests.history().has_repetition(file));
+        let group = self.cluster.catalogue.group(file).filter(|_| self.history.has_repetition(file));
         let served = group.into_iter().flat_map(|group| self.served_revisions(file, group));
         served
-            .filter_map(|one| {
-                Some(Repetition { version: one.version, undone: self.requests.history().undone_by(file, one)? })
-            })
+            .filter_map(|one| Some(Repetition { version: one.version, undone: self.history.undone_by(file, one)? }))
             .collect()
     }
 
-    /// Whether a file counts an edit more than once, or is still there after a deletion that began after its write.
-    #[must_use]
     pub fn has_wrong_contents(&self, file: FileId) -> bool {
-        self.applied_twice(file).is_some() || self.requests.history().overridden_deletion(file).is_some()
+        self.applied_twice(file).is_some() || self.history.overridden_deletion(file).is_some()
     }
 
     /// What the disks will have of a file once they have exchanged their copies.
@@ -102,9 +93,9 @@ impl World {
             self.cluster.catalogue.group(file).into_iter().flat_map(|group| self.cluster.servers.instances_of(group));
         let stored = instances.flat_map(|(_, instance)| instance.held_on_disk(file).committed()).map(Copy::revision);
         let mut all: Vec<Revision> = Vec::new();
-        for revision in stored.filter(|revision| !self.requests.history().is_superseded(file, *revision)) {
-            if !all.iter().any(|other| *other == revision || self.requests.history().prevails(file, *other, revision)) {
-                all.retain(|other| !self.requests.history().prevails(file, revision, *other));
+        for revision in stored.filter(|revision| !self.history.is_superseded(file, *revision)) {
+            if !all.iter().any(|other| *other == revision || self.history.prevails(file, *other, revision)) {
+                all.retain(|other| !self.history.prevails(file, revision, *other));
                 all.push(revision);
             }
         }
@@ -116,20 +107,19 @@ impl World {
         if let Some(undone) = self.undone_write(file).filter(|_| !self.cluster.is_in_log(file)) {
             return vec![undone];
         }
-        let Some(changes) = self.requests.history().unaccounted(file).filter(|_| self.cluster.can_lose_updates(file))
-        else {
+        let Some(changes) = self.history.unaccounted(file).filter(|_| self.cluster.can_lose_updates(file)) else {
             return Vec::new();
         };
-        let mut lost = self.requests.overwritten(&self.cluster, file, changes, &self.current_revisions(file));
-        lost.retain(|lost| self.requests.sibling_holders(&self.cluster, file, *lost).is_empty());
+        let mut lost = self.requests.overwritten(self.cluster, file, changes, &self.current_revisions(file));
+        lost.retain(|lost| self.requests.sibling_holders(self.cluster, file, *lost).is_empty());
         lost
     }
 
     /// Why the last acknowledged write is lost, if the disks have an earlier write with a later timestamp instead.
     fn outranked_on_disks(&self, file: FileId) -> Option<Statement> {
-        let lost = self.requests.history().last_acknowledged(file)?.revision;
+        let lost = self.history.last_acknowledged(file)?.revision;
         let outranks = |stored: &Revision| {
-            stored.write.operation < lost.write.operation && self.requests.history().outranks(file, *stored, lost)
+            stored.write.operation < lost.write.operation && self.history.outranks(file, *stored, lost)
         };
         let instances = self.cluster.servers.instances_of(self.cluster.catalogue.group(file)?);
         let mut stored =
@@ -178,11 +168,11 @@ impl World {
             assessment.verdict = Verdict::AtRisk;
             assessment.reason = say![assessment.reason, " A retried edit has left two different values, as siblings."];
         }
-        if let Some(deletion) = self.requests.history().concurrent_deletion(file)
+        if let Some(deletion) = self.history.concurrent_deletion(file)
             && assessment.verdict <= Verdict::Unavailable
         {
             // If the write began last, clients see what one server would have done too.
-            if self.requests.history().overridden_deletion(file).is_some() {
+            if self.history.overridden_deletion(file).is_some() {
                 assessment.verdict = assessment.verdict.max(Verdict::AtRisk);
             }
             let kept = " was acknowledged, but a concurrent write keeps the file.";

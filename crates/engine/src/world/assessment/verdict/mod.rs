@@ -1,12 +1,38 @@
 //! The rules that lead from the evidence to a verdict and its reason.
 
 use super::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share, is_whole};
-use super::rows::Verdict;
 use crate::check::{Claim, CopyHealth, Obstacle, Statement};
 use crate::replication::{Roles, Version};
 use crate::say;
 use crate::sim::ServerId;
 use crate::world::cluster::leaders::Votes;
+
+/// The state of a file's acknowledged data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verdict {
+    /// A client can read it, and at least two running servers have what was acknowledged.
+    Safe,
+    /// A client can read it, but one more failure can lose it or make it unreachable.
+    AtRisk,
+    /// It is intact, but no client can read it now.
+    Unavailable,
+    /// An acknowledged write is gone, or an acknowledged deletion was undone.
+    LostAcknowledged,
+    /// The write was never acknowledged, and no copy is left.
+    LostUnacknowledged,
+    /// A write is under way and nothing was acknowledged yet.
+    Pending,
+    /// A client deleted it.
+    Deleted,
+}
+
+impl Verdict {
+    /// Whether nothing is lost.
+    #[must_use]
+    pub const fn is_intact(self) -> bool {
+        !matches!(self, Self::LostAcknowledged | Self::LostUnacknowledged)
+    }
+}
 
 /// The verdict on a file, and its evidence.
 pub(crate) struct Assessment {
@@ -15,6 +41,16 @@ pub(crate) struct Assessment {
     pub reason: Statement,
     pub is_reachable: bool,
     pub obstacle: Option<Obstacle>,
+}
+
+impl Assessment {
+    pub(super) fn with_pending_restore(self, is_pending: bool) -> Self {
+        if !is_pending {
+            return self;
+        }
+        let reason = say![self.reason, " An unfinished restore may still replace the file with an earlier state."];
+        Self { verdict: self.verdict.max(Verdict::AtRisk), reason, ..self }
+    }
 }
 
 /// A verdict and its reason.

@@ -5,15 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use super::rows::Verdict;
-use super::verdict::Assessment;
+use super::Assessor;
+use super::verdict::{Assessment, Verdict};
 use crate::check::Claim;
 use crate::replication::{Copy, Version};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
-use crate::world::engine::World;
 
-impl World {
+impl Assessor<'_> {
     /// Corrects the reason of an intact file if some of the servers that it counts have a newer version instead.
     pub(super) fn with_newer_versions(&self, file: FileId, group: GroupId, mut assessment: Assessment) -> Assessment {
         if !matches!(assessment.verdict, Verdict::Safe | Verdict::AtRisk | Verdict::Unavailable) {
@@ -42,10 +41,8 @@ impl World {
     /// Whether a disk has the acknowledged write under a lower version.
     fn has_earlier_attempt(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let copy = self.cluster.copy_on_disk(server, group, file);
-        let is_lower =
-            |copy: &Copy| self.requests.history().frontier(file).iter().all(|write| copy.version < write.version);
-        let has_all =
-            |copy: &Copy| self.requests.history().frontier(file).iter().all(|write| self.has_write(file, copy, *write));
+        let is_lower = |copy: &Copy| self.history.frontier(file).iter().all(|write| copy.version < write.version);
+        let has_all = |copy: &Copy| self.history.frontier(file).iter().all(|write| self.has_write(file, copy, *write));
         (self.cluster.catalogue.has_single_log(group) || self.cluster.edits_siblings(file))
             && copy.is_some_and(|copy| is_lower(copy) && has_all(copy))
     }
@@ -58,7 +55,7 @@ impl World {
         assessment: &Assessment,
     ) -> BTreeMap<Version, Vec<ServerId>> {
         let mut newer: BTreeMap<Version, Vec<ServerId>> = BTreeMap::new();
-        let acknowledged = self.requests.history().frontier(file);
+        let acknowledged = self.history.frontier(file);
         for server in assessment.evidence.holders() {
             let copies = self.cluster.held_on_disk(server, group, file).committed();
             if let Some(version) = copies.iter().map(|copy| copy.version).min()

@@ -2,14 +2,14 @@
 //!
 //! A slow or lossy link counts as working, unless it loses every message.
 
+use super::Assessor;
 use super::evidence::Reach;
-use crate::check::{CopyHealth, Obstacle, Oracle as _};
+use crate::check::{CopyHealth, Obstacle};
 use crate::client::Client;
-use crate::replication::{Coordinator, Copy, GroupStatus, Instance};
+use crate::replication::{Coordinator, Copy, Epoch, GroupStatus, Instance};
 use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
 use crate::world::cluster::leaders::Votes;
 use crate::world::command::Placement;
-use crate::world::engine::World;
 
 /// Which servers of a group clients can read from. It is the same for all files of the group.
 #[derive(Debug)]
@@ -34,7 +34,7 @@ impl ReadPaths {
     }
 }
 
-impl World {
+impl Assessor<'_> {
     /// The read paths of a group, given the servers with an instance of it and its current primary.
     pub(super) fn read_paths(&self, group: GroupId, instances: &[ServerId], primary: Option<ServerId>) -> ReadPaths {
         let running = || instances.iter().copied().filter(|server| self.cluster.servers.is_up(*server));
@@ -111,7 +111,7 @@ impl World {
     /// Whether any client can read a file.
     pub(super) fn reach(&self, file: FileId, group: GroupId, primary: Option<ServerId>, paths: &ReadPaths) -> Reach {
         let has_it = |server| self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
-        let is_expected = || !self.requests.history().frontier(file).is_empty() && primary.is_some_and(has_it);
+        let is_expected = || !self.history.frontier(file).is_empty() && primary.is_some_and(has_it);
         let obstacle = match paths.regular {
             Ok(reader) if (!has_it(reader) && is_expected()) || self.holds_back(reader, group, file) => {
                 Obstacle::NotReady(reader)
@@ -161,7 +161,7 @@ impl World {
         let shown = self.cluster.copy_shown(server, group, file);
         let is_deleted = shown.map(|copy| copy.content.is_none());
         self.requests.has_acknowledged(file, shown)
-            && is_deleted == self.requests.history().last_acknowledged(file).map(|last| last.deletes)
+            && is_deleted == self.history.last_acknowledged(file).map(|last| last.deletes)
             && !self.holds_back(server, group, file)
     }
 
@@ -236,19 +236,16 @@ impl World {
     }
 
     /// Whether some client knows where this primary's group answers reads, or can look that up.
-    pub(crate) fn is_asked_by_a_client(&self, group: GroupId, primary: ServerId) -> bool {
+    pub fn is_asked_by_a_client(&self, group: GroupId, primary: ServerId) -> bool {
         let servers = [primary, self.cluster.reader(group).unwrap_or(primary)];
         self.cluster.clients.iter().any(|client| servers.iter().any(|server| self.asks(client, group, *server)))
     }
 
-    /// Whether a client can't find the server through which another client still reads some file.
-    #[doc(hidden)]
-    #[must_use]
     pub fn lacks_route_of(&self, client: ClientId, other: ClientId) -> bool {
         let Some((client, other)) = self.cluster.clients.get(client).zip(self.cluster.clients.get(other)) else {
             return false;
         };
-        self.requests.history().files().filter_map(|file| self.cluster.catalogue.group(file)).any(|group| {
+        self.history.files().filter_map(|file| self.cluster.catalogue.group(file)).any(|group| {
             let known = other.taken_for_reader(group);
             known.is_some_and(|server| self.asks(other, group, server) && !self.asks(client, group, server))
         })
@@ -294,5 +291,11 @@ impl World {
                 && self.cluster.can_communicate(server.into(), (*member).into())
         };
         !self.cluster.group_status(group).is_some_and(|status| status.servers().any(|member| can_repair(&member)))
+    }
+
+    pub fn answers_reads_in(&self, server: ServerId, group: GroupId) -> Option<Epoch> {
+        let clock = self.cluster.servers.get(server)?.clock.reading(self.now);
+        let instance = self.cluster.servers.instance(server, group).filter(|instance| instance.answers_reads(clock))?;
+        Some(instance.rank()?.epoch)
     }
 }

@@ -1,14 +1,13 @@
 //! The failover rules under which one failure loses a file, although several servers have it.
 
-use super::rows::Verdict;
-use super::verdict::Assessment;
+use super::Assessor;
+use super::verdict::{Assessment, Verdict};
 use crate::check::{Claim, Statement};
 use crate::replication::{AfterRestart, Successor};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
-use crate::world::engine::World;
 
-impl World {
+impl Assessor<'_> {
     /// Corrects a verdict of *safe* if the next primary may lack the file.
     pub(super) fn with_failover_risk(&self, file: FileId, group: GroupId, assessment: Assessment) -> Assessment {
         if assessment.verdict == Verdict::Safe

@@ -2,20 +2,19 @@
 
 use std::collections::BTreeSet;
 
+use super::Assessor;
 use super::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};
 use super::reach::ReadPaths;
-use super::rows::Verdict;
-use super::verdict::Assessment;
+use super::verdict::{Assessment, Verdict};
 use crate::check::{Claim, CopyHealth, Obstacle};
 use crate::replication::mutation::{Mutation, broken};
 use crate::replication::{Copy, GroupPlacement, GroupStatus, Held, Instance, Roles, Version};
 use crate::say;
 use crate::sim::{Content, FileId, GroupId, ServerId};
 use crate::world::command::Placement;
-use crate::world::engine::World;
 use crate::world::status::ServerStatus;
 
-impl World {
+impl Assessor<'_> {
     pub(super) fn assess_single_log(
         &self,
         file: FileId,
@@ -100,13 +99,19 @@ impl World {
         Assessment { evidence, verdict, reason, is_reachable, obstacle }
     }
 
-    pub(super) fn has_diverged(&self, server: ServerId, group: GroupId) -> bool {
+    pub fn has_diverged(&self, server: ServerId, group: GroupId) -> bool {
         self.cluster.policy().keep_diverged
             && self.cluster.servers.instance(server, group).is_some_and(Instance::has_diverged)
     }
 
     /// What the servers have of a file whose writes are in one log, or on one server.
-    fn evidence(&self, file: FileId, group: GroupId, instances: &[ServerId], under_way: bool) -> FileEvidence {
+    pub(super) fn evidence(
+        &self,
+        file: FileId,
+        group: GroupId,
+        instances: &[ServerId],
+        under_way: bool,
+    ) -> FileEvidence {
         let placement = self.cluster.catalogue.entry(file).and_then(|entry| entry.placement);
         let holding = |id: ServerId| {
             let server = self.cluster.servers.get(id)?;
@@ -119,7 +124,7 @@ impl World {
         let is_paused =
             |id: &ServerId| self.cluster.servers.get(*id).is_some_and(|server| server.status() == ServerStatus::Paused);
         let paused = holdings.iter().map(|holding| holding.server).filter(is_paused).collect();
-        let last = self.requests.history().last_acknowledged(file);
+        let last = self.history.last_acknowledged(file);
         let primary = self.cluster.current_primary(group);
         let primary_id = primary.map(|(id, _)| id);
         self.count_memory(file, group, primary_id, &mut holdings);
@@ -145,7 +150,7 @@ impl World {
             ahead: if under_way { Vec::new() } else { instances.iter().filter_map(ahead).collect() },
             acknowledged: last.map(|last| last.revision.version),
             deletion: self.deletion(file, group, primary_id, &holdings),
-            writes: self.requests.history().frontier(file).len(),
+            writes: self.history.frontier(file).len(),
             under_way,
             holdings,
             paused,
@@ -217,10 +222,10 @@ impl World {
         };
         let shown = reader.and_then(|id| self.cluster.copy_shown(id, group, file));
         let current = shown.filter(|copy| self.requests.has_acknowledged(file, Some(copy)));
-        if !self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes) {
+        if !self.history.last_acknowledged(file).is_some_and(|last| last.deletes) {
             return current.is_some_and(|copy| copy.content.is_none()).then_some(Deletion::Untold);
         }
-        let is_newer = |copy: &Copy| self.requests.history().began_after_deletion(file, copy.revision());
+        let is_newer = |copy: &Copy| self.history.began_after_deletion(file, copy.revision());
         if current.or(shown.filter(|copy| is_newer(copy))).is_some_and(|copy| copy.content.is_some()) {
             return Some(Deletion::Rewritten);
         }

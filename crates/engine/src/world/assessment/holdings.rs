@@ -2,15 +2,17 @@
 
 use std::collections::BTreeSet;
 
+use super::Assessor;
 use super::evidence::{Holding, Share};
-use crate::check::CopyHealth;
+use super::verdict::Verdict;
+use crate::check::{Claim, CopyHealth, Statement};
 use crate::replication::{Copy, Held, Packet, Payload as _, Property, Revision, intact_shards};
+use crate::say;
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
-use crate::world::engine::World;
 
-impl World {
+impl Assessor<'_> {
     /// The members, and the other servers that have something of the file.
-    pub(crate) fn holdings(&self, file: FileId, group: GroupId) -> Vec<Holding> {
+    pub fn holdings(&self, file: FileId, group: GroupId) -> Vec<Holding> {
         let others = self
             .cluster
             .servers
@@ -89,7 +91,7 @@ impl World {
                 && if needed > 1 {
                     copy.revision() == write
                 } else {
-                    self.requests.history().descends_from(file, copy.revision(), write)
+                    self.history.descends_from(file, copy.revision(), write)
                 }
         };
         let is_whole = |write: &Revision| {
@@ -104,7 +106,7 @@ impl World {
 
     /// Whether a server's copy is corrupt, and its log can bring back what was acknowledged: by the next read, or as a
     /// further copy of an adjustable file.
-    pub(crate) fn has_only_in_log(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+    pub fn has_only_in_log(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
         let Some(instance) = self.cluster.servers.instance(server, group) else { return false };
         instance.copy_on_disk(file).is_some_and(Copy::is_corrupt)
             && self.cluster.policy().checksums
@@ -112,8 +114,6 @@ impl World {
             && self.requests.health(file, instance.logged_copy(file).as_ref()) == CopyHealth::Fresh
     }
 
-    /// How many servers, up or down, have the last acknowledged version on disk, intact.
-    #[must_use]
     pub fn fresh_copies(&self, file: FileId) -> usize {
         let Some(group) = self.cluster.catalogue.group(file) else { return 0 };
         if !self.cluster.catalogue.has_single_log(group) {
@@ -124,7 +124,7 @@ impl World {
     }
 
     /// Compares what a disk has of a file with the acknowledged data. Returns its health and its share of that data.
-    pub(crate) fn share(&self, file: FileId, held: Held<'_>) -> (CopyHealth, Share) {
+    pub fn share(&self, file: FileId, held: Held<'_>) -> (CopyHealth, Share) {
         match held {
             Held::Copy(copy) => {
                 let health = self.requests.health(file, copy);
@@ -147,7 +147,7 @@ impl World {
                     .is_some_and(|group| self.cluster.description(group).has(Property::RebuildsFromLog));
                 let intact = || copies.iter().filter(|copy| has_log || !copy.is_corrupt());
                 let has = |write: &Revision| intact().any(|copy| self.has_write(file, copy, *write));
-                let writes = self.requests.history().frontier(file);
+                let writes = self.history.frontier(file);
                 let places: Vec<usize> =
                     (0..).zip(writes).filter(|(_, write)| has(write)).map(|(place, _)| place).collect();
                 let (health, share) = match (intact().count(), copies.len()) {
@@ -160,5 +160,46 @@ impl World {
                 (if has_log && copies.iter().any(Copy::is_corrupt) { CopyHealth::Corrupt } else { health }, share)
             }
         }
+    }
+
+    pub fn have_together(
+        &self,
+        servers: impl Iterator<Item = ServerId>,
+        group: GroupId,
+        file: FileId,
+        revision: Revision,
+    ) -> bool {
+        let held: Vec<Held<'_>> = servers.map(|server| self.cluster.held_on_disk(server, group, file)).collect();
+        let comes_after = |copy: &&Copy| self.history.descends_from(file, copy.revision(), revision);
+        let is_whole = |one: &Held<'_>, copy: &Copy| match one.shard() {
+            Some((_, needed)) => intact_shards(held.iter().copied(), copy.revision()) >= usize::from(needed),
+            None => !copy.is_corrupt(),
+        };
+        held.iter().any(|one| one.committed().iter().filter(comes_after).any(|copy| is_whole(one, copy)))
+    }
+
+    /// Adds to a verdict that some servers have not synced the acknowledged data.
+    pub(super) fn with_unsynced(
+        &self,
+        file: FileId,
+        group: GroupId,
+        verdict: Verdict,
+        reason: Statement,
+    ) -> (Verdict, Statement) {
+        if !self.cluster.settings.policy.control.defers_syncs() || !matches!(verdict, Verdict::Safe | Verdict::AtRisk) {
+            return (verdict, reason);
+        }
+        let unsynced = self.cluster.servers.instances_of(group).filter(|(_, instance)| {
+            let share = |held| self.share(file, held).1;
+            instance.held_before_cache(file).is_some_and(|held| share(held) != share(instance.held_on_disk(file)))
+        });
+        let servers: Vec<ServerId> = unsynced.map(|(server, _)| server).collect();
+        if servers.is_empty() {
+            return (verdict, reason);
+        }
+        (
+            Verdict::AtRisk,
+            say![reason, " It is not synced on ", Claim::Unsynced(servers), ", where a power cut would erase it."],
+        )
     }
 }
