@@ -34,6 +34,7 @@ mod promises;
 mod property;
 mod protocol;
 mod protocols;
+pub(crate) mod reconfiguration;
 mod redundancy;
 mod registry;
 mod request;

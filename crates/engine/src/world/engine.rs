@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::assessment::Assessor;
 use super::cluster::ClusterState;
+use super::membership::{ClusterMembership, Planner};
 use super::requests::Requests;
 use super::settings::WorldSettings;
 use super::state::activity::Activity;
@@ -26,6 +27,7 @@ pub struct World {
     pub(super) queue: Queue<Due>,
     pub(super) cluster: ClusterState,
     pub(super) requests: Requests,
+    pub(super) membership: ClusterMembership,
     pub(super) activity: Activity,
     /// The bytes sent to restore copies and shards.
     pub(super) repair_bytes: u64,
@@ -35,10 +37,6 @@ pub struct World {
     pub(super) log: EventLog,
     /// The events at which a server stored another's corrupt copy, which happens only without checksums.
     pub(super) corrupt_stores: BTreeSet<EventId>,
-    /// The servers that are to be removed once no group that elects its own leader counts them as voters.
-    pub(super) leaving: Vec<ServerId>,
-    /// The servers that the coordinator has let go, but that have the last copy of a file.
-    pub(crate) drained: Vec<ServerId>,
     pub(super) backups: Backups,
     pub(super) workload_files: Arc<[String]>,
 }
@@ -54,13 +52,12 @@ impl World {
             queue: Queue::default(),
             cluster: ClusterState::new(settings, streams),
             requests: Requests::default(),
+            membership: ClusterMembership::default(),
             activity: Activity::default(),
             repair_bytes: 0,
             contents: ContentBudget::default(),
             chaos_until: None,
             log: EventLog::new(),
-            leaving: Vec::new(),
-            drained: Vec::new(),
             corrupt_stores: BTreeSet::new(),
             backups: Backups::default(),
             workload_files: Arc::default(),
@@ -221,5 +218,9 @@ impl World {
 
     pub(super) fn assessor(&self) -> Assessor<'_> {
         Assessor::new(self.now, &self.cluster, &self.requests)
+    }
+
+    pub(super) fn planner(&self) -> Planner<'_> {
+        Planner::new(&self.membership, self.assessor())
     }
 }

@@ -21,8 +21,8 @@ mod cluster;
 mod command;
 mod engine;
 pub mod ledger;
+mod membership;
 mod network;
-mod placement;
 mod queries;
 mod random_fault;
 mod requests;
@@ -39,7 +39,7 @@ pub use command::error::{
 };
 pub use command::{Command, FileRequest, FirstCopies, Placement, ReadFrom};
 pub use engine::World;
-pub use placement::advice::{Advice, Blocker, Intervention, TakeoverRisk};
+pub use membership::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use requests::last_quorums::QuorumView;
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};

@@ -65,7 +65,7 @@ impl ClusterState {
     }
 
     pub fn is_bypassed(&self, group: GroupId) -> bool {
-        !self.catalogue.adjustable_files().is_empty() && !self.catalogue.is_used(group)
+        self.catalogue.has_adjustable_files() && !self.catalogue.is_used(group)
     }
 
     pub fn protocol_of(&self, file: FileId) -> Option<ProtocolKind> {

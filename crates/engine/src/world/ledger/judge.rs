@@ -12,7 +12,7 @@ use crate::world::assessment::evidence::Holding;
 use crate::world::assessment::reach::ReadPaths;
 use crate::world::assessment::verdict::{Assessment, Verdict};
 use crate::world::engine::World;
-use crate::world::placement::advice::Blocker;
+use crate::world::membership::advice::Blocker;
 
 impl World {
     /// The survival ledger of this moment.

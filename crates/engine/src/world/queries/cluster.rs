@@ -110,4 +110,10 @@ impl World {
         let now = found.clock.reading(self.now);
         found.instance(MAIN_GROUP).is_some_and(|instance| instance.answers_reads(now))
     }
+
+    /// Whether a server is in the cluster, and is not being removed.
+    #[must_use]
+    pub fn is_staying(&self, server: ServerId) -> bool {
+        self.planner().is_staying(server)
+    }
 }

@@ -4,6 +4,7 @@ use crate::check::{Acknowledged, LostWrite, SiteDifference, Statement};
 use crate::replication::Edit;
 use crate::sim::{ClientId, Content, FileId, OperationId};
 use crate::world::engine::World;
+use crate::world::membership::advice::Advice;
 
 impl World {
     /// What an operation wrote or read, and its edit. Both are known only for a file that is edited or merged.
@@ -98,5 +99,13 @@ impl World {
     #[must_use]
     pub fn has_wrong_contents(&self, file: FileId) -> bool {
         self.assessor().has_wrong_contents(file)
+    }
+
+    /// Why a file can't be written or can't get its copies, and what an operator should do next.
+    ///
+    /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
+    #[must_use]
+    pub fn advice(&self, file: FileId) -> Option<Advice> {
+        self.planner().next_intervention(file, self.has_unfinished_restore())
     }
 }

@@ -71,7 +71,9 @@ impl World {
         let group = group.unwrap_or(MAIN_GROUP);
         match note {
             // The coordinator has not noticed yet that the other copies are gone.
-            CoordinatorNote::Drained(server) if self.assessor().has_last_copy(server) => self.drained.push(server),
+            CoordinatorNote::Drained(server) if self.assessor().has_last_copy(server) => {
+                self.membership.on_drained(server)
+            }
             CoordinatorNote::Drained(server) => self.decommission(server),
             // The first term's leader is not worth an event.
             CoordinatorNote::CoordinatorElected { term: 1 } => {}

@@ -291,8 +291,9 @@ impl World {
     }
 
     fn restore_step(&self, file: FileId, group: GroupId, is_for_one_file: bool, waited: Waited) -> RestoreStep {
-        let writability = self.writability(file, group);
-        let risks_others = is_for_one_file && writability.vacancy.is_some() && self.takeover_risks_others(file, group);
+        let writability = self.planner().writability(file, group);
+        let risks_others =
+            is_for_one_file && writability.vacancy.is_some() && self.planner().takeover_risks_others(file, group);
         FileRestore { writability, target: self.restore_target(file, group), risks_others, waited }.step()
     }
 
@@ -311,5 +312,9 @@ impl World {
     /// Whether an operation is the write of a restore that replaces all that the file has.
     pub(super) fn is_fresh_start(&self, operation: OperationId, file: FileId) -> bool {
         self.is_restore_write(operation) && self.sibling_writer(operation, file).is_none()
+    }
+
+    pub(crate) fn has_unfinished_restore(&self) -> bool {
+        self.backups.recoveries.iter().any(|restore| restore.finished.is_none())
     }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use rpds::VectorSync;
 
 use super::ledger_model::LedgerModel;
-use crate::replication::{CopyCount, GroupPlacement, GroupSpec, ProtocolKind, Voter};
+use crate::replication::{GroupPlacement, GroupSpec, ProtocolKind, Voter};
 use crate::sim::{FileId, GroupId, ServerId, SharedMap};
 use crate::world::command::Placement;
 
@@ -40,21 +40,10 @@ struct Groups {
     fallbacks: BTreeMap<GroupId, Vec<ServerId>>,
     /// The groups that elect their own leader, with their first members.
     founders: BTreeMap<GroupId, Vec<Voter>>,
-    /// How many copies each adjustable file should have.
-    wanted_copies: BTreeMap<FileId, CopyCount>,
     /// The file of each adjustable group.
     adjustable: BTreeMap<GroupId, FileId>,
-    /// The server that the last change of each file's copies has named.
-    named_servers: BTreeMap<FileId, NamedServer>,
     /// The groups with a file or a service.
     used: BTreeSet<GroupId>,
-}
-
-/// The server in a change of a file's copies.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct NamedServer {
-    pub id: ServerId,
-    pub had_faulty_disk: bool,
 }
 
 impl Catalogue {
@@ -94,7 +83,11 @@ impl Catalogue {
     }
 
     pub fn add_file(&mut self, name: &str, placement: Placement, group: GroupId) -> FileId {
-        self.add(name, group, Some(placement))
+        let file = self.add(name, group, Some(placement));
+        if let Placement::Adjustable(_) = placement {
+            Arc::make_mut(&mut self.groups).adjustable.insert(group, file);
+        }
+        file
     }
 
     pub fn add_service(&mut self, name: &str, group: GroupId) -> FileId {
@@ -117,9 +110,9 @@ impl Catalogue {
         self.groups.of_files.get(spec).copied()
     }
 
-    /// Each adjustable file, with the number of copies that it should have.
-    pub fn adjustable_files(&self) -> &BTreeMap<FileId, CopyCount> {
-        &self.groups.wanted_copies
+    /// The files whose number of copies can change, oldest first.
+    pub fn adjustable_files(&self) -> impl ExactSizeIterator<Item = FileId> + DoubleEndedIterator {
+        self.groups.adjustable.values().copied()
     }
 
     pub fn is_used(&self, group: GroupId) -> bool {
@@ -133,27 +126,6 @@ impl Catalogue {
     /// The only file of an adjustable group.
     pub fn adjustable_file(&self, group: GroupId) -> Option<FileId> {
         self.groups.adjustable.get(&group).copied()
-    }
-
-    pub fn wanted_copies(&self, file: FileId) -> Option<CopyCount> {
-        self.groups.wanted_copies.get(&file).copied()
-    }
-
-    pub fn set_wanted_copies(&mut self, file: FileId, copies: CopyCount) {
-        let Some(group) = self.group(file) else { return };
-        let groups = Arc::make_mut(&mut self.groups);
-        groups.adjustable.insert(group, file);
-        groups.wanted_copies.insert(file, copies);
-    }
-
-    pub fn named_server(&self, file: FileId) -> Option<NamedServer> {
-        self.groups.named_servers.get(&file).copied()
-    }
-
-    pub fn set_named_server(&mut self, file: FileId, server: Option<NamedServer>) {
-        let named = &mut Arc::make_mut(&mut self.groups).named_servers;
-        named.remove(&file);
-        named.extend(server.map(|server| (file, server)));
     }
 
     pub fn set_spec(&mut self, group: GroupId, spec: GroupSpec) {
@@ -235,5 +207,9 @@ impl Catalogue {
     pub fn assigned(&self, group: GroupId) -> Option<&[ServerId]> {
         let GroupPlacement::Adjustable(servers) = &self.spec(group)?.placement else { return None };
         Some(servers)
+    }
+
+    pub fn has_adjustable_files(&self) -> bool {
+        !self.groups.adjustable.is_empty()
     }
 }

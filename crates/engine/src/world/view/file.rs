@@ -114,7 +114,7 @@ impl World {
             holders,
             lost: self.lost_write(file),
             group,
-            wanted: self.cluster.catalogue.wanted_copies(file),
+            wanted: self.membership.wanted_copies(file),
         })
     }
 

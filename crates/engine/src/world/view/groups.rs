@@ -16,7 +16,7 @@ impl World {
     /// Whether a file's number of copies can change.
     #[must_use]
     pub fn is_adjustable(&self, file: FileId) -> bool {
-        self.cluster.catalogue.wanted_copies(file).is_some()
+        self.membership.wanted_copies(file).is_some()
     }
 
     /// The group that "the primary" and "the epoch" refer to. If the main group has no files, it is that of the oldest file
@@ -34,7 +34,7 @@ impl World {
                 self.cluster.servers.ids().filter_map(|server| self.cluster.copy_on_disk(server, group, *file));
             Some((copies.any(|copy| copy.content.is_some()), servers.len()))
         };
-        let file = self.cluster.catalogue.adjustable_files().keys().copied().rev().max_by_key(rank);
+        let file = self.cluster.catalogue.adjustable_files().rev().max_by_key(rank);
         file.and_then(|file| self.cluster.catalogue.group(file)).unwrap_or(MAIN_GROUP)
     }
 }

@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 
 use super::election::Candidates;
 use super::{ManagedGroup, Manager};
-use crate::replication::GroupPlacement;
 use crate::replication::coordinator::CoordinatorOut;
 use crate::replication::coordinator::cluster::Cluster;
 use crate::replication::coordinator::note::CoordinatorNote;
 use crate::replication::hand_over::HAND_OVER_UNITS;
+use crate::replication::reconfiguration::{MoveStep, Reconfiguration};
+use crate::replication::{GroupPlacement, Membership};
 use crate::sim::{GroupId, ServerId};
 
 /// The pause, in units, between two attempts to make a leaving primary hand over.
@@ -158,12 +159,8 @@ impl Manager {
         changed |= !gone.is_empty();
         membership.forgetful = stay;
         membership.departed.extend(gone);
-        // No server leaves until all wanted servers are in sync, or wait for a place in the set.
-        let is_full = membership.in_sync.len() >= cluster.in_sync_limit(group);
-        let is_ready = |server: &ServerId| membership.in_sync.contains(server) || (is_full && membership.has(*server));
-        let settled = !wanted.is_empty() && !cluster.needs_surplus(group, membership) && wanted.iter().all(is_ready);
-        let unwanted: Vec<ServerId> = membership.in_sync.iter().copied().filter(|one| !wanted.contains(one)).collect();
-        if !settled && (!membership.leaving.is_empty() || membership.hands_over) {
+        let step = next_step(cluster, group, membership);
+        if step.is_wait() && (!membership.leaving.is_empty() || membership.hands_over) {
             // A wanted server has lost its data or dropped out, so the leaving servers are needed again.
             membership.leaving.clear();
             membership.hands_over = false;
@@ -174,11 +171,10 @@ impl Manager {
             membership.hands_over = false;
             changed = true;
         }
-        if !unwanted.is_empty() && (settled || broken(Mutation::TrimEarly)) {
-            if let Some(primary) = membership.primary.filter(|primary| unwanted.contains(primary)) {
-                self.hand_over(cluster, group, primary, out);
-                return;
-            }
+        if let MoveStep::HandOver(primary) = step {
+            return self.hand_over(cluster, group, primary, out);
+        }
+        if let MoveStep::Remove(unwanted) = step {
             let keeps_data = cluster.keeps_files(group);
             for server in unwanted {
                 if keeps_data && !broken(Mutation::TrimEarly) {
@@ -241,5 +237,25 @@ impl Manager {
                 out.note(None, CoordinatorNote::Drained(*server));
             }
         }
+    }
+}
+
+fn next_step(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> MoveStep {
+    let wanted = &cluster.wanted(group);
+    let members: Vec<ServerId> = membership.in_sync.iter().copied().collect();
+    let is_full = members.len() >= cluster.in_sync_limit(group);
+    let standbys: Vec<ServerId> = wanted.iter().copied().filter(|server| is_full && membership.has(*server)).collect();
+    let change = Reconfiguration {
+        wanted,
+        members: &members,
+        standbys: &standbys,
+        leader: membership.primary.filter(|primary| members.contains(primary)),
+        needs_surplus: wanted.is_empty() || cluster.needs_surplus(group, membership),
+    };
+    let step = change.step();
+    if step.is_wait() && !change.surplus().is_empty() && broken(Mutation::TrimEarly) {
+        change.departure()
+    } else {
+        step
     }
 }

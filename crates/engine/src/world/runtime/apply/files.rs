@@ -51,8 +51,7 @@ impl World {
         let copies = if let Placement::Ring { factor } = placement.fixed() { Some(usize::from(factor)) } else { None };
         let usual = protocol.description(&self.cluster.settings.policy).servers();
         let mut servers = usual.map_or(self.cluster.servers.count(), |usual| copies.unwrap_or(usual));
-        let wanted =
-            self.cluster.catalogue.find(request.file()).and_then(|file| self.cluster.catalogue.wanted_copies(file));
+        let wanted = self.cluster.catalogue.find(request.file()).and_then(|file| self.membership.wanted_copies(file));
         if let Some(CopyCount::Exactly(count)) = wanted {
             servers = servers.min(count.into());
         }
@@ -83,7 +82,10 @@ impl World {
         }
         self.reserve_bytes(size_bytes)?;
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
-        self.place_again(file, placement);
+        if let Some(assignment) = self.planner().assignment_after_deletion(file, placement) {
+            self.assign(assignment);
+            self.log.set_cause(None);
+        }
         self.restart_if_destroyed(file);
         let target = via.unwrap_or_else(|| self.cluster.target(file, ReadTarget::Primary));
         Ok(self.start_change(by, file, Change::Put(content), target, true))

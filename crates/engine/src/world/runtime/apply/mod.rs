@@ -3,9 +3,8 @@
 mod faults;
 mod files;
 mod rules;
-mod servers;
 
-use crate::event::{EventKind, MAIN_GROUP};
+use crate::event::EventKind;
 use crate::sim::{ClientId, OperationId, ServerId, Time};
 use crate::world::command::error::CommandError;
 use crate::world::command::{Command, FileRequest};
@@ -159,22 +158,6 @@ impl World {
 
     fn server_mut(&mut self, server: ServerId) -> Result<&mut Server, CommandError> {
         self.cluster.servers.get_mut(server).ok_or(CommandError::NoSuchServer(server))
-    }
-
-    fn promote(&mut self, server: ServerId) -> Result<(), CommandError> {
-        self.cluster.check_up(server)?;
-        if self.cluster.elects_leader(MAIN_GROUP) {
-            if self.possible_transfers(server).is_empty() {
-                return Err(CommandError::NoTransfer(server));
-            }
-            self.emit_as_cause(EventKind::TransferAsked { server });
-            self.transfer_leadership(server);
-            return Ok(());
-        }
-        self.emit_as_cause(EventKind::PromotionAsked { server });
-        self.transfer_leadership(server);
-        self.promote_everywhere(MAIN_GROUP, server);
-        Ok(())
     }
 
     fn change_links(

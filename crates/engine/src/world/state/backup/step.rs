@@ -1,7 +1,7 @@
 //! A restore's next step for one file, as a pure function. The runtime performs it, and the ledger's promise prints it.
 
 use crate::client::Target;
-use crate::world::placement::writability::{Vacancy, Writability, WriteNeed};
+use crate::world::membership::writability::{Vacancy, Writability, WriteNeed};
 
 /// What a restore does to a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

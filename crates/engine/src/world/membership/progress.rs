@@ -2,6 +2,7 @@
 
 use super::advice::{Blocker, Intervention};
 use super::choice::{Candidate, Condition, Standing};
+use crate::replication::reconfiguration::{MoveStep, Reconfiguration};
 use crate::sim::{CoordinatorId, ServerId};
 
 /// Whether some server takes a file's writes.
@@ -135,7 +136,7 @@ impl Progress<'_> {
         }
         match blocker {
             Blocker::SurplusCopy(surplus) => {
-                let killed = self.chosen().find(|server| !server.has_disk());
+                let killed = self.catching_up().find(|server| !server.has_disk());
                 let holder = self.servers.iter().find(|server| server.id == surplus)?;
                 killed.map(|server| Intervention::RemoveKilled(server.id)).or_else(|| bring_back(holder))
             }
@@ -144,6 +145,16 @@ impl Progress<'_> {
             }
             _ => None,
         }
+    }
+
+    /// The servers that the move waits for. One that has lost its disk has to catch up again.
+    fn catching_up(&self) -> impl Iterator<Item = &Candidate> {
+        let intact = self.servers.iter().filter(|server| server.has_disk() && self.members.contains(&server.id));
+        let members: Vec<ServerId> = intact.map(|server| server.id).collect();
+        let step = Reconfiguration { wanted: self.chosen, members: &members, ..Reconfiguration::default() }.step();
+        self.servers
+            .iter()
+            .filter(move |server| matches!(&step, MoveStep::CatchUp(behind) if behind.contains(&server.id)))
     }
 
     fn blocked_members(&self) -> impl Iterator<Item = &Candidate> {

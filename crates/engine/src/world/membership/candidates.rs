@@ -1,13 +1,13 @@
 //! How usable each server is for a file. The placement, the advice, the verdict and a restore all start from this.
 
+use super::Planner;
+use super::choice::{Candidate, Condition, Standing};
 use crate::replication::GroupStatus;
 use crate::sim::{FileId, GroupId, NodeId, ServerId};
-use crate::world::engine::World;
-use crate::world::placement::choice::{Candidate, Condition, Standing};
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
-impl World {
+impl Planner<'_> {
     /// Every server, as this file or a new one sees it.
     pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
         let group = file.and_then(|file| self.cluster.catalogue.group(file));

@@ -1,20 +1,17 @@
-//! Gathers the facts from which a file's advice follows.
+//! Gathers the facts about a file's leader and servers, from which its [progress](super::progress) follows.
 
 use core::cmp::Reverse;
 
+use super::Planner;
+use super::advice::{Advice, Intervention, TakeoverRisk};
+use super::choice::{Candidate, Standing};
+use super::progress::{Leadership, Progress, Stall};
 use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Membership};
 use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
-use crate::world::engine::World;
-use crate::world::placement::advice::{Advice, Intervention, TakeoverRisk};
-use crate::world::placement::choice::{Candidate, Standing};
-use crate::world::placement::progress::{Leadership, Progress, Stall};
 
-impl World {
-    /// Why a file can't be written or can't get its copies, and what an operator should do next.
-    ///
-    /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
-    #[must_use]
-    pub fn advice(&self, file: FileId) -> Option<Advice> {
+impl Planner<'_> {
+    /// What the file waits for, unless another file has to be saved first.
+    pub fn next_intervention(&self, file: FileId, has_unfinished_restore: bool) -> Option<Advice> {
         let own = self.own_advice(file)?;
         // A server that comes back for one file may complete a takeover that erases another's write.
         let brings_back = matches!(
@@ -24,13 +21,12 @@ impl World {
                 | Intervention::Restart(_)
                 | Intervention::RepairDisk(_)
         );
-        let endangered = brings_back.then(|| self.endangered_by_takeover()).flatten();
+        let endangered = brings_back.then(|| self.endangered_by_takeover(has_unfinished_restore)).flatten();
         endangered.and_then(|other| self.own_advice(other)).or(Some(own))
     }
 
-    fn endangered_by_takeover(&self) -> Option<FileId> {
-        // Only a restore forces a configuration on a server that lacks the file.
-        let has_unfinished_restore = self.recoveries().iter().any(|restore| restore.finished.is_none());
+    /// Only a restore forces a configuration on a server that lacks the file.
+    fn endangered_by_takeover(&self, has_unfinished_restore: bool) -> Option<FileId> {
         self.requests.history().files().find(|file| {
             let Some(group) = self.cluster.catalogue.group(*file) else { return false };
             let servers = || self.all_candidates(Some(*file));
@@ -61,7 +57,7 @@ impl World {
             chosen: &chosen,
             members: &status.members,
             in_path: &self.servers_in_path(file, group, &status),
-            count: match self.cluster.catalogue.wanted_copies(file) {
+            count: match self.membership.wanted_copies(file) {
                 Some(CopyCount::Exactly(count)) => Some(count.into()),
                 Some(CopyCount::EveryServer) | None => None,
             },
@@ -69,8 +65,8 @@ impl World {
             leadership: self.leadership(file, group, &status, &servers),
             missing_coordinator: self.missing_coordinator(group),
             is_only_in_log: self.cluster.is_appointed(group)
-                && status.leader.is_some_and(|leader| self.assessor().has_only_in_log(leader, group, file))
-                && self.assessor().fresh_copies(file) == 0,
+                && status.leader.is_some_and(|leader| self.assessor.has_only_in_log(leader, group, file))
+                && self.assessor.fresh_copies(file) == 0,
         };
         let Stall { blocker, intervention } = progress.stall()?;
         let blocks_writes = self.cluster.reads_at_tail(group)
@@ -88,7 +84,7 @@ impl World {
         if self.needs_new_start(file, group) {
             let faulty = self.cluster.servers.ids().filter(blocks_chain);
             return faulty
-                .filter(|server| self.servers_after_loss(group).is_some_and(|next| next.contains(server)))
+                .filter(|server| self.assignment_after_loss(file).is_some_and(|next| next.servers.contains(server)))
                 .collect();
         }
         status.members.iter().copied().chain(status.joining.iter().copied().filter(blocks_chain)).collect()
@@ -138,7 +134,7 @@ impl World {
         {
             // Nobody replaces a leader that only its clients can't use.
             let is_found =
-                self.missing_coordinator(group).is_none() || self.assessor().is_asked_by_a_client(group, leader);
+                self.missing_coordinator(group).is_none() || self.assessor.is_asked_by_a_client(group, leader);
             let is_usable = is_ready(&leader)
                 && has_majority
                 && is_found

@@ -1,22 +1,32 @@
 //! Unmanaged groups: their placement alone determines their members, so they need no coordinator.
 
-use crate::replication::{GroupPlacement, Incarnation, Input, Ring};
+use super::Planner;
+use crate::replication::{GroupPlacement, Ring};
 use crate::sim::{GroupId, ServerId};
-use crate::world::engine::World;
-use crate::world::state::due::Due;
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
-impl World {
-    /// Computes an unmanaged group's members, and tells the clients.
-    pub(crate) fn settle_members(&mut self, group: GroupId) {
-        let Some(spec) = self.cluster.catalogue.spec(group) else { return };
+/// What the servers and the clients are told of an unmanaged group.
+pub(crate) struct Roster {
+    pub members: Vec<ServerId>,
+    pub fallbacks: Option<Vec<ServerId>>,
+    /// The servers that clients should ask, if the group can move without them losing its leader.
+    pub contacts: Option<Vec<ServerId>>,
+}
+
+impl Planner<'_> {
+    /// None if the present one has to stay.
+    pub fn roster(&self, group: GroupId) -> Option<Roster> {
+        let spec = self.cluster.catalogue.spec(group)?;
+        let mut fallbacks = None;
         let members: Vec<ServerId> = match &spec.placement {
-            GroupPlacement::Everyone => self.cluster.servers.ids().filter(|id| !self.leaving.contains(id)).collect(),
+            GroupPlacement::Everyone => {
+                self.cluster.servers.ids().filter(|id| !self.membership.leaving.contains(id)).collect()
+            }
             GroupPlacement::Fixed(servers) => servers.clone(),
-            GroupPlacement::Adjustable(servers) => return self.settle_voters(group, servers.clone()),
+            GroupPlacement::Adjustable(servers) => return self.roster_of_voters(group, servers),
             GroupPlacement::Ring { shard, factor } => {
-                let staying = self.cluster.servers.iter().filter(|(id, _)| !self.leaving.contains(id));
+                let staying = self.cluster.servers.iter().filter(|(id, _)| !self.membership.leaving.contains(id));
                 let servers = staying.map(|(id, server)| (id, server.zone()));
                 let ring = Ring::new(self.cluster.settings.ring, servers);
                 let factor = *factor;
@@ -24,15 +34,14 @@ impl World {
                     self.shard_holders(group, &ring.members(*shard, usize::MAX), factor)
                 } else if spec.protocol.uses_fallbacks(&self.cluster.settings.policy) {
                     let mut members = ring.members(*shard, 2 * factor);
-                    self.cluster.catalogue.set_fallbacks(group, members.split_off(factor.min(members.len())));
+                    fallbacks = Some(members.split_off(factor.min(members.len())));
                     members
                 } else {
                     ring.members(*shard, factor)
                 }
             }
         };
-        self.cluster.clients.set_members(group, &members);
-        self.cluster.catalogue.set_members(group, members);
+        Some(Roster { members, fallbacks, contacts: None })
     }
 
     /// The server of each shard, given all servers in the order of the ring. A shard moves only once its disk is gone, so
@@ -64,65 +73,15 @@ impl World {
         }
         holders
     }
-
-    /// A server has lost its disk. Unless it is restarted in time, spare servers will take over its shards and
-    /// its copies of adjustable files.
-    pub(super) fn plan_replacement(&mut self, id: ServerId) {
-        let policy = &self.cluster.settings.policy;
-        let mut protocols = self.cluster.settings.protocols.values().chain([&policy.files]);
-        let has_shards = protocols.any(|protocol| protocol.description(policy).splits_files());
-        if let Some(server) = self.cluster.servers.get(id)
-            && (has_shards || !self.cluster.catalogue.adjustable_files().is_empty())
-        {
-            self.queue.push(
-                self.now + policy.control.repair_after,
-                Due::ReplaceKilled { server: id, incarnation: server.incarnation() },
-            );
-        }
-    }
-
-    pub(crate) fn replace_killed(&mut self, id: ServerId, incarnation: Incarnation) {
-        if let Some(server) = self.current(id, incarnation) {
-            server.give_up();
-            self.settle_all_members();
-        }
-    }
-
-    /// Recomputes the members of all unmanaged groups after servers were added or removed, and tells the members.
-    pub(super) fn settle_all_members(&mut self) {
-        self.reassign_copies(None);
-        let may_change = |placement: &GroupPlacement| !matches!(placement, GroupPlacement::Fixed(_));
-        let groups: Vec<GroupId> = self
-            .cluster
-            .catalogue
-            .groups()
-            .filter(|(_, spec)| !spec.protocol.is_managed() && may_change(&spec.placement))
-            .map(|(group, _)| group)
-            .collect();
-        for group in groups {
-            self.settle_members(group);
-            let members = self.cluster.catalogue.members(group).to_vec();
-            let takes_part = |world: &Self, id: ServerId| {
-                world.cluster.servers.is_up(id) && world.cluster.servers.instance(id, group).is_some()
-            };
-            if self.cluster.elects_leader(group) || !self.cluster.catalogue.has_single_log(group) {
-                self.announce_members(group);
-                continue;
-            }
-            for server in members.iter().copied().filter(|id| takes_part(self, *id)).collect::<Vec<_>>() {
-                self.with_instance(server, group, Input::Members(&members));
-            }
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+
     use crate::client::Outcome;
     use crate::replication::Version;
-    use crate::sim::{Content, Time};
-    use crate::world::{Command, Placement, ReadFrom, WorldSettings};
+    use crate::sim::{Content, ServerId, Time};
+    use crate::world::{Command, Placement, ReadFrom, World, WorldSettings};
 
     #[test]
     fn unmanaged_files_are_written_and_read_without_a_coordinator() {

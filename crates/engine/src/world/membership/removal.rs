@@ -1,0 +1,232 @@
+//! Whether a server may be removed, and when it can go.
+
+use super::Planner;
+use crate::event::MAIN_GROUP;
+use crate::replication::{Coordinator, GroupPlacement, GroupStatus, Instance};
+use crate::sim::{FileId, GroupId, ServerId};
+use crate::world::command::Placement;
+use crate::world::command::error::CommandError;
+use crate::world::status::ServerStatus;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RemovalStep {
+    /// Wait until every group has committed its removal. Even a server that is down keeps its vote until then.
+    RemoveVotes,
+    /// Wait until the coordinator has moved its files.
+    Drain,
+    Decommission,
+}
+
+impl Planner<'_> {
+    pub fn first_removal_step(&self, server: ServerId) -> Result<RemovalStep, CommandError> {
+        let status = self.cluster.status(server)?;
+        if self.membership.leaving.contains(&server) {
+            return Err(CommandError::AlreadyLeaving(server));
+        }
+        if self.staying_servers().eq([server]) {
+            return Err(CommandError::LastServer);
+        }
+        if self.cluster.is_draining(server) {
+            return Err(CommandError::AlreadyLeaving(server));
+        }
+        let only_here = self.cluster.catalogue.entries().find(|(file, entry)| {
+            entry.placement == Some(Placement::OneServer(server)) && self.single_copy_exists(server, entry.group, *file)
+        });
+        if let Some((_, entry)) = only_here {
+            return Err(CommandError::OnlyCopy { server, file: entry.name.to_string() });
+        }
+        self.cluster.check_spread_under(
+            &self.cluster.settings.policy,
+            self.cluster.servers.count() - self.membership.leaving.len() - 1,
+        )?;
+        if let Some(file) = self.assessor.file_that_needs(server) {
+            let is_only_member = self
+                .cluster
+                .catalogue
+                .group(file)
+                .is_some_and(|group| self.cluster.catalogue.members(group) == [server]);
+            let file = self.cluster.file_name(file).to_owned();
+            return Err(if is_only_member {
+                CommandError::OnlyCopy { server, file }
+            } else {
+                CommandError::StillNeeded { server, file }
+            });
+        }
+        let groups: Vec<GroupId> = self
+            .cluster
+            .coordinators
+            .best_informed()
+            .into_iter()
+            .flat_map(Coordinator::groups)
+            .map(|(group, _)| group)
+            .collect();
+        let is_running = status == ServerStatus::Up;
+        // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
+        let can_hand_over =
+            |group: GroupId| is_running && (self.has_other_in_sync_up(server, group) || self.can_move(server, group));
+        if groups.into_iter().any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group)) {
+            return Err(CommandError::OnlyInSync(server));
+        }
+        if !self.cluster.catalogue.electing_groups().is_empty() {
+            return Ok(RemovalStep::RemoveVotes);
+        }
+        let step = self.step_without_votes(server);
+        if step == RemovalStep::Decommission && self.assessor.has_last_copy(server) {
+            return Err(CommandError::OnlyInSync(server));
+        }
+        Ok(step)
+    }
+
+    pub fn step_without_votes(&self, server: ServerId) -> RemovalStep {
+        if self.cluster.settings.coordinators > 0 && self.cluster.servers.is_up(server) {
+            RemovalStep::Drain
+        } else {
+            RemovalStep::Decommission
+        }
+    }
+
+    /// A leaving server whose removal every group has committed.
+    pub fn server_without_votes(&self) -> Option<ServerId> {
+        self.membership.leaving.iter().copied().find(|server| self.is_released(*server))
+    }
+
+    /// A leaving server that no file needs any more, whatever its groups still wait for.
+    pub fn unneeded_server(&self, is_being_restored: &dyn Fn(FileId) -> bool) -> Option<ServerId> {
+        self.held_by_unused_group(is_being_restored).or_else(|| self.drained_and_free())
+    }
+
+    fn drained_and_free(&self) -> Option<ServerId> {
+        let is_member = |server: ServerId| {
+            self.cluster
+                .groups()
+                .into_iter()
+                .any(|group| self.cluster.membership(group).is_some_and(|members| members.has(server)))
+        };
+        self.membership
+            .drained
+            .iter()
+            .copied()
+            .find(|server| !is_member(*server) && !self.assessor.has_last_copy(*server))
+    }
+
+    /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.
+    fn held_by_unused_group(&self, is_being_restored: &dyn Fn(FileId) -> bool) -> Option<ServerId> {
+        if !self.cluster.catalogue.has_adjustable_files() {
+            return None;
+        }
+        let mut leaving = self.cluster.servers.ids().filter(|server| !self.is_staying(*server)).peekable();
+        leaving.peek()?;
+        let main = self.cluster.group_status(MAIN_GROUP)?;
+        let is_main_stuck = self.is_main_group_stuck(&main);
+        let has_part = |server: ServerId, group: GroupId| {
+            let Some(status) = self.cluster.group_status(group) else { return false };
+            let is_settled = self.cluster.current_primary(group).is_some_and(|(leader, _)| match status.quorum {
+                Some(_) => self.cluster.has_committed_configuration(leader, group),
+                // A faulty disk may never finish erasing its part.
+                None => self.cluster.has_faulty_disk(server) && !self.assessor.has_last_copy(server),
+            });
+            let may_be_elected = self.cluster.is_electing(group) && !self.cluster.is_election_stalled(group);
+            may_be_elected
+                || self.is_vote_awaited(server, group)
+                || status.members.contains(&server)
+                || (self.cluster.has_updates(server, group) && !is_settled)
+        };
+        let is_stuck = |group: GroupId| match self.cluster.catalogue.adjustable_file(group) {
+            Some(file) => {
+                self.cluster.is_destroyed(group)
+                    && self.requests.files_under_way().all(|other| other != file)
+                    && !is_being_restored(file)
+            }
+            None => group == MAIN_GROUP && self.cluster.is_bypassed(group) && is_main_stuck,
+        };
+        let (stuck, others): (Vec<GroupId>, Vec<GroupId>) =
+            self.cluster.groups().into_iter().partition(|group| is_stuck(*group));
+        leaving.find(|server| !stuck.is_empty() && !others.iter().any(|group| has_part(*server, *group)))
+    }
+
+    fn is_main_group_stuck(&self, main: &GroupStatus) -> bool {
+        let is_reachable = |server: &ServerId| self.cluster.is_reachable(*server) && self.cluster.can_store(*server);
+        let peers = |server: ServerId| {
+            self.cluster.servers.ids().filter(move |other| *other != server && self.cluster.servers.is_up(*other))
+        };
+        let is_connected = |server: ServerId| {
+            self.cluster.servers.is_up(server)
+                && (self.cluster.has_client(server)
+                    || peers(server).any(|other| !self.cluster.is_cut(server.into(), other.into())))
+        };
+        let has_cut_link = |server: ServerId| {
+            is_connected(server)
+                && peers(server).any(|other| is_connected(other) && self.cluster.is_cut(server.into(), other.into()))
+        };
+
+        self.cluster.servers.ids().any(|server| has_cut_link(server) || self.cluster.has_faulty_disk(server))
+            || match main.quorum {
+                Some(quorum) => {
+                    let usable = main.members.iter().filter(|voter| is_reachable(voter) && self.is_staying(**voter));
+                    let has_leader = main.leader.is_some_and(|leader| self.cluster.can_commit(leader, MAIN_GROUP));
+                    usable.count() < quorum
+                        || (!has_leader && !self.cluster.servers.ids().all(|server| is_reachable(&server)))
+                }
+                None => {
+                    !self.staying_servers().all(|server| is_reachable(&server) && self.cluster.is_available(server))
+                        || self.cluster.current_primary(MAIN_GROUP).is_none()
+                }
+            }
+    }
+
+    fn is_vote_awaited(&self, server: ServerId, group: GroupId) -> bool {
+        self.cluster.elects_leader(group)
+            && self.cluster.catalogue.members(group).contains(&server)
+            && self.is_regaining_majority(group)
+    }
+
+    fn is_released(&self, server: ServerId) -> bool {
+        self.cluster.catalogue.electing_groups().into_iter().all(|group| {
+            let status = self.cluster.elected_status(group);
+            let has_part = if self.cluster.catalogue.is_adjustable(group) {
+                self.cluster.has_entries(server, group)
+            } else {
+                self.cluster.servers.instance(server, group).is_some()
+            };
+            let is_settled = |leader| self.cluster.has_committed_configuration(leader, group);
+            let is_awaited = self.is_vote_awaited(server, group);
+            !is_awaited && !status.members.contains(&server) && (!has_part || status.leader.is_some_and(is_settled))
+        })
+    }
+
+    fn single_copy_exists(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
+        let instance = self.cluster.servers.instance(server, group);
+        let copy = instance.and_then(|instance| instance.copy_on_disk(file));
+        copy.is_some_and(|copy| copy.content.is_some())
+    }
+
+    /// Whether another running server would get the group's files before this one leaves.
+    fn can_move(&self, server: ServerId, group: GroupId) -> bool {
+        let placement = self.cluster.catalogue.spec(group).map(|spec| &spec.placement);
+        matches!(placement, Some(GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
+            && self.staying_servers().any(|other| other != server && self.cluster.servers.is_up(other))
+    }
+
+    fn has_other_in_sync_up(&self, server: ServerId, group: GroupId) -> bool {
+        let mut in_sync = self.cluster.membership(group).into_iter().flat_map(|membership| &membership.in_sync);
+        in_sync.any(|other| *other != server && self.cluster.servers.is_up(*other))
+    }
+
+    fn is_ahead_of_other_in_sync(&self, server: ServerId, group: GroupId) -> bool {
+        let Some(membership) = self.cluster.membership(group) else { return false };
+        let instance = |id: &ServerId| self.cluster.servers.instance(*id, group);
+        let on_disk = |id: &ServerId| instance(id)?.log_end_on_disk();
+        let mut others = membership.in_sync.iter().filter(|other| **other != server);
+        let own = instance(&server).and_then(Instance::log_end);
+        membership.in_sync.contains(&server) && own.is_some() && !others.any(|other| on_disk(other) >= own)
+    }
+
+    /// How many servers a write needs, if the others are fewer than that.
+    pub fn members_lacking_without(&self, server: ServerId) -> Option<usize> {
+        let needed =
+            self.cluster.catalogue.groups().map(|(group, _)| self.cluster.fewest_members(group)).max().unwrap_or(1);
+        let others =
+            self.staying_servers().filter(|other| *other != server && self.cluster.is_available(*other)).count();
+        (needed > 1 && others < needed && self.cluster.servers.is_up(server)).then_some(needed)
+    }
+}

@@ -1,0 +1,149 @@
+//! Who takes over a group that can't get a leader by itself: because an operator says so, or because its file is gone.
+
+use core::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use super::Planner;
+use super::choice::Candidate;
+use crate::event::MAIN_GROUP;
+use crate::replication::CopyCount;
+use crate::sim::{FileId, GroupId, ServerId};
+use crate::world::command::error::CommandError;
+
+impl Planner<'_> {
+    pub fn needs_new_start(&self, file: FileId, group: GroupId) -> bool {
+        if !self.cluster.is_destroyed(group) {
+            return false;
+        }
+        let servers = self.all_candidates(Some(file));
+        let is_ready = |id: &ServerId| servers.iter().any(|one| one.id == *id && one.is_ready());
+        // A new file starts on the servers that its first write has asked for.
+        let is_new = self.requests.history().revisions(file).next().is_none();
+        let may_move = !is_new && servers.iter().any(|server| is_ready(&server.id));
+        if let Some(votes) = self.cluster.votes(group) {
+            let ready = self.cluster.elected_status(group).members.into_iter().filter(is_ready).count();
+            return votes.left < votes.quorum || (may_move && ready < votes.quorum);
+        }
+        let Some(membership) = self.cluster.membership(group) else { return false };
+        let is_gone =
+            |server: &ServerId| self.cluster.is_killed(*server) || !self.cluster.has_known_disk(*server, group);
+        let is_served = self.cluster.current_primary(group).is_some_and(|(primary, _)| is_ready(&primary));
+        membership.in_sync.iter().all(is_gone) || (may_move && !is_served)
+    }
+
+    /// The usable server that loses the least as the group's leader.
+    pub fn successor(&self, file: FileId, group: GroupId) -> Option<ServerId> {
+        let assigned = self.cluster.catalogue.assigned(group).unwrap_or_default();
+        let may_lead = |server: &ServerId| {
+            !self.cluster.elects_leader(group) || self.cluster.catalogue.members(group).contains(server)
+        };
+        let rank = |&Candidate { id, .. }: &Candidate| {
+            let log_end = self.cluster.log_end(id, group).filter(|end| end.index > 0);
+            let is_member = self.cluster.membership(group).is_some_and(|membership| membership.has(id));
+            (may_lead(&id), log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
+        };
+        let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.is_ready());
+        // A former voter may have the last copy.
+        let is_stranded =
+            |server: ServerId| self.cluster.catalogue.is_adjustable(group) && self.cluster.has_entries(server, group);
+        ready.filter(|server| may_lead(&server.id) || is_stranded(server.id)).max_by_key(rank).map(|server| server.id)
+    }
+
+    /// The adjustable files that an operator's takeover by this server leaves alone. The command names no file, so it must
+    /// not discard one file's writes while it is meant to rescue another, or replace a file by nothing.
+    pub fn spared_groups(&self, server: ServerId) -> BTreeSet<GroupId> {
+        let mut behind = BTreeSet::new();
+        let mut is_rescue = false;
+        for file in self.cluster.catalogue.adjustable_files() {
+            let Some(group) = self.cluster.catalogue.group(file) else { continue };
+            let log_end = |id| self.cluster.log_end(id, group);
+            let is_outdated = self.requests.acknowledged(file).is_some()
+                && !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
+            if is_outdated
+                && self
+                    .cluster
+                    .servers
+                    .ids()
+                    .any(|other| self.cluster.has_updates(other, group) && log_end(other) > log_end(server))
+            {
+                behind.insert(group);
+            } else {
+                is_rescue |= !self
+                    .cluster
+                    .current_primary(group)
+                    .is_some_and(|(leader, _)| self.cluster.is_working_primary(leader, group))
+                    && self.cluster.has_updates(server, group);
+            }
+        }
+        behind.retain(|group| is_rescue || !self.cluster.has_updates(server, *group));
+        behind
+    }
+
+    /// Whether a file shares its log with others, and a server that is away has more of that log than any usable one.
+    pub fn takeover_risks_others(&self, file: FileId, group: GroupId) -> bool {
+        let log_end =
+            |server: &Candidate| self.cluster.servers.instance(server.id, group)?.log_end().filter(|end| end.index > 0);
+        let servers = self.all_candidates(Some(file));
+        let newest = servers.iter().max_by_key(|server| (log_end(server), Reverse(server.condition)));
+        newest.is_some_and(|server| !server.is_ready())
+            && !self.cluster.catalogue.is_adjustable(group)
+            && self
+                .requests
+                .history()
+                .files()
+                .any(|other| other != file && self.cluster.catalogue.group(other) == Some(group))
+    }
+
+    /// The groups in which the command forces a configuration. There are none if it would only discard writes.
+    pub fn groups_to_force(&self, server: ServerId) -> Result<Vec<GroupId>, CommandError> {
+        let mut groups = self.cluster.catalogue.electing_groups();
+        groups.retain(|group| {
+            let status = self.cluster.elected_status(*group);
+            // A voter whose removal can never be committed may have the last copy.
+            let is_stranded = (status.has_lost_quorum() && self.cluster.has_entries(server, *group))
+                || self.cluster.left_behind(*group).contains(&server);
+            let is_surplus_voter =
+                self.cluster.catalogue.is_adjustable(*group) && (status.members.contains(&server) || is_stranded);
+            self.cluster.catalogue.members(*group).contains(&server) || is_surplus_voter
+        });
+        let lacks_majority =
+            |group: GroupId| self.cluster.votes(group).is_some_and(|votes| votes.running < votes.quorum);
+        // Rescuing one file must not split the groups that are healthy.
+        let is_rescue =
+            groups.iter().any(|group| self.cluster.catalogue.is_adjustable(*group) && lacks_majority(*group));
+        groups.retain(|group| lacks_majority(*group) || (!is_rescue && self.is_on_every_server(*group)));
+        if groups.is_empty() {
+            return Err(CommandError::NothingToForce(server));
+        }
+        let spared = self.spared_groups(server);
+        groups.retain(|group| !spared.contains(group));
+        Ok(groups)
+    }
+
+    pub fn rescued_groups(&self, server: ServerId, spared: &BTreeSet<GroupId>) -> Vec<GroupId> {
+        // The coordinator doesn't know of a copy that a former member has kept.
+        let is_rescued = |group: &GroupId| {
+            self.cluster.catalogue.is_adjustable(*group)
+                && !spared.contains(group)
+                && self.cluster.has_updates(server, *group)
+                && self.cluster.only_candidate(*group) != Some(server)
+                && (self.cluster.is_election_stalled(*group) || self.cluster.waits_for_operator(*group))
+        };
+        self.cluster.groups().into_iter().filter(is_rescued).collect()
+    }
+
+    fn is_on_every_server(&self, group: GroupId) -> bool {
+        let wanted = self.cluster.catalogue.adjustable_file(group).and_then(|file| self.membership.wanted_copies(file));
+        group == MAIN_GROUP || wanted == Some(CopyCount::EveryServer)
+    }
+
+    /// The groups whose running leader could hand over to this server, each with that leader.
+    pub fn possible_transfers(&self, to: ServerId) -> Vec<(GroupId, ServerId)> {
+        let possible = |group: GroupId| {
+            let status = self.cluster.elected_status(group);
+            let leader = status.leader.filter(|leader| *leader != to && self.cluster.servers.is_up(*leader))?;
+            status.members.contains(&to).then_some((group, leader))
+        };
+        self.cluster.catalogue.electing_groups().into_iter().filter_map(possible).collect()
+    }
+}

@@ -1,0 +1,96 @@
+//! Whether a file's group can take a write, and what it lacks otherwise.
+
+use super::Planner;
+use super::advice::Blocker;
+use super::choice::Candidate;
+use crate::sim::{FileId, GroupId};
+
+/// Why a group has no leader that is worth asking.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Vacancy {
+    /// No server has anything of its file.
+    Destroyed,
+    /// Only a takeover gives it one.
+    AwaitsOperator,
+    /// The coordinator may still appoint one.
+    AwaitsFailover,
+    /// Enough voters still have their disks to elect one.
+    AwaitsVoters,
+}
+
+/// What a write lacks, and the cluster can't provide by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum WriteNeed {
+    OnlyServer,
+    Quorum,
+    /// The intervention that the file's advice names.
+    Operator,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Writability {
+    /// None if the group has a leader, or needs none.
+    pub vacancy: Option<Vacancy>,
+    pub need: Option<WriteNeed>,
+    /// Whether the servers that are ready could take writes after a takeover.
+    pub takeover_suffices: bool,
+}
+
+impl Planner<'_> {
+    pub fn writability(&self, file: FileId, group: GroupId) -> Writability {
+        let servers = self.all_candidates(Some(file));
+        if !self.cluster.description(group).has_leader() {
+            return Writability {
+                vacancy: None,
+                need: self.missing_members(group, &servers),
+                takeover_suffices: false,
+            };
+        }
+        let vacancy = self.vacancy(file, group);
+        let has_successor = |vacancy| {
+            self.cluster.is_appointed(group)
+                || (vacancy == Vacancy::AwaitsOperator && self.successor(file, group).is_some())
+        };
+        let takeover_suffices = vacancy.is_some_and(has_successor)
+            && servers.iter().filter(|server| server.is_ready()).count() >= self.cluster.fewest_members(group).max(1)
+            && !servers.iter().any(Candidate::is_blocked)
+            && self.missing_coordinator(group).is_none();
+        let need = self.stall_stops_writes(file, group, &servers).then_some(WriteNeed::Operator);
+        Writability { vacancy, need, takeover_suffices }
+    }
+
+    fn vacancy(&self, file: FileId, group: GroupId) -> Option<Vacancy> {
+        // A leader that clients can't reach is worth waiting for only if it has some of the file.
+        if self.needs_new_start(file, group) {
+            return Some(Vacancy::Destroyed);
+        }
+        if self.cluster.current_primary(group).is_some() {
+            return None;
+        }
+        Some(match self.cluster.votes(group) {
+            Some(votes) if votes.left < votes.quorum => Vacancy::AwaitsOperator,
+            Some(_) => Vacancy::AwaitsVoters,
+            None if self.cluster.waits_for_operator(group) => Vacancy::AwaitsOperator,
+            None => Vacancy::AwaitsFailover,
+        })
+    }
+
+    fn missing_members(&self, group: GroupId, servers: &[Candidate]) -> Option<WriteNeed> {
+        let needed = self.cluster.catalogue.protocol(group)?.members_needed(&self.cluster.settings.policy).max(1);
+        let members = self.cluster.catalogue.members(group);
+        let ready = servers.iter().filter(|server| server.is_ready() && members.contains(&server.id));
+        (ready.count() < needed).then_some(if members.len() == 1 { WriteNeed::OnlyServer } else { WriteNeed::Quorum })
+    }
+
+    fn stall_stops_writes(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> bool {
+        let Some((advice, status)) = self.own_advice(file).zip(self.cluster.group_status(group)) else { return false };
+        let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
+        match advice.blocker {
+            Blocker::NoLeader | Blocker::TooFewInSync(_) => true,
+            Blocker::BlockedReplica | Blocker::OnlyInLog => {
+                servers.iter().any(|server| server.is_blocked() && is_in_path(server))
+            }
+            Blocker::MissingCopy | Blocker::SurplusCopy(_) => false,
+        }
+    }
+}
