@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use super::assessment::Assessor;
+use super::backups::Backups;
 use super::cluster::ClusterState;
 use super::membership::{ClusterMembership, Planner};
 use super::requests::Requests;
 use super::settings::WorldSettings;
 use super::state::activity::Activity;
-use super::state::backup::Backups;
 use super::state::budget::ContentBudget;
 use super::state::due::Due;
 use super::state::event_log::EventLog;

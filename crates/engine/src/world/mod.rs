@@ -17,6 +17,7 @@
 //! and unsynced records. Input waits for the server's service time, and a paused server defers all of it.
 
 mod assessment;
+mod backups;
 mod cluster;
 mod command;
 mod engine;
@@ -33,6 +34,9 @@ mod status;
 mod view;
 
 pub use crate::replication::CopyCount;
+pub use backups::recovery::Recovery;
+pub use backups::settings::{BackupPlace, BackupSettings};
+pub use backups::view::{BackupStatus, BackupView};
 pub use command::error::CONTENTS_LIMIT_BYTES;
 pub use command::error::{
     CLOCK_OFFSET_LIMIT_US, CommandError, FILE_NAME_LIMIT, FILE_SIZE_LIMIT_BYTES, FILES_LIMIT, SLOW_FACTOR_LIMIT,
@@ -43,10 +47,7 @@ pub use membership::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 pub use random_fault::{CHAOS_SPAN_LIMIT, RANDOM_FAULT_RATE_LIMIT_HUNDREDTHS, RandomFault};
 pub use requests::last_quorums::QuorumView;
 pub use settings::{DiskSettings, ServiceSettings, WorldSettings};
-pub use state::backup::recovery::Recovery;
-pub use state::backup::settings::{BackupPlace, BackupSettings};
 pub use status::ServerStatus;
-pub use view::backups::{BackupStatus, BackupView};
 pub use view::consensus::{ConsensusServerView, ConsensusView, LogEntryView};
 pub use view::file::{FileDescription, HolderView, SpreadView};
 pub use view::ripple::{Ripple, RippleStep};

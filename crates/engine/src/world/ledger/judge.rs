@@ -11,6 +11,7 @@ use crate::world::assessment::EarlierLosses;
 use crate::world::assessment::evidence::Holding;
 use crate::world::assessment::reach::ReadPaths;
 use crate::world::assessment::verdict::{Assessment, Verdict};
+use crate::world::backups::restore::first_restore_step;
 use crate::world::engine::World;
 use crate::world::membership::advice::Blocker;
 
@@ -67,7 +68,10 @@ impl World {
         let mut reason = self.with_restorable(file, verdict, reason).to_string();
         let is_stored = verdict != Verdict::Deleted
             && evidence.holdings.iter().any(|holding| holding.health != CopyHealth::Missing);
-        let blocks_restore = || self.restorable(file).is_some() && self.restore_condition(file).is_some();
+        let blocks_restore = || {
+            self.backups.restorable(self.assessor(), file).is_some()
+                && first_restore_step(self.planner(), file).condition.is_some()
+        };
         if (self.is_adjustable(file) || blocks_restore())
             && let Some(advice) = self.advice(file)
             && (is_stored || advice.blocker != Blocker::MissingCopy)
@@ -88,15 +92,17 @@ impl World {
     }
 
     /// Whether the change that the ledger judges is a deletion.
-    pub(crate) fn is_about_deletion(&self, file: FileId) -> bool {
+    fn is_about_deletion(&self, file: FileId) -> bool {
         let last = || self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes);
         self.earlier_losses(file).first().map_or_else(last, |lost| lost.deletes)
     }
 
     /// The acknowledged writes that were replaced by other writes, and that no retry has brought back.
     fn earlier_losses(&self, file: FileId) -> Cow<'_, [LostWrite]> {
-        let mut losses =
-            self.losses_after_restores(file).map_or(Cow::Borrowed(self.requests.history().losses(file)), Cow::Owned);
+        let mut losses = self
+            .backups
+            .losses_after_restores(self.assessor(), file)
+            .map_or(Cow::Borrowed(self.requests.history().losses(file)), Cow::Owned);
         let kept: BTreeSet<_> = self.assessor().logged_again(file).iter().map(|write| write.write.operation).collect();
         if !kept.is_empty() {
             losses.to_mut().retain(|lost| !kept.contains(&lost.operation));
@@ -155,6 +161,48 @@ impl World {
 
     fn losses_to_assess(&self, file: FileId) -> EarlierLosses<'_> {
         let writes = self.earlier_losses(file);
-        EarlierLosses { may_grow: self.may_discard_more(file, self.assessor().group_of(file), &writes), writes }
+        EarlierLosses {
+            may_grow: self.backups.may_discard_more(self.assessor(), file, self.assessor().group_of(file), &writes),
+            writes,
+        }
+    }
+
+    /// A ledger's reason, followed by what a restore would bring back.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
+        // If a deletion was undone, the trouble is that the content is back.
+        if self.backups.is_empty() || (verdict == Verdict::LostAcknowledged && self.is_about_deletion(file)) {
+            reason
+        } else if self.backups.is_restoring() {
+            say![reason, " A restore is running."]
+        } else if let Some(restorable) = self.backups.restorable(self.assessor(), file) {
+            let condition =
+                first_restore_step(self.planner(), file).condition.map(|condition| say![" once ", condition.clause()]);
+            say![reason, " ", restorable, self.namesake_in_backup(file, verdict), condition, "."]
+        } else {
+            say![reason, Claim::NotRestorable, " No available backup has it."]
+        }
+    }
+
+    /// Version numbers start again after a loss, so the backup's write may share one with the write that a reason names.
+    fn namesake_in_backup(&self, file: FileId, verdict: Verdict) -> Option<&'static str> {
+        let entry = self.backups.restorable_entry(self.assessor(), file)?;
+        let (version, operation) = if verdict == Verdict::LostAcknowledged {
+            self.lost_write(file).map(|lost| (lost.version, lost.operation))?
+        } else {
+            self.requests
+                .history()
+                .last_acknowledged(file)
+                .map(|last| (last.revision.version, last.revision.write.operation))?
+        };
+        if version != entry.version || self.backups.origin(file, operation) == entry.origin {
+            return None;
+        }
+        Some(if entry.operation > operation {
+            " (a later write with the same number)"
+        } else {
+            " (an earlier write with the same number)"
+        })
     }
 }

@@ -16,7 +16,6 @@
 //!   with apportioned reads does.
 
 mod judge;
-mod restores;
 pub(crate) mod rows;
 
 pub use super::assessment::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};

@@ -1,8 +1,11 @@
 //! Questions about files, operations and backups.
 
-use crate::check::{Acknowledged, LostWrite, SiteDifference, Statement};
+use crate::check::{Acknowledged, Claim, LostWrite, SiteDifference, Statement};
 use crate::replication::Edit;
 use crate::sim::{ClientId, Content, FileId, OperationId};
+use crate::world::backups::recovery::Recovery;
+use crate::world::backups::view::BackupView;
+use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::membership::advice::Advice;
 
@@ -106,6 +109,36 @@ impl World {
     /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
     #[must_use]
     pub fn advice(&self, file: FileId) -> Option<Advice> {
-        self.planner().next_intervention(file, self.has_unfinished_restore())
+        self.planner().next_intervention(file, self.backups.has_unfinished_restore())
+    }
+
+    /// Whether a restore is running. Clients' writes to its files are refused meanwhile.
+    #[must_use]
+    pub fn is_restoring(&self) -> bool {
+        self.backups.is_restoring()
+    }
+
+    /// Every restore so far, oldest first.
+    #[must_use]
+    pub fn recoveries(&self) -> &[Recovery] {
+        self.backups.recoveries()
+    }
+
+    /// The newest version of a file that an available backup holds, as a [`Claim::Restorable`].
+    #[must_use]
+    pub fn restorable(&self, file: FileId) -> Option<Claim> {
+        self.backups.restorable(self.assessor(), file)
+    }
+
+    /// The restore that brings back the most recently deleted file, or else the newest state. None if no restore can start.
+    #[must_use]
+    pub fn suggested_restore(&self) -> Option<Command> {
+        self.backups.suggested_restore(self.assessor())
+    }
+
+    /// Its backups.
+    #[must_use]
+    pub fn backups(&self) -> Vec<BackupView> {
+        self.backups.views(self.assessor())
     }
 }

@@ -32,4 +32,13 @@ impl Requests {
             self.history.on_discarded(file, lost);
         }
     }
+
+    /// The number of a file's writes that were lost to failures, and then replaced.
+    pub fn destroyed_writes(&self, file: FileId) -> usize {
+        self.history
+            .losses(file)
+            .iter()
+            .filter(|lost| lost.outranked_by.is_none() && lost.overwritten_by.is_none() && !lost.by_restore)
+            .count()
+    }
 }

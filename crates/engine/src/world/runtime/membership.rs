@@ -55,7 +55,7 @@ impl World {
     }
 
     pub(super) fn finish_removals(&mut self) {
-        while let Some(server) = self.planner().unneeded_server(&|file| self.is_being_restored(file)) {
+        while let Some(server) = self.planner().unneeded_server(&|file| self.backups.is_being_restored(file)) {
             self.decommission(server);
         }
         while let Some(server) = self.planner().server_without_votes() {

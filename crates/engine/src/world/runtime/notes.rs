@@ -16,12 +16,12 @@ impl World {
                     server,
                     group,
                     update,
-                    self.is_fresh_start(operation, update.file),
+                    self.backups.is_fresh_start(operation, update.file),
                 );
-                if !self.backups.all.is_empty() && self.cluster.resolves_writes(update.file) {
+                if !self.backups.is_empty() && self.cluster.resolves_writes(update.file) {
                     self.requests.keep_crdt_update(&self.cluster, server, group, operation);
                 }
-                self.watch_for_commit(update.file);
+                self.backups.watch_for_commit(update.file);
             }
             Note::GaveUp { .. }
             | Note::Timestamped { .. }

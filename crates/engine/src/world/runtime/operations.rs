@@ -8,6 +8,7 @@ use crate::client::{
 use crate::event::{EventKind, OperationKind};
 use crate::replication::{Change, ClientMessage, Copy, Edit, Request, Revision, WriteId};
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
+use crate::world::assessment::Assessor;
 use crate::world::command::Placement;
 use crate::world::command::error::FILES_LIMIT;
 use crate::world::engine::World;
@@ -74,9 +75,9 @@ impl World {
         is_commanded: bool,
     ) -> Option<Revision> {
         let &Operation { client, file, .. } = self.requests.operations().get(operation)?;
-        let writer = self.sibling_writer(operation, file).unwrap_or(client);
+        let writer = self.backups.sibling_writer(&self.cluster, operation, file).unwrap_or(client);
         let revision = self.requests.prepare_change(&self.cluster, operation, writer, &change, is_commanded);
-        if self.is_being_restored(file) && !self.is_restore_write(operation) {
+        if self.backups.is_being_restored(file) && !self.backups.is_restore_write(operation) {
             self.end_operation(client, operation, Outcome::Refused(Refusal::Restoring));
         } else {
             let request = Request::Change { file, change, write: WriteId { operation, attempt: 0 } };
@@ -203,7 +204,7 @@ impl World {
                 EventKind::OperationDone { operation, client, kind, file, version }
             }
             Outcome::Found(copy) => {
-                self.log_commits();
+                self.backups.log_commits(Assessor::new(self.now, &self.cluster, &self.requests));
                 let found = copy.filter(|copy| copy.content.is_some());
                 let corrupt = found.as_ref().and_then(|copy| copy.content.as_ref()).is_some_and(Content::is_corrupt);
                 let version = found.map(|copy| copy.version);
@@ -212,12 +213,14 @@ impl World {
             Outcome::Served => EventKind::OperationServed { operation, client, file },
             Outcome::Refused(refusal) => EventKind::OperationRefused { operation, client, kind, file, refusal },
             Outcome::Unknown => {
-                self.keep_failed_write(operation, file);
+                self.backups.keep_failed_write(Assessor::new(self.now, &self.cluster, &self.requests), operation, file);
                 EventKind::OperationUnknown { operation, client, kind, file }
             }
         };
         let event = self.emit(event);
-        self.on_restore_write_ended(operation, file);
+        if let Some(event) = self.backups.on_restore_write_ended(self.now, operation, file) {
+            self.queue.push(self.now, Due::Restore { event, repeats: false });
+        }
         if let Some(step) = self.requests.edit_step(operation) {
             self.log.set_cause(Some(event));
             self.continue_edit(id, file, step);

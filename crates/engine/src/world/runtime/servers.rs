@@ -9,6 +9,7 @@ use crate::replication::{
     share_of_sum,
 };
 use crate::sim::{EventId, GroupId, NodeId, OperationId, Purpose, ServerId, ZoneId};
+use crate::world::assessment::Assessor;
 use crate::world::engine::World;
 use crate::world::state::due::Due;
 use crate::world::state::server::Server;
@@ -113,7 +114,7 @@ impl World {
             self.tick_awake_groups(id);
             self.set_tick(id, start);
             self.continue_moves(id);
-            self.log_commits();
+            self.backups.log_commits(Assessor::new(self.now, &self.cluster, &self.requests));
             self.finish_removals();
         }
     }

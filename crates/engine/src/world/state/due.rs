@@ -1,6 +1,5 @@
 //! The items in a world's event queue.
 
-use super::backup::store::Job;
 use super::envelope::Delivery;
 use crate::replication::{Incarnation, ProtocolTimer};
 use crate::sim::{ClientId, CoordinatorId, EventId, GroupId, MessageId, ServerId};
@@ -79,4 +78,10 @@ pub(crate) enum Due {
         event: EventId,
         repeats: bool,
     },
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Job {
+    Snapshot,
+    ShipLog,
 }

@@ -1,7 +1,6 @@
 //! What a world consists of. Each part keeps its own state, returns effects, and does not know the world.
 
 pub(crate) mod activity;
-pub(crate) mod backup;
 pub(crate) mod budget;
 pub(crate) mod catalogue;
 pub(crate) mod clients;

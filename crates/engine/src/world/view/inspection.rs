@@ -14,7 +14,7 @@ impl World {
     pub fn silence_clients(&mut self) {
         self.cluster.clients.silence();
         self.requests.forget_open();
-        self.backups.restore = None;
+        self.backups.abandon_restore();
     }
 
     /// The group that a file lives in, if there is such a file.

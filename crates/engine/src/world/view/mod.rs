@@ -1,6 +1,5 @@
 //! What can be seen of a world, and asked of it. Nothing here changes what happens.
 
-pub(crate) mod backups;
 pub(crate) mod consensus;
 mod divergence;
 pub(crate) mod file;

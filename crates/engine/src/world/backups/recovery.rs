@@ -146,3 +146,11 @@ impl Recovery {
         self.rolled_back = rolled_back.count() as u64;
     }
 }
+
+/// What an acknowledged write of a restore has done.
+pub(crate) struct Restored {
+    /// The operations whose content is back.
+    pub operations: Vec<OperationId>,
+    pub discarded: Vec<LostWrite>,
+    pub origin: Option<OperationId>,
+}

@@ -6,12 +6,6 @@ use super::journal::{Entry, Journal, Point};
 use super::settings::BackupSettings;
 use crate::sim::{FileId, Span, Time};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Job {
-    Snapshot,
-    ShipLog,
-}
-
 /// A snapshot, and the log that continues it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Segment {
