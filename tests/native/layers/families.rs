@@ -12,7 +12,8 @@ const CALLS: [&str; 3] = ["sites", "has_peers", "runs_user_code"];
 const RUNTIME_QUESTIONS: [&str; 2] = ["elects_leader", "is_managed"];
 
 /// The modules outside `replication` that build the released views.
-const VIEWS: [&str; 4] = ["world", "world::view::file", "world::assessment::quorums", "session::description"];
+const VIEWS: [&str; 5] =
+    ["world", "world::queries::views", "world::view::file", "world::assessment::quorums", "session::description"];
 
 fn questions(module: &[String], source: &Source) -> Vec<String> {
     let name = module.join("::");

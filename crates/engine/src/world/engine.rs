@@ -6,6 +6,7 @@ use std::sync::Arc;
 use super::assessment::Assessor;
 use super::backups::Backups;
 use super::cluster::ClusterState;
+use super::ledger::reader::LedgerReader;
 use super::membership::{ClusterMembership, Planner};
 use super::requests::Requests;
 use super::settings::WorldSettings;
@@ -14,6 +15,7 @@ use super::state::budget::ContentBudget;
 use super::state::due::Due;
 use super::state::event_log::EventLog;
 use super::state::ledger_model::LedgerModel;
+use super::view::Viewer;
 use crate::client::Client;
 use crate::event::{Event, EventKind};
 use crate::replication::{Coordinator, GroupPlacement, GroupSpec};
@@ -132,12 +134,6 @@ impl World {
         self.log.forget();
     }
 
-    /// Whether it has services and has never had a file.
-    #[must_use]
-    pub fn serves_only(&self) -> bool {
-        self.cluster.catalogue.len() > 0 && self.cluster.catalogue.services().count() == self.cluster.catalogue.len()
-    }
-
     /// Runs everything that is due up to and including `until`, and advances the time to it.
     pub fn advance(&mut self, until: Time) {
         while self.next_at().is_some_and(|at| at <= until) {
@@ -222,5 +218,19 @@ impl World {
 
     pub(super) fn planner(&self) -> Planner<'_> {
         Planner::new(&self.membership, self.assessor())
+    }
+
+    pub(super) fn ledger_reader(&self) -> LedgerReader<'_> {
+        LedgerReader { assessor: self.assessor(), planner: self.planner(), backups: &self.backups }
+    }
+
+    pub(super) fn viewer(&self) -> Viewer<'_> {
+        Viewer {
+            now: self.now,
+            cluster: &self.cluster,
+            requests: &self.requests,
+            membership: &self.membership,
+            ledger: self.ledger_reader(),
+        }
     }
 }

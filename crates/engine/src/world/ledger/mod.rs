@@ -15,7 +15,7 @@
 //! - Reads from replicas count towards reachability only where the protocol promises that they are current, as a chain
 //!   with apportioned reads does.
 
-mod judge;
+pub(crate) mod reader;
 pub(crate) mod rows;
 
 pub use super::assessment::evidence::{Deletion, FileEvidence, Holding, Reach, ServedBy, Share};

@@ -1,9 +1,11 @@
 //! Questions about servers, groups and links.
 
+use crate::client::Client;
 use crate::event::MAIN_GROUP;
-use crate::replication::Description;
-use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId};
+use crate::replication::{Description, Instance};
+use crate::sim::{ClientId, FileId, GroupId, NodeId, ServerId, Span, Time};
 use crate::world::engine::World;
+use crate::world::requests::CLIENT;
 
 impl World {
     /// The name of a file.
@@ -115,5 +117,65 @@ impl World {
     #[must_use]
     pub fn is_staying(&self, server: ServerId) -> bool {
         self.planner().is_staying(server)
+    }
+
+    /// All servers that are a part of the cluster, up or down, in the order of their ids.
+    pub fn servers(&self) -> impl Iterator<Item = ServerId> + '_ {
+        self.cluster.servers.ids()
+    }
+
+    /// All clients, in the order of their ids.
+    pub fn clients(&self) -> impl Iterator<Item = ClientId> + '_ {
+        self.cluster.clients.iter().map(Client::id)
+    }
+
+    /// The client that sends the requests of commands.
+    #[must_use]
+    pub fn client(&self) -> NodeId {
+        NodeId::Client(CLIENT)
+    }
+
+    /// How many link directions to or from a node are cut.
+    #[must_use]
+    pub fn cuts_of(&self, node: NodeId) -> usize {
+        self.cluster.network.cuts().filter(|(from, to)| *from == node || *to == node).count()
+    }
+
+    /// The members of a group without a coordinator, in the order in which its protocol knows them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn placed_members(&self, group: GroupId) -> &[ServerId] {
+        self.cluster.catalogue.members(group)
+    }
+
+    /// What a server's own clock shows.
+    #[must_use]
+    pub fn clock(&self, server: ServerId) -> Option<Time> {
+        Some(self.cluster.servers.get(server)?.clock.reading(self.now))
+    }
+
+    /// How long the work in a server's queue will take.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn backlog(&self, server: ServerId) -> Option<Span> {
+        Some(self.cluster.servers.get(server)?.backlog(self.now))
+    }
+
+    /// The protocol's details about a server in one group. Empty if it is not a member.
+    #[must_use]
+    pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
+        self.cluster.servers.instance(server, group).map(Instance::lines).unwrap_or_default()
+    }
+
+    /// Whether it has services and has never had a file.
+    #[must_use]
+    pub fn serves_only(&self) -> bool {
+        self.cluster.catalogue.len() > 0 && self.cluster.catalogue.services().count() == self.cluster.catalogue.len()
+    }
+
+    /// The bytes that were sent to restore copies and shards.
+    #[must_use]
+    pub fn repair_bytes(&self) -> u64 {
+        self.repair_bytes
     }
 }

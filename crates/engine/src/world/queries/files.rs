@@ -1,12 +1,15 @@
 //! Questions about files, operations and backups.
 
 use crate::check::{Acknowledged, Claim, LostWrite, SiteDifference, Statement};
-use crate::replication::Edit;
-use crate::sim::{ClientId, Content, FileId, OperationId};
+use crate::client::Outcome;
+use crate::replication::{Copy, Edit, GroupPlacement, Version};
+use crate::sim::{ClientId, Content, EventId, FileId, GroupId, OperationId, ServerId, Time};
+use crate::world::assessment::verdict::Verdict;
 use crate::world::backups::recovery::Recovery;
 use crate::world::backups::view::BackupView;
 use crate::world::command::Command;
 use crate::world::engine::World;
+use crate::world::ledger::rows::{Ledger, LedgerRow};
 use crate::world::membership::advice::Advice;
 
 impl World {
@@ -104,14 +107,6 @@ impl World {
         self.assessor().has_wrong_contents(file)
     }
 
-    /// Why a file can't be written or can't get its copies, and what an operator should do next.
-    ///
-    /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
-    #[must_use]
-    pub fn advice(&self, file: FileId) -> Option<Advice> {
-        self.planner().next_intervention(file, self.backups.has_unfinished_restore())
-    }
-
     /// Whether a restore is running. Clients' writes to its files are refused meanwhile.
     #[must_use]
     pub fn is_restoring(&self) -> bool {
@@ -140,5 +135,154 @@ impl World {
     #[must_use]
     pub fn backups(&self) -> Vec<BackupView> {
         self.backups.views(self.assessor())
+    }
+
+    /// The survival ledger of this moment.
+    #[must_use]
+    pub fn ledger(&self) -> Ledger {
+        self.ledger_reader().ledger()
+    }
+
+    /// One file's line in the ledger.
+    #[must_use]
+    pub fn ledger_row(&self, file: FileId) -> LedgerRow {
+        self.ledger_reader().ledger_row(file)
+    }
+
+    /// The verdict on a file, and its reason with the claims that it makes.
+    #[must_use]
+    pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
+        self.ledger_reader().ledger_reason(file)
+    }
+
+    /// The acknowledged write that the ledger calls lost: the first that another write replaced, or else a current one.
+    #[must_use]
+    pub fn lost_write(&self, file: FileId) -> Option<LostWrite> {
+        self.ledger_reader().lost_write(file)
+    }
+
+    /// Every acknowledged write of a file that is lost, in the order in which the losses were recorded.
+    #[must_use]
+    pub fn lost_writes(&self, file: FileId) -> Vec<LostWrite> {
+        self.ledger_reader().lost_writes(file)
+    }
+
+    /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
+    #[must_use]
+    pub fn risk(&self, file: FileId) -> Option<Statement> {
+        self.ledger_reader().risk(file)
+    }
+
+    /// A ledger's reason, followed by what a restore would bring back.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
+        self.ledger_reader().with_restorable(file, verdict, reason)
+    }
+
+    /// Why a file can't be written or can't get its copies, and what an operator should do next.
+    ///
+    /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
+    #[must_use]
+    pub fn advice(&self, file: FileId) -> Option<Advice> {
+        self.ledger_reader().advice(file)
+    }
+
+    /// The group that a file lives in, if there is such a file.
+    #[must_use]
+    pub fn group_of(&self, file: FileId) -> Option<GroupId> {
+        self.cluster.catalogue.group(file)
+    }
+
+    /// The group that a file or a service of this name lives in, if there is one.
+    #[must_use]
+    pub fn group_named(&self, name: &str) -> Option<GroupId> {
+        self.cluster.catalogue.group(self.cluster.catalogue.find(name)?)
+    }
+
+    /// Whether a file's number of copies can change.
+    #[must_use]
+    pub fn is_adjustable(&self, file: FileId) -> bool {
+        self.membership.wanted_copies(file).is_some()
+    }
+
+    /// Whether any file is placed by the ring or is adjustable, so that its copies can be recreated elsewhere.
+    #[must_use]
+    pub fn has_ring_files(&self) -> bool {
+        self.cluster
+            .catalogue
+            .groups()
+            .any(|(_, spec)| matches!(spec.placement, GroupPlacement::Ring { .. } | GroupPlacement::Adjustable(_)))
+    }
+
+    /// The acknowledged versions of a file that were lost and then replaced by other acknowledged writes.
+    #[must_use]
+    pub fn lost_versions(&self, file: FileId) -> &[Version] {
+        self.requests.history().overwritten_by_loss(file)
+    }
+
+    /// The contents of a write that is pending or ended recently.
+    #[must_use]
+    pub fn written_content(&self, write: OperationId) -> Option<&Content> {
+        self.requests.written_by(write)
+    }
+
+    /// All values that a read returned, if there were several.
+    #[must_use]
+    pub fn siblings(&self, operation: OperationId) -> &[Copy] {
+        self.requests.operations().get(operation).map_or(&[], |found| &found.siblings)
+    }
+
+    /// The tombstones among a read's siblings. Each has deleted some values, and left those that were written concurrently.
+    #[must_use]
+    pub fn tombstones(&self, operation: OperationId) -> &[Copy] {
+        self.requests.operations().get(operation).map_or(&[], |found| &found.tombstones)
+    }
+
+    /// An operation's outcome. `None` while it is pending, or once it is no longer remembered.
+    #[must_use]
+    pub fn outcome_of(&self, operation: OperationId) -> Option<&Outcome> {
+        self.requests.operations().get(operation)?.ended.as_ref().map(|(_, outcome)| outcome)
+    }
+
+    /// Whether an operation has begun, and its client has no answer yet.
+    #[must_use]
+    pub fn is_pending(&self, operation: OperationId) -> bool {
+        self.requests.operations().get(operation).is_some_and(|found| found.ended.is_none())
+    }
+
+    /// Whether this event stored a copy that was corrupt when it arrived.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn stored_corrupt_copy(&self, event: EventId) -> bool {
+        self.corrupt_stores.contains(&event)
+    }
+
+    /// The version of a file that a running server shows its readers. It may hold a newer one.
+    #[must_use]
+    pub fn visible_version(&self, server: ServerId, file: FileId) -> Option<Version> {
+        Some(self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.copy_shown(file)?.version)
+    }
+
+    /// The copy of a file that a server would have after a crash.
+    #[must_use]
+    pub fn durable_copy(&self, server: ServerId, file: FileId) -> Option<&Copy> {
+        self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.copy_on_disk(file)
+    }
+
+    /// The timestamp of a running server's copy, if timestamps decide between the writes of its file.
+    #[must_use]
+    pub fn timestamp(&self, server: ServerId, file: FileId, version: Version) -> Option<Time> {
+        self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.timestamp(file, version)
+    }
+
+    /// What a write adds to a counter that is a CRDT, also if it gives a whole value.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn increment_of(&self, file: FileId, write: OperationId) -> Option<i64> {
+        self.cluster
+            .servers
+            .instances_of(self.cluster.catalogue.group(file)?)
+            .find_map(|(_, instance)| instance.increment_of(write))
     }
 }

@@ -6,7 +6,7 @@ use crate::client::{
     Client, ClientEffect, Outcome, PlannedKind, ReadTarget, Refusal, Target, content_bytes, workload_file_name,
 };
 use crate::event::{EventKind, OperationKind};
-use crate::replication::{Change, ClientMessage, Copy, Edit, Request, Revision, WriteId};
+use crate::replication::{Change, ClientMessage, Edit, Request, Revision, WriteId};
 use crate::sim::{ClientId, Content, FileId, GroupId, NodeId, OperationId, ServerId, Time, ZoneId};
 use crate::world::assessment::Assessor;
 use crate::world::command::Placement;
@@ -86,18 +86,6 @@ impl World {
         revision
     }
 
-    /// All values that a read returned, if there were several.
-    #[must_use]
-    pub fn siblings(&self, operation: OperationId) -> &[Copy] {
-        self.requests.operations().get(operation).map_or(&[], |found| &found.siblings)
-    }
-
-    /// The tombstones among a read's siblings. Each has deleted some values, and left those that were written concurrently.
-    #[must_use]
-    pub fn tombstones(&self, operation: OperationId) -> &[Copy] {
-        self.requests.operations().get(operation).map_or(&[], |found| &found.tombstones)
-    }
-
     /// A client starts a read or a call; returns its id.
     pub(super) fn start_request(
         &mut self,
@@ -131,18 +119,6 @@ impl World {
         let by = Requester { options: by.options_for(&self.cluster, kind, file), ..by };
         self.requests.begin(Operation::new(by, kind, file, target, self.now, event));
         operation
-    }
-
-    /// An operation's outcome. `None` while it is pending, or once it is no longer remembered.
-    #[must_use]
-    pub fn outcome_of(&self, operation: OperationId) -> Option<&Outcome> {
-        self.requests.operations().get(operation)?.ended.as_ref().map(|(_, outcome)| outcome)
-    }
-
-    /// Whether an operation has begun, and its client has no answer yet.
-    #[must_use]
-    pub fn is_pending(&self, operation: OperationId) -> bool {
-        self.requests.operations().get(operation).is_some_and(|found| found.ended.is_none())
     }
 
     pub(crate) fn with_client(&mut self, id: ClientId, input: impl FnOnce(&mut Client, Time, &mut Vec<ClientEffect>)) {
@@ -295,5 +271,13 @@ impl World {
     fn mark_missing_writes(&mut self, file: FileId) {
         let missing = self.assessor().unstored_writes(file);
         self.requests.mark_missing(file, &missing);
+    }
+
+    /// Stops all clients: their workloads end, and late answers are ignored. Nothing more is acknowledged for the
+    /// operations that were pending, and a running restore stops.
+    pub fn silence_clients(&mut self) {
+        self.cluster.clients.silence();
+        self.requests.forget_open();
+        self.backups.abandon_restore();
     }
 }

@@ -56,12 +56,6 @@ impl World {
         message.is_repair() || (message.brings_data() && is_joining())
     }
 
-    /// The bytes that were sent to restore copies and shards.
-    #[must_use]
-    pub fn repair_bytes(&self) -> u64 {
-        self.repair_bytes
-    }
-
     /// The cargo of an ack, with the file and version of the newest update that it covers. The message itself holds only
     /// a log index, so they come from the sender's log.
     fn labelled_ack(&self, from: NodeId, cargo: Cargo) -> Option<Cargo> {

@@ -1,8 +1,8 @@
 //! A view of a group that elects its own leader: roles, votes, timers and logs.
 
+use super::Viewer;
 use crate::replication::{ConsensusRole, ElectionTimer, EntryKind, Epoch, GroupStatus, Instance, LogEntry, majority};
 use crate::sim::{GroupId, ServerId, Time};
-use crate::world::engine::World;
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
@@ -66,16 +66,12 @@ pub struct LogEntryView {
     pub label: String,
 }
 
-impl World {
-    /// A view of the first group that elects its own leader, if there is one.
-    #[must_use]
+impl Viewer<'_> {
     pub fn consensus_view(&self) -> Option<ConsensusView> {
         let representative = Some(self.representative_group()).filter(|group| self.cluster.elects_leader(*group));
         self.consensus_view_of(representative.or_else(|| self.cluster.catalogue.electing_groups().first().copied())?)
     }
 
-    /// A view of this group, if it elects its own leader.
-    #[must_use]
     pub fn consensus_view_of(&self, group: GroupId) -> Option<ConsensusView> {
         let status = self.cluster.elects_leader(group).then(|| self.cluster.elected_status(group))?;
         let takes_part = |(id, server): &(ServerId, &Server)| {

@@ -1,10 +1,10 @@
 //! A protocol-independent description of a file: its holders, its leader and its last quorums.
 
+use super::Viewer;
 use crate::check::{CopyHealth, LostWrite};
 use crate::replication::{Copy, CopyCount, Description, GroupPlacement, Redundancy};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::assessment::evidence::Holding;
-use crate::world::engine::World;
 use crate::world::requests::last_quorums::{Last, QuorumView};
 
 /// One file, in terms that fit every protocol.
@@ -75,9 +75,7 @@ pub struct HolderView {
     pub hints: Vec<ServerId>,
 }
 
-impl World {
-    /// Describes a file; none if there is no such file.
-    #[must_use]
+impl Viewer<'_> {
     pub fn describe(&self, file: FileId) -> Option<FileDescription> {
         let group = self.cluster.catalogue.group(file)?;
         let protocol = self.cluster.description(group);
@@ -98,7 +96,7 @@ impl World {
                 hints: instance.map(|instance| instance.hints(file).to_vec()).unwrap_or_default(),
             }
         };
-        let holders: Vec<HolderView> = self.assessor().holdings(file, group).into_iter().map(holder).collect();
+        let holders: Vec<HolderView> = self.ledger.assessor.holdings(file, group).into_iter().map(holder).collect();
         let Last { write, read, size_bytes } = self.requests.quorums().get(file);
         let fresh = holders.iter().filter(|holder| holder.health == CopyHealth::Fresh);
         let size_of_copy = fresh.filter_map(|holder| holder.copies.last()).map(Copy::size_bytes).next().unwrap_or(0);
@@ -112,14 +110,12 @@ impl World {
             size_bytes: if protocol.waits_for_quorums() { size_bytes } else { size_of_copy },
             stored_bytes: holders.iter().flat_map(|holder| held(holder.server)).map(Copy::size_bytes).sum(),
             holders,
-            lost: self.lost_write(file),
+            lost: self.ledger.lost_write(file),
             group,
             wanted: self.membership.wanted_copies(file),
         })
     }
 
-    /// How a file is spread over the servers; none if its protocol has a leader.
-    #[must_use]
     pub fn spread(&self, file: FileId) -> Option<SpreadView> {
         self.cluster.catalogue.group(file).filter(|group| self.cluster.catalogue.has_quorums(*group))?;
         let FileDescription { protocol, holders, last_write, last_read, size_bytes, stored_bytes, .. } =

@@ -1,24 +1,13 @@
-//! Which group stands for the cluster, where each file has a group of its own.
+//! Which groups a client knows, and which one stands for the cluster where each file has a group of its own.
 
+use std::collections::BTreeMap;
+
+use super::Viewer;
 use crate::event::MAIN_GROUP;
-use crate::replication::GroupPlacement;
-use crate::sim::{FileId, GroupId, ServerId};
-use crate::world::engine::World;
+use crate::replication::{GroupPlacement, ProtocolKind};
+use crate::sim::{ClientId, FileId, GroupId, ServerId};
 
-impl World {
-    /// The members of a group without a coordinator, in the order in which its protocol knows them.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn placed_members(&self, group: GroupId) -> &[ServerId] {
-        self.cluster.catalogue.members(group)
-    }
-
-    /// Whether a file's number of copies can change.
-    #[must_use]
-    pub fn is_adjustable(&self, file: FileId) -> bool {
-        self.membership.wanted_copies(file).is_some()
-    }
-
+impl Viewer<'_> {
     /// The group that "the primary" and "the epoch" refer to. If the main group has no files, it is that of the oldest file
     /// with the most servers, unless that file is deleted or gone.
     pub(super) fn representative_group(&self) -> GroupId {
@@ -36,5 +25,16 @@ impl World {
         };
         let file = self.cluster.catalogue.adjustable_files().rev().max_by_key(rank);
         file.and_then(|file| self.cluster.catalogue.group(file)).unwrap_or(MAIN_GROUP)
+    }
+
+    pub fn groups_known_to(&self, client: ClientId) -> BTreeMap<GroupId, Option<ServerId>> {
+        let Some(client) = self.cluster.clients.get(client) else { return BTreeMap::new() };
+        let learned = |group: GroupId| {
+            if self.cluster.catalogue.protocol(group).is_some_and(ProtocolKind::is_managed) {
+                return client.knows_of(group).then(|| (group, client.taken_for_primary(group)));
+            }
+            Some((group, self.cluster.answering(group, false).first().copied()))
+        };
+        self.cluster.groups().into_iter().filter_map(learned).collect()
     }
 }

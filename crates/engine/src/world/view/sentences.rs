@@ -1,15 +1,13 @@
 //! The sentences of events, in the words of the world's protocols.
 
+use super::Viewer;
 use crate::client::Refusal;
 use crate::event::{Event, EventKind, sentence};
 use crate::replication::{AfterRestart, Layout, MAIN_GROUP, Property, Roles, in_group, of_group};
 use crate::sim::{FileId, GroupId};
-use crate::world::engine::World;
 use crate::world::state::ledger_model::LedgerModel;
 
-impl World {
-    /// The sentence of an event of this world.
-    #[must_use]
+impl Viewer<'_> {
     pub fn sentence(&self, event: &Event) -> String {
         let text = self
             .own_sentence(&event.kind)
@@ -121,8 +119,6 @@ impl World {
         })
     }
 
-    /// A text about this world, with the protocol's own words for a primary, a replica and an epoch. File names are kept.
-    #[must_use]
     pub fn reword(&self, text: String) -> String {
         let Some(roles) = self.cluster.description(MAIN_GROUP).roles().filter(|roles| *roles != Roles::PRIMARY) else {
             return text;

@@ -2,10 +2,10 @@
 
 use core::ops::Range;
 
+use super::Viewer;
 use super::types::WaitingView;
-use crate::replication::{Copy, Instance, Version};
-use crate::sim::{EventId, FileId, ServerId, Span, Time};
-use crate::world::engine::World;
+use crate::replication::{Instance, Version};
+use crate::sim::{FileId, ServerId, Time};
 
 /// The updates that a server has sent and not yet acknowledged, and the writes that wait for room.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,65 +34,19 @@ impl WindowView {
     }
 }
 
-impl World {
-    /// What a server's own clock shows.
-    #[must_use]
-    pub fn clock(&self, server: ServerId) -> Option<Time> {
-        Some(self.cluster.servers.get(server)?.clock.reading(self.now))
-    }
-
-    /// How long the work in a server's queue will take.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn backlog(&self, server: ServerId) -> Option<Span> {
-        Some(self.cluster.servers.get(server)?.backlog(self.now))
-    }
-
-    /// A server's latest read lease by its own clock, even if that has expired. `None` if it would serve no reads
-    /// under one.
-    #[must_use]
+impl Viewer<'_> {
     pub fn lease(&self, server: ServerId) -> Option<Range<Time>> {
         let leases = self.cluster.servers.get(server)?.instances().filter_map(|(_, instance)| instance.lease());
         leases.max_by_key(|lease| lease.end)
     }
 
-    /// The window of a server that takes writes. If it leads several groups, this is the fullest one.
-    #[must_use]
     pub fn window(&self, server: ServerId) -> Option<WindowView> {
         let windows =
             self.cluster.servers.get(server)?.instances().filter_map(|(_, instance)| WindowView::of(instance));
         windows.max_by_key(|window| window.in_flight.len() + window.queued.len())
     }
 
-    /// What a server waits for in the group of this file.
-    #[doc(hidden)]
-    #[must_use]
     pub fn waiting(&self, server: ServerId, file: FileId) -> Option<WaitingView> {
         self.waiting_view(self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?)
-    }
-
-    /// Whether this event stored a copy that was corrupt when it arrived.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn stored_corrupt_copy(&self, event: EventId) -> bool {
-        self.corrupt_stores.contains(&event)
-    }
-
-    /// The version of a file that a running server shows its readers. It may hold a newer one.
-    #[must_use]
-    pub fn visible_version(&self, server: ServerId, file: FileId) -> Option<Version> {
-        Some(self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.copy_shown(file)?.version)
-    }
-
-    /// The copy of a file that a server would have after a crash.
-    #[must_use]
-    pub fn durable_copy(&self, server: ServerId, file: FileId) -> Option<&Copy> {
-        self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.copy_on_disk(file)
-    }
-
-    /// The timestamp of a running server's copy, if timestamps decide between the writes of its file.
-    #[must_use]
-    pub fn timestamp(&self, server: ServerId, file: FileId, version: Version) -> Option<Time> {
-        self.cluster.servers.instance(server, self.cluster.catalogue.group(file)?)?.timestamp(file, version)
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::Viewer;
 use super::types::{
     ClientView, CoordinatorNodeView, CoordinatorView, CopyView, Duty, GroupRoleView, GroupView, InstanceView, LinkView,
     MessageView, OperationView, OutcomeView, Role, ServerView, ServiceView, View, WaitingView,
@@ -13,17 +14,13 @@ use crate::replication::{
     ProtocolKind,
 };
 use crate::sim::{Flight, GroupId, LinkQuality, NodeId, OperationId, ServerId};
-use crate::world::engine::World;
-use crate::world::requests::CLIENT;
 use crate::world::requests::operations::Operation;
 use crate::world::settings::ServiceSettings;
 use crate::world::state::envelope::Envelope;
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
-impl World {
-    /// A snapshot of the world.
-    #[must_use]
+impl Viewer<'_> {
     pub fn view(&self) -> View {
         let group = self.representative_group();
         View {
@@ -46,14 +43,12 @@ impl World {
                 .map(|(id, operation)| self.operation_view(id, operation))
                 .collect(),
             services: self.service_views(),
-            ledger: self.ledger(),
+            ledger: self.ledger.ledger(),
             policy: self.cluster.settings.policy,
             contracts: self.contracts_of_files(),
         }
     }
 
-    /// The messages in flight, in the order in which they were sent. This part of the view changes all the time.
-    #[must_use]
     pub fn messages(&self) -> Vec<MessageView> {
         self.cluster.network.flights().map(|flight| self.message_view(flight)).collect()
     }
@@ -90,17 +85,9 @@ impl World {
         }
     }
 
-    /// The protocol's details about a server, as labels and values. Empty if the server stores files of several groups.
-    #[must_use]
     pub fn server_lines(&self, server: ServerId) -> Vec<(&'static str, String)> {
         let shown = self.cluster.servers.get(server).and_then(|server| self.shown_instance(server));
         shown.map(Instance::lines).unwrap_or_default()
-    }
-
-    /// The protocol's details about a server in one group. Empty if it is not a member.
-    #[must_use]
-    pub fn server_lines_of(&self, server: ServerId, group: GroupId) -> Vec<(&'static str, String)> {
-        self.cluster.servers.instance(server, group).map(Instance::lines).unwrap_or_default()
     }
 
     /// The role that a server believes it has in a group. `None` while it is down.
@@ -154,7 +141,7 @@ impl World {
                     version: copy.version,
                     health: match instance.held_on_disk(*file) {
                         held @ Held::Siblings([_, _, ..]) if !self.cluster.description(group).has(Property::Opaque) => {
-                            self.assessor().share(*file, held).0
+                            self.ledger.assessor.share(*file, held).0
                         }
                         _ => self.requests.health(*file, Some(copy)),
                     },
@@ -322,12 +309,6 @@ impl World {
             outcome,
             siblings: operation.siblings.clone(),
         }
-    }
-
-    /// The client that sends the requests of commands.
-    #[must_use]
-    pub fn client(&self) -> NodeId {
-        NodeId::Client(CLIENT)
     }
 
     /// The distinct contracts of the groups that store files.

@@ -1,4 +1,4 @@
-//! Judges the files of a world, each by the model of its group.
+//! Puts together the row of each file.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,59 +7,62 @@ use super::rows::{Ledger, LedgerRow};
 use crate::check::{Claim, CopyHealth, LostWrite, Statement};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
-use crate::world::assessment::EarlierLosses;
 use crate::world::assessment::evidence::Holding;
 use crate::world::assessment::reach::ReadPaths;
 use crate::world::assessment::verdict::{Assessment, Verdict};
+use crate::world::assessment::{Assessor, EarlierLosses};
+use crate::world::backups::Backups;
 use crate::world::backups::restore::first_restore_step;
-use crate::world::engine::World;
-use crate::world::membership::advice::Blocker;
+use crate::world::membership::Planner;
+use crate::world::membership::advice::{Advice, Blocker};
 
-impl World {
-    /// The survival ledger of this moment.
-    #[must_use]
+/// Reads the ledger from the parts of a world.
+#[derive(Clone, Copy)]
+pub(crate) struct LedgerReader<'a> {
+    pub assessor: Assessor<'a>,
+    pub planner: Planner<'a>,
+    pub backups: &'a Backups,
+}
+
+impl LedgerReader<'_> {
     pub fn ledger(&self) -> Ledger {
         let mut instances: BTreeMap<GroupId, Vec<ServerId>> = BTreeMap::new();
-        for (id, server) in self.cluster.servers.iter() {
+        for (id, server) in self.assessor.cluster.servers.iter() {
             for (group, _) in server.instances() {
                 instances.entry(group).or_default().push(id);
             }
         }
-        let under_way: BTreeSet<FileId> = self.requests.files_under_way().collect();
+        let under_way: BTreeSet<FileId> = self.assessor.requests.files_under_way().collect();
         let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
         let row = |file| {
-            let group = self.assessor().group_of(file);
+            let group = self.assessor.group_of(file);
             let instances = instances.get(&group).map_or(&[][..], Vec::as_slice);
-            let paths = paths.entry(group).or_insert_with(|| self.assessor().paths_of(group, instances));
+            let paths = paths.entry(group).or_insert_with(|| self.assessor.paths_of(group, instances));
             self.row(
                 file,
-                self.assessor().assess(file, instances, paths, under_way.contains(&file), &self.losses_to_assess(file)),
+                self.assessor.assess(file, instances, paths, under_way.contains(&file), &self.losses_to_assess(file)),
             )
         };
-        Ledger { rows: self.requests.history().files().map(row).collect() }
+        Ledger { rows: self.assessor.history.files().map(row).collect() }
     }
 
-    /// One file's line in the ledger.
-    #[must_use]
     pub fn ledger_row(&self, file: FileId) -> LedgerRow {
-        self.row(file, self.assessor().assess_file(file, &self.losses_to_assess(file)))
+        self.row(file, self.assessor.assess_file(file, &self.losses_to_assess(file)))
     }
 
-    /// The verdict on a file, and its reason with the claims that it makes.
-    #[must_use]
     pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
-        let Assessment { verdict, reason, .. } = self.assessor().assess_file(file, &self.losses_to_assess(file));
+        let Assessment { verdict, reason, .. } = self.assessor.assess_file(file, &self.losses_to_assess(file));
         (verdict, self.with_restorable(file, verdict, reason))
     }
 
     fn row(&self, file: FileId, assessment: Assessment) -> LedgerRow {
         let Assessment { evidence, verdict, reason, is_reachable, obstacle } = assessment;
-        let lost = self.requests.history().losses(file);
+        let lost = self.assessor.history.losses(file);
         // Under last-writer-wins, the last acknowledged write may be one that was dropped.
         let outranked = lost.iter().filter(|lost| lost.outranked_by.is_some()).map(|lost| lost.version).max();
         let health = |holding: &Holding| match holding.health {
             CopyHealth::Fresh | CopyHealth::Stale
-                if self.assessor().has_diverged(holding.server, self.assessor().group_of(file)) =>
+                if self.assessor.has_diverged(holding.server, self.assessor.group_of(file)) =>
             {
                 CopyHealth::Diverged
             }
@@ -69,10 +72,10 @@ impl World {
         let is_stored = verdict != Verdict::Deleted
             && evidence.holdings.iter().any(|holding| holding.health != CopyHealth::Missing);
         let blocks_restore = || {
-            self.backups.restorable(self.assessor(), file).is_some()
-                && first_restore_step(self.planner(), file).condition.is_some()
+            self.backups.restorable(self.assessor, file).is_some()
+                && first_restore_step(self.planner, file).condition.is_some()
         };
-        if (self.is_adjustable(file) || blocks_restore())
+        if (self.assessor.cluster.catalogue.is_adjustable(self.assessor.group_of(file)) || blocks_restore())
             && let Some(advice) = self.advice(file)
             && (is_stored || advice.blocker != Blocker::MissingCopy)
         {
@@ -80,7 +83,7 @@ impl World {
         }
         LedgerRow {
             file,
-            name: self.cluster.file_name(file).to_owned(),
+            name: self.assessor.cluster.file_name(file).to_owned(),
             acknowledged: evidence.acknowledged.max(outranked),
             copies: evidence.holdings.iter().map(|holding| (holding.server, health(holding))).collect(),
             verdict,
@@ -93,7 +96,7 @@ impl World {
 
     /// Whether the change that the ledger judges is a deletion.
     fn is_about_deletion(&self, file: FileId) -> bool {
-        let last = || self.requests.history().last_acknowledged(file).is_some_and(|last| last.deletes);
+        let last = || self.assessor.history.last_acknowledged(file).is_some_and(|last| last.deletes);
         self.earlier_losses(file).first().map_or_else(last, |lost| lost.deletes)
     }
 
@@ -101,28 +104,27 @@ impl World {
     fn earlier_losses(&self, file: FileId) -> Cow<'_, [LostWrite]> {
         let mut losses = self
             .backups
-            .losses_after_restores(self.assessor(), file)
-            .map_or(Cow::Borrowed(self.requests.history().losses(file)), Cow::Owned);
-        let kept: BTreeSet<_> = self.assessor().logged_again(file).iter().map(|write| write.write.operation).collect();
+            .losses_after_restores(self.assessor, file)
+            .map_or(Cow::Borrowed(self.assessor.history.losses(file)), Cow::Owned);
+        let kept: BTreeSet<_> = self.assessor.logged_again(file).iter().map(|write| write.write.operation).collect();
         if !kept.is_empty() {
             losses.to_mut().retain(|lost| !kept.contains(&lost.operation));
         }
         losses
     }
 
-    /// The acknowledged write that the ledger calls lost: the first that another write replaced, or else a current one.
-    #[must_use]
     pub fn lost_write(&self, file: FileId) -> Option<LostWrite> {
-        let missing = || self.assessor().missing_writes(file).first().copied();
+        let missing = || self.assessor.missing_writes(file).first().copied();
         match self.earlier_losses(file).first().copied() {
             // At sites, the dropped write may be all that is left.
             Some(lost)
                 if lost.outranked_by.is_some()
                     && self
+                        .assessor
                         .cluster
                         .catalogue
                         .group(file)
-                        .is_some_and(|group| !self.cluster.catalogue.has_single_log(group)) =>
+                        .is_some_and(|group| !self.assessor.cluster.catalogue.has_single_log(group)) =>
             {
                 missing().or(Some(lost))
             }
@@ -130,11 +132,9 @@ impl World {
         }
     }
 
-    /// Every acknowledged write of a file that is lost, in the order in which the losses were recorded.
-    #[must_use]
     pub fn lost_writes(&self, file: FileId) -> Vec<LostWrite> {
         let mut lost = self.earlier_losses(file).into_owned();
-        for missing in self.assessor().missing_writes(file) {
+        for missing in self.assessor.missing_writes(file) {
             if lost.iter().all(|known| known.operation != missing.operation) {
                 lost.push(missing);
             }
@@ -142,15 +142,13 @@ impl World {
         lost
     }
 
-    /// What one more failure could do to a file that is at risk, as a sentence; none for any other file.
-    #[must_use]
     pub fn risk(&self, file: FileId) -> Option<Statement> {
-        let group = self.cluster.catalogue.group(file)?;
-        let name = Statement::quote(self.cluster.file_name(file));
+        let group = self.assessor.cluster.catalogue.group(file)?;
+        let name = Statement::quote(self.assessor.cluster.file_name(file));
         let (Verdict::AtRisk, reason) = self.ledger_reason(file) else { return None };
-        let needs = |server| self.assessor().needs_disk(file, group, server);
+        let needs = |server| self.assessor.needs_disk(file, group, server);
         let is_in_memory = reason.claims().any(|claim| matches!(claim, Claim::InMemory(_)));
-        Some(if !is_in_memory && self.cluster.servers.instances_of(group).any(|(server, _)| needs(server)) {
+        Some(if !is_in_memory && self.assessor.cluster.servers.instances_of(group).any(|(server, _)| needs(server)) {
             say![Claim::CouldLose, "One more failure could lose ", name, "."]
         } else if reason.claims().any(|claim| *claim == Claim::CouldBlock) {
             say![Claim::CouldBlock, "One more failure could make ", name, " unreadable."]
@@ -162,23 +160,20 @@ impl World {
     fn losses_to_assess(&self, file: FileId) -> EarlierLosses<'_> {
         let writes = self.earlier_losses(file);
         EarlierLosses {
-            may_grow: self.backups.may_discard_more(self.assessor(), file, self.assessor().group_of(file), &writes),
+            may_grow: self.backups.may_discard_more(self.assessor, file, self.assessor.group_of(file), &writes),
             writes,
         }
     }
 
-    /// A ledger's reason, followed by what a restore would bring back.
-    #[doc(hidden)]
-    #[must_use]
     pub fn with_restorable(&self, file: FileId, verdict: Verdict, reason: Statement) -> Statement {
         // If a deletion was undone, the trouble is that the content is back.
         if self.backups.is_empty() || (verdict == Verdict::LostAcknowledged && self.is_about_deletion(file)) {
             reason
         } else if self.backups.is_restoring() {
             say![reason, " A restore is running."]
-        } else if let Some(restorable) = self.backups.restorable(self.assessor(), file) {
+        } else if let Some(restorable) = self.backups.restorable(self.assessor, file) {
             let condition =
-                first_restore_step(self.planner(), file).condition.map(|condition| say![" once ", condition.clause()]);
+                first_restore_step(self.planner, file).condition.map(|condition| say![" once ", condition.clause()]);
             say![reason, " ", restorable, self.namesake_in_backup(file, verdict), condition, "."]
         } else {
             say![reason, Claim::NotRestorable, " No available backup has it."]
@@ -187,12 +182,12 @@ impl World {
 
     /// Version numbers start again after a loss, so the backup's write may share one with the write that a reason names.
     fn namesake_in_backup(&self, file: FileId, verdict: Verdict) -> Option<&'static str> {
-        let entry = self.backups.restorable_entry(self.assessor(), file)?;
+        let entry = self.backups.restorable_entry(self.assessor, file)?;
         let (version, operation) = if verdict == Verdict::LostAcknowledged {
             self.lost_write(file).map(|lost| (lost.version, lost.operation))?
         } else {
-            self.requests
-                .history()
+            self.assessor
+                .history
                 .last_acknowledged(file)
                 .map(|last| (last.revision.version, last.revision.write.operation))?
         };
@@ -204,5 +199,9 @@ impl World {
         } else {
             " (an earlier write with the same number)"
         })
+    }
+
+    pub fn advice(&self, file: FileId) -> Option<Advice> {
+        self.planner.next_intervention(file, self.backups.has_unfinished_restore())
     }
 }
