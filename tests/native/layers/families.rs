@@ -13,7 +13,7 @@ const RUNTIME_QUESTIONS: [&str; 2] = ["elects_leader", "is_managed"];
 
 /// The modules outside `replication` that build the released views.
 const VIEWS: [&str; 5] =
-    ["world", "world::queries::views", "world::view::file", "world::assessment::quorums", "session::description"];
+    ["world", "world::queries::files", "world::view::file", "world::assessment::quorums", "session::description"];
 
 fn questions(module: &[String], source: &Source) -> Vec<String> {
     let name = module.join("::");

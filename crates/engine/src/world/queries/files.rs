@@ -2,7 +2,7 @@
 
 use crate::check::{Acknowledged, Claim, LostWrite, SiteDifference, Statement};
 use crate::client::Outcome;
-use crate::replication::{Copy, Edit, GroupPlacement, Version};
+use crate::replication::{Copy, Edit, GroupPlacement, Version, VersionedCopy};
 use crate::sim::{ClientId, Content, EventId, FileId, GroupId, OperationId, ServerId, Time};
 use crate::world::assessment::verdict::Verdict;
 use crate::world::backups::recovery::Recovery;
@@ -11,6 +11,7 @@ use crate::world::command::Command;
 use crate::world::engine::World;
 use crate::world::ledger::rows::{Ledger, LedgerRow};
 use crate::world::membership::advice::Advice;
+use crate::world::view::file::{FileDescription, SpreadView};
 
 impl World {
     /// What an operation wrote or read, and its edit. Both are known only for a file that is edited or merged.
@@ -284,5 +285,31 @@ impl World {
             .servers
             .instances_of(self.cluster.catalogue.group(file)?)
             .find_map(|(_, instance)| instance.increment_of(write))
+    }
+
+    /// Describes a file; none if there is no such file.
+    #[must_use]
+    pub fn describe(&self, file: FileId) -> Option<FileDescription> {
+        self.viewer().describe(file)
+    }
+
+    /// How a file is spread over the servers; none if its protocol has a leader.
+    #[must_use]
+    pub fn spread(&self, file: FileId) -> Option<SpreadView> {
+        self.viewer().spread(file)
+    }
+
+    /// Whether a server's copy of a file, in memory or on disk, is the intact result of this write. A shard is not.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn holds_write(&self, server: ServerId, file: FileId, write: OperationId) -> bool {
+        self.viewer().holds_write(server, file, write)
+    }
+
+    /// A running server's values of a file, if version vectors decide which of them to keep.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn version_vectors(&self, server: ServerId, file: FileId) -> Vec<VersionedCopy> {
+        self.viewer().version_vectors(server, file)
     }
 }

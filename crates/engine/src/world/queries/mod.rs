@@ -3,4 +3,3 @@
 mod cluster;
 mod files;
 mod oracle;
-mod views;

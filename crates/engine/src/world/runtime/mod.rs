@@ -1,12 +1,13 @@
 //! Runs the cluster: applies commands, delivers messages, fires timers, and carries out the effects of the parts.
 
-mod apply;
 mod backups;
-mod connections;
+mod commands;
+mod disks;
+mod faults;
+mod files;
 mod membership;
 mod notes;
 mod operations;
-mod page_cache;
 mod quiescence;
 mod servers;
 mod takeover;

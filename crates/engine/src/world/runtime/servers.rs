@@ -8,7 +8,7 @@ use crate::replication::{
     ClientMessage, ControlMessage, Incarnation, Input, Instance, InstanceEffect, ProtocolKind, ProtocolTimer, Startup,
     share_of_sum,
 };
-use crate::sim::{EventId, GroupId, NodeId, OperationId, Purpose, ServerId, ZoneId};
+use crate::sim::{GroupId, NodeId, OperationId, Purpose, ServerId, ZoneId};
 use crate::world::assessment::Assessor;
 use crate::world::engine::World;
 use crate::world::state::due::Due;
@@ -135,34 +135,6 @@ impl World {
             && server.instance(group).is_some()
         {
             self.with_instance(id, group, Input::PolicyChanged);
-        }
-    }
-
-    /// A sync has ended: the records that it covered are on disk.
-    pub(crate) fn on_synced(&mut self, id: ServerId, incarnation: Incarnation, cause: Option<EventId>) {
-        let Some(server) = self.current(id, incarnation) else { return };
-        if !server.runs_or_defers(|| Due::Synced { server: id, incarnation, cause }) {
-            return;
-        }
-        let groups = server.end_sync();
-        self.log.set_cause(cause);
-        for group in groups {
-            if self.cluster.servers.instance(id, group).is_some() {
-                self.with_instance(id, group, Input::Synced);
-            }
-        }
-        self.begin_sync(id);
-    }
-
-    pub(super) fn begin_sync(&mut self, id: ServerId) {
-        let now = self.now;
-        let cause = self.log.cause();
-        let Some(server) = self.cluster.servers.get_mut(id) else { return };
-        if self.cluster.settings.policy.control.defers_syncs() {
-            self.queue.push(now, Due::Written { server: id, incarnation: server.incarnation(), cause });
-        } else if let Some(span) = server.begin_sync() {
-            let incarnation = server.incarnation();
-            self.queue.push(now + span, Due::Synced { server: id, incarnation, cause });
         }
     }
 

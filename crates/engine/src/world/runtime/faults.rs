@@ -1,10 +1,11 @@
 //! Commands that fail and restore servers, disks, clocks, zones and coordinator nodes.
 
 use crate::event::{EventKind, MAIN_GROUP};
-use crate::replication::{Coordinator, UnsyncedIn};
+use crate::replication::{Coordinator, Input, UnsyncedIn};
 use crate::sim::{Clock, CoordinatorId, DRIFT_LIMIT_PPM, DiskCondition, NodeId, ServerId, ZoneId};
 use crate::world::command::error::{CLOCK_OFFSET_LIMIT_US, CommandError, check_slow_factor};
 use crate::world::engine::World;
+use crate::world::state::due::Due;
 use crate::world::status::ServerStatus;
 
 impl World {
@@ -209,5 +210,26 @@ impl World {
         self.emit_as_cause(EventKind::CoordinatorRestarted { node: id });
         self.with_coordinator(id, Coordinator::on_start);
         Ok(())
+    }
+
+    /// The operating system closes the connections of a crashed process, so its peers need no timeout.
+    /// They notice after a round trip, when the last messages of the process have usually arrived.
+    fn close_connections(&mut self, peer: ServerId) {
+        if self.cluster.settings.policy.control.notice_disconnects {
+            let at = self.now + self.cluster.settings.timing().round_trips(1);
+            for server in self.cluster.servers.ids().filter(|server| *server != peer) {
+                self.queue.push(at, Due::Disconnected { server, peer });
+            }
+        }
+    }
+
+    pub(crate) fn on_disconnected(&mut self, id: ServerId, peer: ServerId) {
+        if self.cluster.can_receive(peer.into()) || self.cluster.network.is_cut(peer.into(), id.into()) {
+            return;
+        }
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
+        if server.runs_or_defers(|| Due::Disconnected { server: id, peer }) {
+            self.with_all_instances(id, || Input::Disconnected(peer));
+        }
     }
 }

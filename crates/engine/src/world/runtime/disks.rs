@@ -1,4 +1,4 @@
-//! Syncs at intervals, and what a crash of the process keeps.
+//! Syncs, at once or at intervals, and what a crash of the process keeps.
 //!
 //! With deferred syncs a protocol is told at once that its records are on disk. The real sync follows an interval after
 //! the oldest of them, which is the longest that a periodic sync can take to begin.
@@ -95,5 +95,33 @@ impl World {
             effects.retain(|effect| matches!(effect, InstanceEffect::Note(Note::OnDisk(_) | Note::EntryOnDisk(_))));
             self.apply_effects(id, group, effects, None);
         }
+    }
+
+    pub(super) fn begin_sync(&mut self, id: ServerId) {
+        let now = self.now;
+        let cause = self.log.cause();
+        let Some(server) = self.cluster.servers.get_mut(id) else { return };
+        if self.cluster.settings.policy.control.defers_syncs() {
+            self.queue.push(now, Due::Written { server: id, incarnation: server.incarnation(), cause });
+        } else if let Some(span) = server.begin_sync() {
+            let incarnation = server.incarnation();
+            self.queue.push(now + span, Due::Synced { server: id, incarnation, cause });
+        }
+    }
+
+    /// A sync has ended: the records that it covered are on disk.
+    pub(crate) fn on_synced(&mut self, id: ServerId, incarnation: Incarnation, cause: Option<EventId>) {
+        let Some(server) = self.current(id, incarnation) else { return };
+        if !server.runs_or_defers(|| Due::Synced { server: id, incarnation, cause }) {
+            return;
+        }
+        let groups = server.end_sync();
+        self.log.set_cause(cause);
+        for group in groups {
+            if self.cluster.servers.instance(id, group).is_some() {
+                self.with_instance(id, group, Input::Synced);
+            }
+        }
+        self.begin_sync(id);
     }
 }

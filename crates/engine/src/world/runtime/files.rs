@@ -144,7 +144,7 @@ impl World {
     }
 
     /// Adds a new file to the catalogue, and creates its group if needed.
-    pub(crate) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
+    pub(super) fn add_to_catalogue(&mut self, name: &str, placement: Placement) -> FileId {
         let spec = self.cluster.settings.group_of_file(name, placement);
         if let Placement::Adjustable(first) = placement
             && self.cluster.settings.can_adjust_copies(name)
