@@ -5,7 +5,7 @@ use std::sync::Arc;
 use replicarium_engine::client::ClientSettings;
 use replicarium_engine::notation::{Duration, Names, Natural, Whole};
 use replicarium_engine::replication::{CLIENTS_WITH_OPTIONS_LIMIT, ControlForm, ProtocolForm};
-use replicarium_engine::sim::{ClientId, NodeId, Span};
+use replicarium_engine::sim::{ClientId, Span};
 use replicarium_engine::world::{BackupSettings, CONTENTS_LIMIT_BYTES, Command, WorldSettings};
 use serde::Deserialize;
 
@@ -392,7 +392,7 @@ impl ScenarioForm {
         };
         // A plan that was written for another protocol keeps the coordinator that it names.
         let mut planned = plan.iter().chain(tries.iter().flat_map(|one| &one.added));
-        let settings = self.settings(planned.any(|timed| names_coordinator(&timed.command)))?;
+        let settings = self.settings(planned.any(|timed| timed.command.targets_coordinator()))?;
         let chaos = self.chaos.as_ref().map(|form| form.chaos(&settings, until)).transpose()?;
         Ok(Scenario {
             slug: slug(file.name),
@@ -496,19 +496,5 @@ impl ScenarioForm {
             coordinators: self.cluster.coordinators(settings.needs_coordinator(), plan_names_coordinator)?,
             ..settings
         })
-    }
-}
-
-fn names_coordinator(command: &Command) -> bool {
-    let is_coordinator = |node: &NodeId| matches!(node, NodeId::Coordinator(_));
-    match command {
-        Command::CrashCoordinator { .. } | Command::RestartCoordinator { .. } => true,
-        Command::CutLink { first: from, second: to }
-        | Command::HealLink { first: from, second: to }
-        | Command::CutOneWay { from, to }
-        | Command::SetLink { from, to, .. }
-        | Command::DropMessage { from, to, .. } => is_coordinator(from) || is_coordinator(to),
-        Command::Partition { side, .. } => side.iter().any(is_coordinator),
-        _ => false,
     }
 }

@@ -6,7 +6,7 @@ use replicarium_engine::client::workload_file_name;
 use replicarium_engine::sim::{ClientId, CoordinatorId, NodeId, ServerId, Time, ZoneId};
 use replicarium_engine::text::quoted;
 use replicarium_engine::world::{
-    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, FirstCopies, Placement, ReadFrom, World,
+    CLOCK_OFFSET_LIMIT_US, Command, CommandError, FileRequest, FirstCopies, Placement, World,
 };
 
 use crate::condition::Condition;
@@ -180,6 +180,7 @@ impl<'a> Known<'a> {
 
     fn check_command(&self, command: &Command) -> Result<(), FieldError> {
         let in_field = |field: &'static str, checked: Result<(), String>| checked.map_err(|message| (field, message));
+        let targets = |field| in_field(field, command.targets().into_iter().try_for_each(|node| self.node(node)));
         match command {
             Command::AddServer { .. }
             | Command::HealAll
@@ -196,18 +197,18 @@ impl<'a> Known<'a> {
                 });
                 in_field("policy", idle.map_or(Ok(()), Err))
             }
-            Command::RemoveServer { server } => in_field("remove_server", self.server(*server)),
-            Command::Crash { server } => in_field("crash", self.server(*server)),
-            Command::CrashProcess { server } => in_field("crash_process", self.server(*server)),
-            Command::Kill { server } => in_field("kill", self.server(*server)),
-            Command::Restart { server } => in_field("restart", self.server(*server)),
-            Command::Pause { server } => in_field("pause", self.server(*server)),
-            Command::Resume { server } => in_field("resume", self.server(*server)),
-            Command::Wipe { server } => in_field("wipe", self.server(*server)),
-            Command::ForceTimeout { server } => in_field("force_timeout", self.server(*server)),
-            Command::ForceConfiguration { server } => in_field("force_configuration", self.server(*server)),
+            Command::RemoveServer { .. } => targets("remove_server"),
+            Command::Crash { .. } => targets("crash"),
+            Command::CrashProcess { .. } => targets("crash_process"),
+            Command::Kill { .. } => targets("kill"),
+            Command::Restart { .. } => targets("restart"),
+            Command::Pause { .. } => targets("pause"),
+            Command::Resume { .. } => targets("resume"),
+            Command::Wipe { .. } => targets("wipe"),
+            Command::ForceTimeout { .. } => targets("force_timeout"),
+            Command::ForceConfiguration { .. } => targets("force_configuration"),
             Command::DropMessage { from, to, .. } => in_field("drop_message", self.two_nodes(*from, *to)),
-            Command::Promote { server } => in_field("promote", self.server(*server)),
+            Command::Promote { .. } => targets("promote"),
             Command::SetWorkload { client, .. } => in_field("workload.client", self.node(NodeId::Client(*client))),
             Command::Write { file, placement, .. } => {
                 let server = match placement {
@@ -221,13 +222,7 @@ impl<'a> Known<'a> {
                 let message = format!("{} is the name of a service", quoted(file));
                 in_field("write.file", if is_service { Err(message) } else { check_name(file) })
             }
-            Command::Read { file, from } => {
-                in_field("read.file", self.file(file))?;
-                match from {
-                    ReadFrom::Server(server) => in_field("read.from", self.server(*server)),
-                    ReadFrom::Primary | ReadFrom::Nearest | ReadFrom::Any => Ok(()),
-                }
-            }
+            Command::Read { file, .. } => in_field("read.file", self.file(file)).and(targets("read.from")),
             Command::ByClient { client, via, request } | Command::WithOptions { client, via, request, .. } => {
                 self.check_client_and_via(*client, *via, request)?;
                 self.check_command(&command.plain())
@@ -238,17 +233,13 @@ impl<'a> Known<'a> {
                 in_field("call", if self.is_service(service) { Ok(()) } else { Err(message) })
             }
             Command::RestoreFile { file, .. } => in_field("restore.file", self.file(file)),
-            Command::SetCopies { file, server, .. } => {
-                in_field("set_copies.server", server.map_or(Ok(()), |server| self.server(server)))?;
-                in_field("set_copies.file", self.file(file))
+            Command::SetCopies { file, .. } => {
+                targets("set_copies.server").and(in_field("set_copies.file", self.file(file)))
             }
-            Command::Rot { server, file, .. } => {
-                in_field("rot.server", self.server(*server))?;
-                in_field("rot.file", self.file(file))
-            }
-            Command::SetDisk { server, .. } => in_field("disk.server", self.server(*server)),
-            Command::SkewClock { server, offset_us, .. } => {
-                in_field("clock.server", self.server(*server))?;
+            Command::Rot { file, .. } => targets("rot.server").and(in_field("rot.file", self.file(file))),
+            Command::SetDisk { .. } => targets("disk.server"),
+            Command::SkewClock { offset_us, .. } => {
+                targets("clock.server")?;
                 let is_offset = offset_us.unsigned_abs() <= CLOCK_OFFSET_LIMIT_US.unsigned_abs();
                 let message = || "expected at most an hour".to_owned();
                 in_field("clock.offset", if is_offset { Ok(()) } else { Err(message()) })
@@ -257,17 +248,15 @@ impl<'a> Known<'a> {
             Command::HealLink { first, second } => in_field("heal", self.two_nodes(*first, *second)),
             Command::CutOneWay { from, to } => in_field("cut_one_way", self.two_nodes(*from, *to)),
             Command::Partition { side, .. } => {
-                for node in side {
-                    in_field("partition.side", self.node(*node))?;
-                }
+                targets("partition.side")?;
                 let empty = side.is_empty().then(|| "expected one or more nodes".to_owned());
                 in_field("partition.side", empty.map_or(Ok(()), Err))
             }
             Command::SetLink { from, to, .. } => in_field("link", self.two_nodes(*from, *to)),
             Command::ZoneOutage { zone } => in_field("zone_outage", self.zone(*zone)),
             Command::ZoneReturn { zone } => in_field("zone_return", self.zone(*zone)),
-            Command::CrashCoordinator { node } => in_field("crash_coordinator", self.coordinator(*node)),
-            Command::RestartCoordinator { node } => in_field("restart_coordinator", self.coordinator(*node)),
+            Command::CrashCoordinator { .. } => targets("crash_coordinator"),
+            Command::RestartCoordinator { .. } => targets("restart_coordinator"),
         }
     }
 

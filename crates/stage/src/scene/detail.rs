@@ -1,6 +1,5 @@
 //! How much of a cluster the stage shows.
 
-use replicarium_engine::sim::NodeId;
 use replicarium_engine::world::Command;
 use replicarium_scenario::StagePart;
 use replicarium_session::Session;
@@ -30,20 +29,9 @@ impl Detail {
             zones: is_listed(StagePart::Zones)
                 || session.names().iter().any(|(id, _)| id.is_zone())
                 || commands.clone().any(|command| matches!(command, Command::ZoneOutage { .. })),
-            coordinator: is_listed(StagePart::Coordinator) || commands.any(strikes_coordinator),
+            coordinator: is_listed(StagePart::Coordinator)
+                || commands.any(|command| command.is_fault() && command.targets_coordinator()),
             is_full: false,
         }
-    }
-}
-
-fn strikes_coordinator(command: &Command) -> bool {
-    let is_coordinator = |node: &NodeId| matches!(node, NodeId::Coordinator(_));
-    match command {
-        Command::CrashCoordinator { .. } => true,
-        Command::CutLink { first: from, second: to } | Command::CutOneWay { from, to } => {
-            is_coordinator(from) || is_coordinator(to)
-        }
-        Command::Partition { side, .. } => side.iter().any(is_coordinator),
-        _ => false,
     }
 }

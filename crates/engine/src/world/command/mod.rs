@@ -1,6 +1,7 @@
 //! What a person, a scenario or a test can do to a world.
 
 pub(crate) mod error;
+mod targets;
 
 use std::borrow::Cow;
 
@@ -417,54 +418,6 @@ impl Command {
             | Self::ByClient { request: FileRequest::Write { content, .. }, .. }
             | Self::WithOptions { request: FileRequest::Write { content, .. }, .. } => Some(content),
             _ => None,
-        }
-    }
-
-    /// Whether it injects a fault.
-    #[must_use]
-    pub fn is_fault(&self) -> bool {
-        match self {
-            Self::Crash { .. }
-            | Self::CrashProcess { .. }
-            | Self::Kill { .. }
-            | Self::CutLink { .. }
-            | Self::Pause { .. }
-            | Self::Wipe { .. }
-            | Self::Rot { .. }
-            | Self::CutOneWay { .. }
-            | Self::Partition { .. }
-            | Self::ZoneOutage { .. }
-            | Self::SkewClock { .. }
-            | Self::CrashCoordinator { .. }
-            | Self::ForceTimeout { .. }
-            | Self::DropMessage { .. }
-            | Self::BeginChaos { .. } => true,
-            Self::Backup { action, .. } => matches!(action, BackupAction::Break | BackupAction::Destroy),
-            Self::SetDisk { condition, .. } => condition.full || condition.slow_factor > 1,
-            Self::SetLink { quality, .. } => *quality != LinkQuality::default(),
-            Self::AddServer { .. }
-            | Self::RemoveServer { .. }
-            | Self::Write { .. }
-            | Self::Read { .. }
-            | Self::Delete { .. }
-            | Self::ByClient { .. }
-            | Self::WithOptions { .. }
-            | Self::Restart { .. }
-            | Self::HealLink { .. }
-            | Self::Resume { .. }
-            | Self::HealAll
-            | Self::ZoneReturn { .. }
-            | Self::RestartCoordinator { .. }
-            | Self::Call { .. }
-            | Self::Promote { .. }
-            | Self::ForceConfiguration { .. }
-            | Self::SetPolicy { .. }
-            | Self::SetWorkload { .. }
-            | Self::Restore { .. }
-            | Self::RestoreFile { .. }
-            | Self::EndPlan
-            | Self::SetCopies { .. }
-            | Self::EndChaos => false,
         }
     }
 }

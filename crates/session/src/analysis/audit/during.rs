@@ -10,6 +10,7 @@ use std::ops::ControlFlow;
 
 use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::{ClientId, NodeId, ServerId, Span};
+use replicarium_engine::world::Command;
 use replicarium_engine::world::{MAIN_GROUP, Placement, World};
 
 use super::fault::{Fault, Topology};
@@ -19,7 +20,6 @@ use super::in_flight::WritesInFlight;
 use super::probe::losses;
 use super::report::{DURING, Harm, as_clause};
 use crate::analysis::adjustable::adjustable_groups;
-use crate::analysis::experiment::repair::repair_of;
 use crate::analysis::experiment::settling::{settling_limit, settling_time};
 use crate::analysis::experiment::{Action, Awaited, NOTES, Request, Trial};
 use crate::session::patience::client_timeout_limit;
@@ -79,7 +79,8 @@ impl DuringCase {
         if writes.is_empty() {
             return None;
         }
-        let repair = Action::Apply(fault.commands(topology).iter().filter_map(repair_of).collect(), String::new());
+        let repair =
+            Action::Apply(fault.commands(topology).iter().filter_map(Command::repair).collect(), String::new());
         let faulty = [injection(&[fault], topology, Span::ZERO), writes.clone(), vec![repair, Action::Settle]];
         writes.push(Action::Settle);
         Some(Self { faulty: Trial::new(world, faulty.concat()), control: Trial::new(world, writes) })

@@ -4,7 +4,7 @@ use replicarium_engine::check::Oracle as _;
 use replicarium_engine::sim::{ServerId, Span};
 use replicarium_engine::world::{Command, World};
 
-use super::repair::{repair_of, repair_of_link};
+use super::repair::repair_of_link;
 use super::settling::{settling_limit, settling_time};
 use super::trial::Action;
 
@@ -61,7 +61,7 @@ impl Failure {
                 .iter()
                 .flat_map(|action| if let Action::Apply(commands, _) = action { &commands[..] } else { &[] });
             let mut repairs: Vec<Command> =
-                faults.filter_map(|fault| repair_of_link(fault).or_else(|| repair_of(fault))).collect();
+                faults.filter_map(|fault| repair_of_link(fault).or_else(|| fault.repair())).collect();
             repairs.retain(|repair| {
                 !matches!(repair, Command::Restart { .. } | Command::Resume { .. } | Command::ZoneReturn { .. })
             });

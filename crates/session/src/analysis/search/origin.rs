@@ -15,7 +15,6 @@ use super::bound::DiskBound;
 use super::role::Roles;
 use super::settings::{SearchError, SearchFault, SearchGoal, SearchSettings};
 use crate::analysis::adjustable::wanted_copies;
-use crate::analysis::experiment::repair::repair_of;
 use crate::analysis::experiment::settling::{failover_time, settling_limit, settling_time};
 use crate::session::patience::client_timeout;
 use crate::session::{HistoryRecorder, Session};
@@ -134,7 +133,7 @@ impl Origin {
                 }
         };
         let mut repairs: Vec<Command> = Vec::new();
-        for repair in session.command_history().iter().filter_map(|timed| repair_of(&timed.command)) {
+        for repair in session.command_history().iter().filter_map(|timed| timed.command.repair()) {
             if !repairs.contains(&repair) {
                 repairs.push(repair);
             }

@@ -1,7 +1,7 @@
 //! Which commands are faults, and how to aim them at other nodes.
 
 use replicarium_engine::sim::{NodeId, ServerId, ZoneId};
-use replicarium_engine::world::{Command, ReadFrom};
+use replicarium_engine::world::Command;
 
 /// Whether a command is a single fault. Starting chaos is not, but each command that it generates can be.
 pub(super) fn is_fault(command: &Command) -> bool {
@@ -27,52 +27,6 @@ pub(super) fn is_about_links(command: &Command) -> bool {
     )
 }
 
-/// Maps the servers, link ends and zones that a command names to others.
-pub(super) fn retarget(
-    command: &Command,
-    mut node: impl FnMut(NodeId) -> NodeId,
-    zone: impl FnOnce(ZoneId) -> ZoneId,
-) -> Command {
-    let mut command = command.clone();
-    match &mut command {
-        Command::Crash { server }
-        | Command::CrashProcess { server }
-        | Command::Kill { server }
-        | Command::Restart { server }
-        | Command::Pause { server }
-        | Command::Resume { server }
-        | Command::Wipe { server }
-        | Command::Rot { server, .. }
-        | Command::SetDisk { server, .. }
-        | Command::SkewClock { server, .. }
-        | Command::RemoveServer { server }
-        | Command::Promote { server }
-        | Command::ForceTimeout { server }
-        | Command::ForceConfiguration { server }
-        | Command::SetCopies { server: Some(server), .. }
-        | Command::ByClient { via: Some(server), .. }
-        | Command::WithOptions { via: Some(server), .. }
-        | Command::Read { from: ReadFrom::Server(server), .. } => {
-            if let NodeId::Server(other) = node(NodeId::Server(*server)) {
-                *server = other;
-            }
-        }
-        Command::CutLink { first, second }
-        | Command::HealLink { first, second }
-        | Command::CutOneWay { from: first, to: second }
-        | Command::DropMessage { from: first, to: second, .. }
-        | Command::SetLink { from: first, to: second, .. } => (*first, *second) = (node(*first), node(*second)),
-        Command::Partition { side, .. } => {
-            for member in side {
-                *member = node(*member);
-            }
-        }
-        Command::ZoneOutage { zone: named } | Command::ZoneReturn { zone: named } => *named = zone(*named),
-        _ => {}
-    }
-    command
-}
-
 /// The servers that a fault hits, given the zone of each server. A partition hits both sides alike, so it has none.
 pub(super) fn servers_hit(command: &Command, zones: &[ZoneId]) -> Vec<ServerId> {
     let mut servers = Vec::new();
@@ -82,13 +36,11 @@ pub(super) fn servers_hit(command: &Command, zones: &[ZoneId]) -> Vec<ServerId> 
             servers.extend((1..).map(ServerId).zip(zones).filter(|(_, of)| *of == zone).map(|(server, _)| server));
         }
         command => {
-            let note = |node| {
+            for node in command.targets() {
                 if let NodeId::Server(server) = node {
                     servers.push(server);
                 }
-                node
-            };
-            retarget(command, note, |zone| zone);
+            }
         }
     }
     servers
@@ -105,6 +57,8 @@ pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Opti
             vec![Command::Partition { side, direction }]
         }
         Command::Promote { .. }
+        | Command::CrashCoordinator { .. }
+        | Command::RestartCoordinator { .. }
         | Command::ForceConfiguration { .. }
         | Command::SetCopies { .. }
         | Command::Read { .. }
@@ -115,7 +69,7 @@ pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Opti
         }
         command => {
             let zone = |zone| zones.filter(|(of_model, _)| *of_model == zone).map_or(zone, |(_, of_added)| of_added);
-            let copy = retarget(&command, |node| if node == model { added } else { node }, zone);
+            let copy = command.retargeted(|node| if node == model { added } else { node }, zone);
             if copy == command { vec![command] } else { vec![command, copy] }
         }
     }

@@ -20,7 +20,7 @@ use replicarium_engine::text::listed;
 use replicarium_engine::world::{Command, EventKind};
 use replicarium_scenario::TimedCommand;
 
-use super::targets::{is_about_links, is_fault, mirror, retarget, servers_hit};
+use super::targets::{is_about_links, is_fault, mirror, servers_hit};
 use super::{Explanation, Trouble};
 use crate::analysis::adjustable::{changes_of_copies, holders_before};
 use crate::analysis::remedy::RemedyChange;
@@ -351,7 +351,7 @@ fn moved(
     expand(commands, |command| match command {
         // Otherwise the copy would evade the faults again.
         Command::SetCopies { .. } => vec![command],
-        _ => vec![retarget(&command, node, |zone| zones.get(&zone).copied().unwrap_or(zone))],
+        _ => vec![command.retargeted(node, |zone| zones.get(&zone).copied().unwrap_or(zone))],
     })
 }
 

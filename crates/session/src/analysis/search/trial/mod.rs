@@ -18,7 +18,6 @@ use super::role::Roles;
 use super::schedule::{Decision, Schedule, ScheduledWait, TargetFile};
 use super::settings::{SearchFault, SearchGoal};
 use crate::analysis::experiment::NOTES;
-use crate::analysis::experiment::repair::repair_of;
 use crate::session::Session;
 
 /// The time limit, in units, of a wait for a moment that needs no timeout.
@@ -263,7 +262,7 @@ impl ScheduleRun {
             self.writes += 1;
         }
         self.repairs.retain(|repair| *repair != command);
-        let repair = repair_of(&command);
+        let repair = command.repair();
         let is_fault = is_counted(&command);
         let is_loss = destroys_data(&command);
         let operation = self.session.apply(command.clone()).ok()?;
