@@ -13,18 +13,14 @@ use crate::sim::{FileId, GroupId, NodeId, ServerId};
 impl Assessor<'_> {
     /// The members, and the other servers that have something of the file.
     pub fn holdings(&self, file: FileId, group: GroupId) -> Vec<Holding> {
-        let others = self
-            .cluster
-            .servers
-            .instances_of(group)
-            .filter(|(_, instance)| !instance.held_on_disk(file).all().is_empty());
-        let members = self
-            .cluster
+        let cluster = self.cluster;
+        let others =
+            cluster.servers.instances_of(group).filter(|(_, instance)| !instance.held_on_disk(file).all().is_empty());
+        let members = cluster
             .group_status(group)
-            .map_or_else(|| self.cluster.fixed_members(group), |status| status.servers().collect());
+            .map_or_else(|| cluster.fixed_members(group), |status| status.servers().collect());
         let servers: BTreeSet<ServerId> = members.into_iter().chain(others.map(|(id, _)| id)).collect();
-        let held: Vec<Held<'_>> =
-            servers.iter().map(|server| self.cluster.held_on_disk(*server, group, file)).collect();
+        let held: Vec<Held<'_>> = servers.iter().map(|server| cluster.held_on_disk(*server, group, file)).collect();
         // Shards can be combined only within one version. Use the committed version with the most shards left.
         let candidates = held.iter().filter(|one| one.shard().is_some()).flat_map(|one| one.committed());
         let candidates = candidates.filter(|copy| self.requests.has_acknowledged(file, Some(copy))).map(Copy::revision);
@@ -37,7 +33,7 @@ impl Assessor<'_> {
                 (Some(_), _) => (self.share(file, *held).0, Share::Nothing),
                 (None, _) => self.share(file, *held),
             };
-            Holding { server, is_up: self.cluster.servers.is_up(server), health, share }
+            Holding { server, is_up: cluster.servers.is_up(server), health, share }
         };
         servers.into_iter().zip(&held).map(holding).collect()
     }

@@ -57,16 +57,14 @@ impl Assessor<'_> {
 
     /// Whether some file that the coordinator manages is intact only because of this server's disk.
     pub fn has_last_copy(&self, server: ServerId) -> bool {
+        let cluster = self.cluster;
         self.history.files().any(|file| {
             let exists = self.history.last_acknowledged(file).is_some_and(|last| !last.deletes);
             let is_stale_elsewhere = |group| {
-                self.cluster
-                    .servers
-                    .ids()
-                    .any(|other| other != server && self.cluster.copy_on_disk(other, group, file).is_some())
+                cluster.servers.ids().any(|other| other != server && cluster.copy_on_disk(other, group, file).is_some())
             };
-            self.cluster.catalogue.group(file).is_some_and(|group| {
-                self.cluster.is_appointed(group)
+            cluster.catalogue.group(file).is_some_and(|group| {
+                cluster.is_appointed(group)
                     && self.needs_disk(file, group, server)
                     && (exists || is_stale_elsewhere(group))
             }) && !self.is_data_lost(file)

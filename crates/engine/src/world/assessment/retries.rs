@@ -19,15 +19,13 @@ struct Survivor {
 impl Assessor<'_> {
     /// The copies from which a log can continue: the leader's, or without a leader any disk's.
     pub(super) fn continuing_copies(&self, file: FileId) -> Vec<&Copy> {
-        let Some(group) = self.cluster.catalogue.group(file) else { return Vec::new() };
-        match self.cluster.current_primary(group) {
-            Some((leader, _)) => self.cluster.copy_in_memory(leader, group, file).into_iter().collect(),
-            None => self
-                .cluster
-                .servers
-                .instances_of(group)
-                .filter_map(|(_, instance)| instance.copy_on_disk(file))
-                .collect(),
+        let cluster = self.cluster;
+        let Some(group) = cluster.catalogue.group(file) else { return Vec::new() };
+        match cluster.current_primary(group) {
+            Some((leader, _)) => cluster.copy_in_memory(leader, group, file).into_iter().collect(),
+            None => {
+                cluster.servers.instances_of(group).filter_map(|(_, instance)| instance.copy_on_disk(file)).collect()
+            }
         }
     }
 

@@ -24,8 +24,9 @@ impl Assessor<'_> {
         under_way: bool,
         lost_before: Vec<Version>,
     ) -> Assessment {
-        let roles = self.cluster.description(group).roles().unwrap_or(Roles::PRIMARY);
-        let reach = self.reach(file, group, self.cluster.current_primary(group).map(|(id, _)| id), paths);
+        let cluster = self.cluster;
+        let roles = cluster.description(group).roles().unwrap_or(Roles::PRIMARY);
+        let reach = self.reach(file, group, cluster.current_primary(group).map(|(id, _)| id), paths);
         let readers = if reach == Reach::Served { Vec::new() } else { self.member_readers(file, group, paths) };
         let mut evidence = FileEvidence { readers, lost_before, ..self.evidence(file, group, instances, under_way) };
         if evidence.deletion.is_none() && matches!(reach, Reach::Blocked(_)) {
@@ -42,14 +43,14 @@ impl Assessor<'_> {
         // A leader's log decides what the group keeps, so restarting the servers that have the write won't bring it back.
         if let ServedBy::Primary(leader @ Some((_, CopyHealth::Stale | CopyHealth::Missing))) = evidence.served_by
             && verdict == Verdict::Unavailable
-            && (self.cluster.is_appointed(group) || self.cluster.has_older_cluster(group))
+            && (cluster.is_appointed(group) || cluster.has_older_cluster(group))
         {
             (verdict, reason) = evidence.assess_leader(roles, leader);
         }
         // The old cluster may still answer reads when the forced one has stopped.
         if paths.votes.is_some()
             && reason.claims().any(|claim| *claim == Claim::CouldBlock)
-            && self.cluster.has_older_cluster(group)
+            && cluster.has_older_cluster(group)
         {
             reason = say![evidence.intact(), ", but one more failure would leave the new cluster without a majority."];
         }
@@ -57,10 +58,7 @@ impl Assessor<'_> {
         if let Some(lacks) = lacks {
             let leader = say!["The ", roles.leader, " ", lacks];
             let holders = evidence.holders();
-            if holders
-                .iter()
-                .all(|holder| self.cluster.cluster_of(*holder, group) < self.cluster.current_cluster(group))
-            {
+            if holders.iter().all(|holder| cluster.cluster_of(*holder, group) < cluster.current_cluster(group)) {
                 let old = say!["It is only in the old cluster, on ", Claim::InOlderCluster(holders), "."];
                 reason = say![leader, " does not have ", evidence.data(), ". ", old];
             }

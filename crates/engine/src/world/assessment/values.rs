@@ -58,13 +58,10 @@ impl Assessor<'_> {
 
     /// What the leader has of a file, or else the disks.
     fn served_revisions(&self, file: FileId, group: GroupId) -> Vec<Revision> {
-        match self
-            .cluster
-            .current_primary(group)
-            .and_then(|(leader, _)| self.cluster.copy_in_memory(leader, group, file))
-        {
+        let cluster = self.cluster;
+        match cluster.current_primary(group).and_then(|(leader, _)| cluster.copy_in_memory(leader, group, file)) {
             Some(copy) => vec![copy.revision()],
-            None if self.cluster.description(group).has_leader() => self.history.frontier(file).to_vec(),
+            None if cluster.description(group).has_leader() => self.history.frontier(file).to_vec(),
             None => self.current_revisions(file),
         }
     }

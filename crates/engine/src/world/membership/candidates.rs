@@ -10,20 +10,21 @@ use crate::world::status::ServerStatus;
 impl Planner<'_> {
     /// Every server, as this file or a new one sees it.
     pub(super) fn all_candidates(&self, file: Option<FileId>) -> Vec<Candidate> {
-        let group = file.and_then(|file| self.cluster.catalogue.group(file));
-        let status = group.and_then(|group| self.cluster.group_status(group));
+        let cluster = self.cluster;
+        let group = file.and_then(|file| cluster.catalogue.group(file));
+        let status = group.and_then(|group| cluster.group_status(group));
         let leader = status.as_ref().and_then(|status| status.leader);
         let is_written = file.is_some_and(|file| self.requests.acknowledged(file).is_some());
         let has_stopped_copying = |id: ServerId| {
-            let Some((file, group)) = file.zip(group).filter(|_| !self.cluster.can_store(id)) else { return false };
-            let has_copy = |server: ServerId| self.cluster.copy_on_disk(server, group, file).is_some();
-            let has_source = self.cluster.current_primary(group).is_some() || self.cluster.servers.ids().any(has_copy);
-            self.cluster.catalogue.is_adjustable(group) && has_source && !has_copy(id)
+            let Some((file, group)) = file.zip(group).filter(|_| !cluster.can_store(id)) else { return false };
+            let has_copy = |server: ServerId| cluster.copy_on_disk(server, group, file).is_some();
+            let has_source = cluster.current_primary(group).is_some() || cluster.servers.ids().any(has_copy);
+            cluster.catalogue.is_adjustable(group) && has_source && !has_copy(id)
         };
         let standing = |id: ServerId| {
-            let has_updates = group.is_some_and(|group| self.cluster.has_updates(id, group));
+            let has_updates = group.is_some_and(|group| cluster.has_updates(id, group));
             // The coordinator may not have noticed a lost disk yet.
-            let is_empty = self.cluster.is_killed(id) || (is_written && !has_updates);
+            let is_empty = cluster.is_killed(id) || (is_written && !has_updates);
             match &status {
                 _ if is_empty => Standing::Empty,
                 _ if leader == Some(id) => Standing::Leader,
@@ -32,11 +33,10 @@ impl Planner<'_> {
                 _ => Standing::Empty,
             }
         };
-        let instances = group.into_iter().flat_map(|group| self.cluster.servers.instances_of(group));
+        let instances = group.into_iter().flat_map(|group| cluster.servers.instances_of(group));
         let size_bytes = instances.map(|(_, instance)| instance.held_bytes()).max().unwrap_or(0);
-        let is_unreachable = |id| {
-            !self.cluster.is_reachable(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()))
-        };
+        let is_unreachable =
+            |id| !cluster.is_reachable(id) || group.is_some_and(|group| self.is_isolated(id, group, status.as_ref()));
         let candidate = |(id, server): (ServerId, &Server)| {
             let standing = standing(id);
             let condition = match server.status() {
@@ -45,22 +45,15 @@ impl Planner<'_> {
                 ServerStatus::Crashed => Condition::Crashed,
                 ServerStatus::Paused => Condition::Paused,
                 ServerStatus::Up if is_unreachable(id) => Condition::Unreachable,
-                ServerStatus::Up if !self.cluster.can_store(id) => Condition::DiskFaulty,
+                ServerStatus::Up if !cluster.can_store(id) => Condition::DiskFaulty,
                 ServerStatus::Up if standing == Standing::Empty && !server.has_room_for(size_bytes) => {
                     Condition::NoRoom
                 }
                 ServerStatus::Up => Condition::Ready,
             };
-            Candidate {
-                id,
-                zone: server.zone(),
-                condition,
-                standing,
-                is_suspected: !self.cluster.is_available(id),
-                load: 0,
-            }
+            Candidate { id, zone: server.zone(), condition, standing, is_suspected: !cluster.is_available(id), load: 0 }
         };
-        self.cluster.servers.iter().map(candidate).collect()
+        cluster.servers.iter().map(candidate).collect()
     }
 
     /// Whether a server can't get a group's updates, or can't take part in choosing its leader.

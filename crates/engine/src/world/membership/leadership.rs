@@ -111,6 +111,7 @@ impl Planner<'_> {
     }
 
     fn leadership(&self, file: FileId, group: GroupId, status: &GroupStatus, servers: &[Candidate]) -> Leadership {
+        let cluster = self.cluster;
         if self.needs_new_start(file, group) {
             return Leadership::Destroyed;
         }
@@ -129,8 +130,8 @@ impl Planner<'_> {
         let is_ready = |id: &ServerId| servers.iter().any(|server| server.id == *id && server.is_ready());
         let ready_members = status.members.iter().filter(|member| is_ready(member)).count();
         let has_majority = status.quorum.is_none_or(|quorum| ready_members >= quorum);
-        if let Some((leader, _)) = self.cluster.current_primary(group)
-            && self.cluster.is_working_primary(leader, group)
+        if let Some((leader, _)) = cluster.current_primary(group)
+            && cluster.is_working_primary(leader, group)
         {
             // Nobody replaces a leader that only its clients can't use.
             let is_found =
@@ -138,23 +139,20 @@ impl Planner<'_> {
             let is_usable = is_ready(&leader)
                 && has_majority
                 && is_found
-                && (status.quorum.is_none() || self.cluster.can_commit(leader, group));
+                && (status.quorum.is_none() || cluster.can_commit(leader, group));
             return if is_usable { Leadership::Working } else { Leadership::Stuck { takeover: None } };
         }
-        let is_awaited = |id: &ServerId| self.cluster.servers.is_up(*id) && !is_ready(id);
-        if let Some(candidate) = self.cluster.only_candidate(group).filter(is_awaited) {
+        let is_awaited = |id: &ServerId| cluster.servers.is_up(*id) && !is_ready(id);
+        if let Some(candidate) = cluster.only_candidate(group).filter(is_awaited) {
             return Leadership::Awaiting(candidate);
         }
         let may_fail_over = match status.quorum {
             Some(_) => {
                 // A candidate counts by its own configuration, which may be older than that of a server that is away.
-                let ready = self
-                    .cluster
-                    .servers
-                    .instances_of(group)
-                    .filter(|(id, _)| is_ready(id) && status.members.contains(id));
+                let ready =
+                    cluster.servers.instances_of(group).filter(|(id, _)| is_ready(id) && status.members.contains(id));
                 let candidate = ready.max_by_key(|(_, instance)| instance.log_end());
-                has_majority && candidate.is_some_and(|(id, _)| self.cluster.can_commit(id, group))
+                has_majority && candidate.is_some_and(|(id, _)| cluster.can_commit(id, group))
             }
             None => self.may_appoint_leader(group, status, ready_members),
         };

@@ -15,6 +15,8 @@ mod leadership;
 mod progress;
 pub(crate) mod removal;
 mod takeover;
+#[cfg(test)]
+mod tests;
 pub(crate) mod unmanaged;
 mod voter_move;
 mod voters;

@@ -2,11 +2,10 @@
 
 use super::Planner;
 use crate::event::MAIN_GROUP;
-use crate::replication::{Coordinator, GroupPlacement, GroupStatus, Instance};
+use crate::replication::{GroupPlacement, GroupStatus, Instance};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
-use crate::world::status::ServerStatus;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RemovalStep {
@@ -19,54 +18,7 @@ pub(crate) enum RemovalStep {
 
 impl Planner<'_> {
     pub fn first_removal_step(&self, server: ServerId) -> Result<RemovalStep, CommandError> {
-        let status = self.cluster.status(server)?;
-        if self.membership.leaving.contains(&server) {
-            return Err(CommandError::AlreadyLeaving(server));
-        }
-        if self.staying_servers().eq([server]) {
-            return Err(CommandError::LastServer);
-        }
-        if self.cluster.is_draining(server) {
-            return Err(CommandError::AlreadyLeaving(server));
-        }
-        let only_here = self.cluster.catalogue.entries().find(|(file, entry)| {
-            entry.placement == Some(Placement::OneServer(server)) && self.single_copy_exists(server, entry.group, *file)
-        });
-        if let Some((_, entry)) = only_here {
-            return Err(CommandError::OnlyCopy { server, file: entry.name.to_string() });
-        }
-        self.cluster.check_spread_under(
-            &self.cluster.settings.policy,
-            self.cluster.servers.count() - self.membership.leaving.len() - 1,
-        )?;
-        if let Some(file) = self.assessor.file_that_needs(server) {
-            let is_only_member = self
-                .cluster
-                .catalogue
-                .group(file)
-                .is_some_and(|group| self.cluster.catalogue.members(group) == [server]);
-            let file = self.cluster.file_name(file).to_owned();
-            return Err(if is_only_member {
-                CommandError::OnlyCopy { server, file }
-            } else {
-                CommandError::StillNeeded { server, file }
-            });
-        }
-        let groups: Vec<GroupId> = self
-            .cluster
-            .coordinators
-            .best_informed()
-            .into_iter()
-            .flat_map(Coordinator::groups)
-            .map(|(group, _)| group)
-            .collect();
-        let is_running = status == ServerStatus::Up;
-        // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
-        let can_hand_over =
-            |group: GroupId| is_running && (self.has_other_in_sync_up(server, group) || self.can_move(server, group));
-        if groups.into_iter().any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group)) {
-            return Err(CommandError::OnlyInSync(server));
-        }
+        self.check_removal(server)?;
         if !self.cluster.catalogue.electing_groups().is_empty() {
             return Ok(RemovalStep::RemoveVotes);
         }
@@ -223,10 +175,49 @@ impl Planner<'_> {
 
     /// How many servers a write needs, if the others are fewer than that.
     pub fn members_lacking_without(&self, server: ServerId) -> Option<usize> {
-        let needed =
-            self.cluster.catalogue.groups().map(|(group, _)| self.cluster.fewest_members(group)).max().unwrap_or(1);
-        let others =
-            self.staying_servers().filter(|other| *other != server && self.cluster.is_available(*other)).count();
-        (needed > 1 && others < needed && self.cluster.servers.is_up(server)).then_some(needed)
+        let cluster = self.cluster;
+        let needed = cluster.catalogue.groups().map(|(group, _)| cluster.fewest_members(group)).max().unwrap_or(1);
+        let others = self.staying_servers().filter(|other| *other != server && cluster.is_available(*other)).count();
+        (needed > 1 && others < needed && cluster.servers.is_up(server)).then_some(needed)
+    }
+
+    fn check_removal(&self, server: ServerId) -> Result<(), CommandError> {
+        let cluster = self.cluster;
+        cluster.status(server)?;
+        if !self.is_staying(server) {
+            return Err(CommandError::AlreadyLeaving(server));
+        }
+        if self.staying_servers().eq([server]) {
+            return Err(CommandError::LastServer);
+        }
+        let only_here = cluster.catalogue.entries().find(|(file, entry)| {
+            entry.placement == Some(Placement::OneServer(server)) && self.single_copy_exists(server, entry.group, *file)
+        });
+        if let Some((_, entry)) = only_here {
+            return Err(CommandError::OnlyCopy { server, file: entry.name.to_string() });
+        }
+        let others = cluster.servers.count() - self.membership.leaving.len() - 1;
+        cluster.check_spread_under(&cluster.settings.policy, others)?;
+        if let Some(file) = self.assessor.file_that_needs(server) {
+            let is_only_member = cluster.catalogue.members(self.assessor.group_of(file)) == [server];
+            let file = cluster.file_name(file).to_owned();
+            return Err(if is_only_member {
+                CommandError::OnlyCopy { server, file }
+            } else {
+                CommandError::StillNeeded { server, file }
+            });
+        }
+        // A running server stays until the others have caught up, so updates in flight are no reason to refuse.
+        let can_hand_over = |group| {
+            cluster.servers.is_up(server) && (self.has_other_in_sync_up(server, group) || self.can_move(server, group))
+        };
+        if cluster
+            .groups()
+            .into_iter()
+            .any(|group| !can_hand_over(group) && self.is_ahead_of_other_in_sync(server, group))
+        {
+            return Err(CommandError::OnlyInSync(server));
+        }
+        Ok(())
     }
 }

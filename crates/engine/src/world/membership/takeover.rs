@@ -52,30 +52,29 @@ impl Planner<'_> {
     /// The adjustable files that an operator's takeover by this server leaves alone. The command names no file, so it must
     /// not discard one file's writes while it is meant to rescue another, or replace a file by nothing.
     pub fn spared_groups(&self, server: ServerId) -> BTreeSet<GroupId> {
+        let cluster = self.cluster;
         let mut behind = BTreeSet::new();
         let mut is_rescue = false;
-        for file in self.cluster.catalogue.adjustable_files() {
-            let Some(group) = self.cluster.catalogue.group(file) else { continue };
-            let log_end = |id| self.cluster.log_end(id, group);
+        for file in cluster.catalogue.adjustable_files() {
+            let Some(group) = cluster.catalogue.group(file) else { continue };
+            let log_end = |id| cluster.log_end(id, group);
             let is_outdated = self.requests.acknowledged(file).is_some()
-                && !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file));
+                && !self.requests.has_acknowledged(file, cluster.copy_in_memory(server, group, file));
             if is_outdated
-                && self
-                    .cluster
+                && cluster
                     .servers
                     .ids()
-                    .any(|other| self.cluster.has_updates(other, group) && log_end(other) > log_end(server))
+                    .any(|other| cluster.has_updates(other, group) && log_end(other) > log_end(server))
             {
                 behind.insert(group);
             } else {
-                is_rescue |= !self
-                    .cluster
+                is_rescue |= !cluster
                     .current_primary(group)
-                    .is_some_and(|(leader, _)| self.cluster.is_working_primary(leader, group))
-                    && self.cluster.has_updates(server, group);
+                    .is_some_and(|(leader, _)| cluster.is_working_primary(leader, group))
+                    && cluster.has_updates(server, group);
             }
         }
-        behind.retain(|group| is_rescue || !self.cluster.has_updates(server, *group));
+        behind.retain(|group| is_rescue || !cluster.has_updates(server, *group));
         behind
     }
 
@@ -96,21 +95,20 @@ impl Planner<'_> {
 
     /// The groups in which the command forces a configuration. There are none if it would only discard writes.
     pub fn groups_to_force(&self, server: ServerId) -> Result<Vec<GroupId>, CommandError> {
-        let mut groups = self.cluster.catalogue.electing_groups();
+        let cluster = self.cluster;
+        let mut groups = cluster.catalogue.electing_groups();
         groups.retain(|group| {
-            let status = self.cluster.elected_status(*group);
+            let status = cluster.elected_status(*group);
             // A voter whose removal can never be committed may have the last copy.
-            let is_stranded = (status.has_lost_quorum() && self.cluster.has_entries(server, *group))
-                || self.cluster.left_behind(*group).contains(&server);
+            let is_stranded = (status.has_lost_quorum() && cluster.has_entries(server, *group))
+                || cluster.left_behind(*group).contains(&server);
             let is_surplus_voter =
-                self.cluster.catalogue.is_adjustable(*group) && (status.members.contains(&server) || is_stranded);
-            self.cluster.catalogue.members(*group).contains(&server) || is_surplus_voter
+                cluster.catalogue.is_adjustable(*group) && (status.members.contains(&server) || is_stranded);
+            cluster.catalogue.members(*group).contains(&server) || is_surplus_voter
         });
-        let lacks_majority =
-            |group: GroupId| self.cluster.votes(group).is_some_and(|votes| votes.running < votes.quorum);
+        let lacks_majority = |group: GroupId| cluster.votes(group).is_some_and(|votes| votes.running < votes.quorum);
         // Rescuing one file must not split the groups that are healthy.
-        let is_rescue =
-            groups.iter().any(|group| self.cluster.catalogue.is_adjustable(*group) && lacks_majority(*group));
+        let is_rescue = groups.iter().any(|group| cluster.catalogue.is_adjustable(*group) && lacks_majority(*group));
         groups.retain(|group| lacks_majority(*group) || (!is_rescue && self.is_on_every_server(*group)));
         if groups.is_empty() {
             return Err(CommandError::NothingToForce(server));

@@ -44,43 +44,39 @@ impl Viewer<'_> {
 
     /// The sentence of an event, where the usual one would speak of copies, replicas or an in-sync set that the file lacks.
     fn own_sentence(&self, kind: &EventKind) -> Option<String> {
-        let description = |file: &FileId| Some(self.cluster.description(self.cluster.catalogue.group(*file)?));
-        let name = |file: &FileId| description(file)?.splits_files().then(|| self.cluster.file_name(*file));
-        let is_chain = |group: &GroupId| self.cluster.description(*group).layout() == Layout::Line;
-        let serves_alone = |group: &GroupId| self.cluster.catalogue.ledger_model(*group) == LedgerModel::Sites;
+        let cluster = self.cluster;
+        let description = |file: &FileId| Some(cluster.description(cluster.catalogue.group(*file)?));
+        let name = |file: &FileId| description(file)?.splits_files().then(|| cluster.file_name(*file));
+        let is_chain = |group: &GroupId| cluster.description(*group).layout() == Layout::Line;
+        let serves_alone = |group: &GroupId| cluster.catalogue.ledger_model(*group) == LedgerModel::Sites;
         Some(match kind {
             // A primary that resumes after a restart gets a new epoch too, but is not promoted.
             EventKind::Promoted { server, group, epoch, by_hand: false, .. }
-                if self.cluster.settings.policy.control.after_restart != AfterRestart::Elect =>
+                if cluster.settings.policy.control.after_restart != AfterRestart::Elect =>
             {
                 format!("Epoch {epoch} begins with {server} as primary{}.", of_group(*group))
             }
             EventKind::UpdateLogged { server, group, file, version, .. } if serves_alone(group) => {
-                let verb = if self.cluster.description(*group).has(Property::Opaque) {
-                    "receives the write of"
-                } else {
-                    "accepts"
-                };
-                format!("{server} {verb} {} {version}.", self.cluster.file_name(*file))
+                let verb =
+                    if cluster.description(*group).has(Property::Opaque) { "receives the write of" } else { "accepts" };
+                format!("{server} {verb} {} {version}.", cluster.file_name(*file))
             }
             EventKind::UpdateAnswered { server, group, file, version, .. } if serves_alone(group) => {
-                format!("{server} acknowledges {} {version}.", self.cluster.file_name(*file))
+                format!("{server} acknowledges {} {version}.", cluster.file_name(*file))
             }
             EventKind::AckCounted { server, group, by, index, .. } if is_chain(group) => {
                 format!("The head, {server}, learns that update {index} has reached the tail, {by}.")
             }
             EventKind::UpdateAnswered { server, group, file, version, .. } if is_chain(group) => {
-                let name = self.cluster.file_name(*file);
+                let name = cluster.file_name(*file);
                 format!("{name} {version} has reached the end of the chain, so {server} acknowledges it to the client.")
             }
             EventKind::OperationRefused { client, file, refusal: Refusal::TooFewInSync, .. } => {
-                let name = description(file)?.waits_for_quorums().then(|| self.cluster.file_name(*file))?;
+                let name = description(file)?.waits_for_quorums().then(|| cluster.file_name(*file))?;
                 format!("The request from {client} for {name} failed: it did not get a quorum, so it had no effect.")
             }
-            EventKind::UpdateOnDisk { server, file, version, .. }
-                if self.cluster.settings.policy.control.defers_syncs() =>
-            {
-                format!("{server} has written {} {version}, but has not synced it.", self.cluster.file_name(*file))
+            EventKind::UpdateOnDisk { server, file, version, .. } if cluster.settings.policy.control.defers_syncs() => {
+                format!("{server} has written {} {version}, but has not synced it.", cluster.file_name(*file))
             }
             EventKind::UpdateOnDisk { server, file, version, .. } => {
                 format!("{server} has its shard of {} {version} on disk.", name(file)?)
@@ -94,19 +90,17 @@ impl Viewer<'_> {
             EventKind::RotFound { server, file } => {
                 format!("{server} found that its shard of {} fails its checksum.", name(file)?)
             }
-            EventKind::PromotionAsked { server }
-                if self.cluster.description(MAIN_GROUP).has(Property::AnyMemberServes) =>
-            {
+            EventKind::PromotionAsked { server } if cluster.description(MAIN_GROUP).has(Property::AnyMemberServes) => {
                 format!("An operator asked {server} to take over. That has no effect, because no server leads.")
             }
             EventKind::RotRepaired { server, file, .. } if name(file).is_none() => {
-                let name = description(file)?.waits_for_quorums().then(|| self.cluster.file_name(*file))?;
+                let name = description(file)?.waits_for_quorums().then(|| cluster.file_name(*file))?;
                 format!("{server} replaced its corrupt copy of {name} with a good one.")
             }
             EventKind::RotRepaired { server, file, .. } => {
                 format!("{server} replaced its corrupt shard of {}.", name(file)?)
             }
-            EventKind::RepairStarted { server, group } if self.cluster.catalogue.has_quorums(*group) => {
+            EventKind::RepairStarted { server, group } if cluster.catalogue.has_quorums(*group) => {
                 format!("{server} starts to rebuild the shards that it lacks.")
             }
             EventKind::GroupDropped { server, group } => {

@@ -170,18 +170,17 @@ impl Viewer<'_> {
     }
 
     fn coordinator_view(&self, representative: GroupId) -> CoordinatorView {
-        let groups: Vec<GroupView> =
-            self.cluster.catalogue.groups().filter_map(|(id, _)| self.group_view(id)).collect();
+        let cluster = self.cluster;
+        let groups: Vec<GroupView> = cluster.catalogue.groups().filter_map(|(id, _)| self.group_view(id)).collect();
         let main = groups.iter().find(|group| group.id == representative);
         CoordinatorView {
             epoch: main.map_or(Epoch(0), |main| main.epoch),
             primary: main.and_then(|main| main.primary),
             in_sync: main.map(|main| main.in_sync.clone()).unwrap_or_default(),
-            suspects: self.cluster.coordinators.best_informed().into_iter().flat_map(Coordinator::suspects).collect(),
+            suspects: cluster.coordinators.best_informed().into_iter().flat_map(Coordinator::suspects).collect(),
             electing: main.is_some_and(|main| main.electing),
             waits_for_operator: main.is_some_and(|main| main.waits_for_operator),
-            nodes: self
-                .cluster
+            nodes: cluster
                 .coordinators
                 .statuses()
                 .map(|(id, is_up, leads)| CoordinatorNodeView { id, is_up, leads })
