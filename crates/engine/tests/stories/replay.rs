@@ -42,13 +42,20 @@ fn check(before: &Story, action: Action, after: &Story) -> Checked {
     Ok(())
 }
 
-/// A story that lost an action would no longer test what it was kept for.
+/// A story that lost an action would no longer test what it was kept for. A `!` marks an action that must be refused.
 fn parse(line: &'static str) -> Result<Story, String> {
     let (start, words) = line.split_once(':').ok_or("a colon must follow the start")?;
     let mut story = Story::new(Start::parse(start).ok_or("the start is not valid")?);
     for word in words.split_whitespace() {
-        let action = Action::parse(word, &story).ok_or_else(|| format!("there is no action {word}"))?;
-        story = story.with(action).ok_or_else(|| format!("the world refuses {word}"))?;
+        let refused = word.strip_prefix('!');
+        let action =
+            Action::parse(refused.unwrap_or(word), &story).ok_or_else(|| format!("there is no action {word}"))?;
+        match (story.with(action), refused) {
+            (Some(next), None) => story = next,
+            (None, Some(_)) => {}
+            (None, None) => return Err(format!("the world refuses {word}")),
+            (Some(_), Some(word)) => return Err(format!("the world accepts {word}")),
+        }
     }
     Ok(story)
 }
@@ -58,6 +65,7 @@ fn unknown_words_and_refused_actions_are_errors() {
     for (line, error) in [
         ("raft ABC all awake 1: Destroy(S1)", "there is no action Destroy(S1)"),
         ("raft ABC all awake 1: Restart(S1)", "the world refuses Restart(S1)"),
+        ("raft ABC all awake 1: !Kill(S1)", "the world accepts Kill(S1)"),
         ("raft ABC all asleep 1: Kill(S1)", "the start is not valid"),
     ] {
         assert_eq!(parse(line).err().as_deref(), Some(error));
