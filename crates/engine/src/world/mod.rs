@@ -2,15 +2,15 @@
 //!
 //! [`World`] takes [`Command`]s, advances time, and emits [`Event`]s. A [`View`] is a snapshot of it.
 //!
-//! `state` has the parts of a world, `runtime` runs them, `placement` chooses servers,
-//! [`ledger`] judges the files, and `view` shows one moment.
+//! Its parts decide, `runtime` performs their steps, and `queries` passes questions on to them. The manual's page on the
+//! architecture lists the parts.
 //!
 //! **Groups.** Group 0 has every server. Each replication factor and shard of the consistent-hash ring becomes a group
 //! once a file falls into it; the ring picks its servers, different zones first. A file with one copy has a group on
-//! its server, and a service is a group without data. A group is found by its placement and its protocol, so one
-//! cluster can run several protocols. The members of an unmanaged group follow from its placement (`runtime/unmanaged.rs`), and
-//! it needs no coordinator. If its protocol elects a leader, the placement is only the goal, and the members change
-//! their own configuration to match (`runtime/elections.rs`).
+//! its server, an adjustable file has one of its own, and a service is a group without data. Each group has a protocol,
+//! so one cluster can run several. The members of an unmanaged group follow from its placement
+//! (`membership/unmanaged.rs`), and it needs no coordinator. If its protocol elects a leader, the placement is only the
+//! goal, and the members change their own configuration to match.
 //!
 //! **Disks.** A server runs one protocol instance per group, over one disk. `Disk` is the device: one sync runs at a
 //! time, and covers everything written before it began, whatever the group. A `Volume` is one protocol's durable state

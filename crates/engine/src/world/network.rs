@@ -2,7 +2,7 @@
 //!
 //! - Only this part changes a link. Others can read the [`Network`].
 //! - A refused command changes nothing.
-//! - Each message that a fault loses is reported once, at the moment of that fault.
+//! - Each message that a fault loses is reported once, when the fault strikes it or when it is sent.
 //! - A cut that a new server has inherited ends with the isolation that it comes from.
 
 use core::ops::Deref;

@@ -1,4 +1,4 @@
-//! Compares what the servers have with what was acknowledged. It knows nothing of backups or of planned moves.
+//! Compares what the servers have with what was acknowledged. It reads neither the backups nor the planned moves.
 //!
 //! The [`Assessor`] asks the model of the file's group: `single_log`, `quorums` or `sites`. A model collects the
 //! `evidence`, from the servers' `holdings` and the clients' `reach`, and applies the rules in `verdict`. Version numbers

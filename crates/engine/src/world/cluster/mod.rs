@@ -1,6 +1,6 @@
-//! The simulated machines, and the plain facts about them. Every decision reads the cluster through `&ClusterState`.
+//! The simulated machines, and the plain facts about them. The parts read them through `&ClusterState`.
 //!
-//! Nothing here decides or changes anything. Only the runtime has mutable access.
+//! Its methods change nothing, and only `World` has mutable access to its fields.
 
 mod checks;
 mod disks;

@@ -1,4 +1,4 @@
-//! How usable each server is for a file. The placement, the advice, the verdict and a restore all start from this.
+//! How usable each server is for a file. The placement, the advice and a restore all start from this.
 
 use super::Planner;
 use super::choice::{Candidate, Condition, Standing};

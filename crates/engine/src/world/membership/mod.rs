@@ -4,7 +4,7 @@
 //! the next step. The runtime performs it, and publishes the result in the catalogue.
 //!
 //! - Every adjustable file has a wanted number of copies, and that is at least what a write needs.
-//! - A server that is leaving gets no new copy, and is removed only when no group counts on it.
+//! - A server that is leaving gets no new copy, and is removed only when no file needs it.
 //! - A takeover that may lose writes needs an operator's command, which may be a restore.
 
 pub(crate) mod advice;

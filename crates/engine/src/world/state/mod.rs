@@ -1,4 +1,4 @@
-//! What a world consists of. Each part keeps its own state, returns effects, and does not know the world.
+//! The simulated machines, and the runtime's records. None of these knows the world.
 
 pub(crate) mod activity;
 pub(crate) mod budget;
