@@ -1,7 +1,6 @@
 //! Serving the built site on this machine.
 
 pub mod content_type;
-pub mod http;
 pub mod request_path;
 
 use std::fs;
@@ -17,8 +16,8 @@ use crate::build::programs::{LAB, NINES, SIMPLE_VIEW};
 use crate::build::{Build, Mode};
 use crate::build::{manual, site, workshop};
 use crate::project::Project;
-use crate::serve::http::{Response, Server};
 use crate::system::headings::{flush, human};
+use crate::system::http::{Response, Server};
 use crate::system::open;
 
 /// How often a request that waits for the build looks for its file.

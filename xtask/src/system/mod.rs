@@ -4,6 +4,7 @@ pub mod apt;
 pub mod checkout;
 pub mod files;
 pub mod headings;
+pub mod http;
 pub mod node;
 pub mod open;
 pub mod process;

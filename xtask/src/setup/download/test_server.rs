@@ -9,9 +9,9 @@ use flate2::write::GzEncoder;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-use crate::serve::http::{Response, Server};
 use crate::setup::download::Source;
 use crate::system::files;
+use crate::system::http::{Response, Server};
 
 /// The content of a program that starts on Unix.
 pub const PROGRAM: &str = "#!/bin/sh\necho 1.0\n";
