@@ -3,14 +3,17 @@
 /**
  * @typedef {object} CheckedCluster
  * @property {() => string[]} servers
- * @property {() => { ledger(): { rows: { file: string }[] }, free(): void }} session
+ * @property {() => { ledger(): { rows: { file: string }[] }, backups(): { name: string }[], free(): void }} session
  */
 
 /** Any further text would be a second command, zone or design. */
 const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "zoneOutage", "zoneReturn"];
 const TAKES_ONE_FILE = [
   "delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes", "restore",
+  "restoreFrom", "backUp", "backUpTo",
 ];
+const USES_BACKUP = ["backUp", "backUpTo", "restore", "restoreFrom"];
+const BACKUP_HINT = '; use backUpTo(backup), restoreFrom(backup, file), or apply("restore file a from vault to 2 s")';
 const NODE_NAME = /^([SC]\d+|coordinator( \d+)?)$/i;
 const OTHER_ENCODING_OR_UNIT = /^(hex|base64(url)?|utf-?16le|s|seconds?|min|minutes?)$/;
 
@@ -23,6 +26,18 @@ function hasFile(cluster, name) {
   const { rows } = session.ledger();
   session.free();
   return rows.some((row) => row.file === name);
+}
+
+/**
+ * @param {CheckedCluster} cluster
+ * @param {any} extra
+ */
+function isBackupOrTime(cluster, extra) {
+  const session = cluster.session();
+  const backups = session.backups();
+  session.free();
+  const isTime = typeof extra === "number" || (typeof extra === "string" && /^[\d.]+ ?[a-zµ]{0,3}$/.test(extra));
+  return isTime || backups.some((backup) => backup.name === extra);
 }
 
 /**
@@ -39,6 +54,9 @@ function changesMeaning(cluster, method, extra) {
   if (extra?.constructor?.name === "Object") {
     const options = Object.keys(extra).filter((name) => name !== "encoding" && name !== "message");
     return options.length > 0 || OTHER_ENCODING_OR_UNIT.test(extra.encoding);
+  }
+  if (USES_BACKUP.includes(method) && isBackupOrTime(cluster, extra)) {
+    return true;
   }
   if (typeof extra !== "string") {
     return false;
@@ -82,7 +100,8 @@ export function checkArguments(cluster, method, count, given) {
     return;
   }
   if (values.slice(count).some((extra) => changesMeaning(cluster, method, extra))) {
-    const reason = `${method} takes ${count || "no"} argument${count === 1 ? "" : "s"}, but got ${values.length}`;
+    const hint = USES_BACKUP.includes(method) ? BACKUP_HINT : "";
+    const reason = `${method} takes ${count || "no"} argument${count === 1 ? "" : "s"}, but got ${values.length}${hint}`;
     throw Object.assign(new Error(reason), { name: "ClusterError", kind: "invalid", reason, link: undefined, values: [] });
   }
 }

@@ -153,6 +153,20 @@ test("a cluster refuses a second file, zone or command, a third side, and anothe
   }
 });
 
+test("a backup is named in a method of its own, and never ignored", () => {
+  const cluster = new Cluster({ settings: { backups: [{ name: "daily" }, { name: "weekly" }] } });
+  cluster.write("a", "good");
+  cluster.backUpTo("weekly");
+  cluster.write("a", "spoilt");
+  cluster.backUpTo("daily");
+  for (const extra of ["weekly", "2 s", 2000]) {
+    assert.throws(() => cluster.restore("a", extra), { kind: "invalid", message: /restoreFrom/ });
+  }
+  assert.throws(() => cluster.backUp("weekly"), { kind: "invalid" });
+  cluster.restoreFrom("weekly", "a");
+  assert.equal(cluster.read("a"), "good");
+});
+
 test("a cluster ignores harmless extra arguments", () => {
   const cluster = new Cluster(3, {});
   cluster.write("a", "one", "utf8");

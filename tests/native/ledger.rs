@@ -150,7 +150,11 @@ fn a_primary_that_receives_no_requests_makes_the_file_unavailable() {
     for fault in faults {
         let mut session = run("", &[(100, fault)]);
         assert_eq!(state(&session), (Verdict::Unavailable, true, false), "{fault}");
-        assert!(row(&session).reason.ends_with("but no client can reach S1."), "{}", row(&session).reason);
+        assert!(
+            row(&session).reason.contains("but no client can reach S1. Writes to a wait"),
+            "{}",
+            row(&session).reason
+        );
         assert!(read(&mut session).is_err());
     }
 }

@@ -110,7 +110,7 @@ pub const FAILED: [Failed; 112] = [
     (Family::Anything, 3_510_004_923, None),
     (Family::Anything, 3_564_108_156, Some((Mutation::DecideAlone, "one-primary-per-epoch"))),
     (Family::Anything, 1_799_231_784, None),
-    (Family::Members, 1_772_041_132, Some((Mutation::CountOldAcks, "acknowledged-is-kept"))),
+    (Family::Members, 1_772_041_132, None),
     (Family::Leases, 63, None),
     (Family::ChainsCalm, 1_816_346_434, None),
     (Family::ChainsCrashes, 731, None),

@@ -98,6 +98,8 @@ export interface Commands {
     force_timeout: ServerName | ServerName[];
     /** An operator makes this server the only voter of a new cluster. The writes that it lacks are lost. */
     force_configuration: ServerName;
+    /** An operator makes this server the leader of one file or service. The writes that it lacks are lost. */
+    take_over: { file: string; server: ServerName };
     /** An operator returns one file or all to its state in a backup, no later than a time such as `2 s`. */
     restore: string | { file?: string; backup?: string; to?: string };
     /** The backup with this name takes a snapshot now. */

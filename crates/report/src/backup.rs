@@ -1,6 +1,6 @@
 //! Backups and restores.
 
-use replicarium_engine::world::{BackupFailure, BackupStatus, BackupView, EventKind, Recovery};
+use replicarium_engine::world::{BackupStatus, BackupView, Recovery};
 use replicarium_session::Session;
 use serde::Serialize;
 
@@ -19,7 +19,7 @@ pub struct BackupReport {
     /// Its state.
     #[cfg_attr(feature = "api", tsify(type = r#""ready" | "failing" | "unavailable" | "empty" | "restoring""#))]
     pub status: String,
-    /// Why its last job stored nothing, and what helps. Omitted unless it is failing.
+    /// What its last job could not store, and what helps. Omitted unless it is failing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     /// The times that it can restore: from each snapshot to the end of its log, oldest first.
@@ -79,7 +79,7 @@ impl BackupReport {
         let report = |backup: BackupView| {
             let files = backup.files.iter().map(|(file, version, _)| (session.file_name(*file).to_owned(), version.0));
             Self {
-                failure: last_failure(session, &backup),
+                failure: (backup.status == BackupStatus::Failing).then(|| session.backup_failure(&backup)).flatten(),
                 name: backup.settings.name,
                 place: session.named(backup.settings.place.to_string()),
                 status: backup.status.as_str().to_owned(),
@@ -94,24 +94,6 @@ impl BackupReport {
         };
         session.backups().into_iter().map(report).collect()
     }
-}
-
-fn last_failure(session: &Session, view: &BackupView) -> Option<String> {
-    if view.status != BackupStatus::Failing {
-        return None;
-    }
-    let name = &view.settings.name;
-    let reason = session.events().incidents().iter().rev().find_map(|event| match &event.kind {
-        EventKind::BackupFailed { backup, reason } if backup == name => Some(*reason),
-        EventKind::BackupBroken { backup } if backup == name => Some(BackupFailure::Broken),
-        _ => None,
-    })?;
-    let cure = if reason == BackupFailure::MissingData {
-        " Bring back the servers of each unavailable file, and restore, rewrite or delete each lost one."
-    } else {
-        ""
-    };
-    Some(format!("The backup {name} stored nothing new, because {reason}.{cure}"))
 }
 
 impl RecoveryReport {

@@ -92,8 +92,9 @@ fn a_server_that_lost_its_disk_rejoins_as_a_learner() {
 #[test]
 fn the_ledger_counts_voters() {
     let verdict = |script| {
-        let row = played("", script).ledger().rows.remove(0);
-        (row.verdict, row.reason)
+        let session = played("", script);
+        let (verdict, reason) = session.world().ledger_reason(session.ledger().rows[0].file);
+        (verdict, reason.to_string())
     };
     assert_eq!(verdict("100").0, Verdict::Safe);
     let intact = "v1 is intact on S1, S2 and S3, but";

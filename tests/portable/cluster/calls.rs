@@ -261,3 +261,50 @@ fn a_restore_brings_back_one_file_or_says_why_it_cannot() -> Outcome {
     assert!(cluster.restore("a").is_err_and(|error| error.to_string().contains("Restart S")));
     Ok(())
 }
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_restore_that_may_still_apply_has_an_unknown_outcome() -> Outcome {
+    for protocol in ["primary-replica", "raft", "quorum", "multi-primary"] {
+        for is_stalled in [true, false] {
+            let mut cluster = Cluster::builder().protocol(protocol).set("backups", "[{ name = 'vault' }]").build()?;
+            cluster.write("a", "old")?;
+            cluster.settle()?;
+            cluster.back_up()?;
+            cluster.write("a", "new")?;
+            cluster.settle()?;
+            for server in cluster.servers() {
+                if is_stalled {
+                    cluster.stall_disk(&server)?;
+                } else {
+                    cluster.fill_disk(&server)?;
+                }
+            }
+            let error = cluster.restore("a").expect_err("no disk takes it");
+            assert!(error.to_string().contains("Repair the disk of S"), "{protocol}: {error}");
+            for server in cluster.servers() {
+                cluster.repair_disk(&server)?;
+            }
+            cluster.advance(std::time::Duration::from_secs(3))?;
+            let has_applied = cluster.read_from("S1", "a")? == "old";
+            assert_eq!(error.kind() == replicarium::ErrorKind::OutcomeUnknown, has_applied, "{protocol}: {error}");
+        }
+    }
+    Ok(())
+}
+
+#[wasm_bindgen_test(unsupported = test)]
+fn a_backup_can_be_named_and_says_which_file_it_lacks() -> Outcome {
+    let mut cluster = Cluster::builder().set("backups", "[{ name = 'daily' }, { name = 'weekly' }]").build()?;
+    cluster.write("draft", "good")?;
+    cluster.write("notes", "one")?;
+    cluster.back_up_to("weekly")?;
+    cluster.write("draft", "spoilt")?;
+    cluster.back_up_to("daily")?;
+    cluster.set_copies("draft", 1)?;
+    cluster.kill(&cluster.copies("draft")?[0])?;
+    let error = cluster.back_up().expect_err("the draft is lost").to_string();
+    assert!(error.contains("could not copy draft") && error.contains("rewrite or delete that file"), "{error}");
+    cluster.restore_from("weekly", "draft")?;
+    assert_eq!(cluster.read("draft")?, "good");
+    Ok(())
+}

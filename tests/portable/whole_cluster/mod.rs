@@ -5,6 +5,7 @@ mod backups;
 mod conditions;
 mod copies;
 mod databases;
+mod every_file;
 mod failover;
 mod line_ends;
 mod page_cache;

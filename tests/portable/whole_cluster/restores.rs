@@ -136,7 +136,7 @@ fn a_failing_backup_says_why() {
     assert_eq!(BackupReport::all(&session)[0].failure, None);
     give(&mut session, &["crash S1"]);
     let failure = BackupReport::all(&session).remove(0).failure.expect("it fails");
-    assert!(failure.contains("Bring back the servers"), "{failure}");
+    assert!(failure.ends_with("Restart S1."), "{failure}");
 }
 
 /// Gives one command for each server, with its name in place of `SERVER`.

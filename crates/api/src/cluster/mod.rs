@@ -197,6 +197,16 @@ impl Cluster {
         self.call(|cluster| Ok(cluster.restore(&text(file, FILE)?)?))
     }
 
+    #[wasm_bindgen(js_name = backUpTo)]
+    pub fn back_up_to(&self, backup: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.back_up_to(&text(backup, "the backup")?)?))
+    }
+
+    #[wasm_bindgen(js_name = restoreFrom)]
+    pub fn restore_from(&self, backup: &JsValue, file: &JsValue) -> Result<(), Failure> {
+        self.call(|cluster| Ok(cluster.restore_from(&text(backup, "the backup")?, &text(file, FILE)?)?))
+    }
+
     pub fn partition(&self, side: &JsValue) -> Result<(), Failure> {
         let side: Vec<String> = typed(side, "the side must be an array of nodes, such as [\"S1\"]")?;
         self.call(|cluster| Ok(cluster.partition(side)?))

@@ -86,6 +86,10 @@ export class Cluster {
     backUp(): void;
     /** Brings back the newest version of a file that a backup has. The other files stay as they are. */
     restore(file: string): void;
+    /** Like `backUp`, in one backup. */
+    backUpTo(backup: string): void;
+    /** Like `restore`, from one backup. */
+    restoreFrom(backup: string, file: string): void;
     /** Waits until clients can read every file that is not lost, and every running server has its copies. */
     settle(): void;
     /** Lets up to an hour of virtual time pass. */

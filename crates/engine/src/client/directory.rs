@@ -24,13 +24,21 @@ struct DirectoryEntry {
 pub(super) struct Directory {
     groups: BTreeMap<GroupId, DirectoryEntry>,
     neighbours: BTreeSet<ServerId>,
+    /// The servers that have failed a request, and have not recovered. Another member is asked while there is one.
+    failed: BTreeSet<ServerId>,
     coordinators: u8,
     next_coordinator: u8,
 }
 
 impl Directory {
     pub(super) fn new(coordinators: u8) -> Self {
-        Self { groups: BTreeMap::new(), neighbours: BTreeSet::new(), coordinators, next_coordinator: 0 }
+        Self {
+            groups: BTreeMap::new(),
+            neighbours: BTreeSet::new(),
+            failed: BTreeSet::new(),
+            coordinators,
+            next_coordinator: 0,
+        }
     }
 
     pub(super) fn set_neighbours(&mut self, servers: BTreeSet<ServerId>) {
@@ -114,6 +122,28 @@ impl Directory {
         if let Some(entry) = self.groups.get_mut(&group).filter(|entry| entry.is_fixed) {
             entry.primary = None;
         }
+    }
+
+    pub(super) fn on_failure(&mut self, server: ServerId) {
+        self.failed.insert(server);
+    }
+
+    pub(super) fn failed(&self) -> impl Iterator<Item = ServerId> {
+        self.failed.iter().copied()
+    }
+
+    pub(super) fn on_recovered(&mut self, server: ServerId) {
+        self.failed.remove(&server);
+    }
+
+    /// The member to ask in place of one that has just failed a request.
+    pub(super) fn avoiding_failed(&self, group: GroupId, server: ServerId) -> ServerId {
+        if !self.failed.contains(&server) {
+            return server;
+        }
+        let entry = self.groups.get(&group).filter(|entry| entry.is_fixed);
+        let others = entry.into_iter().flat_map(|entry| &entry.members).filter(|other| !self.failed.contains(other));
+        others.min_by_key(|other| !self.neighbours.contains(other)).copied().unwrap_or(server)
     }
 
     /// The server to ask. `turn` spreads requests over the members.

@@ -110,6 +110,8 @@ struct Pending {
     target: Target,
     deadline: Time,
     asked_at: Option<Time>,
+    /// The server that got the last attempt.
+    asked: Option<ServerId>,
     /// How often it was sent since it was last known to have had no effect.
     attempts: u8,
     /// How often it was sent in total.
@@ -199,6 +201,15 @@ impl Client {
         self.directory.learn_leader(group, leader);
     }
 
+    /// The servers that it avoids, because they have failed a request.
+    pub(crate) fn failed_servers(&self) -> impl Iterator<Item = ServerId> {
+        self.directory.failed()
+    }
+
+    pub(crate) fn on_recovered(&mut self, server: ServerId) {
+        self.directory.on_recovered(server);
+    }
+
     /// Drops all pending operations. Late answers to them are ignored.
     pub(crate) fn forget_operations(&mut self) {
         self.pending.clear();
@@ -213,7 +224,16 @@ impl Client {
         effects: &mut Vec<ClientEffect>,
     ) {
         let deadline = now + self.settings.time_out;
-        let pending = Pending { request, target, deadline, asked_at: None, attempts: 0, sendings: 0, corrupt: false };
+        let pending = Pending {
+            request,
+            target,
+            deadline,
+            asked_at: None,
+            asked: None,
+            attempts: 0,
+            sendings: 0,
+            corrupt: false,
+        };
         self.pending.insert(operation, pending);
         let group = self.try_to_ask(now, operation, effects);
         self.look_up(now, group, effects);
@@ -233,6 +253,9 @@ impl Client {
                 self.drive(now, Some(group), effects);
             }
             ClientMessage::Answer { operation, sending, answer } => {
+                if let (Answer::DiskFull, NodeId::Server(server)) = (&answer, from) {
+                    self.directory.on_failure(server);
+                }
                 let is_redirect = matches!(answer, Answer::Redirect { .. });
                 self.on_answer(from, operation, sending, answer, effects);
                 if is_redirect {
@@ -256,6 +279,9 @@ impl Client {
                 // A timeout may mean that the primary has changed.
                 if let Target::Group(group, _) = pending.target {
                     self.directory.forget(group);
+                    if let Some(server) = pending.asked.filter(|_| pending.sendings == 1) {
+                        self.directory.on_failure(server);
+                    }
                 }
                 effects.push(ClientEffect::End { operation, outcome: pending.timeout_outcome() });
             }
@@ -362,12 +388,16 @@ impl Client {
                     Request::Read { .. } => self.directory.reader(group, read_target, turn),
                     Request::Change { .. } | Request::Call => self.directory.server(group, read_target, turn),
                 };
+                let server = server.map(|server| {
+                    if pending.sendings == 0 { self.directory.avoiding_failed(group, server) } else { server }
+                });
                 // A retry also looks up the current primary.
                 (server, Some(group), (server.is_none() || repeated).then_some(group))
             }
         };
         let Some(server) = server else { return lookup };
         pending.asked_at = Some(now);
+        pending.asked = Some(server);
         pending.attempts = pending.attempts.saturating_add(1);
         pending.sendings += 1;
         if repeated && pending.is_change() {

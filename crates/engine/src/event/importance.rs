@@ -76,6 +76,7 @@ impl Event {
             EventKind::ServerAdded { .. }
             | EventKind::ServerLeaves { .. }
             | EventKind::RemovalWaits { .. }
+            | EventKind::RemovalWaitsForService { .. }
             | EventKind::CopiesPlaced { .. }
             | EventKind::FileRecreated { .. }
             | EventKind::ServerRemoved { .. }
@@ -106,6 +107,7 @@ impl Event {
             | EventKind::GroupDropped { .. }
             | EventKind::BackupTaken { .. }
             | EventKind::BackupFailed { .. }
+            | EventKind::BackupIncomplete { .. }
             | EventKind::BackupRepaired { .. }
             | EventKind::RestoreStarted { .. }
             | EventKind::FileRestoreStarted { .. }

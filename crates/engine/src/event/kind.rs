@@ -511,4 +511,14 @@ pub enum EventKind {
         group: GroupId,
         server: ServerId,
     },
+    /// A leaving server stays, because no other instance of this service is running.
+    RemovalWaitsForService {
+        server: ServerId,
+        service: String,
+    },
+    /// A job has stored all files but these. The backup keeps what it had of them.
+    BackupIncomplete {
+        backup: String,
+        files: Vec<FileId>,
+    },
 }

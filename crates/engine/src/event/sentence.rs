@@ -3,7 +3,7 @@
 use super::phrase::{capital, cargo, cargo_label, link_problems, list, partition, reason, refusal, skew, whose_log};
 use super::{EventKind, LossReason, OperationKind};
 use crate::replication::{Describe as _, Epoch, FileNames, counted, in_group, of_group};
-use crate::sim::{DiskCondition, LinkQuality, NodeId, Time};
+use crate::sim::{DiskCondition, FileId, LinkQuality, NodeId, Time};
 use crate::text::listed;
 
 /// Generates `label` and `sentence` from one table, which has both texts for each kind of event.
@@ -453,6 +453,15 @@ texts! { names:
     EventKind::RemovalWaits { server, needed } =>
         format!("{server} can't leave yet"),
         format!("{server} can't leave until another server joins or returns, because a write needs {needed} servers.");
+    EventKind::RemovalWaitsForService { server, service } =>
+        format!("{server} can't leave yet"),
+        format!("{server} has the last running instance of {service}, so it stays until another one runs. A service does not move to other servers.");
+    EventKind::BackupIncomplete { backup, files } =>
+        "backup incomplete".to_owned(),
+        format!(
+            "The backup {backup} could not copy {}. It stored the other files, and keeps any earlier copy.",
+            some_files(files, names)
+        );
     EventKind::Trimmed { server, group } =>
         format!("{server} no longer needed"),
         format!("{server} is no longer needed for the files{} because enough other copies exist.", of_group(*group));
@@ -481,4 +490,13 @@ fn lost_because(reason: LossReason, to: NodeId) -> String {
         LossReason::BadLink => "the link is lossy".to_owned(),
         LossReason::DiskFull => format!("the disk on {to} is full"),
     }
+}
+
+/// Up to three names, and the number of the others.
+fn some_files(files: &[FileId], names: FileNames<'_, '_>) -> String {
+    let mut named: Vec<String> = files.iter().take(3).map(|file| names(*file).to_owned()).collect();
+    if files.len() > named.len() {
+        named.push(counted((files.len() - named.len()) as u64, "other file"));
+    }
+    listed(&named)
 }

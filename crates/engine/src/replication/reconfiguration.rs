@@ -27,7 +27,7 @@ pub(crate) struct Reconfiguration<'a> {
     pub wanted: &'a [ServerId],
     /// The servers that are in sync, or have a vote.
     pub members: &'a [ServerId],
-    /// The servers that can become members only after another has left.
+    /// The servers that are not waited for, such as those that can become members only after another has left.
     pub standbys: &'a [ServerId],
     pub leader: Option<ServerId>,
     /// Whether writes depend on a member that is not wanted.

@@ -35,6 +35,8 @@ pub(crate) struct FaultyNetwork {
     network: Network<Box<Envelope>>,
     /// The cuts that no command has asked for, each with the isolated server that it comes from.
     inherited_cuts: BTreeMap<Link, NodeId>,
+    /// The nodes that a partition has separated from all others.
+    partitioned: BTreeSet<NodeId>,
     /// The links that lose their next message.
     pending_drops: Vec<Link>,
 }
@@ -49,7 +51,12 @@ impl Deref for FaultyNetwork {
 
 impl FaultyNetwork {
     pub fn new(settings: NetworkSettings, streams: Streams) -> Self {
-        Self { network: Network::new(settings, streams), inherited_cuts: BTreeMap::new(), pending_drops: Vec::new() }
+        Self {
+            network: Network::new(settings, streams),
+            inherited_cuts: BTreeMap::new(),
+            partitioned: BTreeSet::new(),
+            pending_drops: Vec::new(),
+        }
     }
 
     pub fn add(&mut self, node: NodeId, zone: Option<ZoneId>) {
@@ -125,16 +132,18 @@ impl FaultyNetwork {
                 }
             }
         }
-        Ok(LinkChange { event: EventKind::Partitioned { side, direction }, losses: self.cut_all(now, &cuts) })
+        let losses = self.cut_all(now, &cuts);
+        let is_isolated = |node: &NodeId| {
+            self.nodes().all(|other| other == *node || (self.is_cut(*node, other) && self.is_cut(other, *node)))
+        };
+        let isolated: Vec<NodeId> = self.nodes().filter(is_isolated).collect();
+        self.partitioned.extend(isolated);
+        Ok(LinkChange { event: EventKind::Partitioned { side, direction }, losses })
     }
 
-    /// A server that is cut off from every other node is cut off from a new one too, until any of its links is healed.
+    /// A server that a partition has isolated is cut off from a new one too, until any of its links is healed.
     pub fn keep_isolated(&mut self, now: Time, new: NodeId) -> Vec<EventKind> {
-        let is_isolated = |server: &NodeId| {
-            let mut others = self.nodes().filter(|node| node != server && *node != new);
-            matches!(server, NodeId::Server(_))
-                && others.all(|node| self.is_cut(*server, node) && self.is_cut(node, *server))
-        };
+        let is_isolated = |node: &NodeId| matches!(node, NodeId::Server(_)) && self.partitioned.contains(node);
         let mut losses = Vec::new();
         for server in self.nodes().filter(is_isolated).collect::<Vec<_>>() {
             let cuts = [(server, new), (new, server)];
@@ -167,6 +176,7 @@ impl FaultyNetwork {
             self.network.set_quality(from, to, LinkQuality::default());
         }
         self.inherited_cuts.clear();
+        self.partitioned.clear();
         Ok(EventKind::AllHealed.into())
     }
 
@@ -229,6 +239,7 @@ impl FaultyNetwork {
             self.network.heal(*from, *to);
         }
         self.inherited_cuts.retain(|_, isolated| *isolated != node);
+        self.partitioned.remove(&node);
     }
 
     fn cut_all(&mut self, now: Time, cuts: &[Link]) -> Vec<EventKind> {

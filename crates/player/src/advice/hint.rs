@@ -29,7 +29,9 @@ pub fn hint(session: &Session, view: &View) -> Hint {
     }
     let next = after_fault(session, view);
     let advice = match &next {
-        Some(Remedy { reason, label, command: Command::Promote { .. } }) => format!("{reason} {label}, or wait."),
+        Some(Remedy { reason, label, command: Command::Promote { .. } | Command::TakeOver { .. } }) => {
+            format!("{reason} {label}, or wait.")
+        }
         Some(Remedy { label, command: Command::Read { .. }, .. }) => format!("{label} to check that it survived."),
         Some(Remedy { label, .. }) => format!("{label} when you are ready."),
         None if is_service(view) => "Click a server to crash it, and watch which one handles the calls.".to_owned(),

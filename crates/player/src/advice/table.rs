@@ -292,7 +292,7 @@ impl<'a> Situation<'a> {
         };
         let unreadable = self.board.rows.iter().find(|row| is_unreadable(row));
         let advice = unreadable.map(|row| self.reach(row)).or_else(|| self.settle_loss())?;
-        Some(advice.after("A backup has to read every file."))
+        Some(advice.after("A full backup has to read every file."))
     }
 
     /// The step towards a file that no running server serves.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use replicarium_engine::sim::FileId;
-use replicarium_engine::world::{BackupAction, BackupStatus, Command, OperationKind, View};
+use replicarium_engine::world::{BackupAction, Command, EventKind, OperationKind, View};
 use replicarium_scenario::{Override, Scenario};
 use replicarium_session::{Opening, Session};
 
@@ -35,7 +35,7 @@ pub(crate) fn snapshot(session: &Session) -> Command {
     Command::Backup { backup, action: BackupAction::Snapshot }
 }
 
-/// The same run, with a backup that can take a snapshot now. None if it can't read every file.
+/// The same run, with a backup that can take a snapshot now. None if it can't read any file.
 pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
     let mut prepared = session.clone();
     if session.backups().is_empty() {
@@ -45,9 +45,19 @@ pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
         prepared = source::finish(opening)?;
     }
     let mut trial = prepared.copy_of_world();
+    trial.drop_events();
     trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
-    let is_taken = trial.backups().first().is_some_and(|backup| backup.status == BackupStatus::Ready);
+    let is_taken = trial.fresh_events().iter().any(|event| matches!(event.kind, EventKind::BackupTaken { .. }));
     Ok(is_taken.then_some(prepared))
+}
+
+/// The names of the deleted files whose last copy the next snapshot would replace.
+pub(crate) fn dropped_by_snapshot(prepared: &Session, board: &Board) -> Vec<String> {
+    let mut trial = prepared.copy_of_world();
+    let kept = trial.apply(snapshot(prepared)).map(|_| trial.backups().remove(0).files).unwrap_or_default();
+    let dropped =
+        board.rows.iter().filter(|row| row.backup.is_some() && kept.iter().all(|(file, ..)| *file != row.file));
+    dropped.map(|row| short_name(&row.name)).collect()
 }
 
 /// The names of the files that a restore would change.
@@ -81,7 +91,7 @@ impl RestorePreview {
                 Some(kept) if is_being_written || row.contents().any(|content| content != kept) => {
                     preview.reverted.push(name);
                 }
-                None if row.exists() => preview.removed.push(name),
+                None if row.exists() && !board.skipped_by_backup.contains(&row.file) => preview.removed.push(name),
                 _ => {}
             }
         }

@@ -116,7 +116,12 @@ impl<'a> Writer<'a> {
             Command::Backup { action: BackupAction::Snapshot, .. }
                 if self.has_happened(|kind| matches!(kind, EventKind::BackupTaken { .. })) =>
             {
-                self.say(ClusterFact::BackedUp);
+                let skipped = self.files(|row| self.board.skipped_by_backup.contains(&row.file));
+                self.say(if skipped.is_empty() {
+                    ClusterFact::BackedUp
+                } else {
+                    ClusterFact::BackedUpExcept(names(&skipped))
+                });
             }
             Command::Restore { .. } | Command::RestoreFile { .. } => self.restore(),
             Command::Write { .. } | Command::Read { .. } | Command::Delete { .. } => {
@@ -143,7 +148,7 @@ impl<'a> Writer<'a> {
                 self.change(Claim::Server(*server, ServerFact::Restarted { is_empty }));
             }
             Command::HealAll => self.change(Claim::Cluster(ClusterFact::Healed)),
-            Command::Promote { server } => {
+            Command::Promote { server } | Command::TakeOver { server, .. } => {
                 let led = self.files(|row| row.exists() && row.primary == Some(*server));
                 let fact = if led.is_empty() { ServerFact::AskedToLead } else { ServerFact::Leads(names(&led)) };
                 self.change(Claim::Server(*server, fact));

@@ -124,6 +124,7 @@ pub(crate) enum ClusterFact {
     NoFiles,
     WriteUnanswered,
     BackedUp,
+    BackedUpExcept(Vec<String>),
     Restoring,
     /// One file, or all.
     Restored(Option<String>),
@@ -310,6 +311,9 @@ impl ClusterFact {
             Self::NoFiles => "No running server has a file.".to_owned(),
             Self::WriteUnanswered => "A write got no ack.".to_owned(),
             Self::BackedUp => "Later changes won't reach this backup.".to_owned(),
+            Self::BackedUpExcept(files) => {
+                format!("The backup could not read {}, and copied only the rest.", file_names(files))
+            }
             Self::Restoring => "The backup is being restored.".to_owned(),
             Self::Restored(Some(file)) => format!("{} is back from the backup.", short_name(file)),
             Self::Restored(None) => "Every file is back as it was in the backup.".to_owned(),

@@ -47,6 +47,8 @@ pub(crate) struct Board {
     pub(crate) rows: Vec<Rc<Row>>,
     /// When the backup that has a column was made, since the start of the run.
     pub(crate) backup_time: Option<Span>,
+    /// The files that the last backup could not copy.
+    pub(crate) skipped_by_backup: Vec<FileId>,
     pub(crate) failovers: Vec<Failover>,
     pub(crate) roles: Roles,
     pub(crate) names: Names,
@@ -96,12 +98,14 @@ impl Board {
         };
         let rows =
             entries(view).iter().filter_map(|row| Row::of(row, &columns, session, view)).map(with_backup).collect();
+        let skipped_by_backup = backup.as_ref().map(|backup| backup.missing.clone()).unwrap_or_default();
         let backup_time = backup.and_then(|backup| backup.point);
         let roles = session.description().roles().unwrap_or(Roles::PRIMARY);
         let mut board = Self {
             columns,
             rows,
             backup_time,
+            skipped_by_backup,
             failovers: Vec::new(),
             roles,
             names: Names::default(),

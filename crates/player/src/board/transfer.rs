@@ -49,7 +49,13 @@ impl Transfer {
             && board.backup_time == Some(last.at.since(session.start()))
             && view.now < last.at + BACKUP_FLIGHT
         {
-            all.extend(board.rows.iter().filter_map(|row| Self::to_backup(row, last.at)));
+            all.extend(
+                board
+                    .rows
+                    .iter()
+                    .filter(|row| !board.skipped_by_backup.contains(&row.file))
+                    .filter_map(|row| Self::to_backup(row, last.at)),
+            );
         }
         for failover in board.failovers.iter().filter(|failover| failover.is_badge_moving(view.now)) {
             all.extend(Self::of_badge(*failover, board.roles.leader));

@@ -178,7 +178,13 @@ impl FreePlay {
         let command = action.command(&self.session, &self.session.view());
         let mut next = self.session_at_playhead()?;
         // The cluster would refuse the write, and the visitor's text would be gone.
-        while is_write && next.world().is_restoring() && next.check_room().is_ok() {
+        let written = next
+            .world()
+            .files()
+            .find(|id| matches!(&*command.plain(), Command::Write { file, .. } if file == next.file_name(*id)));
+        let restores_all = next.recoveries().last().is_some_and(|restore| restore.file.is_none());
+        let is_affected = restores_all || written.is_some_and(|file| next.world().is_being_restored(file));
+        while is_write && is_affected && next.world().is_restoring() && next.check_room().is_ok() {
             next.advance(next.now() + Span::from_millis(1));
         }
         let operation = self.apply(next, vec![command])?;

@@ -46,8 +46,9 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
         Task::BackUp | Task::ReplaceBackup => {
             let prepared = backup::prepared(session)?
                 .ok_or_else(|| backup_refusal(&Situation::of(session, &view, &board, true)))?;
-            if matches!(task, Task::BackUp) && !preview.recovered.is_empty() {
-                Decision::Show(Sheet::Replace(preview.recovered))
+            let dropped = backup::dropped_by_snapshot(&prepared, &board);
+            if matches!(task, Task::BackUp) && !dropped.is_empty() {
+                Decision::Show(Sheet::Replace(dropped))
             } else {
                 Decision::BackUp(Box::new(prepared))
             }
@@ -61,6 +62,6 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
 fn backup_refusal(now: &Situation<'_>) -> String {
     match now.before_backup() {
         Some(Advice { text, offer: Some(offer), .. }) => format!("{text} {}, and then back up.", offer.label),
-        _ => "A backup has to read every file. Try again when the servers of each are running and in sync.".to_owned(),
+        _ => "The backup can't read any file. Try again when their servers are running and in sync.".to_owned(),
     }
 }

@@ -186,6 +186,7 @@ fn is_as_on_front_page(session: &Session) -> bool {
         | Command::Crash { .. }
         | Command::Restart { .. }
         | Command::Promote { .. }
+        | Command::TakeOver { .. }
         | Command::AddServer { .. }
         | Command::RemoveServer { .. }
         | Command::Backup { action: BackupAction::Snapshot, .. }

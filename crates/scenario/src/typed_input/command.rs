@@ -24,7 +24,7 @@ const CHAOS_SPAN: Span = Span::from_millis(20_000);
 type Form = (&'static str, fn(&[&str]) -> Option<Command>, &'static str);
 
 /// Every command except settings and those that take free text.
-const FORMS: [Form; 45] = [
+const FORMS: [Form; 46] = [
     ("kill", |rest| Some(Command::Kill { server: one_server(rest)? }), "kill S1"),
     ("crash coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
     ("stop coordinator", |rest| Some(Command::CrashCoordinator { node: coordinator(rest)? }), "crash coordinator"),
@@ -41,6 +41,7 @@ const FORMS: [Form; 45] = [
     ("resume", |rest| Some(Command::Resume { server: one_server(rest)? }), "resume S1"),
     ("wipe", |rest| Some(Command::Wipe { server: one_server(rest)? }), "wipe S1"),
     ("promote", |rest| Some(Command::Promote { server: one_server(rest)? }), "promote S2"),
+    ("take over", take_over, "take over notes.txt S2"),
     ("remove", |rest| Some(Command::RemoveServer { server: one_server(rest)? }), "remove S3"),
     ("add server", add_server, "add server"),
     ("add", add_server, "add server"),
@@ -305,6 +306,11 @@ fn rot(rest: &[&str]) -> Option<Command> {
     let [one, other] = rest else { return None };
     let (server, file) = server(one).map(|server| (server, other)).or_else(|| Some((server(other)?, one)))?;
     Some(Command::Rot { server, file: (*file).to_owned(), bit: 0 })
+}
+
+fn take_over(rest: &[&str]) -> Option<Command> {
+    let (file, named) = rest.split_first()?;
+    Some(Command::TakeOver { file: (*file).to_owned(), server: one_server(named)? })
 }
 
 fn read(rest: &[&str]) -> Option<Command> {

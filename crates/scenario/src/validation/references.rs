@@ -208,6 +208,10 @@ impl<'a> Known<'a> {
             Command::ForceTimeout { .. } => targets("force_timeout"),
             Command::ForceConfiguration { .. } => targets("force_configuration"),
             Command::DropMessage { from, to, .. } => in_field("drop_message", self.two_nodes(*from, *to)),
+            Command::TakeOver { file, .. } if self.is_service(file) => targets("take_over.server"),
+            Command::TakeOver { file, .. } => {
+                targets("take_over.server").and(in_field("take_over.file", self.file(file)))
+            }
             Command::Promote { .. } => targets("promote"),
             Command::SetWorkload { client, .. } => in_field("workload.client", self.node(NodeId::Client(*client))),
             Command::Write { file, placement, .. } => {

@@ -115,6 +115,9 @@ fn format_command(command: &Command, text_limit_bytes: Option<u64>) -> Option<St
             format!("drop_message = {{ from = {}, to = {}{id} }}", node(*from), node(*to))
         }
         Command::Promote { server } => on_server("promote", *server),
+        Command::TakeOver { file, server } => {
+            format!("take_over = {{ file = {}, {} }}", toml_string(file), on_server("server", *server))
+        }
         Command::SetPolicy { changes } => {
             let changes: Vec<String> = changes.iter().map(rule_text).collect();
             format!("policy = {{ {} }}", changes.join(", "))
@@ -286,6 +289,7 @@ mod tests {
             "disk = { server = \"S1\", full = true }",
             "disk = { server = \"S1\", stalled = true }",
             "force_configuration = \"S3\"",
+            r#"take_over = { file = "a", server = "S3" }"#,
             r#"set_copies = { file = "a", copies = 2, server = "S3" }"#,
             r#"set_copies = { file = "a", copies = "every server" }"#,
             r#"write = { file = "a", text = "b", copies = 2, adjustable = true }"#,

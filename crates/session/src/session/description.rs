@@ -6,7 +6,9 @@ use replicarium_engine::check::{Claim, Statement};
 use replicarium_engine::replication::{Description, Version};
 use replicarium_engine::sim::{FileId, OperationId, ServerId, Span, Time};
 use replicarium_engine::world::ledger::Verdict;
-use replicarium_engine::world::{BackupView, Command, FileDescription, Recovery, SpreadView, WindowView};
+use replicarium_engine::world::{
+    BackupFailure, BackupView, Command, EventKind, FileDescription, Recovery, SpreadView, WindowView,
+};
 
 use super::Session;
 
@@ -112,6 +114,41 @@ impl Session {
     #[must_use]
     pub fn is_restoring(&self) -> bool {
         self.world.is_restoring()
+    }
+
+    /// What a failing backup's last job could not store, and what helps.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn backup_failure(&self, backup: &BackupView) -> Option<String> {
+        let name = &backup.settings.name;
+        let event = self.events().incidents().iter().rev().find(|event| match &event.kind {
+            EventKind::BackupFailed { backup, .. }
+            | EventKind::BackupIncomplete { backup, .. }
+            | EventKind::BackupBroken { backup } => backup == name,
+            _ => false,
+        })?;
+        let mut text = match event.kind {
+            EventKind::BackupBroken { .. } => {
+                format!("The backup {name} stored nothing new, because {}.", BackupFailure::Broken)
+            }
+            _ => self.world.sentence(event),
+        };
+        if let Some(&file) = backup.missing.first() {
+            let name = self.file_name(file);
+            let cure = match (self.world.lost_write(file), self.advice(file)) {
+                (Some(_), advice) => {
+                    let advice = advice.map(|advice| format!(" {advice}")).unwrap_or_default();
+                    let restore = if self.restorable(file).is_some() { "restore, " } else { "" };
+                    format!(
+                        "Acknowledged data of {name} is lost.{advice} The backup skips {name} until you {restore}rewrite or delete that file."
+                    )
+                }
+                (None, Some(advice)) => advice.to_string(),
+                (None, None) => format!("The next job copies {name} if it can reach that file's servers."),
+            };
+            text = format!("{text} {cure}");
+        }
+        Some(self.named(text))
     }
 
     /// The newest version of a file that an available backup holds, as a [`Claim::Restorable`].

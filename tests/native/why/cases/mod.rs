@@ -64,8 +64,9 @@ fn the_ledger_gives_the_right_verdict_and_reason() {
             "v1 has 6 of its 6 shards, but a read can reach only 4, with none to spare.",
         ),
     ] {
-        let row = case(name).ledger().rows.remove(0);
-        assert_eq!((row.verdict, row.reason.as_str()), (verdict, reason), "{name}");
+        let session = case(name);
+        let (found, why) = session.world().ledger_reason(session.ledger().rows[0].file);
+        assert_eq!((found, why.to_string().as_str()), (verdict, reason), "{name}");
     }
     assert_eq!(case("lww-headline-swapped").ledger().headline().2, "Lost: a.");
     case("false-invariant-alarm");

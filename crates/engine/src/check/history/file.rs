@@ -30,7 +30,12 @@ impl FileHistory {
                 return;
             }
             if !self.descends_from(revision, *last) && self.written.contains_key(last) {
-                concurrent.push(*last);
+                // No server will ever keep a destroyed write as a sibling.
+                if self.is_missing(*last) {
+                    self.lose(*last, None);
+                } else {
+                    concurrent.push(*last);
+                }
             }
         }
         concurrent.push(revision);

@@ -133,6 +133,14 @@ impl<'a> Cluster<'a> {
         self.placer.wanted(self.configuration, group)
     }
 
+    /// The servers that run a service, including those that are leaving.
+    pub fn instances(self, group: GroupId) -> &'a [ServerId] {
+        match self.configuration.groups.get(&group).map(|spec| &spec.placement) {
+            Some(GroupPlacement::Fixed(servers)) => servers,
+            _ => &[],
+        }
+    }
+
     /// The servers that the ring assigns to a group, in ring order.
     pub fn on_ring(self, group: GroupId) -> &'a [ServerId] {
         self.placer.on_ring(group)

@@ -131,7 +131,10 @@ pub struct ControlPolicy {
 }
 
 impl ControlPolicy {
-    pub(crate) fn limits_adjustable_repairs(&self) -> bool {
+    /// Whether `repairs_at_once` was set, and so applies beyond the ring.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn limits_adjustable_repairs(&self) -> bool {
         self.limits_all_repairs || self.repairs_at_once != Self::default().repairs_at_once
     }
 }

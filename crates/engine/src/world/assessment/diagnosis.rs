@@ -86,7 +86,7 @@ impl Assessor<'_> {
         let needs_leader = is_write || operation.asks_primary || operation.kind == OperationKind::Call;
         if needs_leader && let Some(shortage) = self.cluster.votes(group).and_then(Votes::shortage) {
             shortage
-        } else if let Some(wait) = waits.or(reported) {
+        } else if let Some(wait) = furthest(waits, reported) {
             self.with_circumstances(group, wait)
         } else if needs_leader
             && !operation.is_directed
@@ -244,6 +244,8 @@ impl Assessor<'_> {
             manual(Claim::WaitsForOperator)
         } else if self.cluster.is_failover_deferred() && self.cluster.is_electing(group) {
             say!["the coordinator ", ("waits", "waited"), " for a server that may have more acknowledged writes"]
+        } else if self.cluster.is_electing(group) && self.cluster.catalogue.services().any(|(_, own)| own == group) {
+            say!["no instance of the service", has, " replied to the coordinator"]
         } else if self.cluster.is_electing(group) {
             say!["too few up-to-date servers ", ("have", "had"), " replied for the coordinator to choose a new ", role]
         } else if stopped.is_some() && self.cluster.policy().failover == Failover::Manual {
@@ -268,4 +270,13 @@ impl Assessor<'_> {
             say![Claim::CoordinatorDown, "the coordinator ", ("has", "had"), " too few running nodes for a majority"]
         }
     }
+}
+
+/// An attempt that has just begun says less than an earlier one that got more replies.
+fn furthest(current: Option<Claim>, earlier: Option<Claim>) -> Option<Claim> {
+    let replies = |claim: &Option<Claim>| match claim {
+        Some(Claim::Waited { wait: Wait::Replies { has, .. }, .. }) => Some(*has),
+        _ => None,
+    };
+    if replies(&current).is_some_and(|has| Some(has) < replies(&earlier)) { earlier } else { current.or(earlier) }
 }

@@ -85,7 +85,9 @@ impl Assessor<'_> {
             (false, ..) => ((has_tombstone && !has_value) || is_forgotten()).then_some(Deletion::Untold),
             (true, true, _) => Some(Deletion::Rewritten),
             // Too few shards of an earlier version are left to bring it back.
-            (true, false, Some((server, value))) if !has_shards => {
+            (true, false, Some((server, value)))
+                if !has_shards && self.in_transit(file, group, &[last.revision]).is_empty() =>
+            {
                 Some(Deletion::Undone { server: *server, version: value.version })
             }
             (true, false, _) => Some(Deletion::Acknowledged),

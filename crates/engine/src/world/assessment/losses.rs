@@ -55,7 +55,7 @@ impl Assessor<'_> {
         })
     }
 
-    /// Whether some file that the coordinator manages is intact only because of this server's disk.
+    /// Whether some file is intact only because of this server's disk.
     pub fn has_last_copy(&self, server: ServerId) -> bool {
         let cluster = self.cluster;
         self.history.files().any(|file| {
@@ -63,11 +63,11 @@ impl Assessor<'_> {
             let is_stale_elsewhere = |group| {
                 cluster.servers.ids().any(|other| other != server && cluster.copy_on_disk(other, group, file).is_some())
             };
-            cluster.catalogue.group(file).is_some_and(|group| {
-                cluster.is_appointed(group)
-                    && self.needs_disk(file, group, server)
-                    && (exists || is_stale_elsewhere(group))
-            }) && !self.is_data_lost(file)
+            cluster
+                .catalogue
+                .group(file)
+                .is_some_and(|group| self.needs_disk(file, group, server) && (exists || is_stale_elsewhere(group)))
+                && !self.is_data_lost(file)
         })
     }
 

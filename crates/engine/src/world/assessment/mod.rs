@@ -62,7 +62,7 @@ impl<'a> Assessor<'a> {
     }
 
     /// Whether the last acknowledged data is lost, ignoring earlier losses.
-    fn is_data_lost(&self, file: FileId) -> bool {
+    pub fn is_data_lost(&self, file: FileId) -> bool {
         self.assess_file(file, &EarlierLosses::default()).verdict == Verdict::LostAcknowledged
     }
 
@@ -136,5 +136,10 @@ impl<'a> Assessor<'a> {
             LedgerModel::Quorums => self.assess_quorums(file, group, under_way, lost_before),
             LedgerModel::Sites => self.assess_sites(file, group, under_way, lost_before),
         }
+    }
+
+    /// Whether the last acknowledged data exists, but no client can read it.
+    pub fn is_unreadable(&self, file: FileId) -> bool {
+        self.assess_file(file, &EarlierLosses::default()).verdict == Verdict::Unavailable
     }
 }

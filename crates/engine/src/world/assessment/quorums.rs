@@ -56,10 +56,15 @@ impl Assessor<'_> {
                 .servers
                 .instances_of(group)
                 .any(|(_, instance)| instance.held_on_disk(file).all().iter().any(is_later));
+        let mut reachable = self.reachable_sets(group);
+        // A holder of a shard replies only after its earlier writes are on disk.
+        for asked in reachable.iter_mut().filter(|_| description.splits_files()) {
+            asked.retain(|server| !self.waits_for_stalled_disk(*server, group));
+        }
         QuorumEvidence {
             has_unfinished_write,
             redundancy: description.redundancy(),
-            reachable: self.reachable_sets(group),
+            reachable,
             has_timestamps: self.cluster.write_order(file) == WriteOrder::LastWriterWins,
             serves_corrupt: !self.cluster.policy().checksums,
             description,
@@ -69,7 +74,7 @@ impl Assessor<'_> {
 
     /// For each member that a client can reach, the servers that it can ask, beginning with itself. Includes one spare
     /// fallback.
-    fn reachable_sets(&self, group: GroupId) -> Vec<Vec<ServerId>> {
+    pub fn reachable_sets(&self, group: GroupId) -> Vec<Vec<ServerId>> {
         let members = self.cluster.catalogue.members(group);
         let asked_by = |coordinator: ServerId| {
             let answers = |other: &ServerId| {

@@ -102,7 +102,7 @@ impl Assessor<'_> {
     }
 
     /// A follower replies only after its earlier writes are on disk.
-    fn waits_for_stalled_disk(&self, id: ServerId, group: GroupId) -> bool {
+    pub(super) fn waits_for_stalled_disk(&self, id: ServerId, group: GroupId) -> bool {
         self.cluster.servers.get(id).is_some_and(|server| {
             server.disk_condition().is_stalled() && server.instance(group).is_some_and(Instance::has_unsynced)
         })

@@ -25,7 +25,9 @@ impl Assessor<'_> {
             let last = self.history.last_acknowledged(file);
             evidence.deletion = last.is_some_and(|last| last.deletes).then_some(Deletion::Acknowledged);
         }
-        let is_reachable = |server: &ServerId| self.cluster.servers.is_up(*server) && self.cluster.has_client(*server);
+        // Clients ask no site that the ring has replaced.
+        let members = self.cluster.catalogue.members(group);
+        let is_reachable = |server: &ServerId| members.contains(server) && self.cluster.is_reachable(*server);
         let sites = SiteEvidence {
             description,
             reachable: self.cluster.servers.instances_of(group).map(|(id, _)| id).filter(is_reachable).collect(),

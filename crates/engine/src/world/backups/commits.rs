@@ -196,8 +196,18 @@ impl Backups {
         };
         let content = requests.operations().get(operation).and_then(|found| found.content.clone());
         let acknowledged_at = Some(now);
-        let entry =
-            Entry { at: now, file, version, content, operation, origin, revision, follows_loss, acknowledged_at };
+        let entry = Entry {
+            at: now,
+            file,
+            version,
+            content,
+            operation,
+            origin,
+            revision,
+            follows_loss,
+            restores: restored.as_ref().map(|restored| restored.point.length),
+            acknowledged_at,
+        };
         AcknowledgedChange { entry, heads, restored }
     }
 

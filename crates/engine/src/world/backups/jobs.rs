@@ -1,8 +1,9 @@
 //! Fills the backups: takes snapshots and ships the log.
 //!
-//! A job fails if the running servers that it can reach lack acknowledged data that it has to copy. After the cluster
-//! loses an acknowledged write, snapshots resume once that file is written again, and the log resumes with the next
-//! snapshot or restore.
+//! A job skips a file if the running servers that it can reach lack acknowledged data of it. The backup keeps its last
+//! good copy of that file, until a job can copy the file again. A job fails if it can copy none of its files.
+
+use std::collections::BTreeSet;
 
 use super::Backups;
 use super::journal::{Point, Reading};
@@ -25,6 +26,7 @@ impl Backups {
         }
         let mut events = Vec::new();
         let backup = &self.all[index];
+        let skipped: Vec<FileId> = backup.skipped_files().collect();
         let result = match job {
             _ if backup.is_broken => Err(BackupFailure::Broken),
             _ if !backup.settings.place.is_up(assessor.cluster) => Err(BackupFailure::Unavailable),
@@ -42,6 +44,15 @@ impl Backups {
             let backup = backup.settings.name.clone();
             events.push(EventKind::BackupFailed { backup, reason });
         }
+        if result.is_ok()
+            && !backup.missing.is_empty()
+            && (job == Job::Snapshot || had_failed || backup.missing != skipped)
+        {
+            events.push(EventKind::BackupIncomplete {
+                backup: backup.settings.name.clone(),
+                files: backup.missing.clone(),
+            });
+        }
         events
     }
 
@@ -56,20 +67,19 @@ impl Backups {
             self.record_commits(assessor, file, Reading::Whole);
         }
         let present = Point { at: now, length: self.journal.len() };
-        self.journal.files(present.length).try_for_each(|entry| self.check_copy(assessor, index, entry.file))?;
-        // A deletion has to reach the backup too, although the snapshot needs no data for it.
-        if history.files().any(|file| self.check_copy(assessor, index, file) == Err(BackupFailure::Unreachable)) {
-            return Err(BackupFailure::Unreachable);
-        }
+        let missing = self.missing_files(assessor, index, &history.files().collect())?;
         if self.all[index].has_log() {
             // The snapshot is valid even if the log before it is incomplete.
             let _ = self.ship_log(assessor, index, events);
         }
-        let files = self.journal.files(present.length).count();
+        self.skip(index, missing, present);
         let backup = &mut self.all[index];
         backup.add_snapshot(present);
-        let backup = backup.settings.name.clone();
-        events.push(EventKind::BackupTaken { backup, files });
+        let files = backup
+            .files(&self.journal, present)
+            .filter(|entry| backup.missing.binary_search(&entry.file).is_err())
+            .count();
+        events.push(EventKind::BackupTaken { backup: backup.settings.name.clone(), files });
         Ok(())
     }
 
@@ -82,19 +92,27 @@ impl Backups {
         let present = Point { at: assessor.now, length: self.journal.len() };
         let Some(last) = self.all[index].segments.back() else { return Ok(()) };
         let range = last.end.length..present.length;
-        for entry in self.journal.entries(range.clone()) {
-            if entry.follows_loss {
-                return Err(BackupFailure::MissingData);
-            }
-            self.check_copy(assessor, index, entry.file)?;
+        let skipped: Vec<FileId> = self.all[index].skipped_files().collect();
+        let changed = self.journal.entries(range.clone()).map(|entry| entry.file);
+        // An idle log must not hide that the last snapshot has failed.
+        let doubtful = skipped.iter().chain(&self.all[index].missing).copied();
+        let files = changed.chain(doubtful).collect();
+        let missing = match self.missing_files(assessor, index, &files) {
+            Err(_) if self.all[index].missing == skipped => skipped,
+            result => result?,
+        };
+        // No log leads across a loss, so such a file is copied whole.
+        for entry in self.journal.entries(range.clone()).filter(|entry| entry.follows_loss) {
+            self.all[index].open_gap(entry.file);
         }
+        let changes = self.journal.entries(range).filter(|entry| missing.binary_search(&entry.file).is_err()).count();
+        self.skip(index, missing, present);
         let backup = &mut self.all[index];
         if let Some(last) = backup.segments.back_mut() {
             last.end = present;
         }
-        if !range.is_empty() {
-            let backup = backup.settings.name.clone();
-            events.push(EventKind::LogArchived { backup, changes: range.len() });
+        if changes > 0 {
+            events.push(EventKind::LogArchived { backup: backup.settings.name.clone(), changes });
         }
         Ok(())
     }
@@ -179,8 +197,7 @@ impl Backups {
     /// Returns no event if the backup was empty.
     pub fn destroy(&mut self, index: usize) -> Option<EventKind> {
         let backup = &mut self.all[index];
-        let was_empty = core::mem::take(&mut backup.segments).is_empty();
-        (!was_empty).then(|| EventKind::BackupDestroyed { backup: backup.settings.name.clone() })
+        backup.clear().then(|| EventKind::BackupDestroyed { backup: backup.settings.name.clone() })
     }
 
     /// The backups that were on a server's disk, or in a zone that has no servers left.
@@ -191,5 +208,47 @@ impl Backups {
             BackupPlace::Server(host) => host == server,
         };
         (0..self.all.len()).filter(is_lost).collect()
+    }
+
+    /// Those of a job's files that it can't copy now, in the order of their IDs. It fails if that is all of them.
+    fn missing_files(
+        &mut self,
+        assessor: Assessor<'_>,
+        index: usize,
+        files: &BTreeSet<FileId>,
+    ) -> Result<Vec<FileId>, BackupFailure> {
+        let mut missing = Vec::new();
+        let mut failure = None;
+        let mut copies_any = false;
+        for file in files.iter().copied() {
+            match self.check_copy(assessor, index, file) {
+                Ok(()) => copies_any |= self.journal.value(file, self.journal.len()).is_some(),
+                Err(BackupFailure::MissingData) if self.stays_deleted(assessor, file) => {}
+                Err(reason) => {
+                    missing.push(file);
+                    failure.get_or_insert(reason);
+                }
+            }
+        }
+        self.all[index].missing.clone_from(&missing);
+        failure.filter(|_| !copies_any).map_or(Ok(missing), Err)
+    }
+
+    /// A backup needs no data for a deleted file, unless that has come back.
+    fn stays_deleted(&self, assessor: Assessor<'_>, file: FileId) -> bool {
+        self.journal.value(file, self.journal.len()).is_none_or(|entry| entry.content.is_none())
+            && !assessor.is_data_lost(file)
+    }
+
+    /// A job stores everything up to `present`, except the missing files.
+    pub(super) fn skip(&mut self, index: usize, missing: Vec<FileId>, present: Point) {
+        let backup = &mut self.all[index];
+        for file in backup.skipped_files().filter(|file| missing.binary_search(file).is_err()).collect::<Vec<_>>() {
+            backup.close_gap(file, present);
+        }
+        for file in &missing {
+            backup.open_gap(*file);
+        }
+        backup.missing = missing;
     }
 }

@@ -25,6 +25,8 @@ pub(crate) struct Entry {
     pub revision: Option<Revision>,
     /// Whether the cluster lost a write of the file before this one, so that no log leads here.
     pub follows_loss: bool,
+    /// For the write of a restore, the number of entries in the state that it went back to.
+    pub restores: Option<usize>,
     /// When its client got the ack. Only such a change counts among the losses of a restore.
     pub acknowledged_at: Option<Time>,
 }
@@ -146,6 +148,7 @@ impl Journal {
                 origin,
                 revision: Some(copy.revision()),
                 follows_loss: false,
+                restores: None,
                 acknowledged_at: None,
             };
             self.losses.insert(file, self.losses(file));
@@ -208,6 +211,16 @@ impl Journal {
         values.map(|((_, Reverse(index)), value)| (*index, value)).filter(move |(index, _)| *index < length)
     }
 
+    pub fn count_changes(&self, file: FileId, range: Range<usize>) -> usize {
+        self.history(file, range.end).take_while(|(index, _)| *index >= range.start).count()
+    }
+
+    /// When the file first changed after this operation.
+    pub fn replaced_at(&self, file: FileId, operation: OperationId) -> Option<Time> {
+        let entries = self.history(file, self.len()).map(|(index, _)| &self.entries[index]);
+        Some(entries.take_while(|entry| entry.operation != operation).last()?.at)
+    }
+
     fn file_value(&self, file: FileId, length: usize) -> Option<&FileValue> {
         self.history(file, length).next().map(|(_, value)| value)
     }
@@ -234,14 +247,13 @@ impl Journal {
         same.chain(replaced.copied()).collect()
     }
 
-    /// The clients' acknowledged writes of a file after a point and up to `to`, oldest first. A restore of that point loses them.
-    pub fn later_writes(&self, file: FileId, point: Point, to: Option<Time>) -> impl Iterator<Item = &Entry> {
-        let length = to.map_or(self.len(), |to| self.point_at(to).length);
-        let indexes = self.history(file, length).map(|(index, _)| index);
-        let later: Vec<usize> = indexes.take_while(|index| *index >= point.length).collect();
-        let entries = later.into_iter().rev().map(|index| &self.entries[index]);
+    /// The clients' acknowledged writes among the [`Self::later_changes`], up to `to`. The restore loses them.
+    pub fn later_writes(&self, file: FileId, undone: Range<usize>, to: Option<Time>) -> impl Iterator<Item = &Entry> {
+        let length = undone.start;
+        let entries =
+            self.later_changes(file, undone).into_iter().filter(move |entry| to.is_none_or(|to| entry.at <= to));
         // A write that the restored state has already replaced is no loss, however late its ack came.
-        let restored = move || self.restored_values(file, point.length);
+        let restored = move || self.restored_values(file, length);
         entries
             .skip_while(|entry| entry.revision.is_none())
             .filter(move |entry| {
@@ -255,11 +267,6 @@ impl Journal {
         self.losses.iter().map(|(file, _)| *file)
     }
 
-    /// The files that exist after the first `length` entries.
-    pub fn files(&self, length: usize) -> impl Iterator<Item = &Entry> {
-        self.file_ids().filter_map(move |file| self.value(file, length)).filter(|entry| entry.content.is_some())
-    }
-
     pub fn point_at(&self, at: Time) -> Point {
         let mut low = 0;
         let mut high = self.len();
@@ -268,5 +275,21 @@ impl Journal {
             if self.entries[middle].at <= at { low = middle + 1 } else { high = middle }
         }
         Point { at, length: low }
+    }
+
+    /// The changes of a file that a restore undoes, oldest first. `undone` reaches from its point to its start.
+    /// The changes that an earlier restore has undone don't count again.
+    pub fn later_changes(&self, file: FileId, undone: Range<usize>) -> Vec<&Entry> {
+        let mut changes = Vec::new();
+        let mut in_effect = self.len();
+        for (index, _) in self.history(file, self.len()).take_while(|(index, _)| *index >= undone.start) {
+            if index < in_effect {
+                let entry = &self.entries[index];
+                changes.push(entry);
+                in_effect = entry.restores.filter(|_| index < undone.end).unwrap_or(index);
+            }
+        }
+        changes.reverse();
+        changes
     }
 }

@@ -1,6 +1,7 @@
 //! The journal of committed changes, the backups' jobs, and the restore.
 //!
-//! - A backup never has a gap. So whatever it can restore is a prefix of the journal, and it only records which prefixes.
+//! - What a backup can restore of a file is a prefix of the journal, so it only records which prefixes it has.
+//! - A backup never drops its last good copy of a file that it can't copy.
 //! - At most one restore runs. Meanwhile no job runs, and only the restore changes its files.
 //! - A restore's write without an ack is remembered, since the servers may still commit it.
 

@@ -2,15 +2,16 @@
 //!
 //! A file with siblings takes one write for each. The first replaces all that the file has, and the others replace nothing.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::Backups;
+use super::journal::Point;
 use super::recovery::{Recovery, Restore, Restored};
-use super::step::{FileRestore, RestoreAction, RestoreStep, Waited};
+use super::step::{FileRestore, RestoreAction, RestoreCondition, RestoreStep, Waited};
 use crate::client::{ReadTarget, Target};
 use crate::event::{EventKind, RestoreFailure};
 use crate::replication::{Change, Instance};
-use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, ServerId, Span, Time};
+use crate::sim::{ClientId, EventId, FileId, GroupId, NodeId, OperationId, Span, Time};
 use crate::world::assessment::Assessor;
 use crate::world::cluster::ClusterState;
 use crate::world::command::error::CommandError;
@@ -63,16 +64,23 @@ impl Backups {
         }
         let named = name.map(|name| self.find_backup(name)).transpose()?;
         let (index, plan) =
-            self.choose_restore(assessor, named, to.or_else(|| self.last_time_with(assessor, file?, named)))?;
+            self.choose_restore(assessor, file, named, to.or_else(|| self.last_time_with(assessor, file?, named)))?;
         if let Some(file) = file
-            && self.journal.value(file, plan.point.length).is_none_or(|entry| entry.content.is_none())
+            && self.all[index].value(&self.journal, file, plan.point).is_none_or(|entry| entry.content.is_none())
         {
             return Err(CommandError::NotInBackup(cluster.file_name(file).to_owned()));
         }
         let source = &self.all[index];
         let read_at = now + source.read_time(&self.journal, plan, file);
         let backup = source.settings.name.clone();
-        let point = plan.point.at.since(start);
+        let point_of = |file| source.point_of(&self.journal, file, plan.point);
+        let point = file.and_then(point_of).unwrap_or(plan.point).at.since(start);
+        let points = self.journal.file_ids().map(|file| (file, point_of(file)));
+        let last_copied = |file| source.last_copied(file, plan.point).unwrap_or(Point { at: start, length: 0 });
+        let is_outdated =
+            |file: &FileId| self.journal.count_changes(*file, last_copied(*file).length..plan.point.length) > 0;
+        let outdated: Vec<FileId> = self.journal.file_ids().filter(|one| file.is_none() && is_outdated(one)).collect();
+        let unrecoverable = outdated.iter().filter(|file| point_of(**file).is_none() && assessor.is_data_lost(**file));
         let started = match file {
             Some(file) => EventKind::FileRestoreStarted { file, backup: backup.clone(), point },
             None => EventKind::RestoreStarted { backup: backup.clone(), point },
@@ -81,17 +89,21 @@ impl Backups {
             backup: index,
             file,
             point: plan.point,
+            skipped: points.filter(|(_, point)| *point != Some(plan.point)).collect(),
+            unrecoverable: unrecoverable.map(|file| (*file, last_copied(*file))).collect(),
             to,
             event,
+            began_after: self.journal.len(),
             queue: None,
             in_flight: Vec::new(),
             siblings_written: BTreeMap::new(),
             progress_at: read_at,
             has_failed_write: false,
-            intervened_at: None,
+            intervened_at: BTreeMap::new(),
         };
         let file = file.map(|file| cluster.file_name(file).to_owned());
-        let mut recovery = Recovery { backup, file, started: now.since(start), point, ..Recovery::default() };
+        let skipped = outdated.iter().map(|file| cluster.file_name(*file).to_owned()).collect();
+        let mut recovery = Recovery { backup, file, started: now.since(start), point, skipped, ..Recovery::default() };
         recovery.count_losses(&self.journal, &restore);
         self.recoveries.push(recovery);
         self.restore = Some(restore);
@@ -124,36 +136,59 @@ impl Backups {
         if is_idle && restore.queue.as_ref().is_some_and(VecDeque::is_empty) {
             RestoreProgress::Finished
         } else if is_idle && now.since(restore.progress_at) > attempt_time(cluster).times(ATTEMPTS) {
+            let covered = history.files().filter(|file| restore.covers(*file)).count();
+            if let Some(left) = restore.queue.as_ref().filter(|left| left.len() < covered)
+                && let Some(recovery) = self.recoveries.last_mut()
+            {
+                recovery.unfinished = left.iter().map(|file| cluster.file_name(*file).to_owned()).collect();
+            }
             RestoreProgress::Failed(RestoreFailure::NotAccepted)
         } else {
             RestoreProgress::Running
         }
     }
 
-    /// None while the restore waits.
+    /// None while the restore waits. A file that needs help comes last, so that it holds up no other.
     pub fn next_task(&self, planner: Planner<'_>) -> Option<RestoreTask> {
         let has_room = |restore: &&Restore| restore.in_flight.len() < if restore.has_failed_write { 1 } else { WINDOW };
         let restore = self.restore.as_ref().filter(has_room)?;
-        let file = *restore.queue.as_ref()?.front()?;
         let is_for_one_file = restore.file.is_some();
-        let waited = restore.waited(planner.assessor.now, attempt_time(planner.assessor.cluster));
-        let action = restore_step(planner, file, is_for_one_file, waited).action?;
-        Some(RestoreTask { file, group: planner.assessor.group_of(file), action, is_for_one_file })
+        let assessor = planner.assessor;
+        let mut waiting_groups = BTreeSet::new();
+        let mut doubtful = None;
+        for file in restore.queue.as_ref()?.iter().copied() {
+            let group = assessor.group_of(file);
+            if waiting_groups.contains(&group) {
+                continue;
+            }
+            let waited = restore.waited(group, assessor.now, attempt_time(assessor.cluster));
+            let step = restore_step(planner, file, is_for_one_file, waited);
+            let task = step.action.map(|action| RestoreTask { file, group, action, is_for_one_file });
+            if task.is_some() && step.condition.is_none() {
+                return task;
+            }
+            doubtful = doubtful.or(task);
+            if step.condition != Some(RestoreCondition::CompleteSite) {
+                waiting_groups.insert(group);
+            }
+        }
+        doubtful
     }
 
-    /// This operation writes the next file. Returns its change.
-    pub fn begin_write(&mut self, operation: OperationId) -> Option<Change> {
+    /// This operation writes the task's file. Returns its change.
+    pub fn begin_write(&mut self, task: &RestoreTask, operation: OperationId) -> Option<Change> {
         let restore = self.restore.as_mut()?;
-        let file = restore.queue.as_mut()?.pop_front()?;
+        let file = task.file;
+        restore.dequeue(file);
         restore.in_flight.push(operation);
-        restore.intervened_at = None;
-        let value = self.journal.restored_values(file, restore.point.length).nth(restore.sibling(file));
+        restore.intervened_at.remove(&task.group);
+        let value = self.journal.restored_values(file, restore.point_of(file).length).nth(restore.sibling(file));
         Some(value.and_then(|entry| entry.content.clone()).map_or(Change::Delete, Change::Put))
     }
 
-    pub fn on_takeover(&mut self, at: Time) {
+    pub fn on_takeover(&mut self, group: GroupId, at: Time) {
         if let Some(restore) = &mut self.restore {
-            restore.intervened_at = Some(at);
+            restore.intervened_at.insert(group, at);
         }
     }
 
@@ -171,7 +206,13 @@ impl Backups {
 
     /// An operation has ended. If it was a write of the restore that failed, the file is written again later.
     /// Returns the event of the restore, if that can continue at once.
-    pub fn on_restore_write_ended(&mut self, now: Time, operation: OperationId, file: FileId) -> Option<EventId> {
+    pub fn on_restore_write_ended(
+        &mut self,
+        now: Time,
+        operation: OperationId,
+        file: FileId,
+        was_refused: bool,
+    ) -> Option<EventId> {
         let restore = self.restore.as_mut().filter(|restore| restore.in_flight.contains(&operation))?;
         restore.in_flight.retain(|other| *other != operation);
         let journal = &self.journal;
@@ -179,14 +220,16 @@ impl Backups {
         // After a failure the file starts again, which replaces a sibling whose outcome is unknown.
         let written = restore.siblings_written.remove(&file).unwrap_or(0) + 1;
         if journal.value(file, journal.len()).is_some_and(|entry| entry.operation == operation) {
-            if written < journal.restored_values(file, restore.point.length).count() {
+            if written < journal.restored_values(file, restore.point_of(file).length).count() {
                 restore.siblings_written.insert(file, written);
                 restore.queue.get_or_insert_default().push_front(file);
             }
             restore.progress_at = now;
             Some(restore.event)
         } else {
-            self.unacknowledged_restores.get_or_insert_default(&file).insert(operation, write);
+            if !was_refused {
+                self.unacknowledged_restores.get_or_insert_default(&file).insert(operation, write);
+            }
             restore.has_failed_write = true;
             restore.queue.get_or_insert_default().push_back(file);
             None
@@ -200,9 +243,10 @@ impl Backups {
 
     pub(super) fn restored_by_write(&self, file: FileId) -> Option<Restored> {
         let restore = self.restore.as_ref()?;
-        let length = restore.point.length;
+        let length = restore.point_of(file).length;
         let sibling = restore.sibling(file);
         Some(Restored {
+            point: restore.point_of(file),
             operations: self.journal.restored_operations(file, length, sibling),
             discarded: restore.write_of(file).discarded(&self.journal),
             origin: self.journal.restored_values(file, length).nth(sibling).and_then(|entry| entry.origin),
@@ -228,36 +272,36 @@ fn attempt_time(cluster: &ClusterState) -> Span {
     cluster.settings.timing().client_timeout + cluster.settings.patience()
 }
 
-/// Where the restore writes a file, or none if it has to wait. A site must have every update that is on any disk,
-/// or the missing ones would later be merged into the restored value.
-fn restore_target(cluster: &ClusterState, file: FileId, group: GroupId) -> Option<Target> {
-    if !cluster.keeps_unseen_updates(file) {
-        return Some(cluster.target(file, ReadTarget::Primary));
-    }
-    let sites = || cluster.servers.instances_of(group);
-    let is_complete = |site: &Instance| {
-        let mut stored = sites().flat_map(|(_, other)| other.held_on_disk(file).all());
-        stored.all(|copy| site.has_applied(copy.write.operation))
-    };
-    let is_reachable =
-        |id: ServerId| cluster.servers.is_up(id) && cluster.can_communicate(NodeId::Client(CLIENT), id.into());
-    let usable = sites().filter(|(id, site)| is_reachable(*id) && is_complete(site));
-    let usable: Vec<ServerId> = usable.map(|(id, _)| id).collect();
-    if usable.len() == sites().count() {
-        return Some(cluster.target(file, ReadTarget::Primary));
-    }
-    usable.first().copied().map(Target::Server)
-}
-
 fn restore_step(planner: Planner<'_>, file: FileId, is_for_one_file: bool, waited: Waited) -> RestoreStep {
     let group = planner.assessor.group_of(file);
     let writability = planner.writability(file, group);
     let risks_others = is_for_one_file && writability.vacancy.is_some() && planner.takeover_risks_others(file, group);
-    FileRestore { writability, target: restore_target(planner.assessor.cluster, file, group), risks_others, waited }
-        .step()
+    FileRestore { writability, target: restore_target(planner, file, group), risks_others, waited }.step()
 }
 
 /// What a restore of this file would do first, if it began now.
 pub(crate) fn first_restore_step(planner: Planner<'_>, file: FileId) -> RestoreStep {
     restore_step(planner, file, true, Waited::Briefly)
+}
+
+/// Where the restore writes a file, or none if it has to wait. A site must have every update that is on any disk,
+/// or the missing ones would later be merged into the restored value.
+fn restore_target(planner: Planner<'_>, file: FileId, group: GroupId) -> Option<Target> {
+    let cluster = planner.assessor.cluster;
+    let usual = cluster.target(file, ReadTarget::Primary);
+    if cluster.description(group).has_leader() {
+        return Some(usual);
+    }
+    let needs_all = cluster.keeps_unseen_updates(file);
+    let is_complete = |site: &Instance| {
+        let mut stored = cluster.servers.instances_of(group).flat_map(|(_, other)| other.held_on_disk(file).all());
+        stored.all(|copy| site.has_applied(copy.write.operation))
+    };
+    let mut usable = planner.write_coordinators(group);
+    usable.retain(|id| cluster.can_communicate(NodeId::Client(CLIENT), (*id).into()));
+    usable.retain(|id| !needs_all || cluster.servers.instance(*id, group).is_some_and(is_complete));
+    if usable.len() == cluster.catalogue.members(group).len() {
+        return Some(usual);
+    }
+    usable.into_iter().min().map(Target::Server).or((!needs_all).then_some(usual))
 }

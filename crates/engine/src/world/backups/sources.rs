@@ -33,48 +33,66 @@ impl Backups {
         })
     }
 
-    /// The first of the backups that get closest to `to`.
-    fn best_restore(&self, assessor: Assessor<'_>, to: Option<Time>) -> Result<(usize, RestorePlan), CommandError> {
-        let plans = (0..self.all.len()).map(|index| Ok((index, self.plan_restore(assessor, index, to)?)));
-        let best = plans.min_by_key(|plan: &Result<(usize, RestorePlan), _>| {
-            Reverse(plan.as_ref().ok().map(|(_, plan)| plan.point))
-        });
-        best.unwrap_or(Err(CommandError::NoBackups))
-    }
-
+    /// The named backup, or else the first of those that get closest to `to`, for this file or for all.
     pub(super) fn choose_restore(
         &self,
         assessor: Assessor<'_>,
+        file: Option<FileId>,
         named: Option<usize>,
         to: Option<Time>,
     ) -> Result<(usize, RestorePlan), CommandError> {
-        match named {
-            Some(index) => Ok((index, self.plan_restore(assessor, index, to)?)),
-            None => self.best_restore(assessor, to),
-        }
+        let indexes = named.map_or(0..self.all.len(), |index| index..index + 1);
+        let plans = indexes.map(|index| Ok((index, self.plan_restore(assessor, index, to)?)));
+        let rank = |(index, plan): &(usize, RestorePlan)| {
+            let backup = &self.all[*index];
+            match file {
+                Some(file) => backup.point_of(&self.journal, file, plan.point).map(|point| (point.length, point.at)),
+                None => Some((backup.changes_kept(&self.journal, plan.point), plan.point.at)),
+            }
+        };
+        plans.min_by_key(|plan| Reverse(plan.as_ref().ok().map(rank))).unwrap_or(Err(CommandError::NoBackups))
     }
 
     /// The latest time whose restore brings back a file, from this backup or from any.
     pub(super) fn last_time_with(&self, assessor: Assessor<'_>, file: FileId, named: Option<usize>) -> Option<Time> {
         let mut to = assessor.now;
         loop {
-            let (_, plan) = self.choose_restore(assessor, named, Some(to)).ok()?;
-            let entry = self.journal.value(file, plan.point.length)?;
+            let (index, plan) = self.choose_restore(assessor, Some(file), named, Some(to)).ok()?;
+            let entry = self.journal.value(file, self.all[index].last_copied(file, plan.point)?.length)?;
             if entry.content.is_some() {
                 return Some(to);
             }
-            // The last whole millisecond before the deletion, so that the time can be typed.
-            let before_us = entry.at.max(self.start).since(self.start).as_micros().checked_sub(1)?;
-            to = self.start + Span::from_millis(before_us / 1_000);
+            to = self.just_before(entry.at)?;
         }
+    }
+
+    /// The last whole millisecond before a time, so that it can be typed.
+    fn just_before(&self, at: Time) -> Option<Time> {
+        let before_us = at.max(self.start).since(self.start).as_micros().checked_sub(1)?;
+        Some(self.start + Span::from_millis(before_us / 1_000))
+    }
+
+    /// The restore that brings back this write, if only an earlier state of a backup has it.
+    pub fn earlier_restorable(&self, assessor: Assessor<'_>, file: FileId, operation: OperationId) -> Option<Claim> {
+        let to = self.just_before(self.journal.replaced_at(file, operation)?)?;
+        let (index, entry) = self.restored_value(assessor, file, to)?;
+        let is_newest = self.restorable_entry(assessor, file)?.origin == entry.origin;
+        let backup = self.all[index].settings.name.clone();
+        (entry.operation == operation && !is_newest).then(|| Claim::Restorable {
+            backup,
+            to: Some(to.since(self.start)),
+            version: entry.version,
+        })
     }
 
     pub fn restorable(&self, assessor: Assessor<'_>, file: FileId) -> Option<Claim> {
         let journal = &self.journal;
         let to = self.last_time_with(assessor, file, None)?;
         let (index, entry) = self.restored_value(assessor, file, to)?;
-        let by_default =
-            self.plan_restore(assessor, index, None).ok().and_then(|plan| journal.value(file, plan.point.length));
+        let by_default = self
+            .plan_restore(assessor, index, None)
+            .ok()
+            .and_then(|plan| self.all[index].value(journal, file, plan.point));
         let needs_time = by_default.is_none_or(|other| other.operation != entry.operation);
         let to = needs_time.then(|| to.since(self.start));
         let backup = self.all[index].settings.name.clone();
@@ -87,8 +105,8 @@ impl Backups {
 
     /// The backup that gets closest to a time, and what it has of a file.
     fn restored_value(&self, assessor: Assessor<'_>, file: FileId, to: Time) -> Option<(usize, &Entry)> {
-        let (index, plan) = self.best_restore(assessor, Some(to)).ok()?;
-        Some((index, self.journal.value(file, plan.point.length)?))
+        let (index, plan) = self.choose_restore(assessor, Some(file), None, Some(to)).ok()?;
+        Some((index, self.all[index].value(&self.journal, file, plan.point)?))
     }
 
     pub fn origin(&self, file: FileId, operation: OperationId) -> Option<OperationId> {
@@ -100,7 +118,7 @@ impl Backups {
         if self.is_restoring() {
             return None;
         }
-        let (index, _) = self.best_restore(assessor, Some(now)).ok()?;
+        let (index, _) = self.choose_restore(assessor, None, None, Some(now)).ok()?;
         let journal = &self.journal;
         let values = history.files().filter_map(|file| journal.value(file, journal.len()));
         let deleted =

@@ -24,8 +24,8 @@ pub(crate) enum RestoreCondition {
 impl RestoreCondition {
     pub fn clause(self) -> &'static str {
         match self {
-            Self::Writable(WriteNeed::OnlyServer) => "its only server runs, and can take a write",
-            Self::Writable(WriteNeed::Quorum) => "enough of its servers can take a write",
+            Self::Writable(WriteNeed::OnlyServer) => "it has a server that can take a write",
+            Self::Writable(WriteNeed::EnoughServers) => "enough of its servers can take a write",
             Self::Writable(WriteNeed::Operator) => "its servers can take a write",
             Self::CompleteSite => "a server that the client can reach has all of its updates",
         }

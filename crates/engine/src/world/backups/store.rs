@@ -1,6 +1,6 @@
 //! What one backup holds, and what can be restored from it.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use super::journal::{Entry, Journal, Point};
 use super::settings::BackupSettings;
@@ -20,6 +20,15 @@ pub(crate) struct RestorePlan {
     pub point: Point,
 }
 
+/// A time during which a backup could not copy a file.
+#[derive(Clone, Copy, Debug)]
+struct Gap {
+    /// The last state that it has copied. None if the backup was empty.
+    kept: Option<Point>,
+    /// When it copied the file again.
+    end: Option<Point>,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Backup {
     pub settings: BackupSettings,
@@ -27,11 +36,21 @@ pub(crate) struct Backup {
     pub segments: VecDeque<Segment>,
     pub is_broken: bool,
     pub has_failed_job: bool,
+    /// The files that its last job could not copy, whether or not it stored others.
+    pub missing: Vec<FileId>,
+    gaps: BTreeMap<FileId, Vec<Gap>>,
 }
 
 impl Backup {
     pub fn new(settings: BackupSettings) -> Self {
-        Self { settings, segments: VecDeque::new(), is_broken: false, has_failed_job: false }
+        Self {
+            settings,
+            segments: VecDeque::new(),
+            is_broken: false,
+            has_failed_job: false,
+            missing: Vec::new(),
+            gaps: BTreeMap::new(),
+        }
     }
 
     pub fn has_log(&self) -> bool {
@@ -68,7 +87,7 @@ impl Backup {
     /// How long it takes to read the snapshot and the log, and to replay the log. A delayed replica only replays.
     pub fn read_time(&self, journal: &Journal, RestorePlan { base, point }: RestorePlan, only: Option<FileId>) -> Span {
         let is_needed = |entry: &&Entry| only.is_none_or(|file| file == entry.file);
-        let needed = stored(journal, base, point).filter(is_needed);
+        let needed = self.stored(journal, base, point).filter(is_needed);
         let bytes: u64 = if self.settings.delay.is_some() { 0 } else { needed.map(Entry::size_bytes).sum() };
         let transfer = bytes.saturating_mul(1_000_000).div_ceil(self.settings.bandwidth_bytes_per_second.max(1));
         let changes = journal.entries(base.length..point.length).filter(is_needed).count();
@@ -76,13 +95,74 @@ impl Backup {
     }
 
     pub fn stored_bytes(&self, journal: &Journal, now: Time) -> u64 {
-        let entries = |segment: &Segment| stored(journal, self.base(*segment, journal, now), segment.end);
+        let entries = |segment: &Segment| self.stored(journal, self.base(*segment, journal, now), segment.end);
         self.segments.iter().flat_map(entries).map(Entry::size_bytes).sum()
     }
-}
 
-/// The files at `base`, and the changes from there to `end`.
-fn stored(journal: &Journal, base: Point, end: Point) -> impl Iterator<Item = &Entry> {
-    let values = journal.file_ids().flat_map(move |file| journal.restored_values(file, base.length));
-    values.chain(journal.entries(base.length..end.length))
+    /// Returns whether it held anything.
+    pub fn clear(&mut self) -> bool {
+        self.gaps.clear();
+        self.missing.clear();
+        !core::mem::take(&mut self.segments).is_empty()
+    }
+
+    /// The files of which it holds only an earlier state.
+    pub fn skipped_files(&self) -> impl Iterator<Item = FileId> {
+        self.gaps.iter().filter(|(_, gaps)| gaps.last().is_some_and(|gap| gap.end.is_none())).map(|(file, _)| *file)
+    }
+
+    /// The next job leaves a file out, and the backup keeps the state that it has now.
+    pub fn open_gap(&mut self, file: FileId) {
+        let gaps = self.gaps.entry(file).or_default();
+        if gaps.last().is_none_or(|gap| gap.end.is_some()) {
+            gaps.push(Gap { kept: self.segments.back().map(|last| last.end), end: None });
+        }
+    }
+
+    pub fn close_gap(&mut self, file: FileId, end: Point) {
+        if let Some(gap) = self.gaps.get_mut(&file).and_then(|gaps| gaps.last_mut()) {
+            gap.end.get_or_insert(end);
+        }
+    }
+
+    /// The state of a file that a restore to this point brings back. None if the backup skipped it, and has no earlier copy.
+    pub fn point_of(&self, journal: &Journal, file: FileId, point: Point) -> Option<Point> {
+        let exists = |kept: &Point| journal.value(file, kept.length).is_some_and(|entry| entry.content.is_some());
+        self.last_copied(file, point).filter(|kept| *kept == point || exists(kept))
+    }
+
+    pub fn value<'a>(&self, journal: &'a Journal, file: FileId, point: Point) -> Option<&'a Entry> {
+        journal.value(file, self.point_of(journal, file, point)?.length)
+    }
+
+    /// The files that a restore to this point brings back.
+    pub fn files<'a>(&self, journal: &'a Journal, point: Point) -> impl Iterator<Item = &'a Entry> {
+        journal
+            .file_ids()
+            .filter_map(move |file| self.value(journal, file, point))
+            .filter(|entry| entry.content.is_some())
+    }
+
+    /// The files at `base`, and the changes from there to `end`.
+    fn stored<'a>(&self, journal: &'a Journal, base: Point, end: Point) -> impl Iterator<Item = &'a Entry> {
+        let length = move |file, point| self.point_of(journal, file, point).map_or(0, |point| point.length);
+        let values = journal.file_ids().flat_map(move |file| journal.restored_values(file, length(file, base)));
+        let log = (base.length..).zip(journal.entries(base.length..end.length));
+        values.chain(log.filter(move |(index, entry)| *index < length(entry.file, end)).map(|(_, entry)| entry))
+    }
+
+    /// How many of the journal's changes a restore to this point keeps.
+    pub fn changes_kept(&self, journal: &Journal, point: Point) -> usize {
+        let skipped = |file: &FileId| {
+            let copied = self.last_copied(*file, point).map_or(0, |kept| kept.length);
+            journal.count_changes(*file, copied..point.length)
+        };
+        point.length - self.gaps.keys().map(skipped).sum::<usize>()
+    }
+
+    /// The latest state of a file that it has, up to this point.
+    pub fn last_copied(&self, file: FileId, point: Point) -> Option<Point> {
+        let covers = |gap: &&Gap| gap.kept < Some(point) && gap.end.is_none_or(|end| point < end);
+        self.gaps.get(&file).into_iter().flatten().find(covers).map_or(Some(point), |gap| gap.kept)
+    }
 }

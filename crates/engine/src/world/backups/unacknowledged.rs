@@ -2,10 +2,9 @@
 
 use super::Backups;
 use crate::check::LostWrite;
-use crate::replication::Copy;
+use crate::replication::{Copy, Packet};
 use crate::sim::{FileId, GroupId, OperationId, ServerId};
 use crate::world::assessment::Assessor;
-use crate::world::status::ServerStatus;
 
 impl Backups {
     /// The history's losses, corrected for such commits. None if the file's restores have had all their acks.
@@ -21,6 +20,10 @@ impl Backups {
         losses.retain(|lost| !lost.by_restore || committed.iter().all(|copy| copy.write.operation != lost.operation));
         let mut discarded = self.discarded_by(file, &committed);
         discarded.retain(|lost| losses.iter().all(|known| known.operation != lost.operation));
+        // Without a log, a read can return a write as long as any server has it.
+        let has_log = cluster.catalogue.has_single_log(group) || cluster.description(group).splits_files();
+        let served = || running.iter().flat_map(|id| cluster.held_on_disk(*id, group, file).committed());
+        discarded.retain(|lost| has_log || served().all(|copy| copy.write.operation != lost.operation));
         losses.extend(discarded);
         Some(losses)
     }
@@ -41,11 +44,13 @@ impl Backups {
             |id| cluster.held_on_disk(id, group, file).all().iter().chain(cluster.copy_in_memory(id, group, file));
         let held = cluster.servers.ids().flat_map(copies).filter(|copy| requests.has_acknowledged(file, Some(copy)));
         let held: Vec<OperationId> = held.map(|copy| copy.write.operation).collect();
-        let is_any_paused = cluster.servers.iter().any(|(_, server)| server.status() == ServerStatus::Paused);
+        let unread = || cluster.servers.iter().flat_map(|(_, server)| server.unread());
+        let is_unread = |operation| unread().any(|packet| carries(packet, file, operation));
         let mut waits = cluster.servers.instances_of(group).filter_map(|(_, instance)| instance.waiting());
-        let has_queue = is_any_paused || waits.any(|waiting| waiting.queued.contains(&file));
+        let has_queue = waits.any(|waiting| waiting.queued.contains(&file));
         let may_be_queued = |operation: OperationId| {
-            has_queue && history.frontier(file).iter().all(|write| write.write.operation < operation)
+            (has_queue || is_unread(operation))
+                && history.frontier(file).iter().all(|write| write.write.operation < operation)
         };
         let mut pending = writes.iter().filter(|(operation, _)| held.contains(operation) || may_be_queued(**operation));
         let is_intact = |write: &LostWrite| lost.iter().all(|known| known.operation != write.operation);
@@ -54,5 +59,19 @@ impl Backups {
 
     pub fn files_with_unacknowledged_restore(&self) -> Vec<FileId> {
         self.unacknowledged_restores.iter().map(|(file, _)| *file).collect()
+    }
+
+    pub fn has_open_write(&self, file: FileId, first: OperationId) -> bool {
+        self.unacknowledged_restores
+            .get(&file)
+            .is_some_and(|writes| writes.iter().any(|(operation, _)| *operation >= first))
+    }
+}
+
+fn carries(packet: &Packet, file: FileId, write: OperationId) -> bool {
+    match packet {
+        Packet::Client(message) => message.request().is_some_and(|(operation, ..)| operation == write),
+        Packet::Peer(message) => message.carried(file).iter().any(|(_, copy)| copy.write.operation == write),
+        Packet::Control(_) => false,
     }
 }

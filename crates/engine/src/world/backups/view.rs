@@ -12,7 +12,7 @@ use crate::world::assessment::Assessor;
 pub enum BackupStatus {
     /// It can be restored, and its last job succeeded.
     Ready,
-    /// It can be restored, but its jobs store nothing new.
+    /// It can be restored, but its jobs store nothing new, or skip some files.
     Failing,
     /// Its server or its zone is down, or cut off from the clients.
     Unavailable,
@@ -52,6 +52,8 @@ pub struct BackupView {
     pub files: Vec<(FileId, Version, Content)>,
     /// The size of its snapshots and its log.
     pub stored_bytes: u64,
+    /// The files that its last job could not copy. It keeps any earlier copy of them.
+    pub missing: Vec<FileId>,
 }
 
 impl Backups {
@@ -70,14 +72,15 @@ impl Backups {
             None => BackupStatus::Empty,
             _ if !backup.settings.place.is_readable(cluster) => BackupStatus::Unavailable,
             _ if restore.is_some() => BackupStatus::Restoring,
-            _ if backup.is_broken || backup.has_failed_job => BackupStatus::Failing,
+            _ if backup.is_broken || backup.has_failed_job || !backup.missing.is_empty() => BackupStatus::Failing,
             _ => BackupStatus::Ready,
         };
         let ranges = backup.segments.iter().map(|segment| (backup.base(*segment, journal, now), segment.end));
-        let files = journal.files(point.map_or(0, |point| point.length));
+        let files = point.into_iter().flat_map(|point| backup.files(journal, point));
         BackupView {
             settings: backup.settings.clone(),
             status,
+            missing: backup.missing.clone(),
             ranges: ranges.map(|(from, to)| (from.at.since(start), to.at.since(start))).collect(),
             point: point.map(|point| point.at.since(start)),
             files: files.filter_map(|entry| Some((entry.file, entry.version, entry.content.clone()?))).collect(),

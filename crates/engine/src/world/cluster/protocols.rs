@@ -136,4 +136,8 @@ impl ClusterState {
         };
         Target::Group(group, read_target)
     }
+
+    pub fn is_unused(&self, group: GroupId) -> bool {
+        self.catalogue.len() > 0 && !self.catalogue.is_used(group)
+    }
 }

@@ -1,8 +1,9 @@
 //! Which servers run, and which nodes can talk to each other.
 
 use super::ClusterState;
+use crate::replication::Property;
 use crate::replication::mutation::{Mutation, broken};
-use crate::sim::{ClientId, NodeId, ServerId, ZoneId};
+use crate::sim::{ClientId, FileId, NodeId, ServerId, ZoneId};
 use crate::world::state::server::Server;
 use crate::world::status::ServerStatus;
 
@@ -84,5 +85,18 @@ impl ClusterState {
 
     pub fn has_coordinator_majority(&self) -> bool {
         self.coordinators.have_majority()
+    }
+
+    /// The failed servers that a client may ask again. This stands for a real client's health checks.
+    pub fn recovered_servers(&self, client: ClientId, file: FileId) -> Vec<ServerId> {
+        let is_healthy =
+            |server: ServerId| self.can_store(server) && self.can_communicate(NodeId::Client(client), server.into());
+        let Some(client) = self.clients.get(client) else { return Vec::new() };
+        // A client keeps to the site in its own zone, since another one may lack its writes.
+        let is_home = |server: ServerId| {
+            self.servers.get(server).is_some_and(|found| Some(found.zone()) == client.settings().zone)
+                && self.catalogue.group(file).is_some_and(|group| self.description(group).has(Property::AnswersLocally))
+        };
+        client.failed_servers().filter(|server| is_healthy(*server) || is_home(*server)).collect()
     }
 }

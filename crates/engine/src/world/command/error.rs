@@ -95,7 +95,9 @@ pub enum CommandError {
     TooManyFiles,
     #[error("a cluster can have at most {SERVERS_LIMIT} servers")]
     TooManyServers,
-    #[error("{server} has the only copy of {file}; delete that file first, or kill the server to lose it")]
+    #[error(
+        "{server} has the only copy of {file}; write its content to another file and delete it first, or kill the server to lose it"
+    )]
     OnlyCopy { server: ServerId, file: String },
     #[error(
         "no other in-sync server has all the data on {0}; bring back the servers that are down or cut off, and let them catch up first"
@@ -182,6 +184,12 @@ pub enum CommandError {
     TooManyAdjustableFiles,
     #[error("{0} is not in the backup, or did not exist at that time; name another backup or time")]
     NotInBackup(String),
+    #[error("the protocol of {0} has no leaders, so there is no role to take over")]
+    NothingToTakeOver(String),
+    #[error("{server} runs no instance of {service}; name one of the service's servers")]
+    NoInstance { server: ServerId, service: String },
+    #[error("a majority of the voters of {0} is running, and a takeover would split them; promote a voter instead")]
+    HasMajority(String),
 }
 
 /// Lists a protocol's changeable settings, as a suffix for the error about an unknown one.

@@ -389,6 +389,14 @@ pub enum Command {
         /// the file exists.
         to: Option<Span>,
     },
+    /// An operator makes a server the leader of one file or service, by a promotion or a forced configuration. The writes
+    /// that it lacks are lost. Other files are affected only if they share that file's log.
+    TakeOver {
+        /// The name of the file or the service.
+        file: String,
+        /// The server.
+        server: ServerId,
+    },
 }
 
 impl Command {

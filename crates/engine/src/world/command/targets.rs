@@ -44,6 +44,7 @@ impl Command {
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
             | Self::Promote { .. }
+            | Self::TakeOver { .. }
             | Self::ForceConfiguration { .. }
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }
@@ -90,6 +91,7 @@ impl Command {
             | Self::RestartCoordinator { .. }
             | Self::Call { .. }
             | Self::Promote { .. }
+            | Self::TakeOver { .. }
             | Self::ForceConfiguration { .. }
             | Self::SetPolicy { .. }
             | Self::SetWorkload { .. }
@@ -130,6 +132,7 @@ impl Command {
             | Self::Wipe { server }
             | Self::RemoveServer { server }
             | Self::Promote { server }
+            | Self::TakeOver { server, .. }
             | Self::ForceTimeout { server }
             | Self::ForceConfiguration { server }
             | Self::Rot { server, .. }

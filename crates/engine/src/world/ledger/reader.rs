@@ -7,7 +7,7 @@ use super::rows::{Ledger, LedgerRow};
 use crate::check::{Claim, CopyHealth, LostWrite, Statement};
 use crate::say;
 use crate::sim::{FileId, GroupId, ServerId};
-use crate::world::assessment::evidence::Holding;
+use crate::world::assessment::evidence::{FileEvidence, Holding};
 use crate::world::assessment::reach::ReadPaths;
 use crate::world::assessment::verdict::{Assessment, Verdict};
 use crate::world::assessment::{Assessor, EarlierLosses};
@@ -24,6 +24,9 @@ pub(crate) struct LedgerReader<'a> {
     pub backups: &'a Backups,
 }
 
+/// Files of one group that have the same verdict and the same holders wait for the same thing.
+type KnownAdvice = BTreeMap<(GroupId, Verdict, Vec<ServerId>), Option<Advice>>;
+
 impl LedgerReader<'_> {
     pub fn ledger(&self) -> Ledger {
         let mut instances: BTreeMap<GroupId, Vec<ServerId>> = BTreeMap::new();
@@ -34,6 +37,7 @@ impl LedgerReader<'_> {
         }
         let under_way: BTreeSet<FileId> = self.assessor.requests.files_under_way().collect();
         let mut paths: BTreeMap<GroupId, ReadPaths> = BTreeMap::new();
+        let mut known = KnownAdvice::new();
         let row = |file| {
             let group = self.assessor.group_of(file);
             let instances = instances.get(&group).map_or(&[][..], Vec::as_slice);
@@ -41,13 +45,14 @@ impl LedgerReader<'_> {
             self.row(
                 file,
                 self.assessor.assess(file, instances, paths, under_way.contains(&file), &self.losses_to_assess(file)),
+                &mut known,
             )
         };
         Ledger { rows: self.assessor.history.files().map(row).collect() }
     }
 
     pub fn ledger_row(&self, file: FileId) -> LedgerRow {
-        self.row(file, self.assessor.assess_file(file, &self.losses_to_assess(file)))
+        self.row(file, self.assessor.assess_file(file, &self.losses_to_assess(file)), &mut KnownAdvice::new())
     }
 
     pub fn ledger_reason(&self, file: FileId) -> (Verdict, Statement) {
@@ -55,7 +60,7 @@ impl LedgerReader<'_> {
         (verdict, self.with_restorable(file, verdict, reason))
     }
 
-    fn row(&self, file: FileId, assessment: Assessment) -> LedgerRow {
+    fn row(&self, file: FileId, assessment: Assessment, known: &mut KnownAdvice) -> LedgerRow {
         let Assessment { evidence, verdict, reason, is_reachable, obstacle } = assessment;
         let lost = self.assessor.history.losses(file);
         // Under last-writer-wins, the last acknowledged write may be one that was dropped.
@@ -71,12 +76,7 @@ impl LedgerReader<'_> {
         let mut reason = self.with_restorable(file, verdict, reason).to_string();
         let is_stored = verdict != Verdict::Deleted
             && evidence.holdings.iter().any(|holding| holding.health != CopyHealth::Missing);
-        let blocks_restore = || {
-            self.backups.restorable(self.assessor, file).is_some()
-                && first_restore_step(self.planner, file).condition.is_some()
-        };
-        if (self.assessor.cluster.catalogue.is_adjustable(self.assessor.group_of(file)) || blocks_restore())
-            && let Some(advice) = self.advice(file)
+        if let Some(advice) = self.advice_in_row(file, verdict, &evidence, known)
             && (is_stored || advice.blocker != Blocker::MissingCopy)
         {
             reason = format!("{reason} {advice}");
@@ -169,12 +169,18 @@ impl LedgerReader<'_> {
         // If a deletion was undone, the trouble is that the content is back.
         if self.backups.is_empty() || (verdict == Verdict::LostAcknowledged && self.is_about_deletion(file)) {
             reason
-        } else if self.backups.is_restoring() {
+        } else if self.backups.is_being_restored(file) {
             say![reason, " A restore is running."]
         } else if let Some(restorable) = self.backups.restorable(self.assessor, file) {
             let condition =
                 first_restore_step(self.planner, file).condition.map(|condition| say![" once ", condition.clause()]);
-            say![reason, " ", restorable, self.namesake_in_backup(file, verdict), condition, "."]
+            let condition =
+                condition.or_else(|| self.backups.is_restoring().then(|| say![" once the running restore has ended"]));
+            let lost =
+                (verdict == Verdict::LostAcknowledged && condition.is_none()).then(|| self.lost_write(file)).flatten();
+            let earlier = lost.and_then(|lost| self.backups.earlier_restorable(self.assessor, file, lost.operation));
+            let earlier = earlier.map(|earlier| say![" ", earlier, ", the lost write."]);
+            say![reason, earlier, " ", restorable, self.namesake_in_backup(file, verdict), condition, "."]
         } else {
             say![reason, Claim::NotRestorable, " No available backup has it."]
         }
@@ -203,5 +209,42 @@ impl LedgerReader<'_> {
 
     pub fn advice(&self, file: FileId) -> Option<Advice> {
         self.planner.next_intervention(file, self.backups.has_unfinished_restore())
+    }
+
+    /// The advice looks at every server, which is too slow for each file of a large cluster.
+    fn advice_in_row(
+        &self,
+        file: FileId,
+        verdict: Verdict,
+        evidence: &FileEvidence,
+        known: &mut KnownAdvice,
+    ) -> Option<Advice> {
+        let cluster = self.assessor.cluster;
+        let group = self.assessor.group_of(file);
+        if cluster.catalogue.is_adjustable(group) {
+            return self.advice(file);
+        }
+        let is_healthy = |holding: &Holding| {
+            cluster.can_store(holding.server)
+                && cluster.has_client(holding.server)
+                && self.planner.is_staying(holding.server)
+        };
+        if verdict == Verdict::Safe
+            && evidence.holdings.len() >= cluster.fewest_members(group)
+            && evidence.holdings.iter().all(is_healthy)
+            && cluster.network.cuts().next().is_none()
+        {
+            return None;
+        }
+        let key = (group, verdict, evidence.holders());
+        let name = cluster.file_name(file);
+        if let Some(advice) = known.get(&key) {
+            return advice.clone().map(|advice| Advice { file: name.to_owned(), ..advice });
+        }
+        let advice = self.advice(file);
+        if advice.as_ref().is_none_or(|advice| advice.file == name) {
+            known.insert(key, advice.clone());
+        }
+        advice
     }
 }

@@ -19,7 +19,7 @@ pub struct LedgerRow {
     pub copies: Vec<(ServerId, CopyHealth)>,
     /// The verdict.
     pub verdict: Verdict,
-    /// The verdict's reason. If an adjustable file waits for an operator, its [advice](crate::world::Advice) follows.
+    /// The verdict's reason. If the file waits for an operator, its [advice](crate::world::Advice) follows.
     pub reason: String,
     /// Whether some client's read gets an answer. A lost file can be reachable, and an intact one unreachable.
     pub is_reachable: bool,

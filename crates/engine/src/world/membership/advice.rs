@@ -22,6 +22,10 @@ pub enum Blocker {
     BlockedReplica,
     /// Its copies are corrupt, and only a log has it intact.
     OnlyInLog,
+    /// A write needs this many of its servers, and reaches fewer.
+    NoQuorum(usize),
+    /// The servers that a read can reach are too few, or lack some of its acknowledged data.
+    Unreadable,
 }
 
 impl Blocker {
@@ -59,6 +63,12 @@ pub enum Intervention {
     RaiseCopies(u8),
     Promote(ServerId, TakeoverRisk),
     ForceConfiguration(ServerId, TakeoverRisk),
+    /// A server without room gives up its copy, which leaves so many.
+    DropCopy(ServerId, u8),
+    /// A server without room leaves, since the file's copies can't change.
+    RemoveFull(ServerId),
+    /// A killed server starts again with an empty disk. Its removal would cost a service an instance for good.
+    RestartKilled(ServerId),
 }
 
 /// Why a file makes no progress by itself, and the least risky next step. It is displayed as two or three sentences.
@@ -83,15 +93,19 @@ impl Advice {
             Intervention::RestartCoordinator(node) => Command::RestartCoordinator { node },
             Intervention::RestoreLinks => Command::HealAll,
             Intervention::Resume(server) => Command::Resume { server },
-            Intervention::Restart(server) => Command::Restart { server },
+            Intervention::Restart(server) | Intervention::RestartKilled(server) => Command::Restart { server },
             Intervention::RepairDisk(server) => Command::SetDisk { server, condition: DiskCondition::default() },
             Intervention::AddServer => Command::AddServer { zone: None },
-            Intervention::RemoveKilled(server) => Command::RemoveServer { server },
+            Intervention::RemoveKilled(server) | Intervention::RemoveFull(server) => Command::RemoveServer { server },
+            Intervention::DropCopy(server, left) => {
+                Command::SetCopies { file: self.file.clone(), copies: CopyCount::Exactly(left), server: Some(server) }
+            }
             Intervention::RaiseCopies(count) => {
                 Command::SetCopies { file: self.file.clone(), copies: CopyCount::Exactly(count), server: None }
             }
-            Intervention::Promote(server, _) => Command::Promote { server },
-            Intervention::ForceConfiguration(server, _) => Command::ForceConfiguration { server },
+            Intervention::Promote(server, _) | Intervention::ForceConfiguration(server, _) => {
+                Command::TakeOver { file: self.file.clone(), server }
+            }
         }
     }
 
@@ -100,7 +114,9 @@ impl Advice {
     pub fn reason(&self) -> String {
         let file = &self.file;
         let need = match self.blocker {
-            Blocker::NoLeader => format!("Writes to {file} wait"),
+            Blocker::NoLeader | Blocker::NoQuorum(1) => format!("Writes to {file} wait"),
+            Blocker::NoQuorum(needed) => format!("Writes to {file} need {needed} servers, and wait"),
+            Blocker::Unreadable => format!("Reads of {file} wait"),
             Blocker::TooFewInSync(needed) => format!("Writes to {file} need {needed} servers in sync, and wait"),
             Blocker::MissingCopy => format!("Another copy of {file} waits"),
             Blocker::SurplusCopy(server) => format!("The removal of {file} from {server} waits"),
@@ -114,8 +130,13 @@ impl Advice {
             Intervention::Resume(server) => format!("{server}, which is paused"),
             Intervention::Restart(server) => format!("{server}, which has crashed"),
             Intervention::RepairDisk(server) => format!("the disk of {server}"),
+            Intervention::DropCopy(server, _) | Intervention::RemoveFull(server) => {
+                format!("{server}, whose other files leave no room for it")
+            }
             Intervention::AddServer => "a free server".to_owned(),
-            Intervention::RemoveKilled(server) => format!("{server}, which was killed"),
+            Intervention::RemoveKilled(server) | Intervention::RestartKilled(server) => {
+                format!("{server}, which was killed")
+            }
             Intervention::RaiseCopies(_) => "a new copy, which is made from the log".to_owned(),
             Intervention::Promote(server, risk) | Intervention::ForceConfiguration(server, risk) => {
                 format!("an operator. {}", risk.sentence(server))
@@ -148,10 +169,11 @@ impl fmt::Display for Intervention {
             Self::RestartCoordinator(_) => write!(formatter, "Restart the coordinator"),
             Self::RestoreLinks => write!(formatter, "Restore the links"),
             Self::Resume(server) => write!(formatter, "Resume {server}"),
-            Self::Restart(server) => write!(formatter, "Restart {server}"),
+            Self::Restart(server) | Self::RestartKilled(server) => write!(formatter, "Restart {server}"),
             Self::RepairDisk(server) => write!(formatter, "Repair the disk of {server}"),
             Self::AddServer => write!(formatter, "Add a server"),
-            Self::RemoveKilled(server) => write!(formatter, "Remove {server}"),
+            Self::DropCopy(server, _) => write!(formatter, "Drop the copy on {server}"),
+            Self::RemoveKilled(server) | Self::RemoveFull(server) => write!(formatter, "Remove {server}"),
             Self::RaiseCopies(count) => write!(formatter, "Raise the copies to {count}"),
             Self::Promote(server, _) => write!(formatter, "Promote {server}"),
             Self::ForceConfiguration(server, _) => write!(formatter, "Force a configuration on {server}"),

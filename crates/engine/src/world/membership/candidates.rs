@@ -67,7 +67,8 @@ impl Planner<'_> {
             return true;
         }
         let Some(quorum) = status.and_then(|status| status.quorum) else {
-            return self.cluster.has_coordinator_majority()
+            return self.cluster.is_appointed(group)
+                && self.cluster.has_coordinator_majority()
                 && !self.cluster.coordinators.running().map(NodeId::Coordinator).any(reaches);
         };
         // A voter that is cut off itself says nothing about the others.

@@ -3,16 +3,21 @@
 use core::cmp::Reverse;
 
 use super::Planner;
-use super::advice::{Advice, Intervention, TakeoverRisk};
+use super::advice::{Advice, Blocker, Intervention, TakeoverRisk};
 use super::choice::{Candidate, Standing};
 use super::progress::{Leadership, Progress, Stall};
-use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Membership};
+use crate::replication::{CopyCount, Failover, GroupPlacement, GroupStatus, Instance, Membership, Property};
 use crate::sim::{CoordinatorId, FileId, GroupId, ServerId};
 
 impl Planner<'_> {
     /// What the file waits for, unless another file has to be saved first.
     pub fn next_intervention(&self, file: FileId, has_unfinished_restore: bool) -> Option<Advice> {
-        let own = self.own_advice(file)?;
+        let mut own = self.own_advice(file)?;
+        if let Intervention::RemoveKilled(server) = own.intervention
+            && self.cluster.settings.services.iter().any(|service| service.servers.contains(&server))
+        {
+            own.intervention = Intervention::RestartKilled(server);
+        }
         // A server that comes back for one file may complete a takeover that erases another's write.
         let brings_back = matches!(
             own.intervention,
@@ -27,6 +32,11 @@ impl Planner<'_> {
 
     /// Only a restore forces a configuration on a server that lacks the file.
     fn endangered_by_takeover(&self, has_unfinished_restore: bool) -> Option<FileId> {
+        if !has_unfinished_restore
+            && self.cluster.groups().into_iter().all(|group| self.cluster.only_candidate(group).is_none())
+        {
+            return None;
+        }
         self.requests.history().files().find(|file| {
             let Some(group) = self.cluster.catalogue.group(*file) else { return false };
             let servers = || self.all_candidates(Some(*file));
@@ -40,7 +50,19 @@ impl Planner<'_> {
     }
 
     pub(super) fn own_advice(&self, file: FileId) -> Option<Advice> {
-        let group = self.cluster.catalogue.group(file).filter(|group| self.cluster.description(*group).has_leader())?;
+        let group = self.cluster.catalogue.group(file)?;
+        if !self.cluster.description(group).has_leader() {
+            // Only the user's own code knows what it needs.
+            let is_known = !self.cluster.description(group).has(Property::Opaque);
+            let Stall { blocker, intervention } =
+                self.stall_of_peers(file, group).or_else(|| self.vacancy_on_ring(file, group)).filter(|_| is_known)?;
+            return Some(Advice {
+                file: self.cluster.file_name(file).to_owned(),
+                blocker,
+                intervention,
+                blocks_writes: false,
+            });
+        }
         let unformed = || GroupStatus::from(&Membership::default());
         let status = self.cluster.group_status(group).unwrap_or_else(unformed);
         let servers = self.servers_for_advice(file, group, &status);
@@ -49,7 +71,8 @@ impl Planner<'_> {
         let chosen = match &self.cluster.catalogue.spec(group)?.placement {
             GroupPlacement::Adjustable(servers) | GroupPlacement::Fixed(servers) => servers.clone(),
             GroupPlacement::Everyone => self.staying_servers().collect(),
-            GroupPlacement::Ring { .. } => status.servers().collect(),
+            GroupPlacement::Ring { .. } if status.quorum.is_some() => self.cluster.catalogue.members(group).to_vec(),
+            GroupPlacement::Ring { .. } => status.servers().filter(|server| self.is_staying(*server)).collect(),
         };
         let progress = Progress {
             servers: &servers,
@@ -68,9 +91,12 @@ impl Planner<'_> {
                 && status.leader.is_some_and(|leader| self.assessor.has_only_in_log(leader, group, file))
                 && self.assessor.fresh_copies(file) == 0,
         };
-        let Stall { blocker, intervention } = progress.stall()?;
+        let Stall { blocker, intervention } = progress
+            .stall()
+            .or_else(|| self.lack_of_room(group, &status))
+            .or_else(|| self.vacancy_on_ring(file, group))?;
         let blocks_writes = self.cluster.reads_at_tail(group)
-            && matches!(intervention, Intervention::RepairDisk(server) if status.members.contains(&server));
+            && matches!(intervention, Intervention::RepairDisk(server) | Intervention::DropCopy(server, _) | Intervention::RemoveFull(server) if status.members.contains(&server));
         Some(Advice { file: self.cluster.file_name(file).to_owned(), blocker, intervention, blocks_writes })
     }
 
@@ -181,10 +207,7 @@ impl Planner<'_> {
 
     /// The best server with the last acknowledged write, if a forced configuration lacks it and has lost its majority.
     fn holder_left_behind(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> Option<ServerId> {
-        if !self.cluster.forcings.any()
-            || self.requests.acknowledged(file).is_none()
-            || !self.cluster.catalogue.is_adjustable(group)
-        {
+        if !self.cluster.forcings.any() || self.requests.acknowledged(file).is_none() {
             return None;
         }
         self.cluster.votes(group).filter(|votes| votes.running < votes.quorum)?;
@@ -214,7 +237,10 @@ impl Planner<'_> {
         let running = self.cluster.servers.ids().filter(|server| self.cluster.servers.is_up(*server));
         let server = running
             .filter(has_part)
-            .max_by_key(|server| (self.cluster.log_end(*server, group), is_member(server), Reverse(*server)))?;
+            .max_by_key(|server| (self.cluster.log_end(*server, group), is_member(server), Reverse(*server)));
+        // If the group is gone, any usable server can start it again.
+        let server =
+            server.or_else(|| self.successor(file, group).filter(|_| self.cluster.fixed_servers(group).is_none()))?;
         let is_written = self.requests.acknowledged(file).is_some();
         let risk =
             if is_written && !self.requests.has_acknowledged(file, self.cluster.copy_in_memory(server, group, file)) {
@@ -227,5 +253,28 @@ impl Planner<'_> {
         let action =
             if self.cluster.elects_leader(group) { Intervention::ForceConfiguration } else { Intervention::Promote };
         Some(action(server, risk))
+    }
+
+    /// A file may outgrow the room that one of its servers has left.
+    fn lack_of_room(&self, group: GroupId, status: &GroupStatus) -> Option<Stall> {
+        let cluster = self.cluster;
+        let held = |id| cluster.servers.instance(id, group).map_or(0, Instance::held_bytes);
+        let size = held(status.leader?);
+        let lacks_room = |id: &ServerId| {
+            held(*id) < size
+                && cluster
+                    .servers
+                    .get(*id)
+                    .is_some_and(|server| server.is_up() && !server.has_room_for(size - held(*id)))
+        };
+        let server = status.servers().filter(|id| self.is_staying(*id)).find(lacks_room)?;
+        let intervention = match cluster.catalogue.assigned(group) {
+            Some(servers) if !servers.contains(&server) => return None,
+            Some(servers) if servers.len() > cluster.fewest_members(group) => {
+                Intervention::DropCopy(server, u8::try_from(servers.len() - 1).ok()?)
+            }
+            _ => Intervention::RemoveFull(server),
+        };
+        Some(Stall { blocker: Blocker::BlockedReplica, intervention })
     }
 }

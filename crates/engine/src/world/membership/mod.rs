@@ -12,6 +12,7 @@ mod candidates;
 mod choice;
 pub(crate) mod copies;
 mod leadership;
+mod peers;
 mod progress;
 pub(crate) mod removal;
 mod takeover;

@@ -132,7 +132,11 @@ impl Progress<'_> {
             return Some(action);
         }
         if usable < self.count.unwrap_or(self.fewest) {
-            return one_more_of(spares);
+            let spare = one_more_of(spares.clone());
+            // Only a file with a number of copies replaces its killed servers by itself.
+            if spare.is_some() || self.count.is_some() {
+                return spare;
+            }
         }
         match blocker {
             Blocker::SurplusCopy(surplus) => {
@@ -177,7 +181,7 @@ fn has_copy(server: &Candidate) -> bool {
 }
 
 /// What makes one of these servers ready, or adds another. None if one is ready already.
-fn one_more_of<'a>(mut servers: impl Iterator<Item = &'a Candidate> + Clone) -> Option<Intervention> {
+pub(super) fn one_more_of<'a>(mut servers: impl Iterator<Item = &'a Candidate> + Clone) -> Option<Intervention> {
     if servers.clone().any(Candidate::is_ready) {
         return None;
     }
@@ -185,7 +189,7 @@ fn one_more_of<'a>(mut servers: impl Iterator<Item = &'a Candidate> + Clone) -> 
 }
 
 /// Killed servers stay dead, since they would bring nothing back.
-fn bring_back(server: &Candidate) -> Option<Intervention> {
+pub(super) fn bring_back(server: &Candidate) -> Option<Intervention> {
     match server.condition {
         Condition::DiskFaulty => Some(Intervention::RepairDisk(server.id)),
         Condition::Unreachable => Some(Intervention::RestoreLinks),

@@ -2,7 +2,7 @@
 
 use super::Planner;
 use crate::event::MAIN_GROUP;
-use crate::replication::{GroupPlacement, GroupStatus, Instance};
+use crate::replication::{FilesRef, GroupPlacement, GroupStatus, Instance};
 use crate::sim::{FileId, GroupId, ServerId};
 use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
@@ -19,7 +19,7 @@ pub(crate) enum RemovalStep {
 impl Planner<'_> {
     pub fn first_removal_step(&self, server: ServerId) -> Result<RemovalStep, CommandError> {
         self.check_removal(server)?;
-        if !self.cluster.catalogue.electing_groups().is_empty() {
+        if self.cluster.catalogue.has_electing_groups() {
             return Ok(RemovalStep::RemoveVotes);
         }
         let step = self.step_without_votes(server);
@@ -30,16 +30,13 @@ impl Planner<'_> {
     }
 
     pub fn step_without_votes(&self, server: ServerId) -> RemovalStep {
-        if self.cluster.settings.coordinators > 0 && self.cluster.servers.is_up(server) {
-            RemovalStep::Drain
-        } else {
-            RemovalStep::Decommission
-        }
+        let is_managed = self.cluster.settings.coordinators > 0 && self.cluster.settings.needs_coordinator();
+        if is_managed && self.cluster.servers.is_up(server) { RemovalStep::Drain } else { RemovalStep::Decommission }
     }
 
     /// A leaving server whose removal every group has committed.
     pub fn server_without_votes(&self) -> Option<ServerId> {
-        self.membership.leaving.iter().copied().find(|server| self.is_released(*server))
+        self.membership.leaving.iter().copied().find(|id| self.is_released(*id) && !self.assessor.has_last_copy(*id))
     }
 
     /// A leaving server that no file needs any more, whatever its groups still wait for.
@@ -48,22 +45,17 @@ impl Planner<'_> {
     }
 
     fn drained_and_free(&self) -> Option<ServerId> {
-        let is_member = |server: ServerId| {
-            self.cluster
-                .groups()
-                .into_iter()
-                .any(|group| self.cluster.membership(group).is_some_and(|members| members.has(server)))
+        let cluster = self.cluster;
+        let is_member = |id| {
+            cluster.groups().into_iter().any(|group| cluster.membership(group).is_some_and(|members| members.has(id)))
         };
-        self.membership
-            .drained
-            .iter()
-            .copied()
-            .find(|server| !is_member(*server) && !self.assessor.has_last_copy(*server))
+        let is_free = |id: &ServerId| !is_member(*id) && !self.assessor.has_last_copy(*id);
+        self.membership.drained.iter().copied().find(is_free)
     }
 
     /// A leaving server that no file needs, but that a group without data can't let go because other servers are away.
     fn held_by_unused_group(&self, is_being_restored: &dyn Fn(FileId) -> bool) -> Option<ServerId> {
-        if !self.cluster.catalogue.has_adjustable_files() {
+        if !self.cluster.catalogue.has_adjustable_files() && !self.cluster.is_unused(MAIN_GROUP) {
             return None;
         }
         let mut leaving = self.cluster.servers.ids().filter(|server| !self.is_staying(*server)).peekable();
@@ -89,11 +81,15 @@ impl Planner<'_> {
                     && self.requests.files_under_way().all(|other| other != file)
                     && !is_being_restored(file)
             }
-            None => group == MAIN_GROUP && self.cluster.is_bypassed(group) && is_main_stuck,
+            None => group == MAIN_GROUP && self.cluster.is_unused(group) && is_main_stuck,
         };
         let (stuck, others): (Vec<GroupId>, Vec<GroupId>) =
             self.cluster.groups().into_iter().partition(|group| is_stuck(*group));
-        leaving.find(|server| !stuck.is_empty() && !others.iter().any(|group| has_part(*server, *group)))
+        leaving.find(|server| {
+            !stuck.is_empty()
+                && !others.iter().any(|group| has_part(*server, *group))
+                && !self.assessor.has_last_copy(*server)
+        })
     }
 
     fn is_main_group_stuck(&self, main: &GroupStatus) -> bool {
@@ -146,10 +142,16 @@ impl Planner<'_> {
         })
     }
 
+    /// Whether a file that can't move is on a server's disk, or may get there before the server has left.
     fn single_copy_exists(&self, server: ServerId, group: GroupId, file: FileId) -> bool {
-        let instance = self.cluster.servers.instance(server, group);
-        let copy = instance.and_then(|instance| instance.copy_on_disk(file));
-        copy.is_some_and(|copy| copy.content.is_some())
+        let cluster = self.cluster;
+        let takes_time =
+            cluster.catalogue.has_electing_groups() || self.step_without_votes(server) == RemovalStep::Drain;
+        let mut operations = self.requests.operations().iter();
+        cluster.copy_on_disk(server, group, file).is_some_and(|copy| copy.content.is_some())
+            || (takes_time
+                && !cluster.is_killed(server)
+                && operations.any(|(_, one)| one.file == file && one.ended.is_none() && one.content.is_some()))
     }
 
     /// Whether another running server would get the group's files before this one leaves.
@@ -181,7 +183,7 @@ impl Planner<'_> {
         (needed > 1 && others < needed && cluster.servers.is_up(server)).then_some(needed)
     }
 
-    fn check_removal(&self, server: ServerId) -> Result<(), CommandError> {
+    pub(super) fn check_removal(&self, server: ServerId) -> Result<(), CommandError> {
         let cluster = self.cluster;
         cluster.status(server)?;
         if !self.is_staying(server) {
@@ -219,5 +221,23 @@ impl Planner<'_> {
             return Err(CommandError::OnlyInSync(server));
         }
         Ok(())
+    }
+
+    pub fn service_that_needs(&self, server: ServerId) -> Option<String> {
+        let is_replacement =
+            |other: &ServerId| *other != server && self.is_staying(*other) && self.cluster.is_available(*other);
+        let mut services = self.cluster.settings.services.iter();
+        let service = services.find(|one| one.servers.contains(&server) && !one.servers.iter().any(is_replacement))?;
+        self.cluster.servers.is_up(server).then(|| service.name.clone())
+    }
+
+    /// Whether a former member has the last copy of one of a group's files, and no primary has gone on without it.
+    pub fn must_keep(&self, server: ServerId, group: GroupId) -> bool {
+        let files = self.cluster.servers.instance(server, group).and_then(Instance::copies);
+        self.cluster.current_primary(group).is_none()
+            && files
+                .into_iter()
+                .flat_map(FilesRef::iter)
+                .any(|(file, _)| self.assessor.needs_disk(*file, group, server))
     }
 }

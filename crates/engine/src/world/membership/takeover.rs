@@ -13,7 +13,7 @@ use crate::world::command::error::CommandError;
 impl Planner<'_> {
     pub fn needs_new_start(&self, file: FileId, group: GroupId) -> bool {
         if !self.cluster.is_destroyed(group) {
-            return false;
+            return self.has_lost_its_server(file, group);
         }
         let servers = self.all_candidates(Some(file));
         let is_ready = |id: &ServerId| servers.iter().any(|one| one.id == *id && one.is_ready());
@@ -33,20 +33,19 @@ impl Planner<'_> {
 
     /// The usable server that loses the least as the group's leader.
     pub fn successor(&self, file: FileId, group: GroupId) -> Option<ServerId> {
-        let assigned = self.cluster.catalogue.assigned(group).unwrap_or_default();
-        let may_lead = |server: &ServerId| {
-            !self.cluster.elects_leader(group) || self.cluster.catalogue.members(group).contains(server)
+        let cluster = self.cluster;
+        let assigned = cluster.catalogue.assigned(group).unwrap_or_default();
+        let is_wanted = |id| !cluster.elects_leader(group) || cluster.catalogue.members(group).contains(&id);
+        let rank = |&id: &ServerId| {
+            let log_end = cluster.log_end(id, group).filter(|end| end.index > 0);
+            let is_member = cluster.membership(group).is_some_and(|membership| membership.has(id));
+            (log_end, is_wanted(id), self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
         };
-        let rank = |&Candidate { id, .. }: &Candidate| {
-            let log_end = self.cluster.log_end(id, group).filter(|end| end.index > 0);
-            let is_member = self.cluster.membership(group).is_some_and(|membership| membership.has(id));
-            (may_lead(&id), log_end, self.is_staying(id), is_member, assigned.contains(&id), Reverse(id))
-        };
-        let ready = self.all_candidates(Some(file)).into_iter().filter(|server| server.is_ready());
         // A former voter may have the last copy.
-        let is_stranded =
-            |server: ServerId| self.cluster.catalogue.is_adjustable(group) && self.cluster.has_entries(server, group);
-        ready.filter(|server| may_lead(&server.id) || is_stranded(server.id)).max_by_key(rank).map(|server| server.id)
+        let may_lead =
+            |id: &ServerId| cluster.is_appointed(group) || self.is_staying(*id) || cluster.has_entries(*id, group);
+        let ready = self.all_candidates(Some(file)).into_iter().filter(Candidate::is_ready).map(|server| server.id);
+        ready.filter(may_lead).max_by_key(rank)
     }
 
     /// The adjustable files that an operator's takeover by this server leaves alone. The command names no file, so it must
@@ -84,7 +83,7 @@ impl Planner<'_> {
             |server: &Candidate| self.cluster.servers.instance(server.id, group)?.log_end().filter(|end| end.index > 0);
         let servers = self.all_candidates(Some(file));
         let newest = servers.iter().max_by_key(|server| (log_end(server), Reverse(server.condition)));
-        newest.is_some_and(|server| !server.is_ready())
+        newest.is_some_and(|server| !server.is_ready() && log_end(server).is_some())
             && !self.cluster.catalogue.is_adjustable(group)
             && self
                 .requests
@@ -102,8 +101,7 @@ impl Planner<'_> {
             // A voter whose removal can never be committed may have the last copy.
             let is_stranded = (status.has_lost_quorum() && cluster.has_entries(server, *group))
                 || cluster.left_behind(*group).contains(&server);
-            let is_surplus_voter =
-                cluster.catalogue.is_adjustable(*group) && (status.members.contains(&server) || is_stranded);
+            let is_surplus_voter = status.members.contains(&server) || is_stranded;
             cluster.catalogue.members(*group).contains(&server) || is_surplus_voter
         });
         let lacks_majority = |group: GroupId| cluster.votes(group).is_some_and(|votes| votes.running < votes.quorum);
@@ -143,5 +141,32 @@ impl Planner<'_> {
             status.members.contains(&to).then_some((group, leader))
         };
         self.cluster.catalogue.electing_groups().into_iter().filter_map(possible).collect()
+    }
+
+    /// Whether a file with a single copy has nothing left on its server, which is leaving or has left.
+    pub(super) fn has_lost_its_server(&self, file: FileId, group: GroupId) -> bool {
+        let &[server] = self.cluster.catalogue.members(group) else { return false };
+        self.cluster.fixed_servers(group).is_some()
+            && !self.is_staying(server)
+            && self.cluster.copy_on_disk(server, group, file).is_none_or(|copy| copy.content.is_none())
+    }
+
+    pub fn group_to_take_over(&self, name: String, server: ServerId) -> Result<GroupId, CommandError> {
+        let cluster = self.cluster;
+        cluster.check_up(server)?;
+        let Some(file) = cluster.catalogue.find(&name) else { return Err(CommandError::NoSuchFile(name)) };
+        let group = self.assessor.group_of(file);
+        if !cluster.description(group).has_leader() {
+            return Err(CommandError::NothingToTakeOver(name));
+        }
+        if cluster.fixed_servers(group).is_some_and(|servers| !servers.contains(&server)) {
+            return Err(CommandError::NoInstance { server, service: name });
+        }
+        if cluster.elects_leader(group)
+            && cluster.current_primary(group).is_some_and(|(leader, _)| cluster.can_commit(leader, group))
+        {
+            return Err(CommandError::HasMajority(name));
+        }
+        Ok(group)
     }
 }

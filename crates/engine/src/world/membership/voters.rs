@@ -133,20 +133,26 @@ impl Planner<'_> {
 
     /// After a forced configuration, an old voter can join only without its log. Wiping it would cost its other files too.
     fn must_rejoin(&self, server: ServerId, leader: ServerId, group: GroupId) -> bool {
-        let Some(file) = self.cluster.catalogue.adjustable_file(group) else { return false };
-        if self.cluster.cluster_of(server, group) >= self.cluster.cluster_of(leader, group)
-            || !self.cluster.left_behind(group).contains(&server)
+        let cluster = self.cluster;
+        if cluster.cluster_of(server, group) >= cluster.cluster_of(leader, group)
+            || !cluster.left_behind(group).contains(&server)
         {
             return false;
         }
-        let quorum = self.cluster.supporters(server, group).1;
-        let has_no_file =
-            self.cluster.left_behind(group).iter().all(|old| self.cluster.copy_on_disk(*old, group, file).is_none());
-        (self.cluster.left_behind(group).len() < quorum || has_no_file)
-            && self.requests.health(file, self.cluster.copy_on_disk(leader, group, file)) == CopyHealth::Fresh
-            && self.cluster.servers.is_up(server)
-            && self.cluster.can_communicate(leader.into(), server.into())
-            && !self.cluster.servers.instance(server, group).is_some_and(Instance::has_unsynced)
+        // A shared log waits for the operator's wipe, unless its leader has to leave.
+        if !cluster.catalogue.is_adjustable(group) && cluster.catalogue.members(group).contains(&leader) {
+            return false;
+        }
+        let old = cluster.left_behind(group);
+        let files = || self.assessor.history.files().filter(|file| self.assessor.group_of(*file) == group);
+        let has_no_file = files().all(|file| old.iter().all(|old| cluster.copy_on_disk(*old, group, file).is_none()));
+        let is_fresh =
+            |file, id| self.requests.health(file, cluster.copy_on_disk(id, group, file)) == CopyHealth::Fresh;
+        (old.len() < cluster.supporters(server, group).1 || has_no_file)
+            && files().all(|file| is_fresh(file, leader))
+            && cluster.servers.is_up(server)
+            && cluster.can_communicate(leader.into(), server.into())
+            && !cluster.servers.instance(server, group).is_some_and(Instance::has_unsynced)
     }
 
     /// A leaving server may wait long for one file. If it missed its removal from another group, it would depose each
@@ -169,5 +175,28 @@ impl Planner<'_> {
     fn has_messages_in_flight(&self, node: NodeId, group: GroupId) -> bool {
         let mut flights = self.cluster.network.flights();
         flights.any(|flight| flight.message.group == Some(group) && [flight.from, flight.to].contains(&node))
+    }
+
+    /// Whether a server leads a group whose clients can't find it. They know only the wanted members, and those of an
+    /// older cluster never name it.
+    pub fn is_hidden_leader(&self, server: ServerId, group: GroupId) -> bool {
+        let cluster = self.cluster;
+
+        let members = cluster.catalogue.members(group);
+        let knows_leader = |id: &ServerId| {
+            cluster.is_reachable(*id)
+                && cluster.consensus_state(*id, group).is_some_and(|state| state.leader == Some(server))
+        };
+        if members.contains(&server) {
+            cluster.forcings.any() && self.is_old_cluster_dead(group)
+        } else {
+            !members.iter().any(knows_leader)
+        }
+    }
+
+    /// Whether a forced configuration has left voters behind, but too few to elect a leader.
+    fn is_old_cluster_dead(&self, group: GroupId) -> bool {
+        let old = self.cluster.left_behind(group);
+        !old.is_empty() && old.iter().all(|server| old.len() < self.cluster.supporters(*server, group).1)
     }
 }

@@ -22,7 +22,7 @@ pub(crate) enum Vacancy {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum WriteNeed {
     OnlyServer,
-    Quorum,
+    EnoughServers,
     /// The intervention that the file's advice names.
     Operator,
 }
@@ -40,11 +40,7 @@ impl Planner<'_> {
     pub fn writability(&self, file: FileId, group: GroupId) -> Writability {
         let servers = self.all_candidates(Some(file));
         if !self.cluster.description(group).has_leader() {
-            return Writability {
-                vacancy: None,
-                need: self.missing_members(group, &servers),
-                takeover_suffices: false,
-            };
+            return self.writability_of_peers(file, group);
         }
         let vacancy = self.vacancy(file, group);
         let has_successor = |vacancy| {
@@ -75,22 +71,32 @@ impl Planner<'_> {
         })
     }
 
-    fn missing_members(&self, group: GroupId, servers: &[Candidate]) -> Option<WriteNeed> {
-        let needed = self.cluster.catalogue.protocol(group)?.members_needed(&self.cluster.settings.policy).max(1);
-        let members = self.cluster.catalogue.members(group);
-        let ready = servers.iter().filter(|server| server.is_ready() && members.contains(&server.id));
-        (ready.count() < needed).then_some(if members.len() == 1 { WriteNeed::OnlyServer } else { WriteNeed::Quorum })
-    }
-
     fn stall_stops_writes(&self, file: FileId, group: GroupId, servers: &[Candidate]) -> bool {
         let Some((advice, status)) = self.own_advice(file).zip(self.cluster.group_status(group)) else { return false };
         let is_in_path = |server: &Candidate| status.quorum.is_none() && status.servers().any(|id| id == server.id);
         match advice.blocker {
-            Blocker::NoLeader | Blocker::TooFewInSync(_) => true,
+            Blocker::NoLeader | Blocker::TooFewInSync(_) | Blocker::NoQuorum(_) => true,
             Blocker::BlockedReplica | Blocker::OnlyInLog => {
                 servers.iter().any(|server| server.is_blocked() && is_in_path(server))
             }
-            Blocker::MissingCopy | Blocker::SurplusCopy(_) => false,
+            Blocker::MissingCopy | Blocker::SurplusCopy(_) | Blocker::Unreadable => false,
         }
+    }
+
+    fn writability_of_peers(&self, file: FileId, group: GroupId) -> Writability {
+        if self.has_lost_its_server(file, group) {
+            let takeover_suffices = self.successor(file, group).is_some();
+            return Writability {
+                vacancy: Some(Vacancy::Destroyed),
+                need: Some(WriteNeed::Operator),
+                takeover_suffices,
+            };
+        }
+        let need = if self.cluster.catalogue.members(group).len() == 1 {
+            WriteNeed::OnlyServer
+        } else {
+            WriteNeed::EnoughServers
+        };
+        Writability { vacancy: None, need: (!self.has_write_quorum(group)).then_some(need), takeover_suffices: false }
     }
 }

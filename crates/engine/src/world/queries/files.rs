@@ -183,7 +183,7 @@ impl World {
 
     /// Why a file can't be written or can't get its copies, and what an operator should do next.
     ///
-    /// None if nothing is wrong, if the cluster recovers by itself, or if the file's protocol has no leader.
+    /// None if nothing is wrong, or if the cluster recovers by itself.
     #[must_use]
     pub fn advice(&self, file: FileId) -> Option<Advice> {
         self.ledger_reader().advice(file)
@@ -311,5 +311,19 @@ impl World {
     #[must_use]
     pub fn version_vectors(&self, server: ServerId, file: FileId) -> Vec<VersionedCopy> {
         self.viewer().version_vectors(server, file)
+    }
+
+    /// Whether the running restore covers this file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_being_restored(&self, file: FileId) -> bool {
+        self.backups.is_being_restored(file)
+    }
+
+    /// Whether a restore has sent a write of this file, as operation `first` or later, that was neither acknowledged nor refused.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn may_still_be_restored(&self, file: FileId, first: OperationId) -> bool {
+        self.backups.has_open_write(file, first)
     }
 }

@@ -72,7 +72,7 @@ impl Oracle for World {
     }
 
     fn is_unused(&self, group: GroupId) -> bool {
-        self.cluster.catalogue.len() > 0 && !self.cluster.catalogue.is_used(group)
+        self.cluster.is_unused(group)
     }
 
     fn is_up(&self, server: ServerId) -> bool {

@@ -127,7 +127,7 @@ impl World {
             self.log.set_cause(self.backups.restore_event());
             let RestoreAction::Write(target) = task.action else { return self.appoint_leader(&task) };
             let operation = self.requests.operations().peek_id();
-            let Some(change) = self.backups.begin_write(operation) else { return };
+            let Some(change) = self.backups.begin_write(&task, operation) else { return };
             if self.backups.is_fresh_start(operation, task.file) {
                 self.requests.learn_all(task.file);
             }
@@ -137,7 +137,7 @@ impl World {
 
     fn appoint_leader(&mut self, task: &RestoreTask) {
         let Some(server) = self.prepare_takeover(task.file, task.group) else { return };
-        self.backups.on_takeover(self.now);
+        self.backups.on_takeover(task.group, self.now);
         if task.action == RestoreAction::Recreate {
             self.recreate(task.file, task.group, server);
         } else {

@@ -101,6 +101,11 @@ impl World {
             Command::ZoneReturn { zone } => self.zone_return(zone),
             Command::CrashCoordinator { node } => self.crash_coordinator(node),
             Command::RestartCoordinator { node } => self.restart_coordinator(node),
+            Command::TakeOver { file, server } => {
+                let group = self.planner().group_to_take_over(file, server)?;
+                self.take_over(group, server, true);
+                Ok(())
+            }
             Command::Promote { server } => self.promote(server),
             Command::SetPolicy { changes } => self.set_policy(changes),
             Command::SetWorkload { client, rate_per_second_hundredths, read_percent } => {

@@ -82,7 +82,9 @@ impl World {
         }
         self.reserve_bytes(size_bytes)?;
         let file = known.unwrap_or_else(|| self.add_to_catalogue(name, placement));
-        if let Some(assignment) = self.planner().assignment_after_deletion(file, placement) {
+        if !self.backups.is_being_restored(file)
+            && let Some(assignment) = self.planner().assignment_after_deletion(file, placement)
+        {
             self.assign(assignment);
             self.log.set_cause(None);
         }

@@ -52,6 +52,9 @@ impl World {
         if let Some(needed) = self.planner().members_lacking_without(server) {
             self.emit(EventKind::RemovalWaits { server, needed });
         }
+        if let Some(service) = self.planner().service_that_needs(server) {
+            self.emit(EventKind::RemovalWaitsForService { server, service });
+        }
     }
 
     pub(super) fn finish_removals(&mut self) {
@@ -272,15 +275,18 @@ impl World {
 
     /// Takes the next step in each group that this server leads. It has just sent its heartbeats.
     pub(super) fn continue_moves(&mut self, server: ServerId) {
-        if !self.cluster.catalogue.has_adjustable_files() {
+        if !self.cluster.catalogue.has_electing_groups() {
             return;
         }
         for group in self.activity.awake() {
-            if !self.cluster.elects_leader(group) || self.cluster.elected_status(group).leader != Some(server) {
+            let leads = self.cluster.elects_leader(group) && self.cluster.claims_to_lead(server, group);
+            if !leads || self.cluster.elected_status(group).leader != Some(server) {
                 continue;
             }
             if self.cluster.catalogue.is_adjustable(group) {
                 self.continue_move(server, group);
+            } else if self.planner().is_hidden_leader(server, group) {
+                self.cluster.clients.redirect(group, server);
             }
             self.drop_former_voters(server, group);
         }
@@ -311,6 +317,13 @@ impl World {
             if self.planner().has_blocked_place(group) {
                 self.reassign_copies(None);
             }
+        }
+    }
+
+    /// A server that was killed while it was being drained has nothing left to hand over.
+    pub(super) fn give_up_draining(&mut self, server: ServerId) {
+        if self.cluster.is_draining(server) {
+            self.membership.on_drained(server);
         }
     }
 }

@@ -72,7 +72,7 @@ impl World {
         match note {
             // The coordinator has not noticed yet that the other copies are gone.
             CoordinatorNote::Drained(server) if self.assessor().has_last_copy(server) => {
-                self.membership.on_drained(server)
+                self.membership.on_drained(server);
             }
             CoordinatorNote::Drained(server) => self.decommission(server),
             // The first term's leader is not worth an event.

@@ -81,7 +81,7 @@ impl World {
             self.end_operation(client, operation, Outcome::Refused(Refusal::Restoring));
         } else {
             let request = Request::Change { file, change, write: WriteId { operation, attempt: 0 } };
-            self.with_client(client, |client, now, effects| client.start(now, operation, request, target, effects));
+            self.send_request(client, operation, file, request, target);
         }
         revision
     }
@@ -97,7 +97,7 @@ impl World {
         let kind = if request == Request::Call { OperationKind::Call } else { OperationKind::Read };
         let operation = self.begin_operation(by, kind, file, target);
         self.requests.prepare_request(&self.cluster, operation, file, &request);
-        self.with_client(by.client, |client, now, effects| client.start(now, operation, request, target, effects));
+        self.send_request(by.client, operation, file, request, target);
         operation
     }
 
@@ -174,6 +174,7 @@ impl World {
         let client = NodeId::Client(id);
         // A client's timeout has no other cause, so attribute it to the operation's start.
         self.log.set_cause(self.log.cause().or(Some(started_event)));
+        let was_refused = matches!(outcome, Outcome::Refused(_));
         let event = match outcome {
             Outcome::Done(version) => {
                 self.record_change(operation, file, version);
@@ -194,7 +195,7 @@ impl World {
             }
         };
         let event = self.emit(event);
-        if let Some(event) = self.backups.on_restore_write_ended(self.now, operation, file) {
+        if let Some(event) = self.backups.on_restore_write_ended(self.now, operation, file, was_refused) {
             self.queue.push(self.now, Due::Restore { event, repeats: false });
         }
         if let Some(step) = self.requests.edit_step(operation) {
@@ -279,5 +280,15 @@ impl World {
         self.cluster.clients.silence();
         self.requests.forget_open();
         self.backups.abandon_restore();
+    }
+
+    fn send_request(&mut self, id: ClientId, operation: OperationId, file: FileId, request: Request, target: Target) {
+        let recovered = self.cluster.recovered_servers(id, file);
+        self.with_client(id, |client, now, effects| {
+            for server in recovered {
+                client.on_recovered(server);
+            }
+            client.start(now, operation, request, target, effects);
+        });
     }
 }

@@ -244,9 +244,7 @@ impl World {
             .collect();
         for group in dropped {
             // The other copies may have been destroyed since the coordinator decided.
-            let is_last =
-                |file| self.assessor().needs_disk(file, group, id) && self.cluster.current_primary(group).is_none();
-            if broken(Mutation::KeepForever) || self.cluster.catalogue.adjustable_file(group).is_some_and(is_last) {
+            if broken(Mutation::KeepForever) || self.planner().must_keep(id, group) {
                 continue;
             }
             if let Some(server) = self.cluster.servers.get_mut(id) {

@@ -3,6 +3,7 @@
 use crate::event::{EventKind, MAIN_GROUP};
 use crate::replication::{Input, Instance, OperatorRequest};
 use crate::sim::{FileId, GroupId, ServerId};
+use crate::world::command::Placement;
 use crate::world::command::error::CommandError;
 use crate::world::engine::World;
 
@@ -77,8 +78,12 @@ impl World {
         Ok(())
     }
 
-    /// Moves an adjustable file to usable servers if no disk has anything of it, so that it can be written again.
+    /// Moves a file to usable servers if no disk has anything of it, so that it can be written again.
     pub(super) fn restart_if_destroyed(&mut self, file: FileId) {
+        // The request will be refused.
+        if self.backups.is_being_restored(file) {
+            return;
+        }
         if let Some(group) = self.cluster.catalogue.group(file)
             && self.planner().needs_new_start(file, group)
             && let Some(server) = self.prepare_takeover(file, group)
@@ -103,6 +108,13 @@ impl World {
     }
 
     pub(super) fn recreate(&mut self, file: FileId, group: GroupId, server: ServerId) {
+        if self.cluster.fixed_servers(group).is_some() {
+            let spec = self.cluster.settings.group_of_file(self.cluster.file_name(file), Placement::OneServer(server));
+            let group = self.cluster.catalogue.group_of_files(&spec).unwrap_or_else(|| self.add_group(&spec));
+            self.cluster.catalogue.move_file(file, server, group);
+            self.emit_as_cause(EventKind::FileRecreated { file, group, server });
+            return;
+        }
         self.emit_as_cause(EventKind::FileRecreated { file, group, server });
         if self.cluster.elects_leader(group) {
             let request = self.cluster.forcings.next_request();

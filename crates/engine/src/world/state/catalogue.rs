@@ -212,4 +212,17 @@ impl Catalogue {
     pub fn has_adjustable_files(&self) -> bool {
         !self.groups.adjustable.is_empty()
     }
+
+    /// Gives a file that has a single copy to another server and its group.
+    pub fn move_file(&mut self, file: FileId, server: ServerId, group: GroupId) {
+        if let Some(entry) = self.entries.get_mut(file.0 as usize) {
+            entry.placement = Some(Placement::OneServer(server));
+            entry.group = group;
+        }
+        Arc::make_mut(&mut self.groups).used.insert(group);
+    }
+
+    pub fn has_electing_groups(&self) -> bool {
+        !self.groups.founders.is_empty()
+    }
 }

@@ -113,7 +113,7 @@ fn applies(line: &str, settings: &WorldSettings) -> bool {
     match line.split(' ').next().unwrap_or_default() {
         "crash_coordinator" | "restart_coordinator" => settings.coordinators > 0,
         "write" if line.contains("copies") => !settings.policy.description().splits_files(),
-        "copies" | "promote" => settings.policy.description().has_leader(),
+        "copies" | "promote" | "take" => settings.policy.description().has_leader(),
         key => relevance::applies(key, settings),
     }
 }

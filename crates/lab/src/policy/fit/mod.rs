@@ -188,7 +188,9 @@ fn without_effect(old: &Scenario, new: &Scenario) -> Option<String> {
         let count = new.plan.iter().filter(|timed| is_idle(&timed.command)).count();
         idle.extend((count > 0).then(|| counted(count as u64, noun)));
     };
-    count("planned promotion", &|command| matches!(command, Command::Promote { .. }) && !protocol.has_leader());
+    count("planned promotion", &|command| {
+        matches!(command, Command::Promote { .. } | Command::TakeOver { .. }) && !protocol.has_leader()
+    });
     count("planned election timeout", &|command| {
         matches!(command, Command::ForceTimeout { .. }) && !protocol.has_elections()
     });

@@ -93,9 +93,25 @@ pub(crate) fn sections(settings: &WorldSettings, scenario: &Scenario) -> Vec<Sec
         is_open: false,
         settings: CHAOS.iter().map(|(kind, label)| chaos(kind, label, scenario)).collect(),
     });
+    mark_unset_repair_limit(&mut sections, settings);
     wording::adapt(&mut sections, settings);
     system::adapt(&mut sections, scenario);
     sections
+}
+
+/// The default limit applies only to the ring, so choosing any number can slow the other repairs down.
+fn mark_unset_repair_limit(sections: &mut [Section], settings: &WorldSettings) {
+    let mut all = sections.iter_mut().flat_map(|section| &mut section.settings);
+    if !settings.policy.control.limits_adjustable_repairs()
+        && let Some(limit) = all.find(|setting| setting.key == "policy.repairs_at_once")
+        && let Some(choice) = limit.choices.iter_mut().find(|choice| choice.value == limit.now)
+    {
+        "not set".clone_into(&mut choice.label);
+        limit.help = format!(
+            "{} Until you set it, the limit is {} on the ring, and there is none for other files.",
+            limit.help, limit.now
+        );
+    }
 }
 
 /// The label of a setting, if the editor shows it for this scenario.

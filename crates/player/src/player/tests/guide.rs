@@ -117,9 +117,15 @@ fn the_guide_writes_and_deletes_only_a_sample_of_its_own() {
 }
 
 #[test]
-fn a_backup_that_cannot_reach_a_file_gets_advice_that_works() {
+fn a_backup_skips_the_files_that_it_cannot_reach_and_gets_advice_if_that_is_all() {
     let mut visitor = Visitor::after_opening();
     visitor.give(Command::Partition { side: vec![S1.into()], direction: Direction::Both });
+    visitor.try_send(Message::BackUp).unwrap();
+    visitor.wait();
+    assert_eq!(visitor.session().backups()[0].missing, [visitor.row("draft.txt").file]);
+    for server in [S2, S3] {
+        visitor.give(Command::Partition { side: vec![server.into()], direction: Direction::Both });
+    }
     assert!(visitor.try_send(Message::BackUp).unwrap_err().ends_with("Restore the links, and then back up."));
     visitor.wait();
     visitor.accept("Restore the links");

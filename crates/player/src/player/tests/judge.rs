@@ -168,7 +168,9 @@ impl<'a> Judge<'a> {
             ServerFact::Restarted { is_empty } => {
                 earlier_status() == Some(if *is_empty { ServerStatus::Killed } else { ServerStatus::Crashed })
             }
-            ServerFact::AskedToLead => self.last_command() == Some(&Command::Promote { server }),
+            ServerFact::AskedToLead => {
+                matches!(self.last_command(), Some(Command::Promote { server: named } | Command::TakeOver { server: named, .. }) if *named == server)
+            }
             ServerFact::Leads(files) => files.iter().all(|name| self.leader(name) == Some(server)),
         }
     }
@@ -280,12 +282,24 @@ impl<'a> Judge<'a> {
             ClusterFact::BackedUp => {
                 self.session.backups()[0].point == Some(self.action_time().since(self.session.start()))
             }
+            ClusterFact::BackedUpExcept(files) => {
+                let missing = self.session.backups().remove(0).missing;
+                files.iter().all(|name| missing.iter().any(|file| self.session.file_name(*file) == name))
+            }
             ClusterFact::Restoring => recovery.is_some_and(|last| last.finished.is_none() && last.failure.is_none()),
             ClusterFact::RestoreFailed => recovery.is_some_and(|last| last.failure.is_some()),
             ClusterFact::Restored(only) => {
                 names().filter(|name| only.as_ref().is_none_or(|only| only == *name)).all(|name| {
                     let served = self.leader(name).and_then(|leader| copy_on(self.server(leader)?, name));
-                    self.leader(name).is_none() || served.map(|copy| copy.content.clone()) == self.in_backup(name)
+                    let is_skipped = self
+                        .session
+                        .backups()
+                        .iter()
+                        .flat_map(|backup| &backup.missing)
+                        .any(|file| self.session.file_name(*file) == name);
+                    self.leader(name).is_none()
+                        || (is_skipped && self.in_backup(name).is_none())
+                        || served.map(|copy| copy.content.clone()) == self.in_backup(name)
                 })
             }
         }

@@ -169,7 +169,7 @@ fn undo_steps_of_version_1_lead_back_to_the_start() {
 #[test]
 fn a_tab_of_869d3d05_continues_and_is_offered_at_the_next_visit() {
     let visitor = with_storage(include_str!("../../../../../tests/fixtures/released/869d3d05/free-play.json"));
-    assert_eq!(visitor.player.notice(), None);
+    assert!(visitor.player.notice().unwrap().starts_with("Another engine (0.1.0+e9330ab3) recorded this run"));
     let mut next = visitor.new_tab();
     next.open_offered(0).unwrap();
     for mut visitor in [visitor, next] {

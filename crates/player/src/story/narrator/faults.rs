@@ -24,6 +24,7 @@ impl Narrator {
             }
             EventKind::ServerLeaves { .. }
             | EventKind::RemovalWaits { .. }
+            | EventKind::RemovalWaitsForService { .. }
             | EventKind::CopiesPlaced { .. }
             | EventKind::FileRecreated { .. }
             | EventKind::ServerResumed { .. }
@@ -135,6 +136,7 @@ impl Narrator {
             EventKind::ServerRemoved { .. }
             | EventKind::BackupTaken { .. }
             | EventKind::BackupFailed { .. }
+            | EventKind::BackupIncomplete { .. }
             | EventKind::GivenUp { .. }
             | EventKind::WentAsync { .. }
             | EventKind::BackInSync { .. }

@@ -108,6 +108,8 @@ pub struct AtForm {
     /// Makes a server the only voter of a new cluster, in a protocol that elects its own leader. Committed writes that
     /// it lacks are lost.
     force_configuration: Option<ServerName>,
+    /// Makes a server the leader of one file or service. The writes that it lacks are lost.
+    take_over: Option<TakeOverForm>,
     /// Sets how many copies a file should have. The cluster copies it while writes continue.
     set_copies: Option<SetCopiesForm>,
     /// Returns every file to its state in a backup.
@@ -155,6 +157,17 @@ struct CallForm {
 
 /// A clock's drift, in parts per million.
 type Drift = Whole<i32, { -DRIFT_LIMIT_PPM as i64 }, { DRIFT_LIMIT_PPM as i64 }>;
+
+/// The new leader of a file or a service.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields, expecting = "a table")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "TakeOver"))]
+struct TakeOverForm {
+    /// The name of the file or the service.
+    file: String,
+    /// The server.
+    server: ServerName,
+}
 
 /// Bit rot.
 #[derive(Clone, Debug, Deserialize)]
@@ -397,6 +410,8 @@ impl AtForm {
         }));
         commands.extend(self.promote.map(|ServerName(server)| Command::Promote { server }));
         commands.extend(self.force_configuration.map(|ServerName(server)| Command::ForceConfiguration { server }));
+        commands
+            .extend(self.take_over.clone().map(|form| Command::TakeOver { file: form.file, server: form.server.0 }));
         commands.extend(self.set_copies.as_ref().map(SetCopiesForm::command));
         commands.extend(self.restore.as_ref().map(|Short(form)| form.command()));
         for (backup, action) in [

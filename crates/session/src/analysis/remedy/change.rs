@@ -291,7 +291,10 @@ impl RemedyChange {
                     other => Some(other),
                 }
             }
-            (Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)), Command::Promote { .. }) => None,
+            (
+                Self::Rule(PolicyRemedy::Control(ControlRemedy::AutomaticFailover)),
+                Command::Promote { .. } | Command::TakeOver { .. },
+            ) => None,
             (Self::ReadFromPrimary, Command::Read { file, .. }) => {
                 Some(Command::Read { file, from: ReadFrom::Primary })
             }

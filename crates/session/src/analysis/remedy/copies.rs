@@ -31,7 +31,8 @@ impl FileCopies {
         Self {
             now: number(placement.copies()),
             is_adjustable: matches!(placement, Placement::Adjustable(_)) && scenario.settings.can_adjust_copies(file),
-            promoted_by_hand: commands.any(|command| matches!(command, Command::Promote { .. })),
+            promoted_by_hand: commands
+                .any(|command| matches!(command, Command::Promote { .. } | Command::TakeOver { .. })),
         }
     }
 

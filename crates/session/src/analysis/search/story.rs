@@ -93,7 +93,8 @@ fn is_narrated(event: &Event, target: &Target) -> bool {
             | EventKind::Protocol { .. }
             | EventKind::SteppedDown { .. }
             | EventKind::BackupTaken { .. }
-            | EventKind::BackupFailed { .. },
+            | EventKind::BackupFailed { .. }
+            | EventKind::BackupIncomplete { .. },
             _,
         ) => false,
         // A command has no cause.

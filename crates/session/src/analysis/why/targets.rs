@@ -9,6 +9,7 @@ pub(super) fn is_fault(command: &Command) -> bool {
         Command::BeginChaos { .. } | Command::SkewClock { offset_us: 0, drift_ppm: 0, .. } => false,
         Command::RemoveServer { .. }
         | Command::ForceConfiguration { .. }
+        | Command::TakeOver { .. }
         | Command::Restore { .. }
         | Command::RestoreFile { .. } => true,
         command => command.is_fault(),
@@ -60,6 +61,7 @@ pub(super) fn mirror(command: Command, model: NodeId, added: NodeId, zones: Opti
         | Command::CrashCoordinator { .. }
         | Command::RestartCoordinator { .. }
         | Command::ForceConfiguration { .. }
+        | Command::TakeOver { .. }
         | Command::SetCopies { .. }
         | Command::Read { .. }
         | Command::ByClient { .. }

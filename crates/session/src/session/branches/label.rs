@@ -56,6 +56,7 @@ pub fn label(command: &Command) -> String {
         Command::ForceTimeout { server } => format!("force a timeout on {server}"),
         Command::ForceConfiguration { server } => format!("force a new configuration on {server}"),
         Command::DropMessage { from, to, .. } => format!("drop a message from {from} to {to}"),
+        Command::TakeOver { file, server } => format!("let {server} take over {file}"),
         Command::Promote { server } => format!("promote {server}"),
         Command::SetPolicy { changes } => {
             let changes: Vec<String> = changes.iter().map(|change| change.describe()).collect();

@@ -143,7 +143,7 @@ table! {
     Kind::CoordinatorCrashed { node } | Kind::CoordinatorRestarted { node } =>
         incident(Fault, at(NodeId::Coordinator(*node))), [];
     Kind::CopiesPlaced { file, .. } => incident(Data, Coordinator), [file];
-    Kind::RemovalWaits { .. } => incident(Data, Coordinator), [];
+    Kind::RemovalWaits { .. } | Kind::RemovalWaitsForService { .. } => incident(Data, Coordinator), [];
     Kind::ServerLeaves { .. } => incident(Fault, Coordinator), [];
     Kind::ZoneFailed { .. }
     | Kind::ZoneReturned { .. }
@@ -183,7 +183,7 @@ table! {
     Kind::FileRecreated { server, group, .. } => incident(Decision, at(*server)), [group];
 
     Kind::LogArchived { .. } => traffic(Data, Nowhere), [];
-    Kind::BackupTaken { .. } | Kind::BackupFailed { .. } => incident(Data, Nowhere), [];
+    Kind::BackupTaken { .. } | Kind::BackupFailed { .. } | Kind::BackupIncomplete { .. } => incident(Data, Nowhere), [];
     Kind::BackupBroken { .. } | Kind::BackupRepaired { .. } | Kind::BackupDestroyed { .. } => incident(Fault, Nowhere), [];
     Kind::RestoreStarted { .. } | Kind::RestoreFinished { .. } | Kind::RestoreFailed { .. } =>
         incident(Decision, Nowhere), [];

@@ -244,7 +244,11 @@ fn next_step(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> M
     let wanted = &cluster.wanted(group);
     let members: Vec<ServerId> = membership.in_sync.iter().copied().collect();
     let is_full = members.len() >= cluster.in_sync_limit(group);
-    let standbys: Vec<ServerId> = wanted.iter().copied().filter(|server| is_full && membership.has(*server)).collect();
+    // One other instance is enough to take over a service.
+    let is_replaced =
+        !cluster.keeps_files(group) && wanted.iter().any(|id| members.contains(id) && cluster.is_heard(*id));
+    let may_join_later = |server: &ServerId| is_replaced || (is_full && membership.has(*server));
+    let standbys: Vec<ServerId> = wanted.iter().copied().filter(may_join_later).collect();
     let change = Reconfiguration {
         wanted,
         members: &members,

@@ -18,6 +18,10 @@ use crate::sim::{GroupId, ServerId};
 
 /// The servers that may be promoted even if they are not in sync.
 fn outsiders(cluster: Cluster<'_>, group: GroupId, membership: &Membership) -> Vec<ServerId> {
+    // An instance of a service has no data, so it is never out of date.
+    if !cluster.keeps_files(group) {
+        return cluster.instances(group).to_vec();
+    }
     let is_open = match cluster.successor(group) {
         Successor::BestInSync | Successor::OnlyInSync => false,
         Successor::BestReachable => true,
@@ -270,7 +274,7 @@ impl Manager {
             .chain(outsiders(cluster, group, membership))
             .collect();
         // Once every in-sync disk is lost, any server may have the best remaining copy.
-        let everyone = membership.in_sync.is_empty().then(|| cluster.servers());
+        let everyone = (membership.in_sync.is_empty() && cluster.keeps_files(group)).then(|| cluster.servers());
         for server in members.into_iter().chain(everyone.into_iter().flatten()) {
             if cluster.is_heard(server) && !election.has_promised(server) {
                 let prepare = Directive::Prepare { epoch: election.epoch() };
@@ -288,7 +292,7 @@ impl Manager {
         // Once every in-sync disk is known to be lost, the most up-to-date of the other servers is the best choice.
         let outsiders = outsiders(cluster, group, membership);
         let is_in_sync = |server: &ServerId| {
-            membership.in_sync.is_empty()
+            (membership.in_sync.is_empty() && cluster.keeps_files(group))
                 || outsiders.contains(server)
                 || membership.in_sync.contains(server)
                 || broken(Mutation::PromoteOutsider)
@@ -304,11 +308,11 @@ impl Manager {
         let needed = acks.promises_needed(membership.holders()).min(membership.in_sync.len().max(1));
         // The new primary makes the others discard what it lacks, so every server that may have the data must answer
         // (KIP-966).
-        let may_skip_holders = cluster.policy().unclean_election || !cluster.keeps_files(group);
+        let may_skip_holders = cluster.policy().unclean_election;
         let has_answered = |server: ServerId| election.has_promised(server) && cluster.is_heard(server);
         let has_heard_holders = may_skip_holders || state.last_holders(cluster).all(has_answered);
         let successor = cluster.successor(group);
-        let takes_any = successor == Successor::BestReachable && !promised.is_empty();
+        let takes_any = (successor == Successor::BestReachable || !cluster.keeps_files(group)) && !promised.is_empty();
         let needs_operator = successor == Successor::OnlyInSync
             && membership.in_sync.is_empty()
             && promised.iter().any(|(_, last)| last.index > 0);
@@ -389,6 +393,9 @@ impl Manager {
         let may_join =
             |one: &&ServerId| alive.contains(*one) && !in_sync.contains(*one) && !cluster.avoids(group, **one);
         membership.joining = wanted.iter().chain(&before).filter(may_join).copied().collect();
+        if !keeps_data {
+            membership.in_sync.append(&mut membership.joining);
+        }
         membership.epoch = election.epoch();
         membership.primary = Some(server);
         membership.hands_over = false;

@@ -127,11 +127,13 @@ fn check_leadership(
     let in_sync: BTreeSet<ServerId> = before.in_sync.iter().copied().filter(has_disk).collect();
     let is_manual = lab.policy.control.failover == Failover::Manual;
     let resumes = lab.led == Some(primary) && in_sync.contains(&primary);
-    if lab.named == Some(primary) || (is_manual && resumes) {
-        // There was no other candidate.
-    } else {
+    let is_only_candidate = lab.named == Some(primary) || (is_manual && resumes);
+    if !is_only_candidate {
         let hands_over = lab.led.is_some_and(|old| !lab.wanted().contains(&old) && promised(&old).is_some());
         assert!(!is_manual || hands_over, "nobody has named {primary}: {}", context());
+    }
+    // Any instance of a service will do.
+    if !is_only_candidate && lab.spec().keeps_files() {
         assert!(in_sync.is_empty() || in_sync.contains(&primary), "{primary} was not in sync: {}", context());
         let voters: Vec<(ServerId, Position)> = lab
             .servers
@@ -141,7 +143,7 @@ fn check_leadership(
             .collect();
         let needed = lab.acks().promises_needed(holders(before).len()).min(in_sync.len()).max(1);
         assert!(voters.len() >= needed, "{} promises are too few, of {needed}: {}", voters.len(), context());
-        if in_sync.is_empty() && lab.spec().keeps_files() && !lab.policy.control.unclean_election {
+        if in_sync.is_empty() && !lab.policy.control.unclean_election {
             let kept_disk = |server: &&ServerId| lab.last_member_disk.get(*server) == Some(&lab.known(**server).disk);
             let skipped = lab.wanted().iter().filter(kept_disk).find(|server| promised(server).is_none()).copied();
             assert_eq!(skipped, None, "a server that may have the data was not heard: {}", context());

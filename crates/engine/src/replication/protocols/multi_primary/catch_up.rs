@@ -16,10 +16,20 @@ impl MultiPrimary {
         out.set_timer(self.settings.catch_up_every, Timer::CatchUp);
         self.log_lengths = [self.log_lengths[1], self.replica.log.len()];
         self.rounds += 1;
-        let feeds = |site: &&ServerId| self.settings.topology.sends(&self.members, **site, self.origin.server);
+        let has_left = !self.members.contains(&self.origin.server);
+        let feeds =
+            |site: &&ServerId| has_left || self.settings.topology.sends(&self.members, **site, self.origin.server);
         let mut sources = self.members.iter().filter(feeds);
         if let Some(source) = self.rounds.checked_rem(sources.clone().count()).and_then(|turn| sources.nth(turn)) {
             out.send(*source, self.have());
+        }
+    }
+
+    /// A site that the ring has replaced may have the only copy of an update, so it is asked in return.
+    pub(super) fn on_have(&self, from: ServerId, known: &Known, out: &mut Out<Self>) {
+        self.send_missing(from, known, out);
+        if self.members.contains(&self.origin.server) && !self.members.contains(&from) {
+            out.send(from, self.have());
         }
     }
 
@@ -34,7 +44,7 @@ impl MultiPrimary {
     }
 
     /// The updates of the last round are left out, because they are probably still on their way.
-    pub(super) fn send_missing(&self, to: ServerId, known: &Known, out: &mut Out<Self>) {
+    fn send_missing(&self, to: ServerId, known: &Known, out: &mut Out<Self>) {
         let early = self.applied_early().filter(|update| !known.vector.has(update.dot));
         let missing = self.replica.log.missing(&known.vector, self.log_lengths[0]).chain(early);
         let missing = missing.filter(|update| !known.early.contains(&update.dot));

@@ -169,7 +169,7 @@ impl Protocol for MultiPrimary {
     fn on_message(&mut self, now: Time, from: ServerId, message: Message, out: &mut Out<Self>) {
         match message {
             Message::Update(update) => self.receive(from, &update, out),
-            Message::Have(known) => self.send_missing(from, &known, out),
+            Message::Have(known) => self.on_have(from, &known, out),
             Message::Missing(updates) => self.on_missing(from, &updates, out),
             Message::Forward(write) => self.accept(now, *write, Some(from), out),
             Message::Accepted { client, operation, version, .. } => {
