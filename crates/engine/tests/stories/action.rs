@@ -52,7 +52,7 @@ impl Action {
         use OnFile::{Delete, FewerCopies, MoreCopies, Write};
         use OnServer::{Crash, CutOff, Kill, Promote, Remove, Restart};
         let mut all = vec![Self::Heal, Self::Add, Self::BackUp, Self::RestoreAll];
-        for file in &story.files {
+        for file in story.files.iter().filter(|file| !file.is_service()) {
             all.extend([Write, Delete, MoreCopies, FewerCopies].map(|action| Self::File(action, file.name)));
             all.extend(story.world.servers().map(|server| Self::MoveCopy(file.name, server)));
         }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::action::Action;
 use crate::rules;
-use crate::start::{CLUSTERS, Start};
+use crate::start::{Family, Start};
 use crate::state::State;
 use crate::story::Story;
 use crate::{Failures, setting, trials};
@@ -38,7 +38,7 @@ impl Search {
             if action.is_maintenance()
                 && prefix.ends_available
                 && !ends_available
-                && let Err(violation) = rules::check_maintenance(&prefix.story, &story)
+                && let Err(violation) = crate::copies::check_maintenance(&prefix.story, &story)
             {
                 self.failures.report(violation, &story);
             }
@@ -71,14 +71,18 @@ impl Search {
     }
 }
 
-fn enumerate(protocol: &'static str) {
-    let length = setting("REPLICARIUM_ACTIONS", 3, 4);
+fn enumerate(family: Family) -> Failures {
+    let length = if family.is_adjustable() {
+        setting("REPLICARIUM_ACTIONS", 3, 4)
+    } else {
+        setting("REPLICARIUM_ACTIONS", 2, 3)
+    };
     let is_quiet = std::env::var_os("REPLICARIUM_AWAKE").is_none();
     let mut search = Search::default();
     let mut prefixes = Vec::new();
-    for zones in CLUSTERS {
-        for copies in ["one", "all"] {
-            let start = Start { protocol, zones, copies, is_quiet, seed: 1, is_traced: false };
+    for zones in family.clusters() {
+        for copies in family.single_files() {
+            let start = Start { protocol: family.protocol, zones, copies, is_quiet, seed: 1, is_traced: false };
             assert!(search.visit(&Story::new(start), &mut prefixes));
         }
     }
@@ -91,24 +95,12 @@ fn enumerate(protocol: &'static str) {
             }
         }
     }
-    println!("{protocol}: {} states", search.seen.len());
-    search.failures.assert_none();
+    println!("{family}: {} states", search.seen.len());
+    search.failures
 }
 
 #[test]
 #[ignore = "slow"]
-fn every_short_story_under_primary_replica() {
-    enumerate("primary-replica");
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_short_story_in_a_chain() {
-    enumerate("chain");
-}
-
-#[test]
-#[ignore = "slow"]
-fn every_short_story_under_raft() {
-    enumerate("raft");
+fn every_short_story_keeps_the_rules() {
+    crate::check_each_family(enumerate);
 }

@@ -1,11 +1,13 @@
-//! What a user knows of a file from the clients' answers and from looking at the disks. It never asks the ledger.
+//! What a user knows of a file from the clients' answers and from looking at the disks. The ledger excuses nothing here.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use replicarium_engine::check::Oracle as _;
-use replicarium_engine::replication::{Copy, Version};
+use replicarium_engine::replication::{Consistency, Copy, Version, WriteOrder};
 use replicarium_engine::sim::{Content, FileId, GroupId, OperationId, ServerId, Time};
-use replicarium_engine::world::{CopyCount, EventKind, OperationKind, World};
+use replicarium_engine::world::{CopyCount, EventKind, OperationKind, Placement, World};
+
+use crate::start::Subject;
 
 /// The number of the write whose content the file has, or none if it doesn't exist.
 pub type Value = Option<u8>;
@@ -28,7 +30,16 @@ pub struct Change {
 pub struct FileModel {
     pub name: &'static str,
     pub id: FileId,
+    subject: Subject,
     pub copies: CopyCount,
+    /// What each change has written, however long ago.
+    written: BTreeMap<OperationId, Value>,
+    /// The writes of restores that have had neither an ack nor a refusal.
+    open_restores: BTreeSet<OperationId>,
+    /// The changes whose outcome is unknown, however long ago.
+    unanswered: BTreeMap<OperationId, Change>,
+    /// The losses that had no explanation before a kill, so that kill is none either.
+    unexplained: BTreeSet<OperationId>,
     /// The server that the last change of the copies has named.
     pub named: Option<ServerId>,
     /// The last acknowledged change, and those without an answer that may have followed it.
@@ -48,11 +59,16 @@ pub struct FileModel {
 }
 
 impl FileModel {
-    pub fn new(name: &'static str, id: FileId, copies: CopyCount) -> Self {
+    pub fn new(name: &'static str, id: FileId, subject: Subject) -> Self {
         Self {
             name,
             id,
-            copies,
+            subject,
+            copies: if let Subject::File(placement) = subject { placement.copies() } else { CopyCount::Exactly(2) },
+            written: BTreeMap::new(),
+            open_restores: BTreeSet::new(),
+            unanswered: BTreeMap::new(),
+            unexplained: BTreeSet::new(),
             named: None,
             changes: Vec::new(),
             excused: BTreeSet::new(),
@@ -62,6 +78,54 @@ impl FileModel {
             released: BTreeSet::new(),
             overtaken: BTreeMap::new(),
         }
+    }
+
+    pub fn is_service(&self) -> bool {
+        matches!(self.subject, Subject::Service(_))
+    }
+
+    pub fn is_adjustable(&self) -> bool {
+        matches!(self.subject, Subject::File(Placement::Adjustable(_)))
+    }
+
+    pub fn may_read_stale(&self, world: &World) -> bool {
+        world.contract(self.group(world)).consistency() == Consistency::Eventual
+    }
+
+    pub fn has_siblings(&self, world: &World) -> bool {
+        world.contract(self.group(world)).writes == WriteOrder::Concurrent
+    }
+
+    /// Whether a copy has what some client wrote.
+    pub fn was_written(&self, copy: &Copy) -> bool {
+        self.written.get(&copy.write.operation) == Some(&value_of(copy.content.as_ref()))
+    }
+
+    /// The changes that the disks have whole, or in enough shards.
+    pub fn stored(&self, world: &World) -> impl Iterator<Item = OperationId> {
+        self.written.keys().copied().filter(|change| self.holders(world, *change).count() >= self.holders_needed(world))
+    }
+
+    /// Whether the disks have the last acknowledged change, or one that may have followed it.
+    pub fn is_stored(&self, world: &World) -> bool {
+        self.stored(world).any(|stored| self.changes.iter().any(|change| change.operation == stored))
+    }
+
+    /// Whether a server has taken one of the open writes of restores.
+    pub fn has_open_restore_in(&self, world: &World) -> bool {
+        let in_memory = world.servers().filter_map(|server| world.copy_in_memory(server, self.group(world), self.id));
+        self.stored(world)
+            .chain(in_memory.map(|copy| copy.write.operation))
+            .any(|write| self.open_restores.contains(&write))
+    }
+
+    fn holders(&self, world: &World, change: OperationId) -> impl Iterator<Item = ServerId> {
+        let held = |server| world.held_on_disk(server, self.group(world), self.id).all();
+        world.servers().filter(move |server| held(*server).iter().any(|copy| copy.write.operation == change))
+    }
+
+    fn holders_needed(&self, world: &World) -> usize {
+        world.description(self.group(world)).shards_needed().unwrap_or(1)
     }
 
     pub fn group(&self, world: &World) -> GroupId {
@@ -85,11 +149,11 @@ impl FileModel {
         self.acknowledged().is_some_and(|last| self.excused.contains(&last.operation))
     }
 
-    /// A lost write takes with it the earlier ones that it had replaced.
-    pub fn explains(&self, lost: &BTreeSet<OperationId>) -> bool {
-        lost.last().is_none_or(|last| {
-            [last].into_iter().chain(self.overtaken.get(last)).any(|change| self.excused.contains(change))
-        })
+    /// A lost write takes with it the earlier ones that it had replaced, unless those were lost before.
+    pub fn explains(&self, lost: OperationId) -> bool {
+        let mut replacements = self.excused.range(lost..).chain(self.overtaken.range(lost..).map(|(_, by)| by));
+        let is_taken_along = replacements.any(|change| self.excused.contains(change));
+        self.excused.contains(&lost) || (is_taken_along && !self.unexplained.contains(&lost))
     }
 
     pub fn is_current(&self, copy: &Copy) -> bool {
@@ -109,6 +173,7 @@ impl FileModel {
                 operation, file, kind: OperationKind::Write | OperationKind::Delete, ..
             } if file == self.id => {
                 let value = value_of(world.written_by(operation));
+                self.written.insert(operation, value);
                 self.changes.push(Change {
                     operation,
                     value,
@@ -117,14 +182,20 @@ impl FileModel {
                     acknowledged_as: None,
                 });
             }
-            EventKind::OperationRefused { operation, .. } => self.changes.retain(|one| one.operation != operation),
+            EventKind::OperationRefused { operation, .. } => {
+                self.changes.retain(|one| one.operation != operation);
+                self.open_restores.remove(&operation);
+            }
             EventKind::OperationUnknown { operation, .. } => {
                 if let Some(change) = self.changes.iter_mut().find(|change| change.operation == operation) {
                     change.ended = Some(world.now());
+                    self.unanswered.insert(operation, *change);
                 }
             }
+            EventKind::UpdateOnDisk { operation, version, .. } => self.on_stored(world, operation, version),
             EventKind::OperationDone { operation, version, .. } => {
-                self.on_acknowledged(world.now(), operation, version);
+                self.open_restores.remove(&operation);
+                self.on_acknowledged(world, operation, version);
             }
             EventKind::Promoted { server, group, by_hand: true, .. }
             | EventKind::ConfigurationForced { server, group }
@@ -144,17 +215,31 @@ impl FileModel {
                     self.excuse_released(world);
                 }
             }
-            EventKind::BackupTaken { .. } => {
+            EventKind::BackupTaken { .. } if !world.backups()[0].missing.contains(&self.id) => {
                 self.backed_up = self.possible();
+                if self.has_siblings(world) {
+                    let siblings: Vec<Value> = self.stored(world).map(|change| self.written[&change]).collect();
+                    self.backed_up.extend(siblings);
+                }
                 self.since_backup.clear();
             }
             _ => {}
         }
     }
 
-    fn on_acknowledged(&mut self, now: Time, operation: OperationId, version: Version) {
+    /// Without a leader, the server that has taken a write may finish it after its client has given up and moved on.
+    fn on_stored(&mut self, world: &World, operation: OperationId, version: Version) {
+        let Some(late) = self.unanswered.get(&operation) else { return };
+        let is_newest = self.changes.iter().all(|change| change.acknowledged_as < Some(version));
+        if is_newest && !world.description(self.group(world)).has_leader() && !self.has_siblings(world) {
+            self.changes.retain(|change| change.operation != operation);
+            self.changes.push(Change { ended: Some(world.now()), ..*late });
+        }
+    }
+
+    fn on_acknowledged(&mut self, world: &World, operation: OperationId, version: Version) {
         let Some(change) = self.changes.iter_mut().find(|change| change.operation == operation) else { return };
-        change.ended = Some(now);
+        change.ended = Some(world.now());
         change.acknowledged_as = Some(version);
         let started = change.started;
         self.since_backup.insert(operation);
@@ -163,16 +248,24 @@ impl FileModel {
         self.overtaken.extend(self.changes.iter().filter(is_replaced).map(|other| (other.operation, operation)));
         self.changes.retain(|other| other.ended.is_none_or(|ended| ended > started));
         // Versions order the changes that overlap, unless a loss has made them start again.
-        if self.changes.iter().all(|change| !self.excused.contains(&change.operation)) {
+        if !self.has_siblings(world) && self.changes.iter().all(|change| !self.excused.contains(&change.operation)) {
             let newest = self.changes.iter().filter_map(|change| change.acknowledged_as).max();
             self.changes.retain(|change| change.acknowledged_as.is_none() || change.acknowledged_as == newest);
         }
     }
 
-    /// A kill explains the loss of the changes that only this disk has.
+    /// A kill explains the loss of the changes that need this disk.
     pub fn before_kill(&mut self, world: &World, server: ServerId) {
-        let is_only_there = |change: &&Change| world.servers().filter(|id| self.has(world, *id, change)).eq([server]);
-        let destroyed: Vec<OperationId> = self.changes.iter().filter(is_only_there).map(|one| one.operation).collect();
+        let lost = world.lost_writes(self.id).into_iter().map(|lost| lost.operation);
+        self.unexplained = lost.filter(|lost| !self.explains(*lost)).collect();
+        let needs_disk =
+            |holders: Vec<ServerId>| holders.contains(&server) && holders.len() == self.holders_needed(world);
+        let destroyed: Vec<OperationId> = if world.description(self.group(world)).has_leader() {
+            let holders = |change| world.servers().filter(|id| self.has(world, *id, change)).collect();
+            self.changes.iter().filter(|change| needs_disk(holders(change))).map(|one| one.operation).collect()
+        } else {
+            self.stored(world).filter(|change| needs_disk(self.holders(world, *change).collect())).collect()
+        };
         self.excused.extend(destroyed);
     }
 
@@ -186,7 +279,8 @@ impl FileModel {
     }
 
     /// A restore explains the loss of the changes since its snapshot.
-    pub fn on_restore_write(&mut self) {
+    pub fn on_restore_write(&mut self, operation: OperationId) {
+        self.open_restores.insert(operation);
         self.excused.extend(&self.since_backup);
     }
 

@@ -37,7 +37,7 @@ fn check(before: &Story, action: Action, after: &Story) -> Checked {
             trials::check(after, file)?;
         }
     } else if action.is_maintenance() {
-        rules::check_maintenance(before, after)?;
+        crate::copies::check_maintenance(before, after)?;
     }
     Ok(())
 }

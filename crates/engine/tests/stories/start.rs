@@ -5,8 +5,64 @@ use std::fmt;
 use replicarium_engine::sim::ServerId;
 use replicarium_engine::world::Placement;
 
-pub const PROTOCOLS: [&str; 3] = ["primary-replica", "chain", "raft"];
-pub const CLUSTERS: [&str; 2] = ["ABC", "AABB"];
+/// The files or services that one enumeration and one series of walks cover.
+#[derive(Clone, Copy)]
+pub struct Family {
+    pub protocol: &'static str,
+    pub kind: &'static str,
+}
+
+impl Family {
+    /// Those whose names contain `REPLICARIUM_FAMILY`.
+    pub fn chosen() -> Vec<Self> {
+        let with_leader = ["primary-replica", "chain", "raft"];
+        let mut all = with_leader.map(|protocol| Self { protocol, kind: "adjustable" }).to_vec();
+        for protocol in with_leader.into_iter().chain(["quorum", "multi-primary", "erasure"]) {
+            all.extend(["shared", "single", "ring"].map(|kind| Self { protocol, kind }));
+        }
+        all.extend(["standby", "active"].map(|kind| Self { protocol: "primary-replica", kind }));
+        let filter = std::env::var("REPLICARIUM_FAMILY").unwrap_or_default();
+        all.retain(|family| family.to_string().contains(&filter));
+        assert!(!all.is_empty(), "no family's name contains {filter}");
+        all
+    }
+
+    pub fn is_adjustable(self) -> bool {
+        self.kind == "adjustable"
+    }
+
+    pub fn clusters(self) -> [&'static str; 2] {
+        if self.protocol == "erasure" { ["ABCD", "AABBC"] } else { ["ABC", "AABB"] }
+    }
+
+    pub fn single_files(self) -> Vec<&'static str> {
+        if self.is_adjustable() { vec!["one", "all"] } else { vec![self.kind] }
+    }
+
+    pub fn pairs_of_files(self) -> &'static [&'static str] {
+        match self.kind {
+            "adjustable" => &["one+all", "one+two", "two+all"],
+            "shared" => &["shared+shared"],
+            "single" => &["single+single", "single+shared"],
+            "ring" => &["ring+ring", "ring+shared"],
+            "standby" => &["standby", "standby+shared"],
+            _ => &["active", "active+shared"],
+        }
+    }
+}
+
+impl fmt::Display for Family {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "{} {}", self.protocol, self.kind)
+    }
+}
+
+#[derive(Clone, Copy)]
+pub enum Subject {
+    File(Placement),
+    /// A service in this mode, on S1 and S2.
+    Service(&'static str),
+}
 
 #[derive(Clone, Copy)]
 pub struct Start {
@@ -33,12 +89,19 @@ impl Start {
         Some(Self { protocol, zones, copies, is_quiet, seed: seed.parse().ok()?, is_traced: false })
     }
 
-    pub fn placements(self) -> impl Iterator<Item = Placement> {
-        self.copies.split('+').map(|copies| match copies {
-            "one" => Placement::OneServer(ServerId(1)),
-            "two" => Placement::Ring { factor: 2 },
-            "all" => Placement::EveryServer,
-            _ => panic!("expected one, two or all, not {copies}"),
+    pub fn subjects(self) -> impl Iterator<Item = Subject> {
+        let single = Placement::OneServer(ServerId(1));
+        let ring = Placement::Ring { factor: if self.protocol == "erasure" { 4 } else { 2 } };
+        self.copies.split('+').map(move |copies| match copies {
+            "one" => Subject::File(single.adjustable()),
+            "two" => Subject::File(ring.adjustable()),
+            "all" => Subject::File(Placement::EveryServer.adjustable()),
+            "single" => Subject::File(single),
+            "ring" => Subject::File(ring),
+            "shared" => Subject::File(Placement::EveryServer),
+            "standby" => Subject::Service("active-standby"),
+            "active" => Subject::Service("active-active"),
+            _ => panic!("there is no kind of file named {copies}"),
         })
     }
 }

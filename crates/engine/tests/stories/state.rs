@@ -31,7 +31,7 @@ pub enum Process {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Role {
+pub enum Role {
     Outsider,
     Joining,
     Member,
@@ -53,7 +53,7 @@ pub struct Condition {
     pub links: Links,
     pub is_staying: bool,
     pub is_assigned: bool,
-    role: Role,
+    pub role: Role,
     role_in_cluster: Role,
 }
 
@@ -71,10 +71,6 @@ impl Condition {
 
     pub fn is_member(self) -> bool {
         matches!(self.role, Role::Leader | Role::Member)
-    }
-
-    pub fn is_surplus(self) -> bool {
-        self.role != Role::Outsider && !self.is_assigned
     }
 
     pub fn can_take_copy(self) -> bool {
@@ -114,8 +110,9 @@ impl ServerState {
             Some(status) if status.joining.contains(&id) => Role::Joining,
             _ => Role::Outsider,
         };
-        let Some(GroupPlacement::Adjustable(assigned)) = world.group_spec(group).map(|spec| &spec.placement) else {
-            panic!("the file is adjustable");
+        let assigned = match world.group_spec(group).map(|spec| &spec.placement) {
+            Some(GroupPlacement::Adjustable(servers) | GroupPlacement::Fixed(servers)) => servers,
+            _ => world.placed_members(group),
         };
         let condition = |id, status, disk: DiskCondition| Condition {
             process: match status {
@@ -205,7 +202,9 @@ impl State {
             is_lost: !lost.is_empty(),
             is_excused: file.is_excused(),
             had_free_choice: file.had_free_choice,
-            is_faulty: story.has_wrong_restore || !story.checker.violations().is_empty() || !file.explains(&lost),
+            is_faulty: story.has_wrong_restore
+                || !story.checker.violations().is_empty()
+                || !lost.iter().all(|lost| file.explains(*lost)),
             advice: advice.map(|advice| advice.to_string().replace(char::is_numeric, "")),
         }
     }

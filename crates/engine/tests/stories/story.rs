@@ -8,12 +8,13 @@ use replicarium_engine::client::Outcome;
 use replicarium_engine::replication::{Copy, GroupPlacement, ProtocolKind};
 use replicarium_engine::sim::{Content, DiskCondition, FileId, ServerId, Span, Time, ZoneId};
 use replicarium_engine::world::{
-    BackupAction, BackupSettings, Command, CopyCount, Direction, EventKind, Placement, ReadFrom, World, WorldSettings,
+    BackupAction, BackupSettings, Command, CopyCount, Direction, EventKind, Placement, ReadFrom, ServiceSettings,
+    World, WorldSettings,
 };
 
 use crate::action::{Action, OnFile, OnServer};
 use crate::model::{FileModel, value_of};
-use crate::start::Start;
+use crate::start::{Start, Subject};
 use crate::state::ServerState;
 
 const NAMES: [&str; 2] = ["a", "b"];
@@ -21,7 +22,8 @@ const BACKUP: &str = "vault";
 
 /// Longer than the wait for a killed server.
 const IDLE_TIME: Span = Span::from_millis(600);
-/// Longer than the pause between two hand-overs, and than a chain's wait for one of several new servers.
+/// Longer than the pause between two hand-overs, than a chain's wait for one of several new servers, and than the
+/// interval of anti-entropy.
 const IDLE_TIME_OF_MOVES: Span = Span::from_millis(1_100);
 /// A cluster that never rests gets time for a failover, the wait for a killed server, a repair and a hand-over.
 const SETTLING_ROUNDS: u64 = 4;
@@ -60,9 +62,22 @@ impl Story {
         let mut settings = WorldSettings { servers, ..WorldSettings::default() };
         settings.policy.files = ProtocolKind::for_files(start.protocol).expect("the protocol exists");
         settings.policy.control.repair_after = Span::from_millis(500);
+        settings.policy.erasure.data_shards = 2;
+        if let Some(Subject::Service(mode)) = start.subjects().next() {
+            let protocol = ProtocolKind::service(mode).expect("the mode exists");
+            settings.services.push(ServiceSettings {
+                name: NAMES[0].to_owned(),
+                protocol,
+                servers: vec![ServerId(1), ServerId(2)],
+            });
+        }
         settings.coordinators = settings.needs_coordinator().into();
         settings.clients[0].attempts = 10;
         settings.clients[0].time_out = Span::from_millis(1_500);
+        // A write of shards waits for stragglers in each of its phases, and an earlier retry would compete with it.
+        if start.protocol == "erasure" {
+            settings.clients[0].attempt_time_out = Span::from_millis(450);
+        }
         let mut backup = BackupSettings::new(BACKUP);
         backup.keep = 1;
         let world = World::new(settings, start.seed).with_backups(vec![backup]);
@@ -78,9 +93,11 @@ impl Story {
             active_at: Time::ZERO,
             writes: 0,
         };
-        for ((id, name), placement) in (0..).map(FileId).zip(NAMES).zip(start.placements()) {
-            story.files.push(FileModel::new(name, id, placement.copies()));
-            assert!(story.apply(write(name, 0, placement.adjustable())));
+        for ((id, name), subject) in (0..).map(FileId).zip(NAMES).zip(start.subjects()) {
+            story.files.push(FileModel::new(name, id, subject));
+            if let Subject::File(placement) = subject {
+                assert!(story.apply(write(name, 0, placement)));
+            }
         }
         story.settle();
         story.world.begin_backups();
@@ -96,14 +113,16 @@ impl Story {
             Action::Wait(milliseconds) => next.run_until(self.world.now() + Span::from_millis(milliseconds)),
             _ => next.apply(self.command(action)?).then_some(())?,
         }
-        for file in &mut next.files {
+        for file in next.files.iter_mut().filter(|file| !file.is_service()) {
             let was_free =
-                if self.is_settled() { crate::rules::has_free_choice(self, file) } else { file.had_free_choice };
-            file.had_free_choice = was_free && !action.limits_choice();
+                || if self.is_settled() { crate::copies::has_free_choice(self, file) } else { file.had_free_choice };
+            file.had_free_choice = file.is_adjustable() && !action.limits_choice() && was_free();
             // A snapshot of a settled cluster holds what a read returns.
             if action == Action::BackUp
                 && self.is_settled()
                 && next.world.backups()[0].point != self.world.backups()[0].point
+                && !next.world.backups()[0].missing.contains(&file.id)
+                && !file.may_read_stale(&self.world)
                 && let Ok(copy) = self.read(file)
             {
                 file.backed_up = BTreeSet::from([copy.and_then(|copy| value_of(copy.content.as_ref()))]);
@@ -209,7 +228,11 @@ impl Story {
             })
         };
         let has_queue = |group| world.membership(group).is_some_and(|members| members.joining.len() > 1);
-        if world.groups().into_iter().any(|group| must_hand_over(group) || has_queue(group)) {
+        if world
+            .groups()
+            .into_iter()
+            .any(|group| must_hand_over(group) || has_queue(group) || world.description(group).waits_for_quorums())
+        {
             IDLE_TIME_OF_MOVES
         } else {
             IDLE_TIME
@@ -235,7 +258,7 @@ impl Story {
             if let EventKind::OperationStarted { operation, file, .. } = event.kind {
                 let file = &mut self.files[file.0 as usize];
                 self.has_wrong_restore |= !file.backed_up.contains(&value_of(self.world.written_by(operation)));
-                file.on_restore_write();
+                file.on_restore_write(operation);
             }
         }
         self.observe();
@@ -253,8 +276,9 @@ impl Story {
         self.world.drop_events();
     }
 
+    /// Whether the disks have too little of a file to put any version together.
     pub fn is_on_no_disk(&self, file: &FileModel) -> bool {
-        self.world.servers().all(|server| file.copy_on(&self.world, server).is_none())
+        !file.is_service() && file.stored(&self.world).next().is_none()
     }
 
     /// Sends a real read to a clone of the world.
@@ -265,10 +289,14 @@ impl Story {
     /// Sends real requests to a clone of the world.
     pub fn probe(&self, file: &FileModel) -> Probe {
         let mut world = self.world.clone();
+        if file.is_service() {
+            let outcome = request(&mut world, Command::Call { service: file.name.to_owned() }).0;
+            return Probe { is_available: outcome == Outcome::Served, read: Ok(None) };
+        }
         let read = read(&mut world, file.name);
         let write = write(file.name, u8::MAX, Placement::EveryServer);
         let is_readable = read.is_ok() || self.is_on_no_disk(file);
-        Probe { is_available: is_readable && matches!(request(&mut world, write), Outcome::Done(_)), read }
+        Probe { is_available: is_readable && matches!(request(&mut world, write).0, Outcome::Done(_)), read }
     }
 }
 
@@ -306,16 +334,17 @@ fn write(name: &str, number: u8, placement: Placement) -> Command {
 
 fn read(world: &mut World, name: &str) -> Result<Option<Copy>, NoAnswer> {
     match request(world, Command::Read { file: name.to_owned(), from: ReadFrom::Primary }) {
-        Outcome::Found(copy) => Ok(copy),
+        (Outcome::Found(copy), siblings) => Ok(siblings.into_iter().max_by_key(|one| one.write.operation).or(copy)),
         _ => Err(NoAnswer),
     }
 }
 
-fn request(world: &mut World, command: Command) -> Outcome {
+/// Returns the outcome, and the siblings that a read has found.
+fn request(world: &mut World, command: Command) -> (Outcome, Vec<Copy>) {
     let operation = world.apply(command).expect("it is valid").expect("it is a request");
     loop {
         if let Some(outcome) = world.outcome_of(operation) {
-            return outcome.clone();
+            return (outcome.clone(), world.siblings(operation).to_vec());
         }
         world.step();
         world.drop_events();

@@ -5,11 +5,15 @@ use replicarium_engine::world::Command;
 use replicarium_engine::world::ledger::Verdict;
 
 use crate::action::{Action, OnServer};
+use crate::exemptions::Exemption;
 use crate::model::FileModel;
 use crate::rules::{self, Checked, Violation, require};
 use crate::story::Story;
 
 pub fn check(story: &Story, file: &FileModel) -> Checked {
+    if file.is_service() {
+        return Ok(());
+    }
     let (verdict, reason) = story.world.ledger_reason(file.id);
     if verdict == Verdict::Safe {
         try_each_kill(story, file)?;
@@ -24,16 +28,16 @@ pub fn check(story: &Story, file: &FileModel) -> Checked {
 
 fn try_each_kill(story: &Story, file: &FileModel) -> Checked {
     let group = file.group(&story.world);
-    let members = story.world.group_status(group).expect("a safe file has a group");
-    for server in members.servers() {
+    let status = story.world.group_status(group);
+    let members = status.as_ref().map_or_else(|| story.world.fixed_members(group), |status| status.servers().collect());
+    let has_voters = status.is_some_and(|status| status.quorum.is_some());
+    for server in members {
         let Some(mut after) = story.with(Action::Server(OnServer::Kill, server)) else { continue };
         after.settle();
         let world = &after.world;
-        let is_stored =
-            world.servers().any(|other| file.copy_on(world, other).is_some_and(|copy| file.is_current(copy)));
-        require(is_stored && rules::lost_writes(&after, file).is_empty(), Violation::SafeIsLostByOneKill)?;
+        require(file.is_stored(world) && rules::lost_writes(&after, file).is_empty(), Violation::SafeIsLostByOneKill)?;
         let has_leader = || world.servers().any(|other| world.is_working_primary(other, group));
-        require(members.quorum.is_none() || has_leader() || after.read(file).is_ok(), Violation::SafeLacksSpareVoter)?;
+        require(!has_voters || has_leader() || after.read(file).is_ok(), Violation::SafeLacksSpareVoter)?;
     }
     Ok(())
 }
@@ -47,7 +51,17 @@ fn try_restore(mut story: Story, file: &FileModel, restore: Command) -> Checked 
     let others_before = others(&story);
     require(story.apply(restore), Violation::RestoreFails)?;
     story.settle();
+    require(
+        story.world.recoveries().last().is_some_and(|restore| restore.finished.is_some()),
+        Violation::RestoreFails,
+    )?;
+    // A takeover of a shared log commits what an earlier restore has left in it.
+    let is_late = story.files.iter().any(|other| other.id != file.id && other.has_open_restore_in(&story.world));
+    let spares_others = others(&story) == others_before || Exemption::LateRestore.applies_if(is_late);
+    require(!story.has_wrong_restore && spares_others, Violation::WrongRestore)?;
+    if file.may_read_stale(&story.world) {
+        rules::follow_advice(&mut story, file.name)?;
+    }
     let content = story.read(file).ok().flatten().and_then(|copy| copy.content);
-    require(content.is_some() && content == promised.map(|(.., content)| content), Violation::RestoreFails)?;
-    require(!story.has_wrong_restore && others(&story) == others_before, Violation::WrongRestore)
+    require(content.is_some() && content == promised.map(|(.., content)| content), Violation::RestoreFails)
 }

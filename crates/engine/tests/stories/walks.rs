@@ -7,7 +7,7 @@ use replicarium_engine::sim::{Purpose, Stream, Streams};
 
 use crate::action::Action;
 use crate::replay::{Failure, replay};
-use crate::start::{CLUSTERS, PROTOCOLS, Start};
+use crate::start::{Family, Start};
 use crate::story::Story;
 use crate::{Failures, setting};
 
@@ -27,12 +27,12 @@ fn draw_action(random: &mut Stream, story: &Story) -> Action {
     *pick(random, kind)
 }
 
-fn draw_walk(seed: u64) -> Story {
+fn draw_walk(family: Family, seed: u64) -> Story {
     let random = &mut Streams::new(seed).stream(Purpose::Exercise, (0, 0));
     let mut story = Story::new(Start {
-        protocol: pick::<&str>(random, &PROTOCOLS),
-        zones: pick::<&str>(random, &CLUSTERS),
-        copies: pick::<&str>(random, &["one+all", "one+two", "two+all"]),
+        protocol: family.protocol,
+        zones: pick::<&str>(random, &family.clusters()),
+        copies: pick::<&str>(random, family.pairs_of_files()),
         is_quiet: random.below(2) == 0,
         seed,
         is_traced: false,
@@ -70,16 +70,20 @@ fn shrink(mut failure: Box<Failure>) -> Box<Failure> {
     failure
 }
 
-#[test]
-#[ignore = "slow"]
-fn seeded_walks_keep_the_rules() {
+fn walk(family: Family) -> Failures {
     let first = setting("REPLICARIUM_FIRST_WALK", 0, 0);
     let mut failures = Failures::default();
-    for seed in first..first + setting("REPLICARIUM_WALKS", 300, 10_000) {
-        let walk = draw_walk(seed);
+    for seed in first..first + setting("REPLICARIUM_WALKS", 15, 2_000) {
+        let walk = draw_walk(family, seed);
         if let Err(failure) = replay(walk.start, &walk.actions).map_err(shrink) {
             failures.report(failure.violation, &failure.story);
         }
     }
-    failures.assert_none();
+    failures
+}
+
+#[test]
+#[ignore = "slow"]
+fn seeded_walks_keep_the_rules() {
+    crate::check_each_family(walk);
 }

@@ -1,0 +1,99 @@
+//! The cases in which a rule gives way. Each shows its cause on a clone or on the disks, and is counted.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use replicarium_engine::check::Oracle as _;
+
+use crate::action::{Action, OnServer};
+use crate::model::FileModel;
+use crate::state::{Links, Process, ServerState};
+use crate::story::Story;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Exemption {
+    NoServerLeft,
+    GrayFailure,
+    CancelledRescue,
+    EndlessElections,
+    QueuedInChain,
+    LimitedChoiceOfZones,
+    StaleRead,
+    WriteInTransit,
+    LateRestore,
+    RewriteAfterLoss,
+}
+
+thread_local! {
+    static USES: RefCell<BTreeMap<Exemption, usize>> = RefCell::default();
+}
+
+impl Exemption {
+    /// Call it only once the rule has failed, so that the count means something.
+    pub fn applies_if(self, has_cause: bool) -> bool {
+        if has_cause {
+            USES.with_borrow_mut(|uses| *uses.entry(self).or_default() += 1);
+        }
+        has_cause
+    }
+
+    pub fn take_uses() -> BTreeMap<Self, usize> {
+        USES.take()
+    }
+}
+
+/// The story after a repair of these servers' disks and links. The other servers that were cut off stay so.
+pub fn repaired(story: &Story, servers: &[ServerState]) -> Story {
+    let mut actions: Vec<Action> =
+        servers.iter().map(|server| Action::Server(OnServer::RepairDisk, server.id)).collect();
+    if servers.iter().any(|server| server.condition.links != Links::Whole) {
+        let others = story.cut_off.iter().filter(|id| servers.iter().all(|server| server.id != **id));
+        actions.push(Action::Heal);
+        actions.extend(others.map(|id| Action::Server(OnServer::CutOff, *id)));
+    }
+    actions.into_iter().fold(story.clone(), |story, action| story.with(action).unwrap_or(story)).settled()
+}
+
+pub fn gray_servers(story: &Story, file: &FileModel) -> Vec<ServerState> {
+    ServerState::all(story, file).into_iter().filter(|server| server.condition.has_gray_failure()).collect()
+}
+
+fn cause_outage(story: &Story, file: &FileModel, servers: &[ServerState]) -> bool {
+    !servers.is_empty() && repaired(story, servers).probe(file).is_available
+}
+
+/// No cluster can keep clients away from a server whose fault it can't see.
+pub fn is_gray_outage(story: &Story, file: &FileModel) -> bool {
+    Exemption::GrayFailure.applies_if(cause_outage(story, file, &gray_servers(story, file)))
+}
+
+/// Whether a faulty member holds a file up, and would have lost its role without the last change.
+pub fn has_cancelled_rescue(unchanged: &Story, changed: &Story, file: &FileModel) -> bool {
+    let otherwise = ServerState::all(unchanged, file);
+    let mut faulty = ServerState::all(changed, file);
+    faulty.retain(|server| server.condition.process == Process::DiskFull || server.condition.links == Links::CutOff);
+    let roles = |servers: &[ServerState]| -> Vec<_> {
+        servers
+            .iter()
+            .filter(|server| server.condition.is_member())
+            .map(|server| (server.id, server.condition.role))
+            .collect()
+    };
+    let is_cancelled = roles(&otherwise) != roles(&ServerState::all(changed, file));
+    Exemption::CancelledRescue.applies_if(is_cancelled && cause_outage(changed, file, &faulty))
+}
+
+/// A single cut link can make Raft's voters depose each other for good. A client's retry then outlasts each outage.
+pub fn has_endless_elections(story: &Story, file: &FileModel) -> bool {
+    let ends_with_repair = || !keeps_changing_leader(&repaired(story, &gray_servers(story, file)), file);
+    Exemption::EndlessElections.applies_if(keeps_changing_leader(story, file) && ends_with_repair())
+}
+
+fn keeps_changing_leader(story: &Story, file: &FileModel) -> bool {
+    let leader_term = |story: &Story| {
+        let status = story.world.group_status(file.group(&story.world))?;
+        status.leader.and(Some(status.epoch))
+    };
+    let moments = std::iter::successors(Some(story.clone()), |story| story.with(Action::Wait(100)));
+    moments.take(30).filter_map(|story| leader_term(&story)).collect::<BTreeSet<_>>().len() > 2
+}
