@@ -145,3 +145,17 @@ fn refusals_and_violations_are_printed_at_the_times_of_the_plan() {
     let (_, violations) = out.split_once("Invariant violations").unwrap();
     assert!(violations.contains(&format!("{:.3} s", at_ms / 1_000.0)), "{out}");
 }
+
+#[test]
+fn a_run_names_a_stopped_service_and_an_unfinished_removal() {
+    let path = scratch("service.toml");
+    let scenario = "version = 2
+        until = '4 s'
+        services = [{ name = 'web', mode = 'active-standby', servers = ['S1', 'S2'] }]
+        at = [{ time = '1 s', kill = 'S1' }]";
+    fs::write(&path, scenario).unwrap();
+    let after = |command| replicarium(&["run", path.to_str().unwrap(), "--do", command]).out;
+    assert!(after("2 s: kill S2").contains("The service web has no running instance."));
+    let out = after("2 s: remove S2");
+    assert!(out.contains("The removal of S2 has not finished.") && !out.contains("no running instance"), "{out}");
+}

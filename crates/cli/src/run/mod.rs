@@ -3,6 +3,7 @@
 mod files;
 mod requests;
 mod text;
+mod warnings;
 
 use std::path::PathBuf;
 
@@ -100,6 +101,9 @@ pub struct RunReport {
     /// Why every invariant can hold although acknowledged data was lost.
     #[serde(skip)]
     unpromised_loss: Option<String>,
+    /// The services that are down and the removals that wait, which no ledger shows.
+    #[serde(skip)]
+    warnings: Vec<String>,
     pub metrics: MetricsReport,
     pub consistency: ConsistencySummary,
     expectations: Vec<ExpectationReport>,
@@ -150,6 +154,7 @@ impl RunReport {
             backups: BackupReport::all(session),
             recoveries: RecoveryReport::all(session),
             unpromised_loss: session.invariants_caveat(),
+            warnings: warnings::all(session),
             metrics: MetricsReport::new(session),
             consistency: ConsistencySummary::new(session),
             passed: end == RunEnd::Complete && failures.is_empty(),

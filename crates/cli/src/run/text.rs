@@ -65,6 +65,9 @@ impl RunReport {
             lines.add(format_args!("{} {}", self.ledger.headline, self.ledger.detail));
         }
         lines.add(self.requests_sentence());
+        for warning in &self.warnings {
+            lines.add(warning);
+        }
         if self.consistency.linearizable == Answer::No.keyword() {
             lines.add("What the clients saw is not linearizable.");
         }
