@@ -8,7 +8,7 @@ use replicarium_scenario::{Override, Scenario};
 use replicarium_session::{Opening, Session};
 
 use super::Board;
-use super::origin::BACKUP_NAME;
+use super::origin::{BACKUP_NAME, is_before_backup};
 use crate::action::refusal;
 use crate::story::short_name;
 use crate::{settings, source};
@@ -35,7 +35,7 @@ pub(crate) fn snapshot(session: &Session) -> Command {
     Command::Backup { backup, action: BackupAction::Snapshot }
 }
 
-/// The same run, with a backup that can take a snapshot now. None if it can't read any file.
+/// The same run, with a backup that can take a snapshot now. None if it can't read enough files.
 pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
     let mut prepared = session.clone();
     if session.backups().is_empty() {
@@ -48,7 +48,10 @@ pub(crate) fn prepared(session: &Session) -> Result<Option<Session>, String> {
     trial.drop_events();
     trial.apply(snapshot(&prepared)).map_err(|error| refusal(&error))?;
     let is_taken = trial.fresh_events().iter().any(|event| matches!(event.kind, EventKind::BackupTaken { .. }));
-    Ok(is_taken.then_some(prepared))
+    // A skipped file would keep its copy from the engine's initial snapshot, which the visitor never made.
+    let is_first = session.backups().is_empty() || is_before_backup(session);
+    let is_complete = trial.backups().iter().all(|backup| backup.missing.is_empty());
+    Ok((is_taken && (is_complete || !is_first)).then_some(prepared))
 }
 
 /// The names of the deleted files whose last copy the next snapshot would replace.

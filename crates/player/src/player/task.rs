@@ -62,6 +62,6 @@ fn decide(task: Task, session: &Session) -> Result<Decision, String> {
 fn backup_refusal(now: &Situation<'_>) -> String {
     match now.before_backup() {
         Some(Advice { text, offer: Some(offer), .. }) => format!("{text} {}, and then back up.", offer.label),
-        _ => "The backup can't read any file. Try again when their servers are running and in sync.".to_owned(),
+        _ => "The backup can't read every file. Try again when their servers are running and in sync.".to_owned(),
     }
 }

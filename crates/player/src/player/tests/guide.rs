@@ -117,8 +117,18 @@ fn the_guide_writes_and_deletes_only_a_sample_of_its_own() {
 }
 
 #[test]
-fn a_backup_skips_the_files_that_it_cannot_reach_and_gets_advice_if_that_is_all() {
+fn a_first_backup_cannot_save_a_file_that_is_already_lost() {
     let mut visitor = Visitor::after_opening();
+    visitor.give(Command::Kill { server: S1 });
+    visitor.wait();
+    assert!(visitor.try_send(Message::BackUp).unwrap_err().contains("draft.txt"));
+    assert_eq!(visitor.row("draft.txt").backup, None);
+}
+
+#[test]
+fn a_later_backup_skips_the_files_that_it_cannot_reach_and_gets_advice_if_that_is_all() {
+    let mut visitor = Visitor::after_opening();
+    visitor.send(Message::BackUp);
     visitor.give(Command::Partition { side: vec![S1.into()], direction: Direction::Both });
     visitor.try_send(Message::BackUp).unwrap();
     visitor.wait();
