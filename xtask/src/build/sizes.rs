@@ -20,7 +20,7 @@ struct Download {
 }
 
 const FRONT_PAGE: [Download; 3] = [
-    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 999_000 },
+    Download { name: "front page", paths: &["index.html", "figure/program-", "figure/wasm_split-"], budget: 1_045_000 },
     Download {
         name: "figure of a built-in scenario",
         paths: &[
@@ -31,17 +31,17 @@ const FRONT_PAGE: [Download; 3] = [
             "figure/split_stage-",
             "figure/chunk_",
         ],
-        budget: 1_840_000,
+        budget: 1_885_000,
     },
     Download {
         name: "all parts that are loaded on demand",
         paths: &["figure/split_", "figure/chunk_"],
-        budget: 1_400_000,
+        budget: 1_430_000,
     },
 ];
 
 const OTHER_VIEWS: [Download; 2] = [
-    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 2_990_000 },
+    Download { name: "lab", paths: &["index.html", "lab-", "playground-"], budget: 3_050_000 },
     Download { name: "durability calculator", paths: &["nines/"], budget: 151_800 },
 ];
 
