@@ -10,7 +10,7 @@
 const TAKES_ANY_TEXT = ["new Cluster", "apply", "start", "addServer", "zoneOutage", "zoneReturn"];
 const TAKES_ONE_FILE = [
   "delete", "startDelete", "rot", "read", "readBytes", "readFrom", "startRead", "startReadBytes", "restore",
-  "restoreFrom", "backUp", "backUpTo",
+  "restoreFrom", "backUpTo",
 ];
 const USES_BACKUP = ["backUp", "backUpTo", "restore", "restoreFrom"];
 const BACKUP_HINT = '; use backUpTo(backup), restoreFrom(backup, file), or apply("restore file a from vault to 2 s")';
@@ -37,7 +37,7 @@ function isBackupOrTime(cluster, extra) {
   const backups = session.backups();
   session.free();
   const isTime = typeof extra === "number" || (typeof extra === "string" && /^[\d.]+ ?[a-zµ]{0,3}$/.test(extra));
-  return isTime || backups.some((backup) => backup.name === extra);
+  return isTime || (backups.length > 1 && backups.some((backup) => backup.name === extra));
 }
 
 /**

@@ -167,6 +167,16 @@ test("a backup is named in a method of its own, and never ignored", () => {
   assert.equal(cluster.read("a"), "good");
 });
 
+test("a call may name the only backup", () => {
+  const cluster = new Cluster({ settings: { backups: [{ name: "vault" }] } });
+  cluster.write("a", "good");
+  cluster.backUp("a");
+  cluster.backUp("vault");
+  cluster.write("a", "spoilt");
+  cluster.restore("a", "vault");
+  assert.equal(cluster.read("a"), "good");
+});
+
 test("a cluster ignores harmless extra arguments", () => {
   const cluster = new Cluster(3, {});
   cluster.write("a", "one", "utf8");
