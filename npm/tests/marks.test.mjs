@@ -1,4 +1,4 @@
-// Wrong code must fail the workshop's checks: subtle mistakes, and mutants of the right solutions. See docs/contributing/testing.md.
+// Wrong code must fail the workshop's checks: subtle mistakes, and mutants of the right solutions. See npm/tests/workshop/README.md.
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";

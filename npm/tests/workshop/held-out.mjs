@@ -1,4 +1,4 @@
-// Wrong solutions that a model wrote from the tasks alone. The checks were not tuned on them. See docs/contributing/testing.md.
+// Wrong solutions that a model wrote from the tasks alone. The checks were not tuned on them. See npm/tests/workshop/README.md.
 import { readFileSync, readdirSync } from "node:fs";
 import { firstFailure } from "./checks.mjs";
 
